@@ -39,7 +39,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	w.NoAdvisories = true
 	failing := serve(func(c *api.Config) { c.Advisories, c.AdvisorySigner = closed, struct{ api.AdvisorySigner }{} }).Open(second)
 	failing.Book = s.Book
-	if !Must(failing.Fresh().Book.AdvisoriesBehind()) || len(Must(failing.Stock.Item(copied.Item)).Advisories.Counted) > 0 {
+	if !Must(failing.Fresh().Book.AdvisoriesBehind()) || len(Must(failing.Stock.Item(copied.Item)).Raw().Advisories.Counted) > 0 {
 		t.Fatal("a sync without advisories is not marked as such")
 	}
 
@@ -47,7 +47,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	WantEqual(t, "a strict sale", fault.CodeOf(failing.Planner.Strict(sale.Concerns)), planning.GoodsNotChecked)
 
 	// The ledger has not grown, and the next sync asks all the same.
-	if Must(s.Fresh().Book.AdvisoriesBehind()) || len(Must(s.Stock.Item(copied.Item)).Advisories.Counted) != 1 {
-		t.Errorf("the second use of a number has the advisories %v", Must(s.Stock.Item(copied.Item)).Advisories)
+	if Must(s.Fresh().Book.AdvisoriesBehind()) || len(Must(s.Stock.Item(copied.Item)).Raw().Advisories.Counted) != 1 {
+		t.Errorf("the second use of a number has the advisories %v", Must(s.Stock.Item(copied.Item)).Raw().Advisories)
 	}
 }

@@ -197,7 +197,7 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 	Must(0, wholesaler.Fresh().Shipping.PrintShipment(got, id, false))
 	Must(0, shop.Shipping.PrintShipment(got, id, true))
 	for _, o := range Must(shop.Book.OffersOf(id)) {
-		WantEqual(t, "discreet color", Must(shop.Fresh().Stock.Item(o.Received)).Goods.Description.GetColour(), "G")
+		WantEqual(t, "discreet color", Must(shop.Fresh().Stock.Item(o.Received)).Raw().Goods.Description.GetColour(), "G")
 		Must(0, Must(certify(t, shop, o.Received)).HTML(got))
 		file, _, err := shop.Client.SummaryFile(ctx, o.Received)
 		got.Write(Must(file, err))

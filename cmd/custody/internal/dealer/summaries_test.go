@@ -128,5 +128,5 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 		tx.ReadAllAgain()
 		return nil
 	}))
-	WantEqual(t, "summary after a recovery", Must(s.Stock.Item(stone.Item)).Cached.At, 0)
+	WantEqual(t, "summary after a recovery", Must(s.Stock.Item(stone.Item)).Raw().Cached.At, 0)
 }

@@ -68,8 +68,8 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	s.Do(p, nil)
 	s.Do(s.Shipping.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
 	notice := Must(buyer.Fresh().Stock.Inbox())[0]
-	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
-		t.Errorf("the inbox has %s: %s", notice.Stone, notice.Text)
+	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Description, "laboratory-grown ruby") {
+		t.Errorf("the inbox has %s: %s", notice.Description, notice.Text)
 	}
 	if question := Must(buyer.Shipping.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question,
 		"ruby dyed and heated") {

@@ -114,7 +114,7 @@ func earlierSales(earlier, restored *shop.Service) backup.SalesLack {
 	for _, sold := range unbooked {
 		if now, err := restored.Item(sold.ID); err != nil {
 			lack.Missing = append(lack.Missing, sold.Label)
-		} else if now.View.GetCustody().GetOutside() == nil {
+		} else if now.Raw().View.GetCustody().GetOutside() == nil {
 			lack.Missing = append(lack.Missing, cmp.Or(now.Stock, sold.Label))
 		}
 	}

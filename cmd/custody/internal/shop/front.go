@@ -18,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -80,11 +79,9 @@ type goods interface {
 	AddRecord(l *stock.Item, r *proof.Summarized) error
 	Advisories(ctx context.Context, item ledger.ItemID, party ledger.PartyID) ([]stock.Advised, error)
 	Watch() stock.Watch
+	LastSummaries(items []*stock.Item) (map[ledger.ItemID]*stock.Summary, error)
 	MarkWaitingSales(lines ...*stock.Item) error
 	MetalUnit() format.MetalUnit
-	SpecsIn(l *stock.Item, tag telling.Tag) string
-	StoneIn(l *stock.Item, tag telling.Tag) string
-	GemNames(item book.Copy) format.GemNames
 	Explain(ctx context.Context, item ledger.ItemID, err error) error
 	MissingSales() ([]*stock.Item, error)
 	MarkHandled(items ...ledger.ItemID) error
@@ -92,8 +89,7 @@ type goods interface {
 
 // ledgerFacts asks a node for single facts; see records.Reader.
 type ledgerFacts interface {
-	WithParts(item book.Copy, depth int) *records.Record
-	SummariesOf(rows []*book.Row) (map[ledger.ItemID]*records.Summary, error)
+	OutermostPiece(ctx context.Context, view *custodyv1.ItemView) (*custodyv1.ItemView, error)
 	FreshSummary(ctx context.Context, entries func(*proof.Summarized) bool, item ledger.ItemID) (*proof.Summarized, error)
 	Claims(ctx context.Context, text string) (found []records.Duplicate, err error)
 	RecordedEvent(ctx context.Context, id ledger.EventID) (*ledger.Event, error)
@@ -108,8 +104,6 @@ type trades interface {
 
 // names says what the business is and what it calls things; see business.Business.
 type names interface {
-	Owns(v *custodyv1.ItemView) bool
-	IsCustomers(v *custodyv1.ItemView) bool
 	ItemName(id ledger.ItemID) string
 	ShortID(id ledger.ItemID) string
 	PartyName(id ledger.PartyID) string

@@ -64,7 +64,7 @@ func (s *Shop) PlanGoods(is string, bill ...string) (*planning.Plan, error) {
 
 // Matter syncs, and returns what an item is.
 func (s *Shop) Matter(t stock.Target) *custodyv1.MatterView {
-	return Must(s.Fresh().Stock.Item(t.Item)).View.Matter
+	return Must(s.Fresh().Stock.Item(t.Item)).Raw().View.Matter
 }
 
 // SetInPiece assembles a piece of a stone and typed material.

@@ -56,7 +56,7 @@ no entry from before the offer to you. The last line says what is missing.`,
 			}
 			h.end(part, reported)
 			now, nowErr := c.GetItem(cmd.Context(), item, client.Linearizable)
-			lot := lotOf(cmd.Context(), c, now.GetItem())
+			lot := records.LotOf(cmd.Context(), c, now.GetItem())
 			if now.GetItem().GetConfidential() || lot != nil && lot.Confidential {
 				h.Code = proof.Confidential
 				h.Verified = "every signature holds. Other businesses' trade is confidential and left out; for the full history, ask your association"

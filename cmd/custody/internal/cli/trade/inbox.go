@@ -128,7 +128,7 @@ type inboxLine struct {
 
 func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
 	l := inboxLine{
-		Kind: n.Kind, Item: n.ID.String(), Concerns: telling.Concerns(n.Concerns), Treatments: n.Treatments, Route: n.Route,
+		Kind: n.Kind, Item: n.ID.String(), Concerns: telling.Concerns(n.Concerns), Treatments: n.Treatments(), Route: n.Route,
 		Alerts: format.Alerts(n.ToCheck()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Item, names), line: n.Item,
 	}
 	l.Standing = n.Text

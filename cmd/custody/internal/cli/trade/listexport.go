@@ -27,7 +27,9 @@ func checkExport(a *cli.App, workbook bool, path string) error {
 
 // exportList writes lines, oldest first, to a new file or to standard output.
 func exportList(a *cli.App, s *shop.Service, of ledger.PartyID, lines []*stock.Item, workbook bool, path string) error {
-	slices.SortStableFunc(lines, func(a, b *stock.Item) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
+	slices.SortStableFunc(lines, func(a, b *stock.Item) int {
+		return cmp.Compare(a.Custody().RegisteredIndex, b.Custody().RegisteredIndex)
+	})
 	table, err := s.Papers.Export(of, a.Names(), lines, workbook)
 	if err != nil {
 		return err

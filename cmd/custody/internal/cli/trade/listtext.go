@@ -42,7 +42,7 @@ type lineResult struct {
 
 func newLineResult(l *stock.Item, names map[ledger.PartyID]string) lineResult {
 	r := lineResult{
-		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price.String(), Picture: l.HasPicture,
+		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Description, Report: l.Report, Price: l.Price.String(), Picture: l.HasPicture,
 		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
 	}
 	_ = json.Unmarshal([]byte(l.Details), &r.Details) // empty for an item that the book does not have
@@ -61,7 +61,7 @@ type listedItem struct {
 
 // newListedItem describes a line that has its Summary.
 func newListedItem(l *stock.Item, names map[ledger.PartyID]string) listedItem {
-	return listedItem{l.ItemReport(), newLineResult(l, names), stock.PartDetails(l.CorrectedSummary())}
+	return listedItem{l.ItemReport(), newLineResult(l, names), l.Summary.PartDetails()}
 }
 
 // itemList is what list and find give. With -o json it is one object.

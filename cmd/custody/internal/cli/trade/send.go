@@ -107,7 +107,7 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	}
 	return flags.Run(ctx, a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) && flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {
-			return nil, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status)
+			return nil, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status())
 		}
 		return s.Shipping.PlanOffer(ctx, t, terms)
 	})

@@ -22,7 +22,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -144,16 +143,10 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 	what := line.What()
 	if line.Goods.GetForm() == 0 { // a final statement has only the weight and the count
 		what = words.OneLine(line.Name)
-		if line.Summary != nil && line.Summary.Current {
-			addKind(line.Goods, line.Summary.Matter)
-		}
 	}
 	listed := newListedItem(line, s.Contacts())
-	if line.Summary != nil && line.Summary.Basis != "" {
-		listed.AddEvidence(line.Summary.Summary, line.Record)
-		listed.LacksLateNews = line.Summary.LacksLateNews()
-	}
-	if listed.FromLot = lotOf(ctx, s.Client, view); listed.FromLot != nil && len(trades) == 1 {
+	line.AddEvidence(listed.ItemReport)
+	if listed.FromLot = records.LotOf(ctx, s.Client, view); listed.FromLot != nil && len(trades) == 1 {
 		if first := trades[0]; first.Purchase && listed.RegisteredBy == listed.Owner {
 			listed.FromLot.Seller = words.OneLine(first.Name)
 		}
@@ -162,51 +155,13 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 		cmp.Or(pictureErr, err, inheritedErr, costErr)
 }
 
-// addKind says what kind of goods they are.
-func addKind(g *custodyv1.ItemRegister, m rules.Matter) {
-	g.Material, g.Form, g.Nature, g.Stage = m.Material, m.Form, m.Nature, m.Stage
-	g.Mass.Basis, g.CountBasis = m.Basis, m.CountBasis
-	if m.Mass == g.Mass.Micrograms {
-		for _, c := range m.Composition {
-			g.Composition = append(g.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
-		}
-	}
-}
-
-// lotOf returns nil unless the reader can see that an acceptance created the item.
-func lotOf(ctx context.Context, c *client.Client, view *custodyv1.ItemView) *format.FromLot {
-	if view.GetRegisteredIndex() == 0 || view.Registration != nil || view.Output != nil {
-		return nil
-	}
-	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
-		if err != nil || entry.Index > view.RegisteredIndex {
-			break
-		}
-		if _, accepts := entry.Event.Body.(*custodyv1.Accept); accepts && entry.Index == view.RegisteredIndex {
-			from, _ := c.Confidential(ctx)
-			return &format.FromLot{Confidential: from != 0 && entry.Index >= from}
-		}
-	}
-	return nil
-}
-
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
 func (r *shownItem) followPiece(ctx context.Context, s *shop.Service, view *custodyv1.ItemView) error {
-	for seen := map[string]bool{}; len(view.Within) > 0 && !seen[string(view.Within)]; {
-		seen[string(view.Within)] = true
-		piece, err := s.Client.GetItem(ctx, ledger.ItemID(view.Within), client.Linearizable)
-		if refused, ok := errors.AsType[*client.Refused](err); ok && refused.Reason == client.ReasonNotFound {
-			return nil
-		}
-		isPart := func(child []byte) bool { return slices.Equal(child, view.Item) }
-		if err != nil || !slices.ContainsFunc(piece.Item.Matter.GetChildren(), isPart) {
-			return err
-		}
-		if view = piece.Item; len(view.Within) == 0 {
-			r.SetIn(view)
-		}
+	piece, err := s.OutermostPiece(ctx, view)
+	if piece != nil {
+		r.SetIn(piece)
 	}
-	return nil
+	return err
 }
 
 func (r *shownItem) Text(w io.Writer) {

@@ -110,7 +110,7 @@ const NameThePart fault.Code = "name-the-part"
 
 // CheckLine returns an error if the item has no such line. Zero stands for the whole item.
 func (p *Plan) CheckLine(line uint32) error {
-	if count := len(p.Goods.View.GetMatter().GetBill()); p.item != nil && uint64(line) > uint64(count) {
+	if count := len(p.Goods.Raw().View.GetMatter().GetBill()); p.item != nil && uint64(line) > uint64(count) {
 		return fault.New(NameThePart, "line", "there is no line %d: %s has %s", line,
 			p.Goods.Title(), telling.Count(count, "line")).With("item", p.Goods.Label)
 	}

@@ -86,7 +86,7 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
 		for _, c := range l.Concerns.Adverse() {
 			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord &&
-				(s.records.HasLeft(l.Copy) || s.records.OnlyHolds(l.Copy) && l.View.Details == nil) {
+				(s.records.HasLeft(l.Raw().Copy) || s.records.OnlyHolds(l.Raw().Copy) && l.Raw().View.Details == nil) {
 				continue // true of all memo goods on an open ledger whose nodes sign no summaries
 			}
 			tell := ""
@@ -141,8 +141,8 @@ func (s *Planner) CheckInputs(ctx context.Context, p *Plan, others []ledger.Item
 func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) {
 	w := s.stock.Watch()
 	for _, l := range lines {
-		if l.Summary != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !(w.Chosen && l.State == stock.Waiting) {
-			p.WarnListed(l, w.Goods(l.Summary.WithAnswers(l.Concerns)))
+		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !(w.Chosen && l.State == stock.Waiting) {
+			p.WarnListed(l, w.Summary(l.Summary))
 		}
 	}
 }

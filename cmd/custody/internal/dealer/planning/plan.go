@@ -112,7 +112,7 @@ func (s *Planner) Start(ctx context.Context, t stock.Target, mayBeHidden bool) (
 	p.Item = t.Item
 	f, err := s.records.Fetch(ctx, t.Item, nil, 0)
 	if mayBeHidden && errors.Is(err, client.ErrRefused) {
-		p.Goods = &stock.Item{Label: t.Item.String(), Row: book.Row{Copy: book.Copy{ID: t.Item, Stone: "not shown"}}}
+		p.Goods = stock.Sketch(t.Item.String(), &book.Row{Copy: book.Copy{ID: t.Item, Stone: "not shown"}})
 		return p, nil
 	}
 	if errors.Is(err, client.ErrTampered) {
@@ -134,7 +134,7 @@ func (s *Planner) Start(ctx context.Context, t stock.Target, mayBeHidden bool) (
 // Expect sets the obstacle if the item is in one of the states.
 func (s *Planner) Expect(ctx context.Context, p *Plan, reason ledger.Reason, states ...stock.State) {
 	if slices.Contains(states, p.Goods.State) {
-		p.Obstacle = s.stock.Explain(ctx, p.Item, &client.Refused{Reason: reason, Message: p.Goods.Status})
+		p.Obstacle = s.stock.Explain(ctx, p.Item, &client.Refused{Reason: reason, Message: p.Goods.Status()})
 	}
 }
 

@@ -21,7 +21,7 @@ func (p *Plan) Use() records.Use {
 	case *custodyv1.Offer:
 		return useOfOffer(body.Mode, body.Part)
 	case *custodyv1.Accept:
-		for _, o := range p.Goods.View.GetOpenOffers() {
+		for _, o := range p.Goods.Raw().View.GetOpenOffers() {
 			if bytes.Equal(o.EventId, body.Offer) {
 				return useOfOffer(o.Mode, o.Part)
 			}

@@ -141,7 +141,7 @@ type Request struct {
 	Enclosures []json.RawMessage `json:"manifests,omitzero"`
 	Action     *book.Action      `json:"action,omitzero"`
 
-	Stored  bool             // it is in the outbox
+	Stored  bool             `json:"-"` // it is in the outbox
 	authors []*client.Author // of each event, while signing
 }
 

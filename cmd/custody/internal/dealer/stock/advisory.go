@@ -45,19 +45,19 @@ type AdvisoryOnGoods struct {
 
 // Advisories lists the advisories of one item or, if that is zero, of a party's goods. An association or auditor
 // that names neither gets those of the whole ledger. An item that is named is listed for any stop, warning or late news.
-func (s *Service) Advisories(ctx context.Context, item ledger.ItemID, party ledger.PartyID) ([]Advised, error) {
-	notices, err := s.records.Notices(ctx, item, party)
+func (s *Service) Advisories(ctx context.Context, id ledger.ItemID, party ledger.PartyID) ([]Advised, error) {
+	notices, err := s.records.Notices(ctx, id, party)
 	all := []Advised{}
 	if err != nil {
 		return all, err
 	}
-	summaries, err := s.summariesToRank(ctx, notices, item)
+	summaries, err := s.summariesToRank(ctx, notices, id)
 	for _, n := range notices {
 		entry := Advised{Item: n.Item.String(), Title: n.Item.String(), Advisories: []AdvisoryOnGoods{}, Late: s.records.LateStatements(n)}
 		var known summary.Concerns
-		if l, err := s.Item(n.Item); err == nil {
-			entry.Title = l.Title()
-			known = l.Concerns
+		if item, err := s.Item(n.Item); err == nil {
+			entry.Title = item.Title()
+			known = item.Concerns
 		}
 		if found := summaries[n.Item]; found != nil {
 			known = found.Body.Concerns.With(known.Filter(summary.Concern.Private)...)
@@ -80,7 +80,7 @@ func (s *Service) Advisories(ctx context.Context, item ledger.ItemID, party ledg
 			entry.Advisories = append(entry.Advisories, listed)
 		}
 		entry.Concerns = telling.Concerns(known)
-		if len(entry.Advisories) > 0 || n.Item == item && len(entry.Late)+len(entry.Others()) > 0 {
+		if len(entry.Advisories) > 0 || n.Item == id && len(entry.Late)+len(entry.Others()) > 0 {
 			all = append(all, entry)
 		}
 	}

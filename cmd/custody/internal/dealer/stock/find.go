@@ -19,7 +19,7 @@ type finding struct {
 	listed book.ListingQuery
 	book.Found
 	live  map[ledger.ItemID]*Item
-	added []TableRow // the live lines that the query admits
+	added []TableRow // the live items that the query admits
 	more  bool       // hits follow the page
 }
 
@@ -35,11 +35,11 @@ const (
 // find leaves the hits of the query's page.
 func (s *Service) find(q TableQuery, needs need) (*finding, error) {
 	f := &finding{query: q, listed: q.listingQuery(needs), live: map[ledger.ItemID]*Item{}}
-	lines, scanned, err := s.scannedLines(q.Query)
+	lines, scanned, err := s.scannedItems(q.Query)
 	if scanned {
 		f.listed.Search, f.listed.First = nil, ""
 	} else if err == nil {
-		lines, err = s.liveLines(f)
+		lines, err = s.liveItems(f)
 	}
 	if err != nil {
 		return nil, err
@@ -97,17 +97,17 @@ func (q TableQuery) listingQuery(needs need) book.ListingQuery {
 	return l
 }
 
-// scannedLines returns the admitted goods of a tag or link, if the query's text is one.
-func (s *Service) scannedLines(q Query) (lines []*Item, scanned bool, err error) {
+// scannedItems returns the admitted goods of a tag or link, if the query's text is one.
+func (s *Service) scannedItems(q Query) (items []*Item, scanned bool, err error) {
 	rows, err := s.byScan(q.Text)
 	if err != nil || len(rows) == 0 {
 		return nil, false, err
 	}
-	return slices.DeleteFunc(s.ItemsOf(rows), func(l *Item) bool { return !q.admits(l) || l.State == Gone && !q.Past && q.State != Gone }), true, nil
+	return slices.DeleteFunc(s.ItemsOf(rows), func(item *Item) bool { return !q.admits(item) || item.State == Gone && !q.Past && q.State != Gone }), true, nil
 }
 
-// liveLines has the listings answer the query, and returns the admitted lines that they do not stand for.
-func (s *Service) liveLines(f *finding) ([]*Item, error) {
+// liveItems has the listings answer the query, and returns the admitted items that they do not stand for.
+func (s *Service) liveItems(f *finding) ([]*Item, error) {
 	q := f.query.Query
 	n := s.Builder()
 	noted, notedErr := n.private()
@@ -139,14 +139,14 @@ func (s *Service) liveLines(f *finding) ([]*Item, error) {
 	for _, hit := range f.Hits {
 		listed[hit.Item] = true
 	}
-	var lines, offShelf []*Item
+	var items, offShelf []*Item
 	for _, row := range rows {
 		if listed[row.ID] { // it has just left the shelf
 			continue
 		}
-		l := n.Item(row)
-		if lines = append(lines, l); row.Place != book.Shelf {
-			offShelf = append(offShelf, l)
+		item := n.Item(row)
+		if items = append(items, item); row.Place != book.Shelf {
+			offShelf = append(offShelf, item)
 		}
 	}
 	if q.OrSold {
@@ -155,20 +155,20 @@ func (s *Service) liveLines(f *finding) ([]*Item, error) {
 		}
 	}
 	stockOnly := !q.Past && !q.Late && !q.Contested && q.State == "" && q.With == ledger.PartyID{}
-	return slices.DeleteFunc(lines, func(l *Item) bool {
-		if l.Place == book.Shelf {
-			return !q.admits(l) || l.State == Gone && !q.Past && q.State != Gone
+	return slices.DeleteFunc(items, func(item *Item) bool {
+		if item.row.Place == book.Shelf {
+			return !q.admits(item) || item.State == Gone && !q.Past && q.State != Gone
 		}
-		if l.SaleWaits {
-			l.nameCustomer()
+		if item.SaleWaits {
+			item.where.showsCustomer = true
 		}
-		return !q.admits(l) || stockOnly && (l.Repair || l.State == Gone)
+		return !q.admits(item) || stockOnly && (item.Repair || item.State == Gone)
 	}), nil
 }
 
-// lines returns the lines of the hits, with their labels. Their concerns are those that the book has now.
-func (s *Service) lines(f *finding, brief bool) ([]*Item, error) {
-	lines := make([]*Item, 0, len(f.Hits))
+// itemsOfHits returns the items of the hits, with their labels. Their concerns are those that the book has now.
+func (s *Service) itemsOfHits(f *finding, brief bool) ([]*Item, error) {
+	items := make([]*Item, 0, len(f.Hits))
 	n := s.Builder()
 	for hits := range slices.Chunk(f.Hits, modelBatch) {
 		var stored []ledger.ItemID
@@ -190,16 +190,16 @@ func (s *Service) lines(f *finding, brief bool) ([]*Item, error) {
 			read[row.ID] = n.Item(row)
 		}
 		for _, hit := range hits {
-			if l := cmp.Or(f.live[hit.Item], read[hit.Item]); l != nil {
-				l.Label = s.RowLabel(&l.Row)
-				lines = append(lines, l)
+			if item := cmp.Or(f.live[hit.Item], read[hit.Item]); item != nil {
+				item.Label = s.RowLabel(&item.row)
+				items = append(items, item)
 			}
 		}
 	}
-	return lines, nil
+	return items, nil
 }
 
-// withoutSplitLots drops the lots that were divided into other lines of the list.
+// withoutSplitLots drops the lots that were divided into other items of the list.
 func (s *Service) withoutSplitLots(rows []TableRow, f *finding) ([]TableRow, error) {
 	gone, listed := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
 	for _, r := range rows {

@@ -26,16 +26,16 @@ const (
 	wholeRecords           // every summary, and the entries
 )
 
-// refresh gives lines that were just fetched their concerns and summary as of now. Whatever does not arrive is marked
+// refresh gives items that were just fetched their concerns and summary as of now. Whatever does not arrive is marked
 // as not checked, and known concerns stay.
-func (s *Service) refresh(ctx context.Context, lines []*Item, read depth) error {
+func (s *Service) refresh(ctx context.Context, items []*Item, read depth) error {
 	n := s.Builder()
 	if _, err := n.private(); err != nil {
 		return err
 	}
-	ids := make([]ledger.ItemID, len(lines))
-	for i, l := range lines {
-		ids[i] = l.ID
+	ids := make([]ledger.ItemID, len(items))
+	for i, item := range items {
+		ids[i] = item.ID
 	}
 	known, err := s.Book.RowsByID(ids)
 	if err != nil {
@@ -48,46 +48,46 @@ func (s *Service) refresh(ctx context.Context, lines []*Item, read depth) error 
 	exact := s.isUpToDate(ctx)
 	var failure error
 	var unread []*Item
-	for _, l := range lines {
-		row := known[l.ID]
+	for _, item := range items {
+		row := known[item.ID]
 		if row != nil {
-			l.Cached = row.Cached
-			l.Advisories = row.Advisories
+			item.row.Cached = row.Cached
+			item.row.Advisories = row.Advisories
 		}
-		if !exact || row == nil || row.Place == book.Gone || row.Entry != l.Entry || l.State == Waiting || slices.Contains(aged, l.ID) {
-			if l.Cached.Stale = 1; failure == nil {
-				failure = s.fetchAdvisories(ctx, l)
+		if !exact || row == nil || row.Place == book.Gone || row.Entry != item.Entry || item.State == Waiting || slices.Contains(aged, item.ID) {
+			if item.row.Cached.Stale = 1; failure == nil {
+				failure = s.fetchAdvisories(ctx, item)
 			}
 		}
-		l.Summary = nil
-		if n.addConcerns(l); failure != nil {
-			l.Concerns = l.Concerns.With(advisoriesUnchecked)
-		} else if read == wholeRecords || read == changedSummaries && s.lacksRecord(&l.Row) {
-			unread = append(unread, l)
+		item.recorded = nil
+		if n.applyBook(item); failure != nil {
+			item.Concerns = item.Concerns.With(advisoriesUnchecked)
+		} else if read == wholeRecords || read == changedSummaries && s.lacksRecord(&item.row) {
+			unread = append(unread, item)
 		}
 	}
 	err = s.addRecords(ctx, unread, read)
-	for _, l := range lines {
-		isSigned := l.Summary != nil && l.Summary.Basis == proof.BySignatures
-		if !isSigned && l.Place == book.Gone && l.View.GetNews() == nil && !s.Owns(l.View) && failure == nil {
-			_, news, _ := records.FetchNews(ctx, s.Client, l.ID) // a failure is marked as not checked
-			l.Concerns = l.Concerns.With(news...)
+	for _, item := range items {
+		isSigned := item.recorded != nil && item.recorded.Basis == proof.BySignatures
+		if !isSigned && item.row.Place == book.Gone && item.row.View.GetNews() == nil && !s.Owns(item.row.View) && failure == nil {
+			_, news, _ := records.FetchNews(ctx, s.Client, item.ID) // a failure is marked as not checked
+			item.Concerns = item.Concerns.With(news...)
 		}
 	}
 	// Lines whose record could not be read still get their flags and descriptions.
-	flagErr := s.flagViews(lines)
-	describeErr := s.Describe(lines...)
+	flagErr := s.flagViews(items)
+	describeErr := s.Describe(items...)
 	return cmp.Or(err, flagErr, describeErr, ctx.Err())
 }
 
-// flagViews screens the lines whose record was never read.
-func (s *Service) flagViews(lines []*Item) error {
+// flagViews screens the items whose record was never read.
+func (s *Service) flagViews(items []*Item) error {
 	setup, err := s.records.Screening()
-	for _, l := range lines {
-		if err == nil && l.Summary == nil && l.Cached.At == 0 && !l.left {
+	for _, item := range items {
+		if err == nil && item.recorded == nil && item.row.Cached.At == 0 && !item.left {
 			var flags summary.Concerns
-			flags, err = setup.FlagView(s.wholeOf(l))
-			l.Concerns = l.Concerns.With(flags...)
+			flags, err = setup.FlagView(item.recordedParts())
+			item.Concerns = item.Concerns.With(flags...)
 		}
 	}
 	return err
@@ -102,14 +102,14 @@ func (s *Service) isUpToDate(ctx context.Context) bool {
 	return err == nil && head.Size == s.Synced()
 }
 
-func (s *Service) fetchAdvisories(ctx context.Context, l *Item) error {
+func (s *Service) fetchAdvisories(ctx context.Context, item *Item) error {
 	return records.AwaitNews(ctx, s.Book, func(ctx context.Context) error {
-		found, err := s.records.AdvisoriesOf(ctx, l.View)
+		found, err := s.records.AdvisoriesOf(ctx, item.row.View)
 		if errors.Is(err, client.ErrNoAdvisories) || wire.RefusedFor(err, client.ReasonNotPermitted) {
 			return nil
 		}
 		if err == nil {
-			l.Advisories = found
+			item.row.Advisories = found
 		}
 		return err
 	})
@@ -120,10 +120,10 @@ func (s *Service) lacksRecord(row *book.Row) bool {
 	return s.records.GetsRecord(row.Copy) && !s.records.IsCurrent(row)
 }
 
-// addRecords calls AddRecord for each line whose summary arrives.
-func (s *Service) addRecords(ctx context.Context, lines []*Item, read depth) error {
+// addRecords calls AddRecord for each item whose summary arrives.
+func (s *Service) addRecords(ctx context.Context, items []*Item, read depth) error {
 	setup, err := s.records.Screening()
-	if len(lines) == 0 || err != nil {
+	if len(items) == 0 || err != nil {
 		return err
 	}
 	q := records.SummaryQuery{Entries: setup.NeedsEntries}
@@ -131,18 +131,18 @@ func (s *Service) addRecords(ctx context.Context, lines []*Item, read depth) err
 		q.Entries = records.WithEntries
 	}
 	byID := map[ledger.ItemID][]*Item{}
-	for _, l := range lines {
-		if byID[l.ID] = append(byID[l.ID], l); len(byID[l.ID]) == 1 {
-			q.Goods = append(q.Goods, l.Copy)
+	for _, item := range items {
+		if byID[item.ID] = append(byID[item.ID], item); len(byID[item.ID]) == 1 {
+			q.Goods = append(q.Goods, item.row.Copy)
 		}
 	}
 	q.Found = func(r *proof.Summarized) error {
-		for _, l := range byID[r.Item] {
-			if err := s.AddRecord(l, r); err != nil {
+		for _, item := range byID[r.Item] {
+			if err := s.AddRecord(item, r); err != nil {
 				return err
 			}
 			if read == wholeRecords {
-				l.Record = r.Entries
+				item.entries = r.Entries
 			}
 		}
 		return nil
@@ -151,48 +151,48 @@ func (s *Service) addRecords(ctx context.Context, lines []*Item, read depth) err
 	return err
 }
 
-// AddRecord replaces a line's summary and concerns by those of its verified record, with the private concerns.
-func (s *Service) AddRecord(l *Item, r *proof.Summarized) error {
+// AddRecord replaces an item's summary and concerns by those of its verified record, with the private concerns.
+func (s *Service) AddRecord(item *Item, r *proof.Summarized) error {
 	setup, err := s.records.Screening()
 	if err != nil {
 		return err
 	}
-	flags, flagErr := setup.Flag(r, l.View)
+	flags, flagErr := setup.Flag(r, item.row.View)
 	noted, err := s.unrecorded.NotedConcerns()
-	found := records.PlaceSummary(r, s.wholeOf(l), l.Cached)
+	found := records.PlaceSummary(r, item.recordedParts(), item.row.Cached)
 	if !found.Current {
-		l.Concerns = l.Concerns.With(slices.Concat(found.Concerns.Adverse(), flags)...)
+		item.Concerns = item.Concerns.With(slices.Concat(found.Concerns.Adverse(), flags)...)
 		return cmp.Or(flagErr, err)
 	}
-	advised := l.Advisories
+	advised := item.row.Advisories
 	if r.Signed != nil {
 		advised.Counted = nil
 	} else if _, listed := r.Entries.Advisories(); listed {
 		advised.Counted = nil
 	}
-	l.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
-		WithView(records.ViewConcerns(l.Copy)).With(slices.Concat(flags, noted[l.ID])...)
+	item.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
+		WithView(records.ViewConcerns(item.row.Copy)).With(slices.Concat(flags, noted[item.ID])...)
 	repairs, repairsErr := s.unrecorded.RepairParts()
-	s.addRepairConcerns(l, repairs, noted)
-	l.setSummary(found)
+	s.addRepairConcerns(item, repairs, noted)
+	item.setSummary(found)
 	return cmp.Or(flagErr, err, repairsErr)
 }
 
 // Refresh gives items that were just fetched their concerns as of now. It reads only the summaries that may say more
 // than the book.
-func (s *Service) Refresh(ctx context.Context, lines ...*Item) error {
-	return s.refresh(ctx, lines, changedSummaries)
+func (s *Service) Refresh(ctx context.Context, items ...*Item) error {
+	return s.refresh(ctx, items, changedSummaries)
 }
 
-// CheckCopy gives a line from the book today's concerns or, if no node answers, says that it is not checked.
-func (s *Service) CheckCopy(ctx context.Context, l *Item) error {
+// CheckCopy gives an item from the book today's concerns or, if no node answers, says that it is not checked.
+func (s *Service) CheckCopy(ctx context.Context, item *Item) error {
 	var f *records.Record
 	err := records.AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
-		f, err = s.records.Fetch(ctx, l.ID, nil, 0)
+		f, err = s.records.Fetch(ctx, item.ID, nil, 0)
 		return err
 	})
 	if err != nil {
-		l.Concerns = l.Concerns.With(advisoriesUnchecked)
+		item.Concerns = item.Concerns.With(advisoriesUnchecked)
 		return ctx.Err()
 	}
 	now, err := s.ItemOf(f)
@@ -200,17 +200,43 @@ func (s *Service) CheckCopy(ctx context.Context, l *Item) error {
 		return err
 	}
 	err = s.refresh(ctx, []*Item{now}, changedSummaries)
-	l.Concerns = now.Concerns
+	item.Concerns = now.Concerns
 	return err
 }
 
-func (s *Service) FetchItems(ctx context.Context, items []ledger.ItemID) ([]*Item, error) {
-	found, err := records.FetchEach(ctx, items, func(ctx context.Context, id ledger.ItemID) (*records.Record, error) {
+func (s *Service) FetchItems(ctx context.Context, ids []ledger.ItemID) ([]*Item, error) {
+	found, err := records.FetchEach(ctx, ids, func(ctx context.Context, id ledger.ItemID) (*records.Record, error) {
 		return s.records.Fetch(ctx, id, nil, 0)
 	})
-	lines := make([]*Item, len(found))
+	items := make([]*Item, len(found))
 	for i := 0; i < len(found) && err == nil; i++ {
-		lines[i], err = s.ItemOf(found[i])
+		items[i], err = s.ItemOf(found[i])
 	}
-	return lines, err
+	return items, err
+}
+
+// TodaysSummaries verifies the signed summaries of items, which may be brief, and applies the book to them. It also
+// returns the items whose summary the nodes refuse.
+func (s *Service) TodaysSummaries(ctx context.Context, items []*Item) (map[ledger.ItemID]*Summary, []proof.Omission, error) {
+	all := make(map[ledger.ItemID]*Summary, len(items))
+	query := records.SummaryQuery{Found: func(verified *proof.Summarized) (err error) {
+		all[verified.Item], err = s.SummaryOf(verified.Item, verified.Summary)
+		return err
+	}}
+	for _, item := range items {
+		query.Goods = append(query.Goods, item.row.Copy)
+	}
+	omitted, err := s.records.ReadSummaries(ctx, query)
+	return all, omitted, err
+}
+
+// TodaysSummary is like TodaysSummaries for one item, which the book need not have. It also returns the size of the
+// ledger that the summary covers. A refusal is its error.
+func (s *Service) TodaysSummary(ctx context.Context, id ledger.ItemID) (_ *Summary, ledgerSize uint64, _ error) {
+	verified, err := s.records.FreshSummary(ctx, nil, id)
+	if err != nil {
+		return nil, 0, err
+	}
+	known, err := s.SummaryOf(id, verified.Summary)
+	return known, verified.Size(), err
 }

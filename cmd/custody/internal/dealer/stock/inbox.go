@@ -46,21 +46,21 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 		return nil, err
 	}
 	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
-	lines, linesErr := s.Items(book.In(book.Busy, book.Offered).Or(concerned))
-	lines, piecesErr := s.withRepairedPieces(lines)
-	markErr := s.MarkWaitingSales(lines...)
+	items, linesErr := s.Items(book.In(book.Busy, book.Offered).Or(concerned))
+	items, piecesErr := s.withRepairedPieces(items)
+	markErr := s.MarkWaitingSales(items...)
 	handled, err := s.Book.Notes(handledNote)
-	for _, l := range lines {
-		if kind := sectionOf(l, l.unhandled(handled)); slices.Contains(sections, kind) {
+	for _, item := range items {
+		if kind := sectionOf(item, item.unhandled(handled)); slices.Contains(sections, kind) {
 			if kind == ToCall {
-				l.nameCustomer()
+				item.where.showsCustomer = true
 			}
 			var members []string
-			for _, member := range l.toTell {
+			for _, member := range item.toTell {
 				members = append(members, s.PartyName(member))
 			}
 			tell := words.After("tell ", words.Some(members, 5, "and"))
-			notices = append(notices, Notice{kind, l, words.Join("; ", l.Standing(), format.Concerns(l.Advised()), tell)})
+			notices = append(notices, Notice{kind, item, words.Join("; ", item.Standing(), format.Concerns(item.Advised()), tell)})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
@@ -78,54 +78,29 @@ func (n Notice) urgency() summary.Rank {
 	return n.Concerns.Rank()
 }
 
-// nameCustomer adds a sale that waits in the book to the status.
-func (l *Item) nameCustomer() {
-	if l.Queued == 0 {
-		l.Status = words.Join("; ", words.After("sold to ", l.SoldTo), l.Status)
-	}
-}
-
-func sectionOf(l *Item, news summary.Concerns) Kind {
+func sectionOf(item *Item, news summary.Concerns) Kind {
 	// Only the customer can have told the shop of a loss or theft.
 	needsCall := func(c summary.Concern) bool {
 		return c.Unsettled() && (c.Past || c.Via != "" || c.Code != summary.Stolen && c.Code != summary.Lost)
 	}
 	switch {
-	case l.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
+	case item.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
 		return ToCall
-	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall),
-		l.State == Gone && l.toTell != nil && slices.ContainsFunc(news, isNewsToMembers):
+	case item.State == Gone && !item.left && slices.ContainsFunc(news, needsCall),
+		item.State == Gone && item.toTell != nil && slices.ContainsFunc(news, isNewsToMembers):
 		return ToCall
-	case l.State == Gone && !l.left && len(news) > 0:
+	case item.State == Gone && !item.left && len(news) > 0:
 		return Remarked
-	case l.State == Waiting || l.State == Gone:
-		return l.State
-	case l.Late:
+	case item.State == Waiting || item.State == Gone:
+		return item.State
+	case item.Late:
 		return Late
 	case news.Rank() >= summary.Warning || news.Has(summary.ClaimedFirst):
 		return Contested
-	case len(news) > 0 && l.State == InStock:
+	case len(news) > 0 && item.State == InStock:
 		return Remarked
 	}
-	return l.State
-}
-
-// Disclosed words what a list says beside the status. It names treatments only of goods that wait for an answer.
-func (l *Item) Disclosed() string {
-	treatments := ""
-	if l.State == Waiting {
-		treatments = words.After("treatments: ", l.Treatments)
-	}
-	return words.Join("; ", format.Concerns(l.Shown()), treatments, l.ShortRoute())
-}
-
-// Standing is Status with the stops, warnings, treatments and route.
-func (l *Item) Standing() string {
-	text := words.Join("; ", l.Status, l.Disclosed())
-	if l.Late {
-		return "LATE: " + text
-	}
-	return text
+	return item.State
 }
 
 // ResolveTarget is ResolveItem that also takes a number of the inbox. Where a stock number is the
@@ -155,9 +130,9 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 		return t, err
 	}
 	t.Item, t.Offer = shown[number-1].Item, shown[number-1].Offer
-	for _, l := range stocked {
-		if l.ID != t.Item && (l.State == Waiting || !slices.Contains(prefer, Waiting)) {
-			return Target{}, fmt.Errorf("%d is a line of your inbox (%s) and a stock number (%s); say line:%[1]d or stock:%[1]d", number, s.ItemName(t.Item), l.What())
+	for _, item := range stocked {
+		if item.ID != t.Item && (item.State == Waiting || !slices.Contains(prefer, Waiting)) {
+			return Target{}, fmt.Errorf("%d is a line of your inbox (%s) and a stock number (%s); say line:%[1]d or stock:%[1]d", number, s.ItemName(t.Item), item.What())
 		}
 	}
 	return t, nil
@@ -165,8 +140,8 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 
 // piecesOf returns the pieces that still have one of some parts.
 func piecesOf(r unrecorded.RepairParts, parts []*Item) (pieces []ledger.ItemID) {
-	for _, l := range parts {
-		if p, found := r.ByPart[l.ID]; found && !p.Removed {
+	for _, item := range parts {
+		if p, found := r.ByPart[item.ID]; found && !p.Removed {
 			pieces = append(pieces, p.Piece)
 		}
 	}
@@ -175,28 +150,28 @@ func piecesOf(r unrecorded.RepairParts, parts []*Item) (pieces []ledger.ItemID) 
 
 // withRepairedPieces puts each piece in the place of the parts that repairs have set in it, since the piece is what its
 // owner knows. A part stays if its piece was taken apart or has left the business.
-func (s *Service) withRepairedPieces(lines []*Item) ([]*Item, error) {
+func (s *Service) withRepairedPieces(items []*Item) ([]*Item, error) {
 	repairs, err := s.unrecorded.RepairParts()
 	if err != nil {
-		return lines, err
+		return items, err
 	}
-	ids := piecesOf(repairs, lines)
+	ids := piecesOf(repairs, items)
 	if len(ids) == 0 {
-		return lines, nil
+		return items, nil
 	}
 	pieces, err := s.Items(book.WithID(ids...))
 	if err != nil {
-		return lines, err
+		return items, err
 	}
 	for _, piece := range pieces {
 		if piece.left {
 			continue
 		}
-		lines = slices.DeleteFunc(lines, func(l *Item) bool {
-			isPart := l.State == Gone && slices.Contains(repairs.InPiece[piece.ID], l.ID)
-			return isPart || l.ID == piece.ID
+		items = slices.DeleteFunc(items, func(item *Item) bool {
+			isPart := item.State == Gone && slices.Contains(repairs.InPiece[piece.ID], item.ID)
+			return isPart || item.ID == piece.ID
 		})
-		lines = append(lines, piece)
+		items = append(items, piece)
 	}
-	return lines, nil
+	return items, nil
 }

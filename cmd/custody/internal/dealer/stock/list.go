@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Query chooses lines of the stock. The zero value is all that the shop holds or owns, except customers' repairs.
+// Query chooses items of the stock. The zero value is all that the shop holds or owns, except customers' repairs.
 type Query struct {
 	Text      string // words that must all be found: "0.7 oval", "AL-101", "north"
 	State     State
@@ -22,31 +22,31 @@ type Query struct {
 	Late      bool
 	Contested bool
 	Advised   bool
-	Workable  bool // see Line.MayWork
+	Workable  bool // see Item.MayWork
 	OrSold    bool // State also admits goods whose sale waits in the book
 	InTrades  bool // suppliers, customers and invoices are searched too
 	Past      bool // also what is gone or only offered; it implies InTrades
 	// Offset and Limit cut out a page; a Limit of 0 is none.
 	Offset, Limit int
-	Brief         bool // lines may lack View and Goods
-	// After, if set, orders the lines by id, and starts the page after this one. The usual order changes with time.
+	Brief         bool // items may lack View and Goods
+	// After, if set, orders the items by id, and starts the page after this one. The usual order changes with time.
 	After *ledger.ItemID
 }
 
-// List is a page of lines: the stock number searched for, then late ones, then what is due, then by stock number.
+// List is a page of items: the stock number searched for, then late ones, then what is due, then by stock number.
 type List struct {
 	Items  []*Item
 	Totals Totals // of all pages
-	More   bool   // lines follow this page
+	More   bool   // items follow this page
 }
 
-// Totals adds lines up.
+// Totals adds items up.
 type Totals struct {
 	Count      int      `json:"count"`
 	Micrograms uint64   `json:"micrograms"`    // of loose stones and pearls
 	Prices     []string `json:"prices"`        // a sum for each currency: "4500 EUR"
-	Unpriced   int      `json:"unpriced"`      // lines that are in no sum
-	Gone       int      `json:"gone,omitzero"` // lines that the weights and prices leave out
+	Unpriced   int      `json:"unpriced"`      // items that are in no sum
+	Gone       int      `json:"gone,omitzero"` // items that the weights and prices leave out
 }
 
 // List answers a query from the book's copy.
@@ -55,16 +55,16 @@ func (s *Service) List(q Query) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines, err := s.lines(f, q.Brief)
-	return &List{Items: lines, Totals: total(f.Sums, f.added).Totals, More: f.more}, err
+	items, err := s.itemsOfHits(f, q.Brief)
+	return &List{Items: items, Totals: total(f.Sums, f.added).Totals, More: f.more}, err
 }
 
-// Described returns copies of lines, which may be brief, with their goods and summaries.
-func (s *Service) Described(lines []*Item) (copies []*Item, err error) {
+// Described returns copies of items, which may be brief, with their goods and summaries.
+func (s *Service) Described(items []*Item) (copies []*Item, err error) {
 	var brief []ledger.ItemID
-	for _, l := range lines {
-		if l.View == nil {
-			brief = append(brief, l.ID)
+	for _, item := range items {
+		if item.row.View == nil {
+			brief = append(brief, item.ID)
 		}
 	}
 	rows, err := s.Book.RowsByID(brief)
@@ -72,13 +72,13 @@ func (s *Service) Described(lines []*Item) (copies []*Item, err error) {
 		return nil, err
 	}
 	n := s.Builder()
-	for _, l := range lines {
-		switch row := rows[l.ID]; {
-		case l.View != nil:
-			copies = append(copies, new(*l))
+	for _, item := range items {
+		switch row := rows[item.ID]; {
+		case item.row.View != nil:
+			copies = append(copies, new(*item))
 		case row != nil: // another program may have dropped the item meanwhile
 			whole := n.Item(row)
-			whole.Label = l.Label
+			whole.Label = item.Label
 			copies = append(copies, whole)
 		}
 	}
@@ -91,12 +91,12 @@ func (s *Service) Matching(q Query) ([]*Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.lines(f, q.Brief)
+	return s.itemsOfHits(f, q.Brief)
 }
 
-func (q Query) admits(l *Item) bool {
-	return (q.State == "" || q.State == l.State || q.OrSold && l.SaleWaits) && (q.With == ledger.PartyID{} || q.With == l.With) &&
-		(!q.Late || l.Late) && (!q.Workable || l.MayWork()) && (q.marks() == 0 || l.marks()&q.marks() == q.marks())
+func (q Query) admits(item *Item) bool {
+	return (q.State == "" || q.State == item.State || q.OrSold && item.SaleWaits) && (q.With == ledger.PartyID{} || q.With == item.With) &&
+		(!q.Late || item.Late) && (!q.Workable || item.MayWork()) && (q.marks() == 0 || item.marks()&q.marks() == q.marks())
 }
 
 // admitsShelf reports whether the query admits goods that nothing is happening to, if they have its marks.
@@ -139,11 +139,11 @@ func (s *Service) PartsBought(purchases []book.Trade, chosen func(book.Trade) bo
 		return nil, err
 	}
 	maps.DeleteFunc(inherited, func(_ ledger.ItemID, p book.Trade) bool { return !chosen(p) })
-	lines, err := s.Items(book.WithID(slices.Collect(maps.Keys(inherited))...))
-	slices.SortFunc(lines, ByNumber)
-	for _, l := range lines {
-		if s.Owns(l.View) || l.View.GetOutput() != nil {
-			ids = append(ids, l.ID)
+	items, err := s.Items(book.WithID(slices.Collect(maps.Keys(inherited))...))
+	slices.SortFunc(items, ByNumber)
+	for _, item := range items {
+		if s.Owns(item.row.View) || item.row.View.GetOutput() != nil {
+			ids = append(ids, item.ID)
 		}
 	}
 	return ids, err
@@ -164,7 +164,7 @@ func (s *Service) MissingSales() ([]*Item, error) {
 		outside := row.View.GetCustody().GetOutside()
 		return outside.GetReason() != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || !s.IsMe(outside.GetReleasedBy()) || len(row.View.Within) > 0
 	})
-	lines := s.ItemsOf(rows)
-	slices.SortFunc(lines, func(a, b *Item) int { return cmp.Compare(a.Label, b.Label) })
-	return lines, err
+	items := s.ItemsOf(rows)
+	slices.SortFunc(items, func(a, b *Item) int { return cmp.Compare(a.Label, b.Label) })
+	return items, err
 }

@@ -48,16 +48,14 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 	n, wanted := s.Builder(), newSearch(q.Text, false)
 	advisories, listErr := s.records.ListAdvisories(ctx, of)
 	oversees, _ := own.Oversees(ctx) // if that is not known, others' goods stay not checked
-	var all, unread, lines []*Item
+	var all, unread, items []*Item
 	for _, f := range found {
 		row := &book.Row{Copy: f.Copy, Private: private[f.ID], Advisories: advisories[f.ID]}
 		if last := known[f.ID]; last != nil {
 			row.Cached = last.Cached
 			row.Cached.Stale = 1
 		}
-		l := n.Item(row)
-		l.fetched = f
-		l.Summary = nil
+		l := n.build(row, f)
 		if all = append(all, l); listErr != nil {
 			l.Concerns = l.Concerns.With(advisoriesUnchecked)
 		} else if !s.records.IsCurrent(row) && (oversees || own.records.GetsRecord(f.Copy)) {
@@ -76,16 +74,16 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 	for _, l := range all {
 		if q.admits(l) && (wanted == nil || wanted.Finds(&book.Listing{Item: l.ID, Report: l.Report, Words: textOf(l)})) {
 			l.Label = cmp.Or(words.OneLine(l.Stock), l.ID.String())
-			lines = append(lines, l)
+			items = append(items, l)
 		}
 	}
-	rows, err := s.tableRows(lines, false)
+	rows, err := s.tableRows(items, false)
 	keyOf := positionOf
 	if q.After != nil {
 		keyOf = func(l *Item) []byte { return l.ID[:] }
-		lines = slices.DeleteFunc(lines, func(l *Item) bool { return bytes.Compare(l.ID[:], q.After[:]) <= 0 })
+		items = slices.DeleteFunc(items, func(l *Item) bool { return bytes.Compare(l.ID[:], q.After[:]) <= 0 })
 	}
-	slices.SortFunc(lines, func(a, b *Item) int { return bytes.Compare(keyOf(a), keyOf(b)) })
-	page, more := pageOf(lines, q)
+	slices.SortFunc(items, func(a, b *Item) int { return bytes.Compare(keyOf(a), keyOf(b)) })
+	page, more := pageOf(items, q)
 	return &List{Items: page, Totals: total(nil, rows).Totals, More: more}, err
 }

@@ -40,8 +40,8 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 	listings := make([]*book.Listing, len(table))
 	for i, row := range table {
 		listings[i] = row.listing(true)
-		if len(row.View.GetMatter().GetChildren()) > 0 && s.GemNames(row.Copy) != nil {
-			listings[i].Specs = s.StoneIn(row.Item, telling.Tag{})
+		if row.HasSetItems() && row.GemNames() != nil {
+			listings[i].Specs = row.DescriptionIn(telling.Tag{})
 			listings[i].Words += business.Fold(listings[i].Specs)
 		}
 	}
@@ -52,18 +52,18 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 	}, err
 }
 
-// tableRows returns the rows of lines that are not brief, perhaps with what their trades say.
-func (s *Service) tableRows(lines []*Item, withTrades bool) ([]TableRow, error) {
-	rows := make([]TableRow, len(lines))
-	items := make([]ledger.ItemID, len(lines))
-	for i, l := range lines {
-		rows[i] = TableRow{Item: l, Kind: kindOf(l.Goods), Mass: l.Goods.GetMass().GetMicrograms(), Count: l.Goods.GetCount()}
-		items[i] = l.ID
+// tableRows returns the rows of items that are not brief, perhaps with what their trades say.
+func (s *Service) tableRows(items []*Item, withTrades bool) ([]TableRow, error) {
+	rows := make([]TableRow, len(items))
+	ids := make([]ledger.ItemID, len(items))
+	for i, item := range items {
+		rows[i] = TableRow{Item: item, Kind: kindOf(item.Goods), Mass: item.Goods.GetMass().GetMicrograms(), Count: item.Goods.GetCount()}
+		ids[i] = item.ID
 	}
-	if !withTrades || len(lines) == 0 {
+	if !withTrades || len(items) == 0 {
 		return rows, nil
 	}
-	trades, err := s.lineage.TradesBehind(items)
+	trades, err := s.lineage.TradesBehind(ids)
 	if err != nil {
 		return nil, err
 	}
@@ -75,11 +75,11 @@ func (s *Service) tableRows(lines []*Item, withTrades bool) ([]TableRow, error) 
 			latest[t.Item] = trades[i]
 		}
 	}
-	inherited, err := s.lineage.InheritedPurchases(latest, items...)
+	inherited, err := s.lineage.InheritedPurchases(latest, ids...)
 	maps.Copy(latest, inherited)
-	for i, item := range items {
-		p := latest[item]
-		rows[i].Supplier, rows[i].Invoice, rows[i].Bought, rows[i].trades = p.Name, p.Invoice, p.At, own[item]
+	for i, id := range ids {
+		p := latest[id]
+		rows[i].Supplier, rows[i].Invoice, rows[i].Bought, rows[i].trades = p.Name, p.Invoice, p.At, own[id]
 	}
 	return rows, err
 }
@@ -103,8 +103,8 @@ func (r TableRow) listing(withWords bool) *book.Listing {
 	}
 	lower := func(text string) []byte { return []byte(strings.ToLower(text)) }
 	l.Keys = [book.OrdersCount][]byte{
-		book.ByNumber:   key(r.Stock == "", NumberKey(&r.Row)),
-		book.ByGoods:    key(false, lower(cmp.Or(r.Name, r.Stone))),
+		book.ByNumber:   key(r.Stock == "", NumberKey(&r.row)),
+		book.ByGoods:    key(false, lower(cmp.Or(r.Name, r.Description))),
 		book.ByWeight:   key(r.Mass == 0, binary.BigEndian.AppendUint64(nil, r.Mass)),
 		book.BySupplier: key(r.Supplier == "", lower(r.Supplier), lower(r.Invoice)),
 		book.ByPrice:    key(l.Currency == "", []byte(l.Currency), binary.BigEndian.AppendUint64(nil, l.Cents)),
@@ -119,41 +119,41 @@ func (r TableRow) listing(withWords bool) *book.Listing {
 	return l
 }
 
-func (l *Item) marks() (marks book.Marks) {
-	if len(l.ToCheck()) > 0 {
+func (item *Item) marks() (marks book.Marks) {
+	if len(item.ToCheck()) > 0 {
 		marks |= book.MarkToCheck
 	}
-	if !l.left && len(l.News()) > 0 {
+	if !item.left && len(item.News()) > 0 {
 		marks |= book.MarkAdvised
 	}
-	if slices.ContainsFunc(l.Shown(), summary.Concern.Private) {
+	if slices.ContainsFunc(item.Shown(), summary.Concern.Private) {
 		marks |= book.MarkPrivate
 	}
 	return marks
 }
 
-// worth returns the line's price in all. A list may have given it for each of several.
-func (l *Item) worth() money.Price {
-	return l.Price.For(l.View.GetMatter().GetCount(), book.PricedWeight(l.Price, &l.Row))
+// worth returns the item's price in all. A list may have given it for each of several.
+func (item *Item) worth() money.Price {
+	return item.Price.For(item.row.View.GetMatter().GetCount(), book.PricedWeight(item.Price, &item.row))
 }
 
 // positionOf returns bytes in the order of a Stock.
-func positionOf(l *Item) []byte {
+func positionOf(item *Item) []byte {
 	const late, due, open, shelf, gone = 0, 1, 2, 3, 4
 	var rank byte
 	switch {
-	case l.Late:
+	case item.Late:
 		rank = late
-	case !l.Due.IsZero():
+	case !item.Due.IsZero():
 		rank = due
-	case l.Place == book.Shelf:
+	case item.row.Place == book.Shelf:
 		rank = shelf
-	case l.State == Gone:
+	case item.State == Gone:
 		rank = gone
 	default:
 		rank = open
 	}
-	return append(binary.BigEndian.AppendUint64([]byte{rank}, uint64(max(l.Due.UnixMilli(), 0))), NumberKey(&l.Row)...)
+	return append(binary.BigEndian.AppendUint64([]byte{rank}, uint64(max(item.Due.UnixMilli(), 0))), NumberKey(&item.row)...)
 }
 
 // NumberKey returns bytes in the order of ByNumber.

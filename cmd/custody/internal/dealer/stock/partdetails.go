@@ -1,11 +1,8 @@
 package stock
 
 import (
-	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -49,7 +46,7 @@ type OriginDetail struct {
 }
 
 // PartDetails returns the parts for programs.
-func PartDetails(s *records.Summary) []PartDetail {
+func (s *Summary) PartDetails() []PartDetail {
 	parts := make([]PartDetail, len(s.Parts))
 	for i, p := range s.Parts {
 		m := p.Matter
@@ -85,15 +82,4 @@ func newOriginDetail(o summary.Origin, checked bool) OriginDetail {
 		r.ProducerBasis = o.ProducerWord.Basis.String()
 	}
 	return r
-}
-
-// CorrectedSummary returns the summary of a described line, with the corrections and the contrary answers that the
-// book keeps.
-func (l *Item) CorrectedSummary() *records.Summary {
-	s := *l.Summary
-	s.Summary = new(*s.WithAnswers(l.Concerns))
-	for _, part := range slices.Backward(unrecorded.ApplyCorrections(s.Summary, l.Concerns.Filter(summary.Concern.Corrects))) {
-		s.Places = slices.Concat(s.Places[:part], s.Places[part+1:])
-	}
-	return &s
 }

@@ -26,69 +26,69 @@ var ofState = []ledger.Reason{
 
 // Explain turns a refusal of an event on an item into a *Refusal. Any other error, and one that
 // the item's history does not explain, is returned as it is.
-func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) error {
+func (s *Service) Explain(ctx context.Context, id ledger.ItemID, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
 	if _, done := errors.AsType[*business.Refusal](err); !ok || done || refused.EarlierSendUnknown {
 		return err
 	}
 	if refused.Reason == contract.ReasonNotFound {
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
-		l, _ := s.Item(item)
-		if l != nil && (!s.WasRestored() || !s.Holds(l.View) && !s.Owns(l.View) && !s.IsMe(l.View.GetRegisteredBy())) {
+		item, _ := s.Item(id)
+		if item != nil && (!s.WasRestored() || !s.Holds(item.row.View) && !s.Owns(item.row.View) && !s.IsMe(item.row.View.GetRegisteredBy())) {
 			return business.NewRefusal(refused, business.OfferEnded,
-				l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
+				item.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {
-		return s.ExplainLoss(item, err)
+		return s.ExplainLoss(id, err)
 	}
-	f, fetchErr := s.records.Fetch(ctx, item, nil, 0)
+	f, fetchErr := s.records.Fetch(ctx, id, nil, 0)
 	if fetchErr != nil || s.records.Story(f) == "" {
 		return err
 	}
-	l, _ := s.ItemOf(f)
+	item, _ := s.ItemOf(f)
 	what := s.records.Story(f)
 	if f.View.Lost || f.View.Stolen {
 		what = words.Join("; ", telling.Clauses(summary.OfView(f.View))...)
 	}
-	code, variant := s.stateCode(l), ""
+	code, variant := s.stateCode(item), ""
 	ofPart := func(o *custodyv1.OpenOffer) bool { return o.Part != nil && !o.Declined }
-	if code == business.ItemSent && slices.ContainsFunc(l.View.OpenOffers, ofPart) {
+	if code == business.ItemSent && slices.ContainsFunc(item.row.View.OpenOffers, ofPart) {
 		what, variant = what+"; only a part goes, but that locks the whole lot until the answer", "part"
 	}
 	if code == business.ItemInStock && refused.Reason == ledger.AlreadyOffered {
 		what = "its registration cannot be taken back, because it was sent, shared or worked on before"
 		variant = "void"
 	}
-	if variant == "void" && l.View.Amendable && l.View.Registration == nil {
+	if variant == "void" && item.row.View.Amendable && item.row.View.Registration == nil {
 		what = "its registration cannot be taken back, because it covers a whole lot, of which a part was sold or taken out"
 	}
-	return &business.Refusal{Refused: refused, Fault: fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
+	return &business.Refusal{Refused: refused, Fault: fault.New(code, "", "%s: %s.", item.Title(), what).With("item", item.Label).With("variant", variant)}
 }
 
-func (s *Service) stateCode(l *Item) fault.Code {
-	switch missing := l.View.Lost || l.View.Stolen; {
-	case missing && l.State == Waiting, l.View.Stolen && l.State == Borrowed:
+func (s *Service) stateCode(item *Item) fault.Code {
+	switch missing := item.row.View.Lost || item.row.View.Stolen; {
+	case missing && item.State == Waiting, item.row.View.Stolen && item.State == Borrowed:
 		return business.OthersItemMissing
 	case missing:
 		return business.ItemMissing
-	case l.State == Waiting:
+	case item.State == Waiting:
 		return business.ItemWaiting
-	case l.State == Sent:
+	case item.State == Sent:
 		return business.ItemSent
-	case l.State == InRepair:
+	case item.State == InRepair:
 		return business.ItemInRepair
-	case l.Repair:
+	case item.Repair:
 		return business.RepairOut
-	case s.IsMe(l.View.Custody.GetOutside().GetReleasedBy()):
+	case s.IsMe(item.row.View.Custody.GetOutside().GetReleasedBy()):
 		return business.ItemReleased
-	case l.State == Out:
+	case item.State == Out:
 		return business.ItemOut
-	case l.State == Borrowed:
+	case item.State == Borrowed:
 		return business.ItemBorrowed
-	case len(l.View.Within) > 0 && s.Holds(l.View):
+	case len(item.row.View.Within) > 0 && s.Holds(item.row.View):
 		return business.ItemSet
-	case l.State == InStock:
+	case item.State == InStock:
 		return business.ItemInStock
 	}
 	return business.ItemGone

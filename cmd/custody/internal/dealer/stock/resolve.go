@@ -114,7 +114,7 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 	var choices []string
 	for _, row := range rows {
 		choices = append(choices,
-			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status)))
+			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status())))
 	}
 	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
 }

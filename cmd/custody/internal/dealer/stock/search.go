@@ -32,17 +32,17 @@ func newSearch(text string, inTrades bool) *book.Search {
 	return s
 }
 
-func textOf(l *Item) string {
-	texts := []string{l.Stock, l.Name, l.Stone, l.Report, l.Keywords, l.Price.String(), l.Customer, l.Standing()}
+func textOf(item *Item) string {
+	texts := []string{item.Stock, item.Name, item.Description, item.Report, item.row.Keywords, item.Price.String(), item.Customer, item.Standing()}
 	var details map[string]string
-	if len(l.Details) > len("{}") && json.Unmarshal([]byte(l.Details), &details) == nil {
+	if len(item.Details) > len("{}") && json.Unmarshal([]byte(item.Details), &details) == nil {
 		texts = append(texts, slices.Sorted(maps.Values(details))...)
 	}
-	for word := range strings.FieldsSeq(business.Fold(l.Name)) {
+	for word := range strings.FieldsSeq(business.Fold(item.Name)) {
 		texts = append(texts, otherNames[word])
 	}
-	if l.Goods != nil {
-		goods := CorrectedGoods(&l.Row)
+	if item.row.Goods != nil {
+		goods := item.Goods.ItemRegister
 		texts = append(texts, otherAlloyName(goods))
 		for _, line := range goods.Bill {
 			texts = append(texts, words.Of(line.Nature), otherAlloyName(line))

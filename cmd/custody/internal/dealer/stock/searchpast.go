@@ -20,8 +20,8 @@ func (s *Service) addPast(rows []TableRow) error {
 		var summarized []*book.Row
 		var items []ledger.ItemID
 		for _, r := range batch {
-			if r.Cached.At != 0 {
-				summarized, items = append(summarized, &r.Row), append(items, r.ID)
+			if r.row.Cached.At != 0 {
+				summarized, items = append(summarized, &r.row), append(items, r.ID)
 			}
 		}
 		if len(items) == 0 {

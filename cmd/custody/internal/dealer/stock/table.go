@@ -23,7 +23,7 @@ const (
 	Metal       GoodsKind = "metal"  // bars, grain and findings
 )
 
-func kindOf(g *custodyv1.ItemRegister) GoodsKind {
+func kindOf(g Goods) GoodsKind {
 	switch {
 	case g.GetForm() == custodyv1.Form_FORM_PIECE:
 		return Jewelry
@@ -48,7 +48,7 @@ var orders = map[string]book.Order{
 	"number": book.ByNumber, "goods": book.ByGoods, "weight": book.ByWeight, "supplier": book.BySupplier, "price": book.ByPrice,
 }
 
-// TableRow is a line with what the table shows beside it.
+// TableRow is an item with what the table shows beside it.
 type TableRow struct {
 	*Item
 	Kind     GoodsKind
@@ -71,15 +71,7 @@ func (r TableRow) Weight(tag telling.Tag) string {
 	case r.Kind == LooseStones:
 		return parse.FormatCarats(r.Mass) + " ct"
 	}
-	return tag.Weight(r.correctedMass(), custodyv1.Material_MATERIAL_METAL, 1)
-}
-
-// correctedMass returns Mass as the book corrects it.
-func (r TableRow) correctedMass() uint64 {
-	if r.Item == nil || r.Figures == nil {
-		return r.Mass
-	}
-	return CorrectedGoods(&r.Row).GetMass().GetMicrograms()
+	return tag.Weight(r.Mass, custodyv1.Material_MATERIAL_METAL, 1)
 }
 
 // Table is a page of the stock table.
@@ -93,7 +85,7 @@ type Table struct {
 	Suppliers  []string // of the whole stock, sorted
 }
 
-// Table answers a query from the book's copy. Its lines are not brief.
+// Table answers a query from the book's copy. Its items are not brief.
 func (s *Service) Table(q TableQuery) (*Table, error) {
 	f, err := s.find(q, needTable)
 	if err != nil {
@@ -102,9 +94,9 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 	t := total(f.Sums, f.added)
 	slices.Sort(f.Suppliers)
 	t.Suppliers = slices.DeleteFunc(slices.Compact(f.Suppliers), func(name string) bool { return name == "" })
-	lines, err := s.lines(f, false)
+	items, err := s.itemsOfHits(f, false)
 	if err == nil {
-		t.Rows, err = s.tableRows(lines, true)
+		t.Rows, err = s.tableRows(items, true)
 	}
 	return t, err
 }
@@ -113,7 +105,7 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 // and a lot that only a part was bought from was never the business's.
 func (r TableRow) soldWhole() bool {
 	sold := slices.ContainsFunc(r.trades, func(t *book.Trade) bool { return !t.Purchase })
-	return sold && r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.View.GetWithin()) == 0
+	return sold && r.row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.row.View.GetWithin()) == 0
 }
 
 // total adds up weights and prices. Customers' repairs are in no sum.
@@ -147,7 +139,7 @@ func total(stored []book.Sums, rows []TableRow) *Table {
 			t.Unpriced++
 		}
 		if !r.Repair {
-			weigh(r.Kind, r.correctedMass(), r.Micrograms, int(1-min(r.Mass, 1)))
+			weigh(r.Kind, r.Mass, r.Micrograms, int(1-min(r.Mass, 1)))
 		}
 	}
 	t.Prices = prices.Texts()

@@ -10,11 +10,11 @@ const unitSample = 200
 
 // MetalUnit returns the unit in which most of the first goods on the shelf were evidently weighed.
 func (s *Service) MetalUnit() format.MetalUnit {
-	lines, _ := s.Matching(Query{State: InStock, Limit: unitSample}) // a failure leaves grams
+	items, _ := s.Matching(Query{State: InStock, Limit: unitSample}) // a failure leaves grams
 	lead := 0
-	for _, l := range lines {
-		switch mass := l.Goods.GetMass().GetMicrograms(); {
-		case mass == 0 || kindOf(l.Goods) == LooseStones:
+	for _, item := range items {
+		switch mass := item.Goods.GetMass().GetMicrograms(); {
+		case mass == 0 || kindOf(item.Goods) == LooseStones:
 		case telling.TroyWeight(mass) != "":
 			lead++
 		default:

@@ -62,7 +62,7 @@ func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
 }
 
 // MarkWaitingSales sets SaleWaits and SoldTo on memo goods that the business has sold to a customer.
-func (s *Service) MarkWaitingSales(lines ...*Item) error {
+func (s *Service) MarkWaitingSales(items ...*Item) error {
 	sales, err := s.waitingSales()
 	if err != nil {
 		return err
@@ -73,10 +73,10 @@ func (s *Service) MarkWaitingSales(lines ...*Item) error {
 			customers[sale.Item] = append(customers[sale.Item], sale.Customer)
 		}
 	}
-	for _, l := range lines {
-		if names := customers[l.ID]; names != nil {
-			l.SaleWaits = true
-			l.SoldTo = strings.Join(names, " and ")
+	for _, item := range items {
+		if names := customers[item.ID]; names != nil {
+			item.SaleWaits = true
+			item.SoldTo = strings.Join(names, " and ")
 		}
 	}
 	return nil

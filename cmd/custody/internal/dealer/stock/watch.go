@@ -108,3 +108,6 @@ func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
 	}
 	return w.Goods(summary.Of(item)), nil
 }
+
+// Summary is like Goods for an item's summary. It judges a country that the book has corrected too.
+func (w Watch) Summary(s *Summary) string { return w.Goods(s.stated) }

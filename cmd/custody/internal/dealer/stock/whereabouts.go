@@ -1,59 +1,221 @@
 package stock
 
 import (
-	"cmp"
-	"fmt"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// whereReleased says what became of goods that the business has given up to a non-member.
-func (n Builder) whereReleased(l *Item) string {
-	switch o := l.Outgoing; {
-	case o != nil && o.Purpose == book.ForReturn:
-		return "returned to " + cmp.Or(o.To, "its vendor")
-	case o != nil && o.Purpose == book.ForScrap:
-		return "sent as scrap to " + cmp.Or(o.To, "a refiner")
-	}
-	repairs, _ := n.repaired() // the status holds without it
-	if p, found := repairs.ByPart[l.ID]; found {
-		return "used in a repair of " + n.ItemName(p.Piece) + " for " + n.CustomerOf(p.Piece)
-	}
-	return "sold to " + n.CustomerOf(l.ID)
+// lapsedShown is how long a sender is reminded of an offer that nobody answered.
+const lapsedShown = 7 * 24 * time.Hour
+
+// whereabouts has the details behind an item's State. Item.Status words them.
+type whereabouts struct {
+	place place
+	party ledger.PartyID  // the member that the place is about
+	name  string          // the customer or non-member that the place is about, if the book has a name
+	piece string          // the label of the piece that the goods went into
+	term  *custodyv1.Term // under which the goods are lent or borrowed, or nil
+	back  time.Time       // when a non-member has promised the goods back, or zero
+
+	offers        []offerStage
+	movedTo       string // the business on this computer that has taken the stock over
+	showsCustomer bool   // the status begins with a sale of memo goods that waits in the book
 }
 
-// addOutwork names the non-member who has a line's goods, and sets their due date.
-func (n Builder) addOutwork(l *Item) (with string) {
-	var o business.Outwork
-	if found, _ := n.Book.DecodeNote(book.Outwork, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
-		return "another business"
-	}
-	if !o.Due.IsZero() {
-		l.Due, l.Late = o.Due, o.Due.Before(n.At)
-	}
-	return words.OneLine(o.With)
+// place is where goods are, apart from any open offer.
+type place int
+
+const (
+	unplaced place = iota // see Sketch
+	onHand
+	hereForRepair
+	withNonMember
+	withMember
+	fromMember
+
+	voided
+	usedUp
+	destroyed
+	setInPiece
+	returnedToVendor
+	scrapped
+	usedInRepair
+	soldToCustomer
+	releasedByOther
+	lastSeen
+)
+
+// offerStage is an open offer by or to the business.
+type offerStage struct {
+	*custodyv1.OpenOffer
+	lapsed   bool // nobody answered in time, and the goods never left
+	incoming bool // the business has to answer
+	wasLate  bool // the goods were late even without this offer
 }
 
-// lessQueued returns a line as it stands after its queued sales. It does not change l, which may be shared.
-func (n Builder) lessQueued(l *Item) *Item {
-	if n.queued == nil || l.State != InStock {
-		return l
+// locate sets the fields of an item that say where the goods are.
+func (b *Builder) locate(item *Item) {
+	row := &item.row
+	item.State = InStock
+	item.where.place = onHand
+	if row.Place != book.Gone && b.IsSelfKept() && b.carried() {
+		item.where.movedTo, _ = b.Book.Note(book.CarriedTo, row.ID.String()) // signing reports the error
 	}
-	all, _ := n.queued() // plans and the inbox report the error
-	r, found := all[l.ID]
-	if !found {
-		return l
+	if row.Place == book.Shelf {
+		return
 	}
-	l = new(*l)
-	l.Queued = r.Count
-	l.Status = fmt.Sprintf("in stock, less %d sold and not on the ledger yet", r.Count)
-	if r.Whole {
-		l.State = Gone
-		l.Status = "sold to " + r.Customers + "; not on the ledger yet"
-		l.SaleWaits = true
-		l.SoldTo = r.Customers
+	item.Outgoing, _ = b.Book.OutgoingOf(row.Copy) // the status holds without it
+	if row.Place == book.Busy {
+		b.locateBusy(item)
+	} else {
+		b.locateGone(item)
 	}
-	return l
+	if row.Place == book.Gone {
+		return
+	}
+	for _, offer := range row.View.OpenOffers {
+		if item.State != Waiting {
+			b.addOffer(item, offer)
+		}
+	}
+}
+
+// locateBusy handles goods that the business holds, owns or has lent on.
+func (b *Builder) locateBusy(item *Item) {
+	view, where := item.row.View, &item.where
+	where.term = b.LendingTerm(view)
+	item.Repair = b.IsRepairing(view)
+	switch {
+	case item.Repair && b.Holds(view):
+		item.State = InRepair
+		where.place = hereForRepair
+		where.name = b.CustomerOf(item.ID)
+	case view.Custody.GetOutside() != nil:
+		item.State = Out
+		where.place = withNonMember
+		var outwork business.Outwork
+		found, _ := b.Book.DecodeNote(book.Outwork, item.ID.String(), &outwork) // the status holds without it
+		if found && outwork.With != "" {
+			where.name = words.OneLine(outwork.With)
+			where.back = outwork.Due
+		}
+	case !b.Holds(view):
+		item.State = Out
+		where.place = withMember
+		where.party = wire.PartyID(view.Custody.GetParty())
+	case !b.Owns(view):
+		item.State = Borrowed
+		where.place = fromMember
+		where.party = wire.PartyID(view.GetTitle().GetManagingOwner().GetParty())
+		if last := wire.LastTerm(view); last != nil {
+			where.term = last
+			where.party = wire.PartyID(last.From)
+		}
+	}
+	item.With = where.party
+	item.Due = where.back
+	if until := where.term.GetUntilMs(); until != 0 {
+		item.Due = time.UnixMilli(int64(until))
+	}
+	item.Late = !item.Due.IsZero() && item.Due.Before(b.At)
+}
+
+// locateGone handles goods that the business no longer has, or is only offered.
+func (b *Builder) locateGone(item *Item) {
+	view, where := item.row.View, &item.where
+	item.State = Gone
+	item.With = wire.PartyID(view.GetCustody().GetParty())
+	switch {
+	case view.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID:
+		where.place = voided
+	case view.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+		where.place = usedUp
+	case view.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE:
+		where.place = destroyed
+	case len(view.Within) > 0:
+		where.place = setInPiece
+		where.piece = b.ItemName(wire.ItemID(view.Within))
+	case b.IsMe(view.Custody.GetOutside().GetReleasedBy()):
+		b.locateReleased(item)
+	case view.Custody.GetOutside() != nil:
+		where.place = releasedByOther
+	default:
+		where.place = lastSeen
+		where.party = item.With
+	}
+}
+
+// locateReleased handles goods that the business has given up to a non-member.
+func (b *Builder) locateReleased(item *Item) {
+	where, outgoing := &item.where, item.Outgoing
+	repairs, _ := b.repaired() // the status holds without them
+	switch repair, isRepairPart := repairs.ByPart[item.ID]; {
+	case outgoing != nil && outgoing.Purpose == book.ForReturn:
+		where.place = returnedToVendor
+		where.name = outgoing.To
+	case outgoing != nil && outgoing.Purpose == book.ForScrap:
+		where.place = scrapped
+		where.name = outgoing.To
+	case isRepairPart:
+		where.place = usedInRepair
+		where.piece = b.ItemName(repair.Piece)
+		where.name = b.CustomerOf(repair.Piece)
+	default:
+		where.place = soldToCustomer
+		where.name = b.CustomerOf(item.ID)
+	}
+}
+
+// addOffer changes an item's state by an open offer, if the business has made that offer or has to answer it.
+func (b *Builder) addOffer(item *Item, offer *custodyv1.OpenOffer) {
+	due := time.UnixMilli(int64(offer.ExpiresAtMs))
+	isOverdue := offer.Expired || due.Before(b.At)
+	stage := offerStage{
+		OpenOffer: offer,
+		lapsed:    isOverdue && !offer.GoodsLeft,
+		incoming:  b.IsMe(offer.To) && !offer.Declined,
+		wasLate:   item.Late,
+	}
+	switch {
+	case stage.lapsed: // it binds nobody, so it only reminds its sender
+		if b.IsMe(offer.From) && b.At.Sub(due) < lapsedShown {
+			item.Late = true
+			item.where.offers = append(item.where.offers, stage)
+		}
+		return
+	case stage.incoming:
+		item.State = Waiting
+		item.With = wire.PartyID(offer.From)
+		item.IsPurchase = wire.MovesTitle(offer.Mode)
+	case b.IsMe(offer.From):
+		item.State = Sent
+		item.With = wire.PartyID(offer.To)
+	default:
+		return
+	}
+	item.where.offers = append(item.where.offers, stage)
+	copy(item.Offer[:], offer.EventId)
+	item.Due = due
+	item.Late = item.Late || isOverdue
+}
+
+// subtractQueuedSales makes an item stand as it will once its queued sales are recorded.
+func (b *Builder) subtractQueuedSales(item *Item) {
+	if b.queued == nil || item.State != InStock {
+		return
+	}
+	all, _ := b.queued() // plans and the inbox report the error
+	reserved := all[item.ID]
+	item.Queued = reserved.Count
+	if reserved.Whole {
+		item.State = Gone
+		item.SaleWaits = true
+		item.SoldTo = reserved.Customers
+	}
 }

@@ -33,7 +33,7 @@ type Copy struct {
 	Entry      uint64 // the last one on the item
 	Place      Place
 	Contested  bool   // it, or a stone set in it
-	Stone      string // in a dealer's words
+	Stone      string // the description of any goods, such as "round diamond 1.01 ct G VS1"
 	Report     string // "GIA 2141438171"; several with ", " between
 	Keywords   string // what else it can be found by
 	Micrograms uint64 // 0 for what is not sold by the carat
@@ -51,8 +51,6 @@ type Row struct {
 	Cached     Cached
 	// ShortSpecs is what a list shows of a brief row in place of Stone, if that differs.
 	ShortSpecs string
-	// Figures are those of the item and of all that is set in it. The book leaves them to its caller.
-	Figures []Figure `json:"-"`
 }
 
 // Selection chooses rows.

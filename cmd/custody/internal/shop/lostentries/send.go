@@ -76,18 +76,18 @@ func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
 	var fits bool
 	switch offer, _ := p.Body().(*custodyv1.Offer); {
 	case offer == nil: // a withdrawal
-		fits = len(goods.View.OpenOffers) > 0
+		fits = len(goods.Raw().View.OpenOffers) > 0
 	case shipping.CheckPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == stock.Out && shipping.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
+		fits = goods.State == stock.Out && shipping.OtherSide(offer.Mode, goods.Raw().View) == wire.PartyID(offer.To)
 	case goods.State == stock.Borrowed || goods.State == stock.InRepair:
 		fits = !wire.MovesTitle(offer.Mode)
 	default:
 		fits = goods.State == stock.InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if !fits {
-		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status)
+		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status())
 	}
 	return nil
 }

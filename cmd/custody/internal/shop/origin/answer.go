@@ -447,7 +447,7 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 			return errStockChanged
 		}
 		p := planning.NewPlan(st.body())
-		p.Goods = &stock.Item{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
+		p.Goods = stock.Sketch(st.Stock, &book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}})
 		p.Item = st.Item
 		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
 		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {

@@ -121,7 +121,7 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 
 // noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
 func (s *Documents) noteIfStranger(ctx context.Context, p *planning.Plan, kind custodyv1.DocumentKind) {
-	view := p.Goods.View
+	view := p.Goods.Raw().View
 	if len(view.GetWithin()) > 0 {
 		piece, err := s.core.Records.FetchWhole(ctx, p.Item, view)
 		if err != nil {
@@ -192,7 +192,7 @@ func (s *Documents) readCultivation(ctx context.Context, p *planning.Plan, d *Do
 	}
 	d.OriginKind = cmp.Or(kind, d.OriginKind)
 	d.Countries = countries
-	m := p.Goods.View.GetMatter()
+	m := p.Goods.Raw().View.GetMatter()
 	if m == nil || d.OriginKind != 0 || countries == "" || d.Part != (ledger.ItemID{}) {
 		return nil
 	}
@@ -263,13 +263,13 @@ func (s *Documents) describeDocument(p *planning.Plan, d Document, body *custody
 
 // fileOnPiece moves a document about a set item to the outermost piece around it, whose later owners then see it.
 func (s *Documents) fileOnPiece(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
-	if len(p.Goods.View.GetWithin()) == 0 {
+	if len(p.Goods.Raw().View.GetWithin()) == 0 {
 		return nil
 	}
 	if possible, err := s.core.OnVersion3(ctx); !possible {
 		return err
 	}
-	piece, err := s.core.Records.FetchWhole(ctx, p.Item, p.Goods.View)
+	piece, err := s.core.Records.FetchWhole(ctx, p.Item, p.Goods.Raw().View)
 	if err != nil || piece.ID == p.Item {
 		return err
 	}
@@ -357,7 +357,7 @@ const WithdrawnLate fault.Code = "withdrawn-late"
 func (s *Documents) findFiling(ctx context.Context, p *planning.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
 	for _, f := range s.filingsAbout(ctx, p.Record()) {
 		if f.ID == filing {
-			return wire.ItemID(f.Item), p.Goods.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+			return wire.ItemID(f.Item), p.Goods.Raw().View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
 		}
 	}
 	if g, _ := records.Entries(ctx, s.core.Client, p.Item); g != nil {

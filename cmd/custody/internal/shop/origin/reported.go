@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -23,7 +23,7 @@ type ReportedOrigin struct {
 }
 
 // ReportedOrigins returns those of an item and of what is set in it.
-func ReportedOrigins(item ledger.ItemID, found *records.Summary) (all []ReportedOrigin) {
+func ReportedOrigins(item ledger.ItemID, found *stock.Summary) (all []ReportedOrigin) {
 	for i, part := range found.Parts {
 		at := slices.IndexFunc(part.Origins, func(o summary.Origin) bool { return o.Recorded != nil })
 		if at < 0 {

@@ -143,7 +143,7 @@ func (s *Documents) filingsFor(ctx context.Context, t stock.Target, file []byte)
 			return nil, err
 		}
 		all = s.filingsAbout(ctx, p.Record())
-		if !p.Goods.View.GetConfidential() {
+		if !p.Goods.Raw().View.GetConfidential() {
 			return all, nil
 		}
 		copies, err := s.core.Client.Copies(ctx) // the history lacks those of earlier owners

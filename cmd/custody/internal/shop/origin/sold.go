@@ -312,12 +312,12 @@ func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *c
 		return true
 	}
 	isAnswer := body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-	onLot := subject == told.Registered && body.Part == nil && len(p.Goods.View.GetWithin()) == 0
+	onLot := subject == told.Registered && body.Part == nil && len(p.Goods.Raw().View.GetWithin()) == 0
 	finds := slices.ContainsFunc(p.Warnings, func(w business.Warning) bool { return w.Code == ContraryFinding })
 	switch {
 	case isAnswer && onLot:
 		p.Note("It counts for " + told.String() + " too. Their owners are told.")
-	case finds && s.core.Owns(p.Goods.View):
+	case finds && s.core.Owns(p.Goods.Raw().View):
 		p.Note("Unless somebody else has owned these goods, the warning also goes on " + told.String() + ". Their owners are told.")
 	case provenance.Stated(body) != rules.Source{}:
 		p.Note("What it names also counts in the screening of " + told.String() + ". To give them an origin, record the supplier's answer.")

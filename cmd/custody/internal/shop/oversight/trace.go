@@ -102,7 +102,7 @@ func (s *Service) traced(
 		whole = own[wire.ItemID(t.Piece)]
 	}
 	if piece, found := s.core.Unrecorded.RepairedWith(id); found && whole != nil && whole.State == stock.Gone {
-		r.Where = whole.Status
+		r.Where = whole.Status()
 		whole, _ = s.core.Stock.Item(piece) // the trace holds without the name
 	}
 	if t.BehindMelt {

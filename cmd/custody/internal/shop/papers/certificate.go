@@ -15,10 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // CertificateRequest asks for the page that a customer gets with a piece.
@@ -40,9 +38,9 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	d := certificate.Details{
 		Ledger: s.book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
 		Name: link.piece, Layer: layerOf(link.line), StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
-		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.record.Summary,
+		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.claim.Summary,
 	}
-	soldAt, err := s.addSale(&d, link.goods)
+	soldAt, err := s.addSale(&d, link.line)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -57,10 +55,10 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
 		warnings = append(warnings, business.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
 	}
-	if link.claim.Summary != d.Summary {
-		d.Summary = link.claim.Summary
-	} else if err := s.unseal(d.Summary, link.line.Summary.Places, link.goods); err != nil {
-		return nil, nil, err
+	if link.claim.isOwnRecord {
+		if err := link.line.Unseal(d.Summary); err != nil {
+			return nil, nil, err
+		}
 	}
 	var gems []string
 	d.Summary, gems = link.claim.gems.Summary(d.Summary)
@@ -95,43 +93,21 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 func layerOf(l *stock.Item) telling.Layer { return format.LayerIn(l.Name + "\n" + l.Details) }
 
 // addSale adds the book's day of the sale to a customer, and returns when that sale was recorded; 0 if there is none.
-func (s *Service) addSale(d *certificate.Details, goods *records.Record) (recordedAt uint64, err error) {
-	since := goods.View.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex()
-	at := slices.IndexFunc(goods.History, func(e client.Entry) bool { return e.Index == since })
-	if at < 0 {
+func (s *Service) addSale(d *certificate.Details, item *stock.Item) (recordedAt uint64, err error) {
+	event, recordedAt := item.SaleToNonMember()
+	if recordedAt == 0 {
 		return 0, nil
 	}
-	sales, err := s.book.TradesOf(goods.ID, book.CustomerSales)
+	sales, err := s.book.TradesOf(item.ID, book.CustomerSales)
+	if err != nil {
+		return 0, err
+	}
 	for _, sale := range sales {
-		if sale.Event == goods.History[at].Event.ID {
+		if sale.Event == event {
 			d.SoldOn = format.Locale(d.Country).Day(sale.At)
 		}
 	}
-	return goods.History[at].RecordedAt, err
-}
-
-// unseal adds the descriptions and numbers that were kept off the ledger.
-func (s *Service) unseal(found *summary.Summary, places []records.PartPlace, whole *records.Record) error {
-	for open := []*records.Record{whole}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
-		f := open[0]
-		if sealed, err := s.core.Records.IsDiscreet(f.ID); err != nil {
-			return err
-		} else if !sealed {
-			continue
-		}
-		var numbers []rules.OutsideID
-		for _, id := range f.Goods.OutsideIds {
-			numbers = append(numbers, rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
-		}
-		if f == whole {
-			found.Numbers = numbers
-		}
-		if at := slices.Index(places, records.PartPlace{Item: f.ID}); at >= 0 && len(places) == len(found.Parts) && !found.Parts[at].Unlisted {
-			found.Parts[at].Description = f.Goods.Description
-			found.Parts[at].Numbers = numbers
-		}
-	}
-	return nil
+	return recordedAt, nil
 }
 
 // labelsMax is fifty sheets; browsers are slow to print more.
@@ -163,22 +139,17 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
-	corrections, err := s.core.Unrecorded.BookCorrections()
-	if err != nil {
-		return nil, nil, err
-	}
-	answers, err := s.core.Unrecorded.ContraryAnswers()
-	if err != nil {
-		return nil, nil, err
-	}
 	labels := make([]certificate.Label, len(lines))
 	ids := make([]ledger.ItemID, len(lines))
 	public := map[ledger.ItemID]summary.Concerns{}
 	for i, l := range lines {
 		ids[i] = l.ID
 		public[l.ID] = l.Concerns
-		labels[i] = certificate.Label{StockNumber: l.Stock, Name: s.paperTitle(l), Report: l.Report, Notice: s.notice()}
-		bookKnowsBetter := corrections[l.ID] != nil || answers[l.ID] != nil
+		labels[i] = certificate.Label{StockNumber: l.Stock, Name: paperTitle(l), Report: l.Report, Notice: s.notice()}
+		bookKnowsBetter, err := s.core.Stock.KnowsBetter(l.ID)
+		if err != nil {
+			return nil, nil, err
+		}
 		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" || bookKnowsBetter { // a link would mislead
 			continue
 		}

@@ -262,7 +262,7 @@ func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
 	}
 	slices.SortFunc(lines, stock.ByNumber)
 	for _, l := range lines {
-		if l.Place == book.Shelf || s.core.Owns(l.View) {
+		if l.Raw().Place == book.Shelf || s.core.Owns(l.Raw().View) {
 			ids = append(ids, l.ID)
 		}
 	}
@@ -438,9 +438,9 @@ func (s *Service) addOwnWord(
 		if err := finder.addMembers(ctx, own, b, describe); err != nil {
 			return nil, err
 		}
-		paperName := stock.PaperNamer(s.core.Stock)
+		builder := s.core.Stock.Builder()
 		for _, row := range rows {
-			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(s.declaredName(row, paperName(row)))}
+			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(declaredName(builder.Item(row)))}
 		}
 		for _, lot := range lots {
 			if t := bought[lot]; t.Name != "" && !t.WithMember() {
@@ -458,9 +458,9 @@ func (s *Service) addOwnWord(
 }
 
 // declaredName returns the shop's words for goods and their gems. A gem alone does not name a piece.
-func (s *Service) declaredName(row *book.Row, name string) string {
-	gems := stock.NamedGems(s.core.Stock, row)
-	if name == "" && row.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
+func declaredName(item *stock.Item) string {
+	name, gems := item.PaperName(), item.NamedGems()
+	if name == "" && item.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 		return words.After("jewelry with ", gems)
 	}
 	return words.Join(", ", name, gems)

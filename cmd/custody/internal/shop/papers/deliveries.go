@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -25,6 +26,8 @@ const NameNotPrinted fault.Code = "name-not-printed"
 type claim struct {
 	*summary.Summary
 	caveats []string // the concerns and treatments of the other deliveries
+	// isOwnRecord means that Summary is that of the item itself, with nothing taken out for other deliveries.
+	isOwnRecord bool
 	// reduced means that the item's own record says more than holds for all of them.
 	reduced bool
 	// linkable means that it does not, and that no later answer of a supplier can add an origin.
@@ -40,32 +43,21 @@ type claim struct {
 	gemsDiffer bool
 }
 
+type knownSummaries = map[ledger.ItemID]*stock.Summary
+
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
-// They get the book's corrections and contrary answers.
 func (s *Service) claimOf(
-	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
 ) (claim, error) {
-	corrections, err := s.core.Unrecorded.BookCorrections()
-	if err != nil {
-		return claim{}, err
-	}
-	answers, err := s.core.Unrecorded.ContraryAnswers()
-	if err != nil {
-		return claim{}, err
-	}
-	addBook := func(id ledger.ItemID, goods *summary.Summary) {
-		*goods = *goods.WithAnswers(answers[id])
-		unrecorded.ApplyCorrections(goods, corrections[id])
-	}
-	addBook(item, known[item])
-	c, err := s.commonClaim(ctx, x, item, candidates, known, addBook)
+	c, err := s.commonClaim(ctx, x, item, candidates, known)
+	c.isOwnRecord = c.Summary == known[item].Summary
 	c.mixed = !c.linkable
 	if known[item].Concerns.Has(summary.AnswerUnrecorded) {
 		c.contradicted = true
 		c.linkable = false
 	}
-	c.caveats = append(c.caveats, correctionTexts("seller", known[item], corrections[item])...)
-	c.corrected = corrections[item] != nil
+	c.caveats = append(c.caveats, correctionTexts(known[item])...)
+	c.corrected = len(known[item].Corrections) > 0
 	if slices.ContainsFunc(c.Parts, func(p summary.Part) bool { return p.Matter.Species == "other" }) {
 		c.gems, c.gemsDiffer = s.commonGems(item, candidates)
 	}
@@ -75,7 +67,7 @@ func (s *Service) claimOf(
 func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (names format.GemNames, differ bool) {
 	of := func(id ledger.ItemID) format.GemNames {
 		if l, err := s.core.Stock.Item(id); err == nil {
-			return s.core.Stock.GemNames(l.Copy)
+			return l.GemNames()
 		}
 		return nil
 	}
@@ -87,10 +79,9 @@ func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (na
 }
 
 func (s *Service) commonClaim(
-	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
-	addBook func(ledger.ItemID, *summary.Summary),
+	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
 ) (claim, error) {
-	own := known[item]
+	own := known[item].Summary
 	c := claim{Summary: own, linkable: true}
 	samples, complete, err := x.Samples(item, candidates)
 	if err != nil || complete && samples == nil {
@@ -109,22 +100,24 @@ func (s *Service) commonClaim(
 		if err != nil {
 			return c, err
 		}
-		addBook(id, registered)
-		all = append(all, registered)
+		delivery, err := s.core.Stock.SummaryOf(id, registered)
+		if err != nil {
+			return c, err
+		}
+		all = append(all, delivery.Summary)
 	}
 	c.Summary = retail.Common(c.Summary, all...)
 	for _, id := range samples {
 		if known[id] == nil {
-			record, err := s.core.Records.FreshSummary(ctx, nil, id)
+			known[id], _, err = s.core.Stock.TodaysSummary(ctx, id)
 			if err != nil {
 				return c, err
 			}
-			known[id] = record.Summary
 		}
-		addBook(id, known[id])
-		c.Summary = retail.Common(c.Summary, known[id])
-		all = append(all, known[id])
-		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(known[id]))
+		sample := known[id].Summary
+		c.Summary = retail.Common(c.Summary, sample)
+		all = append(all, sample)
+		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(sample))
 	}
 	told := telling.Sentences(telling.ConcernsOf(own).Adverse())
 	for _, one := range append(all, own) {
@@ -169,7 +162,7 @@ func paperTrail(s *summary.Summary) []string {
 }
 
 // claimOfPiece is claimOf for one item. If it was named by its stock number, any piece on that shelf may be meant.
-func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *summary.Summary, number string) (claim, error) {
+func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *stock.Summary, number string) (claim, error) {
 	x, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return claim{}, err
@@ -182,7 +175,7 @@ func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *sum
 	if shelf != nil {
 		candidates = x.OnShelf(shelf)
 	}
-	return s.claimOf(ctx, x, item, candidates, summary.Known{item: own})
+	return s.claimOf(ctx, x, item, candidates, knownSummaries{item: own})
 }
 
 func (s *Service) unknownDelivery(item ledger.ItemID) error {
@@ -210,17 +203,16 @@ func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omit
 	if err != nil {
 		return nil, err
 	}
-	known := summary.Known{}
+	known := knownSummaries{}
 	for _, item := range items {
 		candidates := x.OfPiece(item)
 		if len(candidates) < 2 {
 			continue
 		}
-		record, err := s.core.Records.FreshSummary(ctx, nil, item)
+		known[item], _, err = s.core.Stock.TodaysSummary(ctx, item)
 		if err != nil {
 			return nil, err
 		}
-		known[item] = record.Summary
 		c, err := s.claimOf(ctx, x, item, candidates, known)
 		if err != nil {
 			return nil, err
@@ -238,4 +230,12 @@ func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omit
 		}
 	}
 	return omitted, nil
+}
+
+// correctionTexts words the book's corrections of goods for a seller's paper.
+func correctionTexts(goods *stock.Summary) (texts []string) {
+	for _, c := range goods.Corrections {
+		texts = append(texts, declaration.CorrectionText("seller", goods.Summary, c))
+	}
+	return texts
 }

@@ -8,17 +8,12 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -47,47 +42,15 @@ func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lin
 		return nil, err
 	}
 	t.format.Workbook = workbook
-	if slices.ContainsFunc(lines, func(l *stock.Item) bool { return format.IsJewelryOrMetal(l.Goods) }) {
+	if slices.ContainsFunc(lines, func(l *stock.Item) bool { return format.IsJewelryOrMetal(l.Goods.ItemRegister) }) {
 		t.jewelry = format.GoodsFacts
 	}
 	for _, l := range lines {
-		goods, err := s.withSetParts(l.Goods, l.View)
-		if err == nil {
-			err = t.add(l, goods)
-		}
-		if err != nil {
+		if err := t.add(l); err != nil {
 			return nil, fmt.Errorf("item %s in the private book: %w", l.ID, err)
 		}
 	}
 	return t, nil
-}
-
-// withSetParts returns a piece's goods with the items set in it as lines of its bill.
-// The bill is incomplete if the book lacks one of them.
-func (s *Service) withSetParts(goods *custodyv1.ItemRegister, view *custodyv1.ItemView) (*custodyv1.ItemRegister, error) {
-	var children []ledger.ItemID
-	for _, child := range view.GetMatter().GetChildren() {
-		children = append(children, wire.ItemID(child))
-	}
-	if children == nil {
-		return goods, nil
-	}
-	rows, err := s.book.Rows(book.WithID(children...))
-	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(children, a.ID) - slices.Index(children, b.ID) })
-	goods = proto.CloneOf(goods)
-	goods.BillIncomplete = goods.BillIncomplete || len(rows) < len(children)
-	for _, row := range rows {
-		if g := row.Goods; g.Form == custodyv1.Form_FORM_PIECE {
-			goods.Bill = append(goods.Bill, g.Bill...)
-			goods.BillIncomplete = goods.BillIncomplete || g.BillIncomplete || len(row.View.GetMatter().GetChildren()) > 0
-		} else {
-			goods.Bill = append(goods.Bill, &custodyv1.BillLine{
-				Material: g.Material, Form: g.Form, Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count,
-				Description: g.Description, Composition: g.Composition, Treatments: g.Treatments, Origin: g.Origin,
-			})
-		}
-	}
-	return goods, err
 }
 
 // afterFacts are the columns between the goods and the details, as add fills them.
@@ -96,19 +59,16 @@ var afterFacts = []sheet.Column{
 	{Header: "customer"}, {Header: "registered on"}, {Header: "ledger state"}, {Header: "held by"}, {Header: "owned by"}, {Header: "due on"}, {Header: "ledger item"},
 }
 
-func (t *Export) add(item *stock.Item, goods *custodyv1.ItemRegister) (err error) {
-	id, view := item.ID, item.View
+func (t *Export) add(item *stock.Item) (err error) {
+	id, custody := item.ID, item.Custody()
+	goods := item.GoodsWithSetItems().ItemRegister
 	row := []string{item.Stock, item.Name}
 	for _, fact := range format.Facts {
 		row = append(row, fact.Of(goods))
 	}
-	var until uint64
-	if len(view.Terms) > 0 {
-		until = view.Terms[len(view.Terms)-1].UntilMs
-	}
-	row = append(append(row, priceCells(item.Price)...), item.Customer, exportDay(view.RegisteredAtMs),
-		strings.TrimPrefix(format.NewItemReport(view, goods).StateText(), ", "),
-		t.who(view.Custody), t.who(view.GetTitle().GetManagingOwner()), exportDay(until), id.String())
+	row = append(row, priceCells(item.Price)...)
+	row = append(row, item.Customer, exportDay(custody.RegisteredAtMs), item.LedgerState(),
+		t.who(custody.Holder), t.who(custody.Owner), exportDay(custody.DueBackMs), id.String())
 	for _, fact := range t.jewelry {
 		row = append(row, fact.Of(goods))
 	}

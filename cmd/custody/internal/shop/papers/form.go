@@ -41,7 +41,7 @@ type summaryFormFiller struct {
 // SummaryFormFiller is FormFiller for goods whose entries are confidential. Its forms use ctx too.
 func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
 	c, b := s.core.Client, s.book
-	r, err := s.core.Records.FreshSummary(ctx, nil, item)
+	known, ledgerSize, err := s.core.Stock.TodaysSummary(ctx, item)
 	if err := cmp.Or(err, s.checkDeliveries(item)); err != nil {
 		return nil, err
 	}
@@ -49,16 +49,12 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
-	answers, err := s.core.Unrecorded.ContraryAnswers()
-	if err != nil {
-		return nil, err
-	}
-	goods := paper.Goods{ID: item, Summary: r.Summary.WithAnswers(answers[item])}
+	goods := paper.Goods{ID: item, Summary: known.Summary}
 	own, businessErr := b.Business()
 	label, labelErr := b.PrivateOf(item)
 	sales, salesErr := b.TradesOf(item, book.CustomerSales)
 	f := &summaryFormFiller{
-		record: paper.Record{Ledger: c.Genesis().Name, Entries: r.Size(), Goods: []paper.Goods{goods}},
+		record: paper.Record{Ledger: c.Genesis().Name, Entries: ledgerSize, Goods: []paper.Goods{goods}},
 		details: paper.Details{
 			Parties: s.partiesOf(now.Item), Self: b.Party, Names: s.core.Names(), StockNumbers: map[ledger.ItemID]string{item: label.Stock},
 			Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
@@ -70,7 +66,7 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 		},
 	}
 	for _, sale := range sales {
-		if r.Summary.SoldOutside() && sale.TakenBack.IsZero() {
+		if known.SoldOutside() && sale.TakenBack.IsZero() {
 			f.details.Customer = sale.Name
 			f.details.Invoice = sale.Invoice
 		}

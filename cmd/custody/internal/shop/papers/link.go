@@ -2,7 +2,6 @@ package papers
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -21,12 +19,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Default lifetimes of links, in days.
@@ -77,11 +72,11 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 	if !link.claim.linkable {
 		return SharedLink{}, s.unknownDelivery(item)
 	}
-	if slices.ContainsFunc(s.core.Unrecorded.Figures(item), func(f book.Figure) bool { return unrecorded.Gain(f.Change) <= 0 }) {
+	if slices.ContainsFunc(link.line.Figures, func(f book.Figure) bool { return unrecorded.Gain(f.Change) <= 0 }) {
 		return SharedLink{}, fault.New(LinkOverstates, "", "a link to %s would show the karat or the metal that your book corrects; "+
 			"give a certificate, which has the correction", s.core.ItemName(item))
 	}
-	public := map[ledger.ItemID]summary.Concerns{item: link.record.Summary.Concerns}
+	public := map[ledger.ItemID]summary.Concerns{item: link.summary.Concerns}
 	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: []ledger.ItemID{item}, public: public})
 	return SharedLink{link.url, link.warnings, concerns}, err
 }
@@ -90,7 +85,7 @@ type itemLink struct {
 	url      string // empty unless the claim is linkable
 	claim    claim
 	record   *proof.Summarized
-	goods    *records.Record
+	summary  *stock.Summary
 	line     *stock.Item
 	business book.Business
 	piece    string   // the shop's name for it
@@ -105,16 +100,13 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 	if link, err = s.readLinked(ctx, item); err != nil {
 		return link, err
 	}
-	if err := s.checkOwned(ctx, link.goods); err != nil {
-		return link, err
-	}
 	own, _ := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
 		link.warnings = []business.Warning{
 			{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"},
 		}
 	}
-	if link.claim, err = s.claimOfPiece(ctx, item, link.record.Summary, number); err != nil {
+	if link.claim, err = s.claimOfPiece(ctx, item, link.summary, number); err != nil {
 		return link, err
 	}
 	if name := format.PaperName(link.piece, link.claim.Summary); name != link.piece {
@@ -138,60 +130,6 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 		Item: item, Shop: linkName(link.business.Name), Piece: linkName(link.piece),
 	})
 	return link, err
-}
-
-// readLinked reads what the ledger and the book have on an item today.
-func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link itemLink, err error) {
-	if link.record, err = s.core.Records.FreshSummary(ctx, nil, item); err != nil {
-		return link, err
-	}
-	if link.goods, err = s.core.Records.Fetch(ctx, item, nil, 0); err != nil {
-		return link, err
-	}
-	if link.line, err = s.core.Stock.ItemOf(link.goods); err != nil {
-		return link, err
-	}
-	if link.record.Signed == nil {
-		var p Printout
-		if err := p.addNodeNews(ctx, s.core.Client, link.record.Entries, link.record.Summary); err != nil {
-			return link, err
-		}
-		link.repairs = p.repairs
-	}
-	if link.record.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
-		link.piece = words.OneLine(link.line.Name)
-	}
-	link.business, err = s.book.Business()
-	if err != nil {
-		return link, err
-	}
-	return link, s.core.Stock.AddRecord(link.line, link.record)
-}
-
-// checkOwned refuses goods that the business has a summary of, but has never owned.
-func (s *Service) checkOwned(ctx context.Context, goods *records.Record) error {
-	if len(goods.View.Within) == 0 && s.core.Owns(goods.View) || s.core.IsCustomers(goods.View) {
-		return nil
-	}
-	var owned bool
-	switch _, g, err := proof.UpstreamGraph(ctx, s.core.Client, goods.ID); {
-	case err == nil:
-		mine := func(share rules.Share) bool { return share.Owner.Is(s.book.Party) }
-		owned = slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) })
-	case proof.IsConfidential(err):
-		piece, pieceErr := s.core.Records.FetchWhole(ctx, goods.ID, goods.View)
-		trades, err := s.book.TradesOf(goods.ID, book.AllTrades)
-		if err := cmp.Or(pieceErr, err); err != nil {
-			return err
-		}
-		owned = s.core.Owns(piece.View) || piece.Place == book.Gone || len(trades) > 0 // a former holder gets no summary
-	default:
-		return err
-	}
-	if !owned {
-		return fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(goods.ID))
-	}
-	return nil
 }
 
 // notice returns what the papers of a self-kept ledger have in place of a link, or "".

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -119,15 +118,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if list.Private, err = s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true}); err != nil {
 		return nil, err
 	}
-	summaries := summary.Known{}
-	q := records.SummaryQuery{Found: func(r *proof.Summarized) error {
-		summaries[r.Item] = r.Summary
-		return nil
-	}}
-	for _, l := range lines {
-		q.Goods = append(q.Goods, l.Copy)
-	}
-	omitted, err := s.core.Records.ReadSummaries(ctx, q)
+	summaries, omitted, err := s.core.Stock.TodaysSummaries(ctx, lines)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +162,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if c.corrected && c.linkable && list.LinksEnd != "" {
 			c.caveats = append(c.caveats, "The link still shows what was recorded.")
 		}
-		p := newProductOrigin(l, s.pieceSpecs(l), own.Country, c)
+		p := newProductOrigin(l, l.PieceSpecs(), own.Country, c)
 		p.Text = words.Join(" ", p.Text, s.notice())
 		if len(p.Warnings) > 0 {
 			warned = append(warned, p.SKU)

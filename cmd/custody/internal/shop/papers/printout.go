@@ -6,7 +6,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -86,17 +85,14 @@ func (p *Printout) AddBook(s *Service) error {
 	p.self = b.Party
 	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
-	corrections, err := s.core.Unrecorded.BookCorrections()
-	if err != nil {
-		return err
-	}
-	if err := p.AddAnswers(s); err != nil {
-		return err
-	}
 	var subjects []ledger.ItemID
 	for _, subject := range g.Subjects {
-		unrecorded.ApplyCorrections(p.summaries[subject.ID], corrections[subject.ID])
-		for _, text := range correctionTexts("seller", p.summaries[subject.ID], corrections[subject.ID]) {
+		known, err := s.core.Stock.SummaryOf(subject.ID, p.summaries[subject.ID])
+		if err != nil {
+			return err
+		}
+		p.summaries[subject.ID] = known.Summary
+		for _, text := range correctionTexts(known) {
 			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
 		}
 		subjects = append(subjects, subject.ID)

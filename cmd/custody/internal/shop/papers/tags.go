@@ -5,14 +5,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
-	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // TagsRequest asks for tags of some items or, without any, of the stock that has all words of Search.
@@ -33,7 +29,7 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 	}
 	locale, tags := s.core.Locale(), make([]certificate.Tag, len(lines))
 	for i, l := range lines {
-		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: s.paperTitle(l), Code: parse.TagCode(l.ID)}
+		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: paperTitle(l), Code: parse.TagCode(l.ID)}
 		if r.WithPrice {
 			tags[i].Price = locale.Money(l.Price.String())
 		}
@@ -41,34 +37,10 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 	return tags, err
 }
 
-// paperTitle is Line.What for a paper, which describes one piece of a lot.
-func (s *Service) paperTitle(l *stock.Item) string {
-	l = s.withGoods(l)
-	return words.Join(", ", stock.PaperName(s.core.Stock, &l.Row), s.pieceSpecs(l))
-}
-
-func (s *Service) pieceSpecs(l *stock.Item) string {
-	l = s.withGoods(l)
-	tag := telling.Tag{Scale: true}
-	g := stock.NamedGoods(&l.Row)
-	if g.GetForm() == custodyv1.Form_FORM_PART && g.Count > 1 {
-		lot := summary.Summary{Matter: telling.MatterOf(g)}
-		return tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: g.Description})
-	}
-	if g.GetForm() == custodyv1.Form_FORM_PIECE && g.Count > 1 && len(l.View.GetMatter().GetChildren()) == 0 {
-		return format.PieceSpecs(g, l.Name+"\n"+l.Details, tag)
-	}
-	return s.core.Stock.SpecsIn(l, tag)
-}
-
-// withGoods adds to a brief line what the book has on its goods. If that cannot be read, the line's own words hold.
-func (s *Service) withGoods(l *stock.Item) *stock.Item {
-	if l.Goods == nil {
-		if rows, _ := s.book.Rows(book.WithID(l.ID)); len(rows) == 1 {
-			return &stock.Item{Row: *rows[0]}
-		}
-	}
-	return l
+// paperTitle is stock.Item.What for a paper, which describes one piece of a lot.
+func paperTitle(l *stock.Item) string {
+	l = l.WithGoods()
+	return words.Join(", ", l.PaperName(), l.PieceSpecs())
 }
 
 func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*stock.Item, err error) {

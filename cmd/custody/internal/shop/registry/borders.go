@@ -77,15 +77,15 @@ func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing
 
 // completeCrossing checks that goods may cross, and adds the certificate of rough diamonds.
 func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCross, l *stock.Item, number string) error {
-	reason := records.Blocked(l.View, records.Moving)
-	if !s.core.Holds(l.View) || l.State == stock.Gone {
+	reason := records.Blocked(l.Raw().View, records.Moving)
+	if !s.core.Holds(l.Raw().View) || l.State == stock.Gone {
 		reason = cmp.Or(reason, ledger.NotHolder)
 	}
 	if reason != "" {
-		return s.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
+		return s.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status()})
 	}
 	const kimberley = custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
-	if m := l.View.Matter; body.Certificate != nil || vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
+	if m := l.Raw().View.Matter; body.Certificate != nil || vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
 		return nil
 	}
 	filed, err := s.documentsOn(ctx, l.ID)

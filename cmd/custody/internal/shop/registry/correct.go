@@ -51,7 +51,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 	body.CustomsOrigin = p.Country("customs-origin", c.CustomsOrigin)
 	body.ExportedFrom = p.Country("exported-from", c.ExportedFrom)
 	if c.WithHolder {
-		if body.Holder = p.Goods.View.GetCustody().GetParty(); len(body.Holder) == 0 {
+		if body.Holder = p.Goods.Raw().View.GetCustody().GetParty(); len(body.Holder) == 0 {
 			return nil, fault.New(HolderOutside, "", "the item is with somebody outside the ledger, who cannot countersign")
 		}
 		p.Cosign(ledger.ScopeReceive, wire.PartyID(body.Holder))

@@ -41,7 +41,7 @@ func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade
 	if err := p.CheckLine(d.Line); err != nil {
 		return nil, err
 	}
-	if d.Line == 0 && p.Goods.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
+	if d.Line == 0 && p.Goods.Raw().View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
 		return nil, fault.New(planning.NameThePart, "line",
 			"%s is a piece; say which line is meant, or name the stone that is set in it", p.Goods.Title()).With("item", p.Goods.Label)
 	}
@@ -55,7 +55,7 @@ func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade
 		lasts = "Every later owner sees this. " + fixableUntil
 	}
 	p.Warn(business.Warning{Code: LessValuable, Routine: true, Message: lasts})
-	if p.Record() == nil || !s.core.IsCustomers(p.Goods.View) {
+	if p.Record() == nil || !s.core.IsCustomers(p.Goods.Raw().View) {
 		s.expectOwner(ctx, p)
 	} else if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); fault.CodeOf(err) == account.OldRules {
 		p.Refuse(ledger.NotOwner, fault.New(account.OldRules, "", "%v", err))
@@ -67,13 +67,13 @@ const fixableUntil = "You can fix a mistake only until the goods are sold, used 
 
 // staysFixable reports whether an amendment could still overwrite what a plan records.
 func (s *Service) staysFixable(ctx context.Context, p *planning.Plan) bool {
-	v := p.Goods.View
+	v := p.Goods.Raw().View
 	return v.GetAmendable() && !s.core.IsCustomers(v) && s.core.NeedRules(ctx, ledger.RulesVersion4, "fixing an item") == nil
 }
 
 // onPiece sets a plan's body. For a set item it returns the plan of its piece, which the event must name.
 func (s *Service) onPiece(ctx context.Context, p *planning.Plan, body *custodyv1.Downgrade) (*planning.Plan, error) {
-	if within := p.Goods.View.GetWithin(); len(within) > 0 {
+	if within := p.Goods.Raw().View.GetWithin(); len(within) > 0 {
 		piece, err := s.core.StartPlan(ctx, stock.Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err

@@ -43,7 +43,7 @@ func (s *Service) PlanDetails(ctx context.Context, t stock.Target, d Details) (*
 		return nil, err
 	}
 	body := &custodyv1.Specify{Item: p.Ref(), Mass: d.Mass, Added: added, BillComplete: d.Complete}
-	if body.Lines, err = parseLineDetails(d.Lines, p.Goods.View.GetMatter().GetBill()); err != nil {
+	if body.Lines, err = parseLineDetails(d.Lines, p.Goods.Raw().View.GetMatter().GetBill()); err != nil {
 		return nil, err
 	}
 	p.SetBody(body)
@@ -74,7 +74,7 @@ var smallPiece = lazyregexp.New(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\
 
 // warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
 func warnOfWeights(p *planning.Plan, body *custodyv1.Specify) {
-	m := p.Goods.View.GetMatter()
+	m := p.Goods.Raw().View.GetMatter()
 	pieceMax := uint64(pieceMassMax)
 	if smallPiece.MatchString(p.Goods.Name) {
 		pieceMax = smallPieceMassMax

@@ -105,8 +105,8 @@ type itemFix struct {
 
 // fixItem returns no plans if the book keeps the whole fix.
 func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*planning.Plan, err error) {
-	if !s.mayFix(r.Goods.View) {
-		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Goods.Title(), r.Goods.Status)
+	if !s.mayFix(r.Goods.Raw().View) {
+		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Goods.Title(), r.Goods.Status())
 	}
 	if !f.RecordOnly {
 		if f.Values, err = s.keepKarats(ctx, r, f.Values); err != nil {
@@ -128,7 +128,7 @@ func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plan
 // mayFix reports whether the business owns goods, or has sold them to a customer. A set item is as its piece.
 func (s *Service) mayFix(v *custodyv1.ItemView) bool {
 	if len(v.Within) > 0 {
-		if piece, err := s.core.Stock.Item(wire.ItemID(v.Within)); err == nil && s.mayFix(piece.View) {
+		if piece, err := s.core.Stock.Item(wire.ItemID(v.Within)); err == nil && s.mayFix(piece.Raw().View) {
 			return true
 		}
 	}
@@ -201,7 +201,7 @@ func (s *Service) prefersAmendment(ctx context.Context, x *itemFix, steps []prot
 		_, ok := step.(*custodyv1.Downgrade)
 		return ok
 	})
-	v := x.Goods.View
+	v := x.Goods.Raw().View
 	return downgrades && v.Amendable && len(v.Within) == 0 && records.Blocked(v, records.Altering) == "" &&
 		s.checkRestatable(x.record) == nil && len(x.changes.Upgrades()) == 0 && len(x.lapsing(x.amendment().Keeps)) == 0 &&
 		s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
@@ -235,7 +235,7 @@ func (s *Service) prepare(ctx context.Context, x *itemFix) error {
 }
 
 func (s *Service) fixMildly(ctx context.Context, x *itemFix, steps []proto.Message, lot *Lot) ([]*planning.Plan, error) {
-	v := x.Goods.View
+	v := x.Goods.Raw().View
 	if !s.core.Owns(v) {
 		if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); err != nil {
 			return nil, err
@@ -267,14 +267,14 @@ func (s *Service) checkRestatable(r *record) error {
 	const downgrades = "that stones are not natural, or were treated"
 	l := r.Goods
 	switch {
-	case !s.core.Owns(l.View):
+	case !s.core.Owns(l.Raw().View):
 		return fault.New(NotFixable, "", "%s is sold, so you can only lower its karat, and record %s. For anything else, take it back first", l.Title(), downgrades)
-	case len(l.View.Within) == 0 && l.State != stock.InStock:
-		return fault.New(NotFixable, "", "%s is not on your shelf (%s); get it back, or withdraw the offer, first", l.Title(), l.Status)
-	case !l.View.Amendable && !s.canVoid(r.Record()):
+	case len(l.Raw().View.Within) == 0 && l.State != stock.InStock:
+		return fault.New(NotFixable, "", "%s is not on your shelf (%s); get it back, or withdraw the offer, first", l.Title(), l.Status())
+	case !l.Raw().View.Amendable && !s.canVoid(r.Record()):
 		return fault.New(NotFixable, "", "%s was worked on, or another business has had it, so these values stay. You can fill in what "+
 			"is unknown, weigh it again, lower its karat, and record %s. For anything else, add a document with the right values", l.Title(), downgrades)
-	case !l.Summary.Current:
+	case !l.RawSummary().Current:
 		return fault.New(planning.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", l.Title())
 	}
 	return nil
@@ -286,7 +286,7 @@ func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []
 	if err := s.CheckVoid(x.Goods); err != nil {
 		return nil, fault.New(fault.CodeOf(err), "", "%s: %s; %v", x.Goods.Title(), vote, err)
 	}
-	first := x.Goods.View.Registration
+	first := x.Goods.Raw().View.Registration
 	goods, sealed := proto.CloneOf(x.wanted), ""
 	goods.Acquisition = first.Acquisition
 	goods.Reference = first.Reference
@@ -306,7 +306,7 @@ func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []
 	p.Question = x.Question
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, x.Goods.Stock)
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
-	*p.Change() = planning.Change{Sealed: sealed, Replaces: &planning.Replacement{Event: ledger.EventID(x.Goods.View.CreatedBy), Outputs: 1}}
+	*p.Change() = planning.Change{Sealed: sealed, Replaces: &planning.Replacement{Event: ledger.EventID(x.Goods.Raw().View.CreatedBy), Outputs: 1}}
 	x.SetBody(&custodyv1.ItemVoid{Item: x.Ref(), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
 	x.Say("Take back the registration of", "Took back the registration of")
 	x.warnOfDocuments(func(int) bool { return false })

@@ -46,7 +46,7 @@ func (s *Service) Fixable(ctx context.Context, t stock.Target, addedLines int) (
 			f.names[prefix+name] = f.names[prefix+name] || can
 		}
 	}
-	g, v := r.goods, r.Goods.View
+	g, v := r.goods, r.Goods.Raw().View
 	isOwn := s.core.Owns(v) && len(v.Within) == 0
 	allow(telling.IsStone(g.Material), "", "nature", "treatments")
 	allow(isOwn && g.Mass == nil, "", "weight")

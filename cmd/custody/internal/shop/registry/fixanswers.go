@@ -39,9 +39,9 @@ func (s *Service) refileAnswers(x *itemFix) error {
 	x.refiled = map[uint32]bool{}
 	for _, f := range slices.Backward(filings) {
 		line := f.Attest.BillLine
-		at := slices.Index(x.Goods.Summary.Places, records.PartPlace{Item: x.Item, Line: line})
+		at := slices.Index(x.Goods.RawSummary().Places, records.PartPlace{Item: x.Item, Line: line})
 		if f.Withdrawn || f.Attest.Part != nil || !slices.Contains(lot, wire.ItemID(f.Attest.Item)) || x.refiled[line] ||
-			at < 0 || x.amendment().Keeps(int(line)) || !stillGives(f.Attest, x.Goods.Summary.Parts[at]) {
+			at < 0 || x.amendment().Keeps(int(line)) || !stillGives(f.Attest, x.Goods.RawSummary().Parts[at]) {
 			continue
 		}
 		again := proto.CloneOf(f.Attest)
@@ -83,9 +83,11 @@ func (x *itemFix) leavesNote(lot *Lot) bool {
 	hasOther := func(p summary.Part) bool {
 		return slices.ContainsFunc(p.Documents, func(d summary.Document) bool { return !isAnswer(d) })
 	}
-	s := x.Goods.Summary
+	s := x.Goods.RawSummary()
 	return x.onlyRestamps() && s.LateNews && s.Current && len(lot.Sold) == 0 && !slices.ContainsFunc(s.Parts, hasOther) &&
-		!slices.ContainsFunc(lot.Unsold, func(l *stock.Item) bool { return l.Summary == nil || slices.ContainsFunc(l.Summary.Parts, hasOther) })
+		!slices.ContainsFunc(lot.Unsold, func(l *stock.Item) bool {
+			return l.RawSummary() == nil || slices.ContainsFunc(l.RawSummary().Parts, hasOther)
+		})
 }
 
 // OwnersTold is the code of the remark that the owners of a lot's sold goods see a corrected origin.

@@ -47,7 +47,7 @@ func (r *record) told() *custodyv1.ItemRegister {
 
 // isFrozen reports whether neither an amendment nor a new record can change the goods, now or once they are on the shelf.
 func (s *Service) isFrozen(ctx context.Context, r *record) bool {
-	v := r.Goods.View
+	v := r.Goods.Raw().View
 	if !s.core.Owns(v) || len(v.Within) > 0 {
 		return true
 	}

@@ -46,7 +46,7 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 	sales, err := s.core.Lineage.Trades(book.Sales)
 	return &Lot{
 		Unsold: slices.DeleteFunc(lines, func(l *stock.Item) bool {
-			return l.ID == item || l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.View)
+			return l.ID == item || l.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.Raw().View)
 		}),
 		Sold: slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || !slices.Contains(members, t.Item) }),
 	}, cmp.Or(linesErr, err)
@@ -100,12 +100,12 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		switch sold, _ := s.core.Stock.Item(sale.Item); {
 		case sale.Part > 0:
 			what = "a part of " + what
-		case sold == nil || sold.Goods == nil || sale.Item == r.Item:
-		case hasValues(stock.CorrectedGoods(&sold.Row), right, f.Values):
+		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
+		case hasValues(sold.Goods.ItemRegister, right, f.Values):
 			continue
-		case s.core.IsCustomers(sold.View) && lowersFineness(summary.Compare(r.goods, wanted)):
+		case s.core.IsCustomers(sold.Raw().View) && lowersFineness(summary.Compare(r.goods, wanted)):
 			advice = " To correct its papers too, make the same fix on " + what + ", which is among your sales."
-		case mayDowngrade && s.core.IsCustomers(sold.View) && isDowngrade(sold.Goods, f.Values):
+		case mayDowngrade && s.core.IsCustomers(sold.Raw().View) && isDowngrade(sold.Raw().Goods, f.Values):
 			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 		}
 		warnings = append(warnings, s.tellBuyer(sale, what, advice))
@@ -124,12 +124,12 @@ func (s *Service) tellBuyer(sale book.Trade, what, advice string) business.Warni
 
 // tellHolders names those who hold or are offered goods, or the piece that they are set in.
 func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning) {
-	if len(l.View.GetWithin()) > 0 {
-		if piece, err := s.core.Stock.Item(wire.ItemID(l.View.Within)); err == nil {
+	if len(l.Raw().View.GetWithin()) > 0 {
+		if piece, err := s.core.Stock.Item(wire.ItemID(l.Raw().View.Within)); err == nil {
 			return s.tellHolders(piece)
 		}
 	}
-	if !s.core.Owns(l.View) {
+	if !s.core.Owns(l.Raw().View) {
 		return nil
 	}
 	var whom []string
@@ -138,14 +138,14 @@ func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning) {
 			whom = words.AppendOnce(whom, s.core.PartyName(wire.PartyID(party))+clause+l.Label)
 		}
 	}
-	add(l.View.GetCustody().GetParty(), ", who has ")
-	for _, offer := range l.View.GetOpenOffers() {
+	add(l.Raw().View.GetCustody().GetParty(), ", who has ")
+	for _, offer := range l.Raw().View.GetOpenOffers() {
 		if offer.GoodsLeft || !offer.Expired {
 			add(offer.To, ", to whom you sent ")
 		}
 	}
-	if l.View.GetCustody().GetOutside() != nil {
-		whom = append(whom, "whoever has "+l.Label+", which is "+l.Status)
+	if l.Raw().View.GetCustody().GetOutside() != nil {
+		whom = append(whom, "whoever has "+l.Label+", which is "+l.Status())
 	}
 	for _, who := range whom {
 		warnings = append(warnings, business.Warning{Code: TellBuyer, Routine: true,
@@ -201,7 +201,7 @@ func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, l
 		return nil, nil
 	case !isLike(wrong):
 		return nil, errors.New("its record has other values, so check it by itself")
-	case records.Blocked(other.Goods.View, records.Altering) != "", len(other.Goods.View.Within) > 0:
+	case records.Blocked(other.Goods.Raw().View, records.Altering) != "", len(other.Goods.Raw().View.Within) > 0:
 		return nil, errors.New("it is set in a piece or blocked, so fix it by itself")
 	}
 	return s.fixItem(ctx, other, f, lot)

@@ -42,7 +42,7 @@ func (x *itemFix) describe() {
 	x.change = strings.Join(clauses, "; ")
 	x.SayOf("Fix", "Fixed", x.Goods.Label+": "+x.change)
 	result := records.Unregistered(x.wanted).Stone
-	if len(x.Goods.View.Matter.GetChildren()) == 0 && result != x.Goods.Stone {
+	if len(x.Goods.Raw().View.Matter.GetChildren()) == 0 && result != x.Goods.Description {
 		x.result = result
 	}
 }
@@ -134,12 +134,12 @@ func (x *itemFix) warnIfPublished() {
 
 // lapsing names the documents of the parts that are stated anew.
 func (x *itemFix) lapsing(keeps func(line int) bool) (lost []string) {
-	for i, part := range x.Goods.Summary.Parts {
-		if keeps(int(x.Goods.Summary.Places[i].Line)) {
+	for i, part := range x.Goods.RawSummary().Parts {
+		if keeps(int(x.Goods.RawSummary().Places[i].Line)) {
 			continue
 		}
 		for _, d := range part.Documents {
-			if isAnswer(d) && x.refiled[x.Goods.Summary.Places[i].Line] {
+			if isAnswer(d) && x.refiled[x.Goods.RawSummary().Places[i].Line] {
 				continue
 			}
 			lost = append(lost, words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer),
@@ -153,7 +153,7 @@ func (x *itemFix) warnOfDocuments(keeps func(line int) bool) {
 	if lost := x.lapsing(keeps); len(lost) > 0 {
 		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
 	}
-	if len(x.Goods.Summary.Concerns.Filter(records.IsChecked).Adverse()) > 0 {
+	if len(x.Goods.RawSummary().Concerns.Filter(records.IsChecked).Adverse()) > 0 {
 		x.warn(WarningsStay, "its stops and warnings stay, and so does all that documents found against it")
 	}
 }
@@ -188,9 +188,9 @@ func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
 
 // warnIfLasting says whether buyers get a warning about a change, as they do once somebody may have relied on the lot.
 func (x *itemFix) warnIfLasting(lot *Lot, change string) {
-	v := x.Goods.View
-	hasDocuments := slices.ContainsFunc(x.Goods.Summary.Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
-	hasPast := v.Registration == nil || !x.Goods.Summary.Current || slices.ContainsFunc(x.Record().History, func(e client.Entry) bool {
+	v := x.Goods.Raw().View
+	hasDocuments := slices.ContainsFunc(x.Goods.RawSummary().Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
+	hasPast := v.Registration == nil || !x.Goods.RawSummary().Current || slices.ContainsFunc(x.Record().History, func(e client.Entry) bool {
 		switch e.Event.Body.(type) {
 		case *custodyv1.Attest, *custodyv1.Release, *custodyv1.Accept:
 			return true

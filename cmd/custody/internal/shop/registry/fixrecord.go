@@ -52,7 +52,7 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 	if err != nil {
 		return nil, err
 	}
-	v := p.Goods.View
+	v := p.Goods.Raw().View
 	if t.Prev != (ledger.EventID{}) && !bytes.Equal(t.Prev[:], v.Prev) {
 		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Goods.Title() + " has changed since it was shown"}
 	}
@@ -73,14 +73,14 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 	if g.Mass.Micrograms == 0 {
 		g.Mass = nil
 	}
-	for i, place := range p.Goods.Summary.Places { // a view has no grades of lines
+	for i, place := range p.Goods.RawSummary().Places { // a view has no grades of lines
 		if place.Item == p.Item && place.Line > 0 && int(place.Line) <= len(g.Bill) {
-			g.Bill[place.Line-1].Description = p.Goods.Summary.Parts[i].Description
+			g.Bill[place.Line-1].Description = p.Goods.RawSummary().Parts[i].Description
 		}
 	}
 	r.goods = proto.CloneOf(g)
-	r.goods.Description = p.Goods.Goods.Description
-	r.goods.OutsideIds = p.Goods.Goods.OutsideIds
+	r.goods.Description = p.Goods.Raw().Goods.Description
+	r.goods.OutsideIds = p.Goods.Raw().Goods.OutsideIds
 	r.sealed = described(r.goods) != described(g)
 	r.inherited, err = s.inheritedPlaces(ctx, p.Goods)
 	fillPlaces(r.goods, r.inherited)
@@ -94,14 +94,14 @@ func described(g *custodyv1.ItemRegister) string {
 // inheritedPlaces asks for the goods that an item was split off, unless its route has no such places.
 func (s *Service) inheritedPlaces(ctx context.Context, l *stock.Item) (*custodyv1.ItemRegister, error) {
 	places := &custodyv1.ItemRegister{}
-	if l.View.Registration != nil {
+	if l.Raw().View.Registration != nil {
 		return places, nil
 	}
 	splits, err := s.core.Lineage.TraceSplits(ctx, l.ID) // LotOf needs them too
 	if err != nil {
 		return places, err
 	}
-	if r := l.Route; l.Summary.Current && len(r.ProcessedIn)+len(r.CustomsOrigin)+len(r.ExportedFrom) == 0 {
+	if r := l.Route; l.RawSummary().Current && len(r.ProcessedIn)+len(r.CustomsOrigin)+len(r.ExportedFrom) == 0 {
 		return places, nil
 	}
 	for _, split := range splits {
@@ -124,7 +124,7 @@ func fillPlaces(g, from *custodyv1.ItemRegister) {
 }
 
 func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {
-	return typedgoods.Edit(goods, changes, len(r.Goods.View.Matter.GetChildren()) > 0)
+	return typedgoods.Edit(goods, changes, len(r.Goods.Raw().View.Matter.GetChildren()) > 0)
 }
 
 // toSign returns wanted without the discreet description and the lot's places, as far as those are unchanged.
@@ -157,4 +157,12 @@ func derived(g *custodyv1.ItemRegister) *custodyv1.ItemRegister {
 		g.Mass = typedgoods.BillMass(g.Bill)
 	}
 	return g
+}
+
+// LineMaterials returns the material of each line that a fix of a piece can name, in the order of the record.
+func LineMaterials(piece *stock.Item) (materials []custodyv1.Material) {
+	for _, line := range piece.Raw().Goods.GetBill() {
+		materials = append(materials, line.Material)
+	}
+	return materials
 }

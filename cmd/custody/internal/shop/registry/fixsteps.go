@@ -17,7 +17,7 @@ func (s *Service) mildSteps(r *record, present, wanted *custodyv1.ItemRegister) 
 	if len(wanted.Bill) < len(g.Bill) || g.Count != wanted.Count {
 		return nil
 	}
-	v := r.Goods.View
+	v := r.Goods.Raw().View
 	isOwn := s.core.Owns(v) && len(v.Within) == 0
 	if g.Form == custodyv1.Form_FORM_PIECE && isOwn {
 		if body := fillIn(g, wanted); proto.Size(body) > 0 {

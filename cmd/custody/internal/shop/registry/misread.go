@@ -141,13 +141,13 @@ func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []stockl
 // obstacle says how to remove a passing obstacle, if nothing else prevents the amendment.
 func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []stocklist.Misreading) (text string, _ error) {
 	switch {
-	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Copy, m.Change) }):
+	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Raw().Copy, m.Change) }):
 		return "", nil
 	case l.State == stock.Sent:
 		text = "withdraw your offer to " + x.core.PartyName(l.With)
 	case l.State == stock.Out:
-		text = "get it back (it is " + l.Status + ")"
-	case l.State == stock.InStock && records.Blocked(l.View, records.Altering) != "":
+		text = "get it back (it is " + l.Status() + ")"
+	case l.State == stock.InStock && records.Blocked(l.Raw().View, records.Altering) != "":
 		text = "wait until its hold or dispute has ended"
 	default:
 		return "", nil
@@ -175,7 +175,7 @@ func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
 
 // amend returns nil if the ledger does not let the business change the item.
 func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklist.Misreading) ([]*planning.Plan, error) {
-	if l.State != stock.InStock && len(l.View.GetWithin()) == 0 || !x.core.Owns(l.View) {
+	if l.State != stock.InStock && len(l.Raw().View.GetWithin()) == 0 || !x.core.Owns(l.Raw().View) {
 		return nil, nil
 	}
 	r, err := x.readRecord(ctx, stock.Target{Item: l.ID})

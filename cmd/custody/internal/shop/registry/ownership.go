@@ -34,7 +34,7 @@ func (s *Service) PlanStakes(ctx context.Context, t stock.Target, stakes []Stake
 		body.Owners = append(body.Owners, &custodyv1.TitlePart{Party: stake.Owner[:], Parts: stake.Parts})
 		signers = append(signers, stake.Owner)
 	}
-	for _, share := range p.Goods.View.GetTitle().GetShares() {
+	for _, share := range p.Goods.Raw().View.GetTitle().GetShares() {
 		if owner := share.GetOwner().GetParty(); len(owner) > 0 && !slices.Contains(signers, wire.PartyID(owner)) {
 			body.Leaving = append(body.Leaving, owner)
 		}
@@ -56,7 +56,7 @@ func (s *Service) PlanReclaim(ctx context.Context, t stock.Target, association l
 	if err != nil {
 		return nil, err
 	}
-	holder := p.Goods.View.GetCustody().GetParty()
+	holder := p.Goods.Raw().View.GetCustody().GetParty()
 	if len(holder) == 0 {
 		return nil, fault.New(ItemOutside, "", "the item is outside the ledger")
 	}

@@ -122,11 +122,10 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		}
 	}
 	p = planning.NewPlan(public)
-	p.Goods = &stock.Item{
-		Label: words.OneLine(r.Stock), Row: book.Row{Copy: records.Unregistered(r.Goods), Private: book.Private{Name: r.Name}},
-	}
+	row := &book.Row{Copy: records.Unregistered(r.Goods), Private: book.Private{Name: r.Name}}
+	p.Goods = stock.Sketch(words.OneLine(r.Stock), row)
 	if r.gemNames != nil {
-		p.Goods.Stone = records.Unregistered(r.gemNames.Goods(r.Goods)).Stone
+		p.Goods.Description = records.Unregistered(r.gemNames.Goods(r.Goods)).Stone
 	}
 	p.Say("Register", "Registered")
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, r.Price.String())

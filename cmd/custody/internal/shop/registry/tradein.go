@@ -31,8 +31,8 @@ const reportBytesMax = 32
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
 func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
 	if id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone); err == nil {
-		if l, _ := s.core.Stock.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
-			return l.View.Within, nil
+		if l, _ := s.core.Stock.Item(id); l != nil && len(l.Raw().View.GetWithin()) > 0 {
+			return l.Raw().View.Within, nil
 		}
 		return id[:], nil
 	}
@@ -56,8 +56,8 @@ func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registra
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.core.Stock.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
-		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
+	if l, _ := s.core.Stock.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.Raw().View.GetCustody().GetOutside().GetReleasedBy()) {
+		checked, stolen, lost = true, l.Raw().View.Stolen, l.Raw().View.Lost
 		p.Warn(business.Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
 			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",

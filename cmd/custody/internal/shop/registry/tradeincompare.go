@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -78,13 +79,11 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledg
 			return err
 		}
 	case record != nil:
-		l = &stock.Item{Label: "The earlier record"}
-		l.ID = item
-		l.Stone = telling.Goods(record.Matter)
+		l = stock.Sketch("The earlier record", &book.Row{Copy: book.Copy{ID: item, Stone: telling.Goods(record.Matter)}})
 	default:
 		return nil
 	}
-	if record != nil && !s.core.IsCustomers(l.View) { // else CheckCopy has read it
+	if record != nil && !s.core.IsCustomers(l.Raw().View) { // else CheckCopy has read it
 		l.Concerns = record.Concerns.With(l.Concerns...)
 	}
 	s.core.Planner.WarnOfConcerns(p, l)

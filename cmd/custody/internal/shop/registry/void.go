@@ -40,7 +40,7 @@ func (s *Service) planVoid(ctx context.Context, t stock.Target, reason custodyv1
 	p.Say("Take back the registration of", "Took back the registration of")
 	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)})
 	s.core.Planner.Expect(ctx, p, ledger.AlreadyOffered, stock.Gone, stock.Waiting, stock.Sent, stock.Out, stock.Borrowed)
-	if p.Record() != nil && p.Goods.View.Output != nil && s.core.IsMe(p.Goods.View.RegisteredBy) {
+	if p.Record() != nil && p.Goods.Raw().View.Output != nil && s.core.IsMe(p.Goods.Raw().View.RegisteredBy) {
 		s.core.Planner.Expect(ctx, p, ledger.AlreadyOffered, stock.InStock)
 	}
 	if err := s.core.Planner.CheckGoods(ctx, p); err != nil || p.Obstacle != nil {

@@ -45,10 +45,10 @@ func (s *Service) hiddenByVoid(l *stock.Item, concerns summary.Concerns) (string
 			return format.Ranked(c), nil
 		}
 	}
-	if concerns.Has(summary.NotChecked) || l.Summary == nil {
+	if concerns.Has(summary.NotChecked) || l.RawSummary() == nil {
 		return "", fault.New(planning.GoodsNotChecked, "", "the goods could not be checked for warnings; try again later")
 	}
-	listed, err := s.listedMention(l.Summary.Summary)
+	listed, err := s.listedMention(l.RawSummary().Summary)
 	if listed == "" {
 		return "", err
 	}

@@ -23,7 +23,7 @@ func Like(shelf []*stock.Item, item ledger.ItemID) []*stock.Item {
 }
 
 func kinds(l *stock.Item) (all []string) {
-	for _, p := range materials(l.Goods).Parts {
+	for _, p := range materials(l.Raw().Goods).Parts {
 		if m := p.Matter; m.Material == custodyv1.Material_MATERIAL_METAL {
 			all = append(all, telling.AlloyName(m))
 		} else if !p.Unlisted {
@@ -40,7 +40,7 @@ func (x *Deliveries) Registered(delivery ledger.ItemID) (*summary.Summary, error
 	if len(lines) == 0 {
 		return materials(nil), err
 	}
-	return materials(lines[0].Goods), err
+	return materials(lines[0].Raw().Goods), err
 }
 
 func materials(g *custodyv1.ItemRegister) *summary.Summary {

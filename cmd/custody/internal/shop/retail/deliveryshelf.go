@@ -86,14 +86,14 @@ func ShelfOf(core *dealer.Core, number string) ([]*stock.Item, error) {
 
 // SaleOrder puts the oldest delivery first, and goods that the ledger would refuse to sell last.
 func (x *Deliveries) SaleOrder(a, b *stock.Item) int {
-	return cmp.Or(cmp.Compare(records.Blocked(a.View, records.Selling), records.Blocked(b.View, records.Selling)),
+	return cmp.Or(cmp.Compare(records.Blocked(a.Raw().View, records.Selling), records.Blocked(b.Raw().View, records.Selling)),
 		x.Compare(a.ID, b.ID), stock.ByNumber(a, b))
 }
 
 // Pieces counts the unsold pieces of lines.
 func Pieces(lines ...*stock.Item) (count uint32) {
 	for _, l := range lines {
-		count += max(l.View.GetMatter().GetCount(), 1, l.Queued) - l.Queued
+		count += max(l.Raw().View.GetMatter().GetCount(), 1, l.Queued) - l.Queued
 	}
 	return count
 }
@@ -140,8 +140,8 @@ func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (sa
 			return nil, false, err
 		}
 		lines = slices.DeleteFunc(lines, func(l *stock.Item) bool {
-			return l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || x.Of(l.ID) != candidate ||
-				!x.core.Owns(l.View) && !x.core.IsCustomers(l.View)
+			return l.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || x.Of(l.ID) != candidate ||
+				!x.core.Owns(l.Raw().View) && !x.core.IsCustomers(l.Raw().View)
 		})
 		if len(lines) == 0 {
 			complete = false

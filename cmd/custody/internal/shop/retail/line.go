@@ -3,39 +3,11 @@ package retail
 import (
 	"cmp"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// GoodsText describes a part of a row's goods, and says nothing of the rest. A nil part is all of them.
-func GoodsText(row *book.Row, part *custodyv1.Portion) string {
-	if part == nil || row.Goods == nil {
-		return row.Stone
-	}
-	g := proto.CloneOf(stock.CorrectedGoods(row))
-	g.Mass, g.Count = &custodyv1.Mass{Micrograms: part.Micrograms}, part.Count
-	if g.Form == custodyv1.Form_FORM_PIECE && g.Count > 1 && part.Micrograms > 0 {
-		return telling.Goods(telling.MatterOf(g)) + ", " + telling.TagWeight(part.Micrograms, g.Material) + " in all"
-	}
-	if g.Form == custodyv1.Form_FORM_COUNTED_PARCEL && g.Count == 1 {
-		g.Form = custodyv1.Form_FORM_SINGLE
-	}
-	if g.Material != custodyv1.Material_MATERIAL_METAL {
-		return words.OneLine(format.Name(g))
-	}
-	name := telling.AlloyName(telling.MatterOf(stock.CorrectedGoods(row))) + " " + telling.TagWeight(part.Micrograms, g.Material)
-	if g.Count > 1 {
-		return telling.Count(int(g.Count), "piece") + ", " + name + " in all"
-	}
-	return name
-}
 
 // LinePrice returns the total of a line, and the price itself if that is by weight or each. A total is rounded
 // once for each line, half a cent up. It is empty if the price cannot be read or does not fit the goods.
@@ -65,4 +37,9 @@ func IsWhole(part *custodyv1.Portion, m *custodyv1.MatterView) bool {
 		count = max(count, 1)
 	}
 	return cmp.Or(part.GetMicrograms(), m.GetMicrograms()) == m.GetMicrograms() && cmp.Or(part.GetCount(), count) == count
+}
+
+// IsAllOf is IsWhole for an item.
+func IsAllOf(part *custodyv1.Portion, item *stock.Item) bool {
+	return IsWhole(part, item.Raw().View.GetMatter())
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -54,7 +53,7 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t stock.Target, to Sale)
 		return nil, err
 	}
 	if !OnOutsideMemo(l) {
-		return nil, fault.New(business.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status)
+		return nil, fault.New(business.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status())
 	}
 	var holder business.Outwork
 	if _, err := s.book.DecodeNote(book.Outwork, t.Item.String(), &holder); err != nil {
@@ -63,7 +62,7 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t stock.Target, to Sale)
 	memo := cmp.Or(l.Outgoing, &book.Outgoing{})
 	to.Purpose = book.ForSale
 	to.Customer = cmp.Or(to.Customer, holder.With)
-	to.Country = cmp.Or(to.Country, l.View.Custody.GetOutside().Country)
+	to.Country = cmp.Or(to.Country, l.Raw().View.Custody.GetOutside().Country)
 	to.Address = cmp.Or(to.Address, memo.Address)
 	to.Price = cmp.Or(to.Price, memo.Price)
 	return s.PlanOutgoing(ctx, t, to)
@@ -71,7 +70,7 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t stock.Target, to Sale)
 
 // OnOutsideMemo reports whether a non-member has the goods on memo.
 func OnOutsideMemo(l *stock.Item) bool {
-	return l.View.GetCustody().GetOutside().GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_MEMO
+	return l.Raw().View.GetCustody().GetOutside().GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_MEMO
 }
 
 // OutgoingLine is a line for ReleaseTogether.
@@ -139,16 +138,13 @@ func (s *Service) addOutgoing(p *planning.Plan, to Sale) (err error) {
 		return err
 	}
 	s.warnOfMember(p, to)
-	row := &p.Goods.Row
+	row := p.Goods.Raw()
 	o := &book.Outgoing{
 		Shipment: cmp.Or(to.shipment, newShipmentID()), Number: words.OneLine(to.Invoice), Purpose: to.Purpose,
 		To: words.OneLine(to.Customer), Address: to.Address, Country: to.Country, At: cmp.Or(to.Day, s.core.Now()), Until: to.Due,
-		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: stock.LineName(s.core.Stock, row), Goods: GoodsText(row, to.Part),
-		Report: row.Report, Treatments: p.Goods.Treatments,
-	}
-	if s.core.Stock.GemNames(row.Copy) != nil {
-		named := book.Copy{Goods: stock.NamedGoods(row), Stone: s.core.Stock.StoneIn(p.Goods, telling.Tag{})}
-		o.NamedGoods = GoodsText(&book.Row{Copy: named}, to.Part)
+		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: p.Goods.InvoiceName(),
+		Goods: p.Goods.DescribePortion(to.Part), NamedGoods: p.Goods.DescribeNamedPortion(to.Part),
+		Report: row.Report, Treatments: p.Goods.Treatments(),
 	}
 	o.Rate, o.Price = LinePrice(to.Price, to.Part, row)
 	if o.Price.IsZero() && !to.Price.IsZero() && (to.Purpose != book.ForSale || to.Part != nil) {
@@ -188,7 +184,7 @@ func (s *Service) addCredit(p *planning.Plan, o *book.Outgoing, whole bool) erro
 			p.Goods.Label, cmp.Or(words.OneLine(bought.Name), "nobody"))})
 		return nil
 	}
-	v := p.Goods.View
+	v := p.Goods.Raw().View
 	intact := v.GetRegistration().GetMass().GetMicrograms() == v.GetMatter().GetMicrograms() &&
 		max(v.GetRegistration().GetCount(), 1) == max(v.GetMatter().GetCount(), 1)
 	o.Reverses = book.Reversal{Offer: bought.Event, Whole: whole && bought.Item == p.Item && intact}
@@ -201,7 +197,7 @@ func (s *Service) addCredit(p *planning.Plan, o *book.Outgoing, whole bool) erro
 // PurchaseOf returns the latest purchase of goods, or of the lot that they were part of. It is zero if there is none.
 func (s *Service) PurchaseOf(l *stock.Item) (book.Trade, error) {
 	found, err := s.core.Lineage.TradesOf(l.ID, book.Purchases)
-	if len(found) == 0 && err == nil && l.View.GetRegistration() == nil {
+	if len(found) == 0 && err == nil && l.Raw().View.GetRegistration() == nil {
 		var splits book.Splits
 		splits, err = s.book.Splits()
 		for _, split := range splits.Of(l.ID) {

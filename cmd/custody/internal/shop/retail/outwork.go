@@ -67,7 +67,7 @@ func planEach(
 func (s *Service) planMadeOutside(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
 	steps, names, err := planEach(t, in.With, func(t stock.Target) (*planning.Plan, error) {
 		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
-		if err == nil && s.core.SoldToCustomer(p.Goods.View) {
+		if err == nil && s.core.SoldToCustomer(p.Goods.Raw().View) {
 			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Goods.Title())
 		}
 		return p, err

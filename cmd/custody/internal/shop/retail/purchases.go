@@ -77,7 +77,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		}
 		lines := s.core.Stock.ReadableItems(items)
 		for _, t := range batch {
-			if line := lines[t.Item]; line == nil || line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
+			if line := lines[t.Item]; line == nil || line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
 				records = append(records, newPurchase(credits.Apply(named(*t)), asBought(line, *t, parted[t.Item])))
 			}
 		}
@@ -98,23 +98,24 @@ func asBought(line *stock.Item, t book.Trade, parts []book.Split) *stock.Item {
 	}
 	whole := *line
 	whole.Micrograms += sent
-	first := line.View.GetRegistration()
-	mass := line.View.GetMatter().GetMicrograms() + sent
-	shrunk := sent > 0 || first.GetCount() > line.Goods.GetCount() && !t.WithMember()
+	whole.Raw().Micrograms += sent // a price per carat is for the recorded weight
+	first := line.Raw().View.GetRegistration()
+	mass := line.Raw().View.GetMatter().GetMicrograms() + sent
+	shrunk := sent > 0 || first.GetCount() > line.Raw().Goods.GetCount() && !t.WithMember()
 	if count := line.PiecesInvoiced(); count != "" && first != nil {
 		if goods, err := typedgoods.Edit(first, typedgoods.Values{"count": count}, false); err == nil {
-			whole.Stone = records.Unregistered(goods).Stone
+			whole.Description = records.Unregistered(goods).Stone
 			return &whole
 		}
 	}
 	switch {
 	case shrunk && first != nil && first.Mass.GetMicrograms() == mass:
 		goods := proto.CloneOf(first)
-		goods.Description = line.Goods.GetDescription()
-		goods.Nature = line.Goods.GetNature()
-		whole.Stone = records.Unregistered(goods).Stone
+		goods.Description = line.Raw().Goods.GetDescription()
+		goods.Nature = line.Raw().Goods.GetNature()
+		whole.Description = records.Unregistered(goods).Stone
 	case sent > 0:
-		whole.Stone = telling.TagWeight(mass, line.Goods.GetMaterial()) + " when bought; left: " + line.Stone
+		whole.Description = telling.TagWeight(mass, line.Raw().Goods.GetMaterial()) + " when bought; left: " + line.Description
 	}
 	return &whole
 }
@@ -151,10 +152,10 @@ func (s *Service) SetCost(r CostRequest) error {
 			return err
 		}
 		partSold := slices.ContainsFunc(all, func(t book.Trade) bool { return t.Part > 0 })
-		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
+		if partSold || line.Raw().Goods.GetCount() > 1 || line.Micrograms == 0 {
 			return fault.New(fault.Invalid, "cost", "your book does not keep the weight that you bought: expected the total cost")
 		}
-		r.Cost = r.Cost.For(line.View.GetMatter().GetCount(), line.Micrograms)
+		r.Cost = r.Cost.For(line.Raw().View.GetMatter().GetCount(), line.Micrograms)
 	}
 	for _, t := range slices.Backward(all) {
 		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {

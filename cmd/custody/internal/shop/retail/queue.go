@@ -160,7 +160,7 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 	if err := cmp.Or(partErr, err); err != nil {
 		return nil, nil, err
 	}
-	q := &Queued{Prev: l.View.Prev, Count: part.GetCount(), view: l.View}
+	q := &Queued{Prev: l.Raw().View.Prev, Count: part.GetCount(), view: l.Raw().View}
 	if part != nil {
 		nameAsPart(p, part)
 	}
@@ -184,7 +184,7 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 		if w.Concern != nil {
 			q.Accepted = append(q.Accepted, concernMark(*w.Concern))
 			// As with a node, a script stops at a number that is stolen or on other goods too.
-			p.Warnings[i].Routine = stock.LacksNews(*w.Concern) || !l.Contested && len(l.View.StolenNumbers) == 0
+			p.Warnings[i].Routine = stock.LacksNews(*w.Concern) || !l.Raw().Contested && len(l.Raw().View.StolenNumbers) == 0
 		}
 	}
 	q.MayBeFrom = p.Change().MayBeFrom
@@ -206,8 +206,8 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 	case sold: // the copy may not show it yet
 		return nil, fault.New(fault.Invalid, "", "%s was sold to %s on %s", l.Title(), customerOf(recorded), s.core.Day(recorded.At))
 	case l.State != stock.InStock:
-		return nil, fault.New(fault.Invalid, "", "%s is not in your stock: %s", l.Title(), l.Status)
-	case records.Blocked(l.View, records.Selling) != "":
+		return nil, fault.New(fault.Invalid, "", "%s is not in your stock: %s", l.Title(), l.Status())
+	case records.Blocked(l.Raw().View, records.Selling) != "":
 		return nil, fault.New(fault.Invalid, "", "the ledger would refuse the sale of %s: %s", l.Title(), l.Standing())
 	case l.Queued > 0 && count > Pieces(l):
 		return nil, fault.New(fault.Invalid, "part", "the sales that wait leave only %d of %s", Pieces(l), l.Label)

@@ -123,7 +123,7 @@ func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*plannin
 	if err := cmp.Or(loadErr, err); err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(p.Goods.View.Prev, sale.Queue.view.GetPrev()) {
+	if !bytes.Equal(p.Goods.Raw().View.Prev, sale.Queue.view.GetPrev()) {
 		return nil, fault.New(planning.ItemChanged, "", "%s has just changed; look at your sales again", p.Goods.Title())
 	}
 	terms := Sale{Country: sale.Country, Count: sale.Queue.Count}
@@ -131,7 +131,7 @@ func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*plannin
 	if err != nil {
 		return nil, err
 	}
-	if reason := records.Blocked(p.Goods.View, records.Selling); reason != "" {
+	if reason := records.Blocked(p.Goods.Raw().View, records.Selling); reason != "" {
 		s.core.Planner.Expect(ctx, p, reason, stock.InStock)
 	}
 	sale.Release(p)

@@ -160,11 +160,11 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*stock.Item, q Sal
 
 // withCount adds the number sold to findings and other counted metal, whose name has only a weight.
 func withCount(sale book.Trade, line *stock.Item) *stock.Item {
-	if line == nil || sale.Part > 0 || line.Goods.GetMaterial() != custodyv1.Material_MATERIAL_METAL || line.Goods.Count < 2 {
+	if line == nil || sale.Part > 0 || line.Raw().Goods.GetMaterial() != custodyv1.Material_MATERIAL_METAL || line.Raw().Goods.Count < 2 {
 		return line
 	}
 	counted := *line
-	counted.Stone = telling.Count(int(line.Goods.Count), "piece") + ", " + line.Stone
+	counted.Description = telling.Count(int(line.Raw().Goods.Count), "piece") + ", " + line.Description
 	return &counted
 }
 
@@ -192,7 +192,7 @@ func newSale(from book.Trade, line *stock.Item) SaleRecord {
 	part := parse.FormatCarats(from.Part) + " ct"
 	if line != nil {
 		sale.Goods = line.Title()
-		if line.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
+		if line.Raw().Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 			part = vocabulary.Format(from.Part, custodyv1.Unit_UNIT_GRAM)
 		}
 	}

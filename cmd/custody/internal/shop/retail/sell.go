@@ -80,7 +80,7 @@ func (s *Service) PlanRelease(ctx context.Context, t stock.Target, reason custod
 		return nil, err
 	}
 	if o := p.Change().Outgoing; o != nil {
-		o.Treatments = p.Goods.Treatments // the check may have found one
+		o.Treatments = p.Goods.Treatments() // the check may have found one
 	}
 	return s.core.Planner.FindDuplicates(ctx, p)
 }
@@ -131,7 +131,7 @@ func (s *Service) release(
 	s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone, stock.Waiting)
 	s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.Borrowed, stock.InRepair)
 	s.core.Planner.Expect(ctx, p, ledger.OfferOpen, stock.Sent)
-	if p.Goods.View.GetCustody().GetOutside() == nil {
+	if p.Goods.Raw().View.GetCustody().GetOutside() == nil {
 		s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Out)
 	}
 	return others, nil
@@ -205,8 +205,8 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	if format.ISODay(to.Day) > format.ISODay(s.core.Now()) {
 		return futureDay(to.Day)
 	}
-	count := p.Goods.View.GetMatter().GetCount()
-	weight := book.PricedWeight(to.Price, &p.Goods.Row)
+	count := p.Goods.Raw().View.GetMatter().GetCount()
+	weight := book.PricedWeight(to.Price, p.Goods.Raw())
 	if 0 < to.Count && to.Count < count {
 		weight = money.Prorate(weight, uint64(to.Count), uint64(count))
 	}
@@ -257,8 +257,8 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 	if len(in.With)+len(in.Add) > 0 {
 		return s.planMadeOutside(ctx, t, in)
 	}
-	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
-		t.Item = wire.ItemID(line.View.Within)
+	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.Raw().View.GetWithin()) > 0 && !in.Exactly {
+		t.Item = wire.ItemID(line.Raw().View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
@@ -271,7 +271,7 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 	p.Say("Take", "Took", "back into your stock")
 	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
 	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: identity, Mass: in.Mass, Count: in.Count})
-	if outside := p.Goods.View.GetCustody().GetOutside(); outside == nil {
+	if outside := p.Goods.Raw().View.GetCustody().GetOutside(); outside == nil {
 		s.core.Planner.Expect(ctx, p, ledger.ItemNotOutside, stock.States...)
 	} else if !s.core.IsMe(outside.ReleasedBy) {
 		s.core.Planner.Expect(ctx, p, ledger.NotReleaser, stock.States...)
@@ -287,7 +287,7 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
-	if len(p.Goods.View.GetStolenNumbers()) > 0 {
+	if len(p.Goods.Raw().View.GetStolenNumbers()) > 0 {
 		return s.core.Planner.FindDuplicates(ctx, p)
 	}
 	return p, nil
@@ -296,10 +296,10 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 // mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
 func (s *Service) mentionRepair(ctx context.Context, p *planning.Plan) error {
 	fromVendor := p.Goods.Outgoing != nil && p.Goods.Outgoing.Purpose == book.ForReturn
-	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Goods.View) {
+	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Goods.Raw().View) {
 		return nil
 	}
-	if s.CheckNeverLeft(ctx, p.Goods.View) == nil {
+	if s.CheckNeverLeft(ctx, p.Goods.Raw().View) == nil {
 		p.Warn(business.Warning{
 			Code: SaleStays, Routine: true,
 			Message: "The sale and its payments stay listed, as returned, and the piece shows as pre-owned. If it never left the shop, void the sale instead.",

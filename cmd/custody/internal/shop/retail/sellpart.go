@@ -28,7 +28,7 @@ func (s *Service) separate(ctx context.Context, p *planning.Plan, to Sale) (*cus
 		return nil, err
 	}
 	if p.Goods.State == stock.Out {
-		return nil, fault.New(fault.Invalid, "part", "%s is %s; take it back first, and then sell the part", p.Goods.Title(), p.Goods.Status)
+		return nil, fault.New(fault.Invalid, "part", "%s is %s; take it back first, and then sell the part", p.Goods.Title(), p.Goods.Status())
 	}
 	split, err := s.workshop.PlanSplit(ctx, p.Item, part, business.Label{Stock: to.partNumber})
 	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "take" {
@@ -59,7 +59,7 @@ func (s *Service) mentionLinks(p *planning.Plan, lot ledger.ItemID) error {
 func nameAsPart(p *planning.Plan, part *custodyv1.Portion) {
 	amount := fmt.Sprint(part.Count)
 	if part.Micrograms > 0 {
-		amount = format.TagPortion(part, p.Goods.View.GetMatter())
+		amount = format.TagPortion(part, p.Goods.Raw().View.GetMatter())
 	}
 	p.Goods = new(*p.Goods)
 	p.Goods.Label = amount + " of " + p.Goods.Label
@@ -67,7 +67,7 @@ func nameAsPart(p *planning.Plan, part *custodyv1.Portion) {
 
 // partOf returns the part that a sale names, or nil for all. It asks no node.
 func partOf(p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
-	m := p.Goods.View.GetMatter()
+	m := p.Goods.Raw().View.GetMatter()
 	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
 	switch count := cmp.Or(to.Count, to.Part.GetCount()); {
 	case to.Part != nil && IsWhole(to.Part, m):

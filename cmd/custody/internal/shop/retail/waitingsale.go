@@ -294,7 +294,7 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 		return MemoLost
 	case sale.Queue == nil && len(all.Of(sale.Item)) > 1:
 		return SoldTwice
-	case err == nil && line.State == stock.Gone && s.core.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+	case err == nil && line.State == stock.Gone && s.core.IsMe(line.Raw().View.GetCustody().GetOutside().GetReleasedBy()):
 		if _, ok := s.recordedSale(sale.Item); ok {
 			return SoldTwice
 		}

@@ -117,12 +117,12 @@ func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*stoc
 	items := make([]ScreenedItem, len(lines))
 	at := map[ledger.ItemID]int{}
 	for i, l := range lines {
-		items[i].Label = s.core.RowLabel(&l.Row)
+		items[i].Label = s.core.RowLabel(l.Raw())
 		items[i].position = i
 		at[l.ID] = i
-		for _, o := range l.View.GetOpenOffers() {
+		for _, o := range l.Raw().View.GetOpenOffers() {
 			if s.core.IsMe(o.To) && o.Part.GetMicrograms() > 0 {
-				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
+				items[i].Offered = telling.Weight(o.Part.Micrograms, l.Raw().View.GetMatter().GetMaterial())
 			} else if s.core.IsMe(o.To) && o.Part != nil {
 				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
 			}
@@ -185,7 +185,7 @@ func (s *Service) screenSummaries(
 ) ([]proof.Omission, error) {
 	var q records.SummaryQuery
 	for _, l := range lines {
-		q.Goods = append(q.Goods, l.Copy)
+		q.Goods = append(q.Goods, l.Raw().Copy)
 	}
 	partners, partnersErr := s.partnersOf(ctx, with, q.Goods)
 	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()

@@ -194,12 +194,12 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 			r.Stock = earlier.stock
 		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Goods.Stock == "" || l.Part != "") {
 			if !sh.Credit && wire.MovesTitle(mode) {
-				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Goods.Goods); err != nil {
+				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Goods.Raw().Goods); err != nil {
 					return err
 				}
 			}
 			if r.Stock == "" {
-				r.Stock = numbers.next(line.Goods.Goods.GetMaterial())
+				r.Stock = numbers.next(line.Goods.Raw().Goods.GetMaterial())
 			}
 			l.NextStock = r.Stock
 		}

@@ -70,9 +70,9 @@ func neutralName(f book.KeptFile, kind string) string {
 // owner and weighs the whole lot.
 func statedDescription(p *planning.Plan) string {
 	if p.Body().(*custodyv1.Offer).Part != nil {
-		return typedgoods.FormatGoods(p.Goods.Goods.Description, nil)
+		return typedgoods.FormatGoods(p.Goods.Raw().Goods.Description, nil)
 	}
-	return typedgoods.FormatGoods(p.Goods.Goods.Description, p.Goods.Goods.OutsideIds)
+	return typedgoods.FormatGoods(p.Goods.Raw().Goods.Description, p.Goods.Raw().Goods.OutsideIds)
 }
 
 // takesDescription reports whether goods are confidential, and neither the ledger nor the book describes them.

@@ -100,11 +100,11 @@ func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custod
 		return nil, err
 	}
 	slices.SortFunc(onHand, func(a, b *stock.Item) int {
-		x, y := a.View.Matter, b.View.Matter
+		x, y := a.Raw().View.Matter, b.Raw().View.Matter
 		return cmp.Or(cmp.Compare(y.Micrograms, x.Micrograms), cmp.Compare(y.Count, x.Count), stock.ByNumber(a, b))
 	})
 	if part != nil { // it comes out of the largest packet
-		if onHand = onHand[:1]; retail.IsWhole(part, onHand[0].View.Matter) {
+		if onHand = onHand[:1]; retail.IsWhole(part, onHand[0].Raw().View.Matter) {
 			part = nil
 		}
 		part, err = s.completePortion(ctx, &planning.Plan{Goods: onHand[0]}, "part", part)
@@ -117,7 +117,7 @@ func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custod
 	}
 	var requests []LineRequest
 	for _, line := range onHand {
-		m := line.View.Matter
+		m := line.Raw().View.Matter
 		goes := cmp.Or(part, &custodyv1.Portion{Micrograms: m.Micrograms, Count: m.Count})
 		share, whole := goes.Micrograms, bought.Micrograms
 		if m.Form == custodyv1.Form_FORM_PIECE || l.Rate.Is(money.Each) {
@@ -151,7 +151,7 @@ func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
 	if err != nil {
 		return nil, err
 	}
-	bought := &custodyv1.Portion{Micrograms: item.View.Matter.GetMicrograms(), Count: max(item.View.Matter.GetCount(), 1)}
+	bought := &custodyv1.Portion{Micrograms: item.Raw().View.Matter.GetMicrograms(), Count: max(item.Raw().View.Matter.GetCount(), 1)}
 	offers, err := s.book.OffersOn(l.Received)
 	for _, o := range offers {
 		if o.Entry > l.offer.Entry && o.Received != (ledger.ItemID{}) {
@@ -183,8 +183,8 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 			wire.PartyID(sold.To) == m.From && sold.Received != (ledger.ItemID{})
 		if fits && l.Item != sold.Received { // the seller cannot see the buyer's splits
 			was, err := s.core.Stock.Item(wire.ItemID(sold.Item.Item))
-			fits = err == nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.View.Matter)) &&
-				was.Goods.GetMaterial() == rows[l.Item].Goods.GetMaterial()
+			fits = err == nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.Raw().View.Matter)) &&
+				was.Raw().Goods.GetMaterial() == rows[l.Item].Goods.GetMaterial()
 		}
 		if !fits {
 			for i := range m.Lines {
@@ -258,7 +258,7 @@ func (s *Service) adviseCredit(p *planning.Plan) error {
 		if err == nil && sh.IsInvoice() {
 			bought := fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
 				p.Goods.Title(), sh.Title()).With("shipment", sh.ID[:8])
-			p.Obstacle = &business.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Goods.Status}, Fault: bought}
+			p.Obstacle = &business.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Goods.Status()}, Fault: bought}
 		}
 		return err
 	}

@@ -27,10 +27,10 @@ type lineGoods struct {
 	PlainName string        `json:"plain_name,omitzero"`
 }
 
-func (s *Service) goodsOf(row *book.Row) lineGoods {
-	g := lineGoods{Name: shortText(stock.LineName(s.core.Stock, row), textBytesMax), Figures: s.core.Unrecorded.Figures(row.ID)}
+func (s *Service) goodsOf(item *stock.Item) lineGoods {
+	g := lineGoods{Name: shortText(item.InvoiceName(), textBytesMax), Figures: item.Figures}
 	if g.Figures != nil {
-		g.PlainName = shortText(stock.PaperName(s.core.Stock, row), textBytesMax)
+		g.PlainName = shortText(item.PaperName(), textBytesMax)
 	}
 	return g
 }

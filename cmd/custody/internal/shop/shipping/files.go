@@ -73,7 +73,7 @@ func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, tick
 				}
 				delete(unknown, f.SHA256)
 				fits := f.Bytes <= fileBytesMax && len(listingOf(p).Files) < lineFilesMax
-				kind := kindOf(f.SHA256, kinds[f.SHA256], p.Item, p.Goods.Summary)
+				kind := kindOf(f.SHA256, kinds[f.SHA256], p.Item, p.Goods.RawSummary())
 				goes, ticked := ticks[f.SHA256]
 				if goes && !fits {
 					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB",

@@ -8,7 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -22,11 +21,11 @@ type sentGoods struct {
 	Treatments string `json:"treatments,omitzero"`
 }
 
-// restatedGoods returns the note that describes a line's goods with the figures of a row.
-func restatedGoods(o *book.Offer, row *book.Row) book.Note {
+// restatedGoods returns the note that describes a line's goods with the figures that an item has now.
+func restatedGoods(o *book.Offer, item *stock.Item) book.Note {
 	var sent sentGoods
 	_ = json.Unmarshal([]byte(o.Goods), &sent) // it is empty until fixGoods has run
-	sent.Goods = retail.GoodsText(row, o.Part)
+	sent.Goods = item.DescribePortion(o.Part)
 	return book.Note{Kind: book.OfferedGoods, Subject: o.Event.ID.String(), Value: book.JSONText(sent)}
 }
 
@@ -59,6 +58,7 @@ func (s *Service) fixGoods() error {
 	if err != nil {
 		return err
 	}
+	builder := s.core.Stock.Builder()
 	texts := map[*book.Offer]string{}
 	for _, o := range offers {
 		row := rows[wire.ItemID(o.Item.Item)]
@@ -68,14 +68,11 @@ func (s *Service) fixGoods() error {
 			}
 		}
 		if row != nil {
-			l := &stock.Item{Row: *row}
+			l := builder.Item(row)
 			if err := s.core.Stock.Describe(l); err != nil {
 				return err
 			}
-			if s.core.Unrecorded.Figures(row.ID) != nil {
-				row = &s.core.Stock.Builder().Item(row).Row
-			}
-			texts[o] = book.JSONText(sentGoods{retail.GoodsText(row, o.Part), row.Report, l.Treatments})
+			texts[o] = book.JSONText(sentGoods{l.DescribePortion(o.Part), row.Report, l.Treatments()})
 		}
 	}
 	if len(texts) == 0 {

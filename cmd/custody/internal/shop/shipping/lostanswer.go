@@ -169,7 +169,7 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
 	} else if !sameItem { // a sender's word must not take the label of goods that are still there
-		if line, err := m.core.Stock.Item(had); err == nil && line.Place != book.Gone {
+		if line, err := m.core.Stock.Item(had); err == nil && line.Raw().Place != book.Gone {
 			return a, nil
 		}
 	}

@@ -168,7 +168,7 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 			e.Change.Notes = append(slices.Clip(e.Change.Notes), line.Reverses.Note(event.ID))
 		}
 		if p.Record() != nil {
-			sent := sentGoods{retail.GoodsText(&p.Goods.Row, offer.Part), p.Goods.Report, p.Goods.Treatments}
+			sent := sentGoods{p.Goods.DescribePortion(offer.Part), p.Goods.Report, p.Goods.Treatments()}
 			c := e.Change
 			c.Notes = append(slices.Clip(c.Notes), book.Note{
 				Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent),

@@ -263,9 +263,9 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 	}
 	line := plans[0]
 	switch {
-	case sh == nil || !s.core.Holds(line.Goods.View):
-		return nil, fault.New(business.NotOnMemo, "", "%s is not with you on memo: %s", line.Goods.Title(), line.Goods.Status)
-	case sale.Cut != nil, sale.Count != 0 && sale.Count != max(line.Goods.View.GetMatter().GetCount(), 1):
+	case sh == nil || !s.core.Holds(line.Goods.Raw().View):
+		return nil, fault.New(business.NotOnMemo, "", "%s is not with you on memo: %s", line.Goods.Title(), line.Goods.Status())
+	case sale.Cut != nil, sale.Count != 0 && sale.Count != max(line.Goods.Raw().View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
 	waiting, paid, err := s.retail.PlanWaitingSale(ctx, line, l.Offer, sale)

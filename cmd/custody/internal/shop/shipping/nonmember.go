@@ -100,7 +100,7 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 	events := len(plans)
 	for i, r := range requests {
 		p := plans[i]
-		if retail.IsWhole(r.Part, p.Goods.View.GetMatter()) {
+		if retail.IsWhole(r.Part, p.Goods.Raw().View.GetMatter()) {
 			r.Part = nil
 		} else {
 			events++

@@ -55,9 +55,9 @@ func TestShipmentsToNonMembers(t *testing.T) {
 			WantEqual(t, "number is free", Must(other.Shipping.NextShipmentNumber(kind)) == sh.Number, false)
 			for _, l := range sh.Lines {
 				goods := Must(other.Stock.Item(l.Item))
-				WantEqual(t, "reason", goods.View.Custody.GetOutside().Reason, retail.Reasons[book.Purpose(kind)])
+				WantEqual(t, "reason", goods.Raw().View.Custody.GetOutside().Reason, retail.Reasons[book.Purpose(kind)])
 				WantEqual(t, "due", !goods.Due.IsZero(), kind == "memo")
-				WantText(t, goods.Status, outsider)
+				WantText(t, goods.Status(), outsider)
 			}
 			var paper bytes.Buffer
 			Must(0, s.Shipping.PrintShipment(&paper, id, false))

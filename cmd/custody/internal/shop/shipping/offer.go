@@ -90,7 +90,7 @@ func (s *Service) PlanOffer(ctx context.Context, t stock.Target, o Sending) (*pl
 
 // offer makes p an offer. It asks a node only to explain an obstacle.
 func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan, o Sending) (err error) {
-	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Goods.View)); o.To == (ledger.PartyID{}) {
+	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Goods.Raw().View)); o.To == (ledger.PartyID{}) {
 		if s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone); p.Obstacle != nil {
 			return p.Obstacle
 		}
@@ -105,11 +105,11 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
-	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Goods.View.GetMatter().GetCount()))
+	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Goods.Raw().View.GetMatter().GetCount()))
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
-		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Goods.Row)))
+		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, p.Goods.Raw())))
 	}
-	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Goods.View.GetMatter()),
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Goods.Raw().View.GetMatter()),
 		words.After("for ", words.OneLine(s.core.Signs().Price(o.Price))))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
@@ -134,7 +134,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
 		if o.To == s.book.Party {
-			what := p.Goods.Title() + " is not out on memo: " + p.Goods.Status + "."
+			what := p.Goods.Title() + " is not out on memo: " + p.Goods.Status() + "."
 			p.Obstacle = business.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, business.NotOnMemo, what)
 		}
 		if o.Price.IsZero() {
@@ -144,11 +144,11 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}
 	listed.book = s.book
 	p.Attach(listed)
-	_, listed.Total = retail.LinePrice(o.Price, o.Part, &p.Goods.Row)
+	_, listed.Total = retail.LinePrice(o.Price, o.Part, p.Goods.Raw())
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		s.core.Planner.Expect(ctx, p, ledger.OwnGoods, stock.InStock, stock.Out)
 	} else {
-		listed.lineGoods, listed.Photo = s.goodsOf(&p.Goods.Row), p.Goods.HasPicture
+		listed.lineGoods, listed.Photo = s.goodsOf(p.Goods), p.Goods.HasPicture
 	}
 	listed.Stock = shortText(p.Goods.Stock, numberBytesMax)
 	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Goods.State == stock.InStock {
@@ -186,7 +186,7 @@ func checkTerm(n business.Namer, o Sending, l *stock.Item) error {
 	case o.Until.Before(o.ExpiresAt):
 		return refusal(ends+", before the time for an answer is over.", "expires", business.AnswerTooLate)
 	case l.State == stock.Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
-		return refusal(ends+", but you have them "+l.Status+".", "until", business.DueTooLate)
+		return refusal(ends+", but you have them "+l.Status()+".", "until", business.DueTooLate)
 	}
 	return nil
 }
@@ -208,7 +208,7 @@ func OtherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 // unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
 // For any other price it returns none.
 func unitPrice(l *stock.Item) money.Price {
-	switch m := l.View.GetMatter(); {
+	switch m := l.Raw().View.GetMatter(); {
 	case l.Micrograms > 0:
 		return l.Price.Rate(money.PerCarat, l.Micrograms)
 	case m.GetCount() > 1 && (wire.IsAlike(m) || m.Micrograms == 0):

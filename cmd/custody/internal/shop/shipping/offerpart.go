@@ -23,7 +23,7 @@ func (s *Service) completePortion(ctx context.Context, p *planning.Plan, field s
 	if part == nil || part.Micrograms != 0 {
 		return part, nil
 	}
-	switch m := p.Goods.View.GetMatter(); {
+	switch m := p.Goods.Raw().View.GetMatter(); {
 	case m != nil && !isDivisible(m):
 		return nil, fault.New(fault.Invalid, field, "a number alone is for several equal pieces, and this is one thing; leave the part out")
 	case m != nil && m.Form != custodyv1.Form_FORM_PIECE:
@@ -41,7 +41,7 @@ func isDivisible(m *custodyv1.MatterView) bool {
 
 // CheckPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
 func CheckPart(l *stock.Item, part *custodyv1.Portion) error {
-	m := l.View.GetMatter()
+	m := l.Raw().View.GetMatter()
 	if part == nil || m.GetForm() == 0 {
 		return nil
 	}

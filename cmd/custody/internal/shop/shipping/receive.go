@@ -83,11 +83,11 @@ func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.Op
 		p.Separates = "missing"
 	}
 	p.Goods.Label = cmp.Or(r.Stock, p.Goods.Label)
-	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Goods.View.GetMatter()))
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Goods.Raw().View.GetMatter()))
 	if route := p.Goods.ShortRoute(); route != "" {
 		p.Question = "Route: " + route + ". " + p.Question
 	}
-	if treated := p.Goods.Treatments; treated != "" {
+	if treated := p.Goods.Treatments(); treated != "" {
 		p.Question = "Treatments: " + treated + ". " + p.Question
 		p.Text += " Treatments: " + treated + "."
 	}
@@ -99,8 +99,8 @@ func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.Op
 		}
 	}
 	if wire.MovesTitle(offer.Mode) {
-		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Goods.Row))
-		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Goods.View.GetMatter().GetCount()), weight)
+		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, p.Goods.Raw()))
+		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Goods.Raw().View.GetMatter().GetCount()), weight)
 		p.WarnIfRate("cost", cost)
 		p.Change().Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if !r.Cost.IsZero() || r.Invoice != "" {
@@ -141,7 +141,7 @@ func (s *Service) answer(
 		return nil, nil, err
 	}
 	named := t.Offer != ledger.EventID{}
-	for _, open := range p.Goods.View.GetOpenOffers() {
+	for _, open := range p.Goods.Raw().View.GetOpenOffers() {
 		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.core.IsMe(side(open))) {
 			offer = open
 		}
@@ -160,7 +160,7 @@ func (s *Service) answer(
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
 func (s *Service) passGrades(p *planning.Plan) error {
 	discreet, err := s.core.Records.IsDiscreet(p.Item)
-	if grades := typedgoods.FormatGoods(p.Goods.Goods.GetDescription(), nil); discreet {
+	if grades := typedgoods.FormatGoods(p.Goods.Raw().Goods.GetDescription(), nil); discreet {
 		p.Change().Sealed = grades
 	} else {
 		p.Change().Grades = grades

@@ -106,11 +106,11 @@ func (s *Service) queueRevision(id string) error {
 		if err != nil {
 			return err
 		}
-		if line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+		if line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			continue // goods that were used up have no figures, but what was made of them does
 		}
-		r.Lines[l.Offer.String()] = s.goodsOf(&line.Row)
-		notes = append(notes, restatedGoods(l.offer, &line.Row))
+		r.Lines[l.Offer.String()] = s.goodsOf(line)
+		notes = append(notes, restatedGoods(l.offer, line))
 	}
 	if notes == nil {
 		return nil
@@ -161,7 +161,7 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 	var texts []book.Note
 	for _, o := range changed {
 		if line, err := s.core.Stock.Item(cmp.Or(o.Received, wire.ItemID(o.Item.Item))); err == nil && o.Goods != "" { // else fixGoods follows
-			texts = append(texts, restatedGoods(o, &line.Row))
+			texts = append(texts, restatedGoods(o, line))
 		}
 	}
 	return s.core.WriteNotes(texts...)

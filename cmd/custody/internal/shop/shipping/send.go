@@ -177,7 +177,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
 	}
-	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Goods.View))
+	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Goods.Raw().View))
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
@@ -260,7 +260,7 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 func (s *Service) planLine(
 	ctx context.Context, n business.Namer, p *planning.Plan, r LineRequest, o Sending, askingPrice bool,
 ) (l *ShipmentLine, err error) {
-	if retail.IsWhole(r.Part, p.Goods.View.GetMatter()) {
+	if retail.IsWhole(r.Part, p.Goods.Raw().View.GetMatter()) {
 		r.Part = nil
 	}
 	if o.Part, err = s.completePortion(ctx, p, "part", r.Part); err != nil {
@@ -269,15 +269,15 @@ func (s *Service) planLine(
 	l = &ShipmentLine{Item: p.Item, Label: p.Goods.Label, SenderStock: p.Goods.Stock, State: LineOpen, HasPhoto: p.Goods.HasPicture}
 	l.describe(p.Goods, o.Part)
 	if o.Part != nil {
-		l.Part = format.PortionOf(o.Part, p.Goods.View.GetMatter())
+		l.Part = format.PortionOf(o.Part, p.Goods.Raw().View.GetMatter())
 	}
-	l.Rate, l.Price = retail.LinePrice(r.Price, o.Part, &p.Goods.Row)
+	l.Rate, l.Price = retail.LinePrice(r.Price, o.Part, p.Goods.Raw())
 	if !r.Price.IsZero() && l.Price.IsZero() {
 		return nil, fault.New(fault.Invalid, "price",
 			"%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
 	}
 	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
-		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Goods, o.Part), o.Part, &p.Goods.Row)
+		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Goods, o.Part), o.Part, p.Goods.Raw())
 	}
 	o.Price = l.Price
 	if err := s.offer(ctx, n, p, o); err != nil {
@@ -296,7 +296,7 @@ func (s *Service) planLine(
 // askingPriceOf returns the asking price of goods, unless it does not fit what goes; warnOfPrices then says so.
 func askingPriceOf(l *stock.Item, part *custodyv1.Portion) money.Price {
 	asking, _ := money.Parse(l.Price.String()) // free text may be readable
-	if rate, total := retail.LinePrice(asking, part, &l.Row); total.IsZero() || rate.IsZero() && part != nil {
+	if rate, total := retail.LinePrice(asking, part, l.Raw()); total.IsZero() || rate.IsZero() && part != nil {
 		return money.Price{}
 	}
 	return asking

@@ -301,7 +301,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 type shipmentReader struct {
 	*Service
 	names          business.Namer
-	items          stock.Builder
+	items          *stock.Builder
 	keeping, kinds map[string]string
 	sales          retail.WaitingSales
 	credits        book.Credits
@@ -415,7 +415,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
-			l.Name = stock.PaperName(r.core.Stock, row)
+			l.Name = line.PaperName()
 		}
 		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
 	}
@@ -441,14 +441,15 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 }
 
 func (l *ShipmentLine) describe(line *stock.Item, part *custodyv1.Portion) {
-	row := &line.Row
-	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), retail.GoodsText(row, part), row.Report
-	l.Treatments = line.Treatments
+	l.Name = cmp.Or(l.Name, words.OneLine(line.Name))
+	l.Goods = line.DescribePortion(part)
+	l.Report = line.Report
+	l.Treatments = line.Treatments()
 	l.Route = line.Route
-	l.Divisible = line.View.GetMatter() != nil && isDivisible(line.View.Matter)
+	l.Divisible = line.Raw().View.GetMatter() != nil && isDivisible(line.Raw().View.Matter)
 	var goods *summary.Summary
-	if line.Summary != nil {
-		goods = line.Summary.Summary
+	if line.RawSummary() != nil {
+		goods = line.RawSummary().Summary
 	}
 	l.Shown = telling.Qualified(goods, line.Shown())
 	l.Concerns = telling.ConcernsIn(goods, line.Concerns)

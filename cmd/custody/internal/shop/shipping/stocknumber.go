@@ -100,7 +100,7 @@ func (n *numberer) next(m custodyv1.Material) string {
 // checkNumber refuses a stock number that is in use, unless a purchase can be a further delivery of it.
 func (s *Service) checkNumber(p *planning.Plan, r *Receipt) (err error) {
 	label := r.Label
-	if p.Goods.IsPurchase && format.IsJewelryOrMetal(p.Goods.Goods) && p.Goods.Stock != r.Stock {
+	if p.Goods.IsPurchase && format.IsJewelryOrMetal(p.Goods.Raw().Goods) && p.Goods.Stock != r.Stock {
 		if r.restocks, err = retail.ProductNumbered(s.core, r.Stock); err != nil {
 			return err
 		}

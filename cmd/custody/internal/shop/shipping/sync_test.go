@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -46,7 +47,7 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 		for _, s := range []*Shop{seller, buyer, second, m.OtherComputer(seller)} {
 			WantEqual(t, "shipment", onPaper(s.SyncedShipment(id)), issued)
 		}
-		WantEqual(t, "part", Must(second.Stock.Item(part.Received)).Stone, part.Goods)
+		WantEqual(t, "part", Must(second.Stock.Item(part.Received)).Description, part.Goods)
 	}
 }
 
@@ -60,7 +61,7 @@ func TestGoodsTextOfParts(t *testing.T) {
 	} {
 		g.Count, g.Mass = 20, &custodyv1.Mass{Micrograms: 100_000_000}
 		WantEqual(t, "text",
-			retail.GoodsText(&book.Row{Copy: book.Copy{Goods: g}}, &custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
+			stock.Sketch("", &book.Row{Copy: book.Copy{Goods: g}}).DescribePortion(&custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
 	}
 }
 
@@ -80,7 +81,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 			part := shop.AcceptAll(id).Lines[0].Received
 			for _, s := range []*Shop{second, owner} {
 				l := Must(s.Fresh().Stock.Item(part))
-				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Stone),
+				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Description),
 					fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
 				WantEqual(t, "cost", Must(s.Workshop.CostShare(l)), "100 USD")
 				WantEqual(t, "discreet", Must(s.Book.Note(book.Sealed, part.String())) != "", discreet)

@@ -69,7 +69,7 @@ func (s *Service) Result() (*StockTake, error) {
 	t := &StockTake{began, none, none, none, none, none, none, none}
 	add := func(list *[]CountedLine, l *stock.Item, remark string) {
 		*list = append(*list, CountedLine{
-			l.ID.String(), s.core.RowLabel(&l.Row), words.Join(", ", words.OneLine(l.Name), l.Stone, l.Report), l.Price.String(), remark, l.IsReported(),
+			l.ID.String(), s.core.RowLabel(l.Raw()), words.Join(", ", words.OneLine(l.Name), l.Description, l.Report), l.Price.String(), remark, l.IsReported(),
 		})
 	}
 	scanned := map[ledger.ItemID]Sighting{}

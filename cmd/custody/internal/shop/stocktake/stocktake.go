@@ -44,18 +44,18 @@ func (s *Service) shelfOf(code string) ([]*stock.Item, error) {
 
 // unsoldWeight leaves out the pieces whose sale waits for a node.
 func unsoldWeight(l *stock.Item) uint64 {
-	m := l.View.GetMatter()
+	m := l.Raw().View.GetMatter()
 	return money.Prorate(m.GetMicrograms(), uint64(retail.Pieces(l)), uint64(max(m.GetCount(), 1)))
 }
 
 // quantity returns what the book has of the goods.
 func (s Sighting) quantity() (q book.Quantity) {
 	if s.Shelf == nil {
-		m := s.Line.View.GetMatter()
+		m := s.Line.Raw().View.GetMatter()
 		return book.Quantity{Count: min(m.GetCount(), retail.Pieces(s.Line)), Micrograms: unsoldWeight(s.Line)}
 	}
 	for _, l := range s.Shelf {
-		m := l.View.GetMatter()
+		m := l.Raw().View.GetMatter()
 		q.Micrograms += unsoldWeight(l)
 		if m.GetForm() != custodyv1.Form_FORM_BULK {
 			q.Count += retail.Pieces(l)
@@ -93,7 +93,7 @@ func (s Sighting) IsLot() bool {
 	if s.Line == nil {
 		return false
 	}
-	m := s.Line.View.GetMatter()
+	m := s.Line.Raw().View.GetMatter()
 	return s.Shelf != nil || m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK
 }
 
@@ -105,7 +105,7 @@ func (s Sighting) Tally() string {
 	if s.Line == nil || s.Counted == nil && !s.IsLot() {
 		return ""
 	}
-	m := s.Line.View.GetMatter()
+	m := s.Line.Raw().View.GetMatter()
 	text := func(q book.Quantity) string {
 		var parts []string
 		if q.Count > 0 {
@@ -128,9 +128,9 @@ func (s Sighting) Tally() string {
 // whyAway says where goods are that do not belong on the shelves.
 func whyAway(l *stock.Item) string {
 	if l.State == stock.Borrowed {
-		return "sold to a customer; " + l.Status
+		return "sold to a customer; " + l.Status()
 	}
-	return l.Status
+	return l.Status()
 }
 
 // belongsHere reports whether the shop should have the goods on its shelves, whoever owns them.
@@ -139,7 +139,7 @@ func (s *Service) belongsHere(l *stock.Item) bool {
 	case stock.InStock, stock.InRepair:
 		return true
 	case stock.Borrowed, stock.Waiting:
-		return s.core.Holds(l.View) && fault.CodeOf(s.core.Stock.CheckNotSold(l.ID)) != stock.SoldAlready
+		return s.core.Holds(l.Raw().View) && fault.CodeOf(s.core.Stock.CheckNotSold(l.ID)) != stock.SoldAlready
 	}
 	return false
 }
@@ -148,7 +148,7 @@ func (s *Service) belongsHere(l *stock.Item) bool {
 func (s *Service) linesHere() ([]*stock.Item, error) {
 	busy, busyErr := s.core.Stock.Items(book.In(book.Busy))
 	shelf, err := s.core.Stock.Matching(stock.Query{State: stock.InStock, Brief: true})
-	shelf = slices.DeleteFunc(shelf, func(l *stock.Item) bool { return l.Place != book.Shelf })
+	shelf = slices.DeleteFunc(shelf, func(l *stock.Item) bool { return l.Raw().Place != book.Shelf })
 	lines := slices.DeleteFunc(busy, func(l *stock.Item) bool { return !s.belongsHere(l) })
 	return append(lines, shelf...), cmp.Or(busyErr, err)
 }
@@ -209,7 +209,7 @@ func (s *Service) CountLot(code, quantity string) error {
 		}
 		counted = book.Quantity{Count: part.Count, Micrograms: part.Micrograms}
 	}
-	m := l.View.GetMatter()
+	m := l.Raw().View.GetMatter()
 	recorded := Sighting{Line: l, Shelf: shelf}.quantity()
 	if m.GetForm() != custodyv1.Form_FORM_BULK {
 		recorded.Count = max(recorded.Count, 1)
@@ -325,7 +325,7 @@ func (s *Service) sighting(scan book.Scan, l *stock.Item) (_ Sighting, err error
 			return Sighting{}, err
 		}
 	}
-	now, err := s.core.Stock.CurrentRows([]*book.Row{&l.Row})
+	now, err := s.core.Stock.CurrentRows([]*book.Row{l.Raw()})
 	if len(now) == 1 && now[0].ID != l.ID {
 		l = s.core.Stock.ItemsOf(now)[0]
 	}

@@ -52,7 +52,7 @@ func (a *arrivals) of(l *stock.Item) (arrival, error) {
 	if at := a.purchases[l.ID].At; !at.IsZero() {
 		return arrival{bought: format.ISODay(at)}, nil
 	}
-	view := l.View
+	view := l.Raw().View
 	if lot := a.descents.LotOf(l.ID); lot != l.ID {
 		rows, err := a.book.Rows(book.WithID(lot))
 		if len(rows) == 0 {

@@ -241,7 +241,7 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 
 // add takes in an item that has the SKU as its number, or was sold under it.
 func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since arrival) {
-	matter := l.View.GetMatter()
+	matter := l.Raw().View.GetMatter()
 	count, pieces := uint32(1), matter.GetForm() == custodyv1.Form_FORM_PIECE
 	if pieces {
 		count = max(matter.GetCount(), 1)
@@ -267,7 +267,7 @@ func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since ar
 	case l.Stock != sku && (!pieces || partSuffix.ReplaceAllString(l.Stock, "") != sku): // it has a new number
 	case l.State == stock.Gone:
 	case l.State != stock.InStock:
-		st.absent = "it is " + l.Status
+		st.absent = "it is " + l.Status()
 	case !pieces && (matter.GetCount() > 1 || matter.GetForm() == custodyv1.Form_FORM_BULK):
 		st.absent = "it is a parcel, and the file does not say what was taken out"
 	default:

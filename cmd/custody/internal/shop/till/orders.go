@@ -375,7 +375,7 @@ var causes = map[ledger.Reason]summary.Code{
 
 // blocked returns the refusal to expect for a sale or return.
 func blocked(p *planning.Plan) error {
-	reason := records.Blocked(p.Goods.View, p.Use())
+	reason := records.Blocked(p.Goods.Raw().View, p.Use())
 	cause, ok := causes[reason]
 	if !ok {
 		return nil

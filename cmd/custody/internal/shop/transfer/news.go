@@ -218,7 +218,7 @@ func (n *newsPlanner) planOn(ctx context.Context, u *update, row *book.Row, byLi
 	}
 	wanted := n.wanted(u.match, row, own)
 	about := planning.NewPlan(nil)
-	about.Goods = &stock.Item{Label: n.core.RowLabel(row), Row: *row}
+	about.Goods = stock.Sketch(n.core.RowLabel(row), row)
 	about.Say("File the supplier declaration about", "Filed the supplier declaration about")
 	var steps []*planning.Plan
 	standing := map[uint32][]*custodyv1.Attest{}

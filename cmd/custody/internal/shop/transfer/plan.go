@@ -379,7 +379,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 	}
 	body.Reference = r.reference(l.identity) // Commit plans again with the secret
 	p := planning.NewPlan(body)
-	p.Goods = &stock.Item{Label: l.Stock, Row: book.Row{Copy: records.Unregistered(body)}}
+	p.Goods = stock.Sketch(l.Stock, &book.Row{Copy: records.Unregistered(body)})
 	p.Say("Register", "Registered")
 	at, _ := r.supplier.PastDay(r.Day) // Plan has checked it
 	*p.Change() = planning.Change{

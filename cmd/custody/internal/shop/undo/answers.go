@@ -176,10 +176,10 @@ func (r *planner) withdrawAnswer(l *Line, p *planning.Plan) error {
 		return nil
 	}
 	withMember := fault.New(WithMember, "", "another member owns some of these goods; tell them before you withdraw the answer")
-	if owner := p.Goods.View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !r.soldBefore(l) {
+	if owner := p.Goods.Raw().View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !r.soldBefore(l) {
 		return withMember
 	}
-	if p.Goods.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
+	if p.Goods.Raw().View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
 		l.Caveat = "The goods were split or worked on. Buyers get a note that the answer was withdrawn, and readers of a proof file a warning."
 	}
 	if r.soldBefore(l) {

@@ -20,7 +20,7 @@ import (
 )
 
 func (r *planner) takeApart(ctx context.Context, l *Line, p *planning.Plan) error {
-	v := p.Goods.View
+	v := p.Goods.Raw().View
 	if v.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED || len(v.Matter.GetChildren()) == 0 {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (r *planner) takeApart(ctx context.Context, l *Line, p *planning.Plan) erro
 	})
 	switch {
 	case p.Goods.State != stock.InStock:
-		return fault.New(UsedSince, "", "it is %s; undo this once it is in your own stock", p.Goods.Status)
+		return fault.New(UsedSince, "", "it is %s; undo this once it is in your own stock", p.Goods.Status())
 	case reworked:
 		return fault.New(UsedSince, "", "it was worked on since; take it apart instead")
 	}

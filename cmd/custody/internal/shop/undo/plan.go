@@ -171,7 +171,7 @@ func (r *planner) planEvent(ctx context.Context, l *Line) error {
 	if err != nil || l.plan == nil {
 		return err
 	}
-	if reason := records.Blocked(p.Goods.View, l.plan.Use()); reason != "" {
+	if reason := records.Blocked(p.Goods.Raw().View, l.plan.Use()); reason != "" {
 		return r.core.Stock.Explain(ctx, l.Item, &client.Refused{Reason: reason})
 	}
 	return l.plan.Obstacle
@@ -181,14 +181,14 @@ func (r *planner) planEvent(ctx context.Context, l *Line) error {
 func (r *planner) checkEnd(l *stock.Item) error {
 	copied := r.copies[l.ID]
 	switch {
-	case len(l.View.GetTitle().GetShares()) > 1:
+	case len(l.Raw().View.GetTitle().GetShares()) > 1:
 		return fault.New(WithMember, "", "another member owns a share of it; agree on the correction with them")
 	case copied == nil || copied.Entry != l.Entry:
 		return fault.New(planning.GoodsNotChecked, "", "the goods have just changed; try again")
 	}
 	err := r.registry.CheckVoid(copied)
 	if fault.CodeOf(err) == planning.GoodsInDoubt {
-		if len(l.View.GetMatter().GetChildren()) > 0 {
+		if len(l.Raw().View.GetMatter().GetChildren()) > 0 {
 			return fmt.Errorf("%w. Take the piece apart instead, which keeps its history", err)
 		}
 		return fmt.Errorf("%w. Settle that first, or correct the item, which keeps its history", err)
@@ -197,7 +197,7 @@ func (r *planner) checkEnd(l *stock.Item) error {
 }
 
 func (r *planner) voidRegistration(l *Line, p *planning.Plan) error {
-	if p.Goods.View.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+	if p.Goods.Raw().View.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID {
 		return nil
 	}
 	if p.Goods.State != stock.InStock || slices.ContainsFunc(p.Record().History, records.EndsVoiding) {

@@ -61,11 +61,11 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 		_, ok := e.Event.Body.(*custodyv1.Share)
 		return ok
 	}
-	if p.Goods.View.NeverLeftUntilMs == 0 && r.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil ||
+	if p.Goods.Raw().View.NeverLeftUntilMs == 0 && r.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil ||
 		slices.ContainsFunc(history, isShare) { // a return would give the business the partners' shares
 		return fault.New(NoReversal, "", "it had left the shop before the sale, or had co-owners; once it is yours, buy it back")
 	}
-	err = r.retail.CheckNeverLeft(ctx, p.Goods.View)
+	err = r.retail.CheckNeverLeft(ctx, p.Goods.Raw().View)
 	if code := fault.CodeOf(err); code == account.OldRules || code == retail.VoidTooLate {
 		l.Caveat = "The ledger records a return. " + trace + " " + telling.Capital(err.Error()) + "."
 	} else if err != nil {
@@ -80,7 +80,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 
 // numberReturned says under which stock number goods come back, unless that is the one that they were sold under.
 func (r *planner) numberReturned(l *Line, p *planning.Plan) error {
-	if v := p.Goods.View; v.Output != nil && v.RegisteredIndex+1 == l.step.Entry && len(v.Matter.GetChildren()) == 0 {
+	if v := p.Goods.Raw().View; v.Output != nil && v.RegisteredIndex+1 == l.step.Entry && len(v.Matter.GetChildren()) == 0 {
 		l.Caveat = words.Join(" ", l.Caveat, "It is back in stock under this number, beside the rest of its lot.")
 	}
 	err := r.core.CheckLabel(l.Item, business.Label{Stock: p.Goods.Stock})

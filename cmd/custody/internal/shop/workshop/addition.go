@@ -95,7 +95,7 @@ func (j *job) setIn(piece *goods, in gathered) error {
 		firstLine := removed.Stable(uint32(len(piece.Bill) + len(body.Additions) + 1))
 		body.Additions = append(body.Additions, lines...)
 		j.work.Final = book.GivenAway
-		country := j.plan.Goods.View.GetTitle().GetManagingOwner().GetOutside().GetCountry()
+		country := j.plan.Goods.Raw().View.GetTitle().GetManagingOwner().GetOutside().GetCountry()
 		release := j.record(&custodyv1.Release{Item: g.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: country})
 		if repair == "" {
 			repair = book.NewRepairWork()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -70,4 +71,14 @@ func (j *job) component(field, key string, fits func(custodyv1.Material) bool) (
 		return Component{}, fault.New(fault.Missing, field, "say which %s: %s", field, strings.Join(choices, "; "))
 	}
 	return found[0], nil
+}
+
+// ComponentsOf is Components for a form that asks which part of a piece to work on.
+func (s *Service) ComponentsOf(piece *stock.Item, fits func(custodyv1.Material) bool) []Component {
+	return s.Components(s.core.Records.WithParts(piece.Raw().Copy, 0), fits)
+}
+
+// RecordedBill returns BillOfOne for a form. Its lines have the record's numbers and values, since an event names them.
+func RecordedBill(piece *stock.Item) []*custodyv1.BillLine {
+	return BillOfOne(piece.Raw().View.GetMatter())
 }

@@ -192,3 +192,6 @@ func labelOfLength(g *goods, part *custodyv1.Output, rate uint64, length Length)
 	}
 	return label
 }
+
+// IsSpool reports whether a length can be cut off an item; see MayCut.
+func IsSpool(item *stock.Item) bool { return MayCut(item.Raw().View.GetMatter()) }

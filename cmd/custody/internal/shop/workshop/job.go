@@ -101,11 +101,11 @@ func (s *Service) startOnPiece(ctx context.Context, t stock.Target) (*job, *good
 }
 
 func (j *job) checkAtBench(ctx context.Context, l *stock.Item) error {
-	if reason := records.Blocked(l.View, records.Altering); reason != "" {
-		return j.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
+	if reason := records.Blocked(l.Raw().View, records.Altering); reason != "" {
+		return j.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status()})
 	}
 	if !l.MayWork() && l.State != stock.InRepair {
-		return fault.New(fault.Invalid, "", "%s is neither in your stock nor with you for work: %s", l.Title(), l.Status)
+		return fault.New(fault.Invalid, "", "%s is neither in your stock nor with you for work: %s", l.Title(), l.Status())
 	}
 	return nil
 }
@@ -113,8 +113,8 @@ func (j *job) checkAtBench(ctx context.Context, l *stock.Item) error {
 func (j *job) goodsOf(l *stock.Item) (*goods, error) {
 	label, labelErr := j.labelOf(l.ID)
 	sealed, err := j.book.Note(book.Sealed, l.ID.String())
-	ref := &custodyv1.ItemRef{Item: l.ID[:], Prev: l.View.Prev}
-	return &goods{MatterView: proto.CloneOf(l.View.Matter), ref: ref, line: l, label: label, sealed: sealed}, cmp.Or(labelErr, err)
+	ref := &custodyv1.ItemRef{Item: l.ID[:], Prev: l.Raw().View.Prev}
+	return &goods{MatterView: proto.CloneOf(l.Raw().View.Matter), ref: ref, line: l, label: label, sealed: sealed}, cmp.Or(labelErr, err)
 }
 
 // child returns an item that is set in the job's piece.
@@ -123,9 +123,9 @@ func (j *job) child(ctx context.Context, item ledger.ItemID) (*goods, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Goods.View.Within = nil
-	if reason := records.Blocked(p.Goods.View, records.Altering); reason != "" {
-		return nil, j.core.Stock.Explain(ctx, item, &client.Refused{Reason: reason, Message: p.Goods.Status})
+	p.Goods.Raw().View.Within = nil
+	if reason := records.Blocked(p.Goods.Raw().View, records.Altering); reason != "" {
+		return nil, j.core.Stock.Explain(ctx, item, &client.Refused{Reason: reason, Message: p.Goods.Status()})
 	}
 	return j.goodsOf(p.Goods)
 }
@@ -204,11 +204,11 @@ func made(step *planning.Plan, index int, from *goods, label business.Label) *go
 		m.Bill = billOfSome(from.MatterView, max(o.Count, 1))
 		m.BillIncomplete = from.BillIncomplete
 	}
-	l := &stock.Item{Label: label.Stock, State: from.line.State}
 	view := &custodyv1.ItemView{Matter: m, Output: o}
-	l.Copy = records.Unregistered(book.GoodsOf(view))
-	l.View = view
-	l.Name = label.Name
+	row := &book.Row{Copy: records.Unregistered(book.GoodsOf(view)), Private: book.Private{Name: label.Name}}
+	row.View = view
+	l := stock.Sketch(label.Stock, row)
+	l.State = from.line.State
 	return &goods{MatterView: m, ref: step.Output(index), line: l, label: label, sealed: from.sealed}
 }
 
@@ -236,9 +236,9 @@ func (j *job) finish(ctx context.Context, verb, past, what string, products ...*
 		p.Products = append(p.Products, wire.ItemID(g.ref.Item))
 	}
 	p.SetSteps(j.steps...)
-	p.SetInputs(p.Goods.View)
+	p.SetInputs(p.Goods.Raw().View)
 	for _, l := range j.sources {
-		p.SetInputs(append(p.Inputs(), l.View)...)
+		p.SetInputs(append(p.Inputs(), l.Raw().View)...)
 	}
 	p.Warn(planning.ForGood)
 	if err := j.core.Planner.CheckGoods(ctx, p, j.sources...); err != nil {

@@ -72,8 +72,8 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		}
 	}
 	kept, taken := whole, whole
-	kept.Price = priceOfPart(whole.Price, outputs[planning.KeptOutput], p.Goods.View.Matter)
-	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[planning.TakenOutput], p.Goods.View.Matter))
+	kept.Price = priceOfPart(whole.Price, outputs[planning.KeptOutput], p.Goods.Raw().View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[planning.TakenOutput], p.Goods.Raw().View.Matter))
 	taken.Name = cmp.Or(label.Name, whole.Name)
 	if len(label.Details) > 0 {
 		taken.Details = label.Details
@@ -88,7 +88,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 	}
 	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.Ref()}, Outputs: outputs}
 	p.SetBody(body)
-	p.SetInputs(p.Goods.View)
+	p.SetInputs(p.Goods.Raw().View)
 	p.Outputs = len(outputs)
 	*p.Change() = planning.Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
 	p.Say("Take "+describePart(outputs[planning.TakenOutput])+" out of", "Took "+describePart(outputs[planning.TakenOutput])+" out of")
@@ -96,7 +96,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
 	p.Text += " Left: " + describePart(outputs[planning.KeptOutput]) + "."
-	if m := p.Goods.View.Matter; outputs[planning.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
+	if m := p.Goods.Raw().View.Matter; outputs[planning.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
 		!wire.IsAlike(m) {
 		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
@@ -119,7 +119,7 @@ func describePart(o *custodyv1.Output) string {
 
 // parted returns the rest of goods and the part that is taken out.
 func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
-	m := l.View.Matter
+	m := l.Raw().View.Matter
 	invalid := func(problem string, args ...any) ([]*custodyv1.Output, error) {
 		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
 	}
@@ -150,7 +150,7 @@ func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error)
 
 // outputLike returns goods like those of a line, in another quantity.
 func outputLike(l *stock.Item, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
-	m := l.View.Matter
+	m := l.Raw().View.Matter
 	o := &custodyv1.Output{Form: m.Form}
 	if micrograms > 0 {
 		o.Mass = &custodyv1.Mass{Micrograms: micrograms, Basis: basis}
@@ -165,7 +165,7 @@ func outputLike(l *stock.Item, micrograms uint64, basis custodyv1.MassBasis, cou
 	}
 	o.Material, o.Nature, o.Stage = m.Material, m.Nature, m.Stage
 	o.Description = wire.SpeciesOnly(&custodyv1.Description{Species: m.Species})
-	if d := l.Goods.GetDescription(); telling.IsStone(m.Material) && proto.Size(d) > 0 {
+	if d := l.Raw().Goods.GetDescription(); telling.IsStone(m.Material) && proto.Size(d) > 0 {
 		o.Description = d
 	}
 	return o
@@ -246,7 +246,7 @@ func (s *Service) CostShare(l *stock.Item) (string, error) {
 	if err != nil {
 		return "", nil // the book has no copy of it
 	}
-	whole, now := bought.View.GetMatter().GetMicrograms(), l.View.GetMatter().GetMicrograms()
+	whole, now := bought.Raw().View.GetMatter().GetMicrograms(), l.Raw().View.GetMatter().GetMicrograms()
 	for _, split := range splits {
 		if split.From == purchase.Item && split.Entry > purchase.Entry {
 			whole += split.Sent

@@ -28,7 +28,7 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 		return nil, err
 	}
 	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_MERGE, Inputs: []*custodyv1.ItemRef{p.Ref()}}
-	views := []*custodyv1.ItemView{p.Goods.View}
+	views := []*custodyv1.ItemView{p.Goods.Raw().View}
 	for _, part := range parts {
 		body.Inputs = append(body.Inputs, &custodyv1.ItemRef{Item: part.ID[:], Prev: part.View.Prev})
 		views = append(views, part.View)
@@ -67,7 +67,7 @@ func joined(l *stock.Item, views []*custodyv1.ItemView) *custodyv1.Output {
 			metals[c.Metal] += c.Micrograms
 		}
 	}
-	byWeight := l.View.Matter.Material == metal && basis == 0 // cuts of one bar are not so many bars
+	byWeight := l.Raw().View.Matter.Material == metal && basis == 0 // cuts of one bar are not so many bars
 	if byWeight {
 		count = 0
 	}

@@ -19,8 +19,8 @@ func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*pl
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a repair"); err != nil {
 		return nil, err
 	}
-	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 {
-		t.Item = wire.ItemID(line.View.Within)
+	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.Raw().View.GetWithin()) > 0 {
+		t.Item = wire.ItemID(line.Raw().View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
@@ -34,9 +34,9 @@ func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*pl
 	}
 	switch l := p.Goods; {
 	case p.Record() == nil:
-	case !s.core.SoldToCustomer(l.View), r.HandBack && !l.Repair:
+	case !s.core.SoldToCustomer(l.Raw().View), r.HandBack && !l.Repair:
 		p.Refuse(ledger.NotInRepair,
-			fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status))
+			fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status()))
 	case r.HandBack:
 		s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Out, stock.Waiting)
 		s.core.Planner.Expect(ctx, p, ledger.OfferOpen, stock.Sent)
@@ -46,7 +46,7 @@ func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*pl
 	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
-	if len(p.Goods.View.GetStolenNumbers()) > 0 && !r.HandBack {
+	if len(p.Goods.Raw().View.GetStolenNumbers()) > 0 && !r.HandBack {
 		return s.core.Planner.FindDuplicates(ctx, p)
 	}
 	return p, nil

@@ -63,7 +63,7 @@ func (s *Service) PlanReplacement(ctx context.Context, t stock.Target, r Replace
 		return nil, err
 	}
 	if len(r.Picks) == 1 && r.Picks[0].Take == nil && r.Count != AllStones { // as many go in as come out
-		if lot, _ := s.core.Stock.Item(r.Picks[0].Item); lot != nil && lot.Goods.GetCount() > 1 {
+		if lot, _ := s.core.Stock.Item(r.Picks[0].Item); lot != nil && lot.Raw().Goods.GetCount() > 1 {
 			r.Picks = []Pick{{lot.ID, &custodyv1.Portion{Count: r.Count}}}
 		}
 	}
@@ -200,7 +200,7 @@ func (j *job) removeSet(ctx context.Context, piece *goods, old Component, r Repl
 	if err != nil {
 		return false, err
 	}
-	if all, err = r.takesAll(telling.MatterOf(stones.line.Goods)); err != nil {
+	if all, err = r.takesAll(telling.MatterOf(stones.line.Raw().Goods)); err != nil {
 		return false, err
 	}
 	j.rework(piece, &custodyv1.Transform{Removed: []*custodyv1.ItemRef{stones.ref}})

@@ -59,7 +59,7 @@ func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.W
 	isSet := func(id ledger.ItemID) bool {
 		return slices.ContainsFunc(piece.Children, func(child []byte) bool { return wire.ItemID(child) == id })
 	}
-	if p.Goods.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || slices.ContainsFunc(w.In, func(id ledger.ItemID) bool { return !isSet(id) }) {
+	if p.Goods.Raw().View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || slices.ContainsFunc(w.In, func(id ledger.ItemID) bool { return !isSet(id) }) {
 		return nil, nil, ErrWorkedSince
 	}
 	notes, stones, err := j.takeBackLines(piece, w.Lines)

@@ -28,7 +28,7 @@ func (s *Service) PlanReweigh(ctx context.Context, t stock.Target, w Weighing) (
 	}
 	p.Say("Record a new weight for", "Recorded a new weight for")
 	p.SetBody(&custodyv1.Reweigh{Item: p.Ref(), Mass: w.Mass, Count: w.Count})
-	m := p.Goods.View.GetMatter()
+	m := p.Goods.Raw().View.GetMatter()
 	if hint := UnitHint(w.Mass, m.GetMicrograms()); hint != "" {
 		what := p.Goods.Title() + " is recorded with another weight. " + hint
 		p.Obstacle = &business.Refusal{

@@ -66,7 +66,7 @@ func (s *Service) PlanRun(ctx context.Context, r Run) (*planning.Plan, error) {
 		}
 		name := lot.line.Title()
 		if one := portions[i][0]; one != lot {
-			name = describePart(one.line.View.Output) + " out of " + lot.name()
+			name = describePart(one.line.Raw().View.Output) + " out of " + lot.name()
 		}
 		recipe = append(recipe, name)
 	}

@@ -186,7 +186,7 @@ func (j *job) loseMetal(ctx context.Context, piece *goods, r Sizing, lost uint64
 	if err != nil {
 		return err
 	}
-	j.work.Lost.Of = summary.MaterialOf(telling.MatterOf(mounting.line.Goods))
+	j.work.Lost.Of = summary.MaterialOf(telling.MatterOf(mounting.line.Raw().Goods))
 	body := &custodyv1.Transform{Filings: []*custodyv1.Filing{{Item: mounting.ref, Micrograms: lost}}}
 	filed, _ := drawMetal(mounting.Composition, lost)
 	for _, c := range filed {

@@ -141,10 +141,10 @@ const AnswerLost fault.Code = "answer-lost"
 
 func warnOfSorting(p *planning.Plan, body *custodyv1.Transform) {
 	sorts := slices.ContainsFunc(body.Outputs, func(o *custodyv1.Output) bool { return len(o.Allocation) > 0 })
-	if !sorts || p.Goods.Summary == nil || len(p.Goods.Summary.Parts) != 1 {
+	if !sorts || p.Goods.RawSummary() == nil || len(p.Goods.RawSummary().Parts) != 1 {
 		return
 	}
-	origins := p.Goods.Summary.Parts[0].Origins
+	origins := p.Goods.RawSummary().Parts[0].Origins
 	if len(origins) > 1 && slices.ContainsFunc(origins, func(o summary.Origin) bool { return o.Recorded != nil }) {
 		p.Warn(business.Warning{Code: AnswerLost, Routine: true, Message: "Sorted goods lose an origin that came from a supplier's answer " +
 			"or another document. Afterward, note their supplier and record the answer again."})

@@ -148,7 +148,7 @@ func TestCarryAfterAKill(t *testing.T) {
 			j.carry()
 			bt.WantEqual(t, "stock", j.stock(s), want)
 			bt.WantEqual(t, "address", bt.Must(s.Book.Business()).Address, "1 Example Street")
-			bt.WantEqual(t, "the lot's tag", bt.Must(s.Stock.Scanned(parse.TagCode(chains))).View.Matter.Count, 8)
+			bt.WantEqual(t, "the lot's tag", bt.Must(s.Stock.Scanned(parse.TagCode(chains))).Raw().View.Matter.Count, 8)
 			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.Stock.ResolveItem(ctx, parse.TagCode(rings[1])))))), 1)
 			bt.WantEqual(t, "new rows", j.imports(s, list), 0)
 			bt.WantEqual(t, "old sales", len(bt.Must(old.Lineage.Trades(book.Sales))), 2)
@@ -230,7 +230,7 @@ func TestDeliveries(t *testing.T) {
 	j.old.Do(j.old.Retail.PlanSale(t.Context(), first, bt.Order))
 	bt.WantEqual(t, "carried", j.carry().Items, 1)
 	product := bt.Must(j.member.Book.Deliveries()).Product(bt.Must(j.member.Stock.Scanned("D2")).ID)
-	bt.WantEqual(t, "the first delivery", bt.Must(j.member.Stock.Item(product)).Place, book.Gone)
+	bt.WantEqual(t, "the first delivery", bt.Must(j.member.Stock.Item(product)).Raw().Place, book.Gone)
 }
 
 func (j joiner) item(s *bt.Shop, number string) stock.Target {
@@ -255,7 +255,7 @@ func TestSoldGoodsStaySold(t *testing.T) {
 	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().Stock.Items(book.In(book.Shelf)))), 1)
 
 	j.imports(j.member, chain+"2\n", stockimport.Delivery)
-	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Stock.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,
+	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Stock.Item(j.item(j.member, "C-1").Item)).Raw().View.Registration.Acquisition,
 		custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER)
 }
 
@@ -297,7 +297,7 @@ func TestInvoicesAndMemos(t *testing.T) {
 		bt.Must(0, d.Write(&page, declaration.DocumentFile))
 		bt.WantText(t, page.String(), declaration.MovedNotice)
 	}
-	bt.WantText(t, bt.Must(old.Stock.Item(melee)).Status, "moved")
+	bt.WantText(t, bt.Must(old.Stock.Item(melee)).Status(), "moved")
 
 	lines := s.SyncedShipment(memo).Lines
 	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
@@ -321,7 +321,7 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 	want := j.stock(old)
 	bt.WantEqual(t, "remarks", len(j.carry().Lines()), 0)
 	bt.WantEqual(t, "stock", j.stock(j.member), want)
-	bt.WantEqual(t, "shape", bt.Must(j.member.Stock.Item(j.item(j.member, "M").Item)).Goods.GetDescription().GetShape(), "oval")
+	bt.WantEqual(t, "shape", bt.Must(j.member.Stock.Item(j.item(j.member, "M").Item)).Raw().Goods.GetDescription().GetShape(), "oval")
 	concerns := bt.Must(j.member.Records.FreshSummary(ctx, nil, j.item(j.member, "C").Item)).Summary.Concerns
 	bt.WantEqual(t, "upgraded", concerns.Has("upgraded"), true)
 }

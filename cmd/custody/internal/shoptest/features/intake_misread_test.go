@@ -66,7 +66,7 @@ func (s store) isWarnedOfMisreading() bool {
 }
 
 func (s store) recordedOrigin(number string) string {
-	return typedgoods.ValuesOf(s.item(number).Goods)["2.origin"]
+	return typedgoods.ValuesOf(s.item(number).Raw().Goods)["2.origin"]
 }
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {

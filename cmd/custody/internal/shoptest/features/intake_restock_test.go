@@ -95,7 +95,7 @@ func (s store) order(receipt, count int) ledger.ItemID {
 func (s store) shelf() (text string) {
 	for _, l := range Must(retail.ShelfOf(s.Fresh().Core, "C-1")) {
 		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(s.Lineage.SupplierOf(l.ID)), " ",
-			typedgoods.ValuesOf(l.Goods)["1.origin"]))
+			typedgoods.ValuesOf(l.Raw().Goods)["1.origin"]))
 	}
 	return text
 }
@@ -312,7 +312,7 @@ func TestNumbersOfBoughtGoods(t *testing.T) {
 		s.CarryOut(s.Fresh().Shipping.PlanAnswer(t.Context(), answer))
 		lines = nil
 	}
-	WantEqual(t, "stone", s.item("S-0001").Goods.Material, custodyv1.Material_MATERIAL_DIAMOND)
+	WantEqual(t, "stone", s.item("S-0001").Raw().Goods.Material, custodyv1.Material_MATERIAL_DIAMOND)
 	WantEqual(t, "deliveries", len(Must(retail.ShelfOf(s.Core, "S-0002"))), 2)
 }
 
@@ -416,6 +416,6 @@ func TestPlaceInName(t *testing.T) {
 	for number, want := range map[string]bool{"A": true, "B": false} {
 		l := s.item(number)
 		WantEqual(t, "certificate "+number, strings.Contains(s.certificate(l.ID).Title, "Montana"), want)
-		WantEqual(t, "invoice "+number, strings.Contains(stock.PaperName(s.Core.Stock, &l.Row), "Montana"), want)
+		WantEqual(t, "invoice "+number, strings.Contains(l.PaperName(), "Montana"), want)
 	}
 }

@@ -36,7 +36,7 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 		next := func(prefix string) string { serial++; return fmt.Sprint(prefix, serial) }
 		someOf := func(form custodyv1.Form) ledger.ItemID {
 			lines := slices.DeleteFunc(Must(s.Fresh().Stock.Matching(stock.Query{State: stock.InStock})), func(l *stock.Item) bool {
-				return form != 0 && l.Goods.Form != form || l.Goods.Form == custodyv1.Form_FORM_COUNTED_PARCEL && l.Goods.Count < 12
+				return form != 0 && l.Raw().Goods.Form != form || l.Raw().Goods.Form == custodyv1.Form_FORM_COUNTED_PARCEL && l.Raw().Goods.Count < 12
 			})
 			if len(lines) == 0 {
 				return s.Stone(next("D-")).Item

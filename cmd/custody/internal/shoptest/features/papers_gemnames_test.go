@@ -46,7 +46,7 @@ func (s store) printedGems(number string) string {
 	} {
 		WantEqual(s.t, number+" "+where, got, want)
 	}
-	WantEqual(s.t, number+" as recorded", gemsIn(l.Stone, l.Goods.String()), "stone")
+	WantEqual(s.t, number+" as recorded", gemsIn(l.Description, l.Raw().Goods.String()), "stone")
 	return want
 }
 

@@ -177,8 +177,8 @@ func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
 		s := m.Open(m.Dealer())
 		Must(fix(s, stock.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
 		l := Must(s.Stock.Item(named(s, "MEL").Item))
-		WantEqual(t, "on the ledger", l.View.Registration.GetDescription().GetColour(), "")
-		WantEqual(t, "in the book", l.Goods.Description.Colour, "G")
+		WantEqual(t, "on the ledger", l.Raw().View.Registration.GetDescription().GetColour(), "")
+		WantEqual(t, "in the book", l.Raw().Goods.Description.Colour, "G")
 		WantEqual(t, "warned", warned(Must(fix(s, named(s, "MEL"), set("colour=H"))), registry.GradesPublished), true)
 	}
 }

@@ -27,11 +27,11 @@ func TestTagFollowsTheGoods(t *testing.T) {
 		code := parse.TagCode(s.Melee(t, number).Item)
 		s.Take(t, code, 12)
 		s.Take(t, code, 150)
-		if l := Must(s.Fresh().Stock.Scanned(code)); l.View.Matter.Count != 38 || l.Stock != number {
+		if l := Must(s.Fresh().Stock.Scanned(code)); l.Raw().View.Matter.Count != 38 || l.Stock != number {
 			t.Errorf("the tag of %q finds %s", number, l.Title())
 		}
 		// Without the first computer's book, nothing says which part is in the tagged packet.
-		if l, err := m.Open(Must(s.Signer()).Author).Fresh().Stock.Scanned(code); err == nil && l.View.Matter.Count != 38 {
+		if l, err := m.Open(Must(s.Signer()).Author).Fresh().Stock.Scanned(code); err == nil && l.Raw().View.Matter.Count != 38 {
 			t.Errorf("a new computer takes the tag for %s", l.Title())
 		}
 	}

@@ -50,8 +50,8 @@ func wantOrders(s *Shop, t *testing.T, file, want string) *till.Orders {
 // shelfText lists the stock numbers, with the count of several pieces.
 func shelfText(s *Shop) (text string) {
 	for _, l := range Must(s.Fresh().Stock.List(stock.Query{State: stock.InStock})).Items {
-		if text += " " + l.Stock; l.View.Matter.Count > 1 {
-			text += fmt.Sprint("×", l.View.Matter.Count)
+		if text += " " + l.Stock; l.Raw().View.Matter.Count > 1 {
+			text += fmt.Sprint("×", l.Raw().View.Matter.Count)
 		}
 	}
 	return strings.TrimSpace(text)

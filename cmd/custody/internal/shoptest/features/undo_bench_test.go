@@ -62,7 +62,7 @@ func (b *bench) tells(number, want string) {
 	}
 	slices.Sort(parts)
 	WantEqual(b.t, number, fmt.Sprint(s.Matter.Mass/1000, " ", strings.Join(parts, " ")), want)
-	WantEqual(b.t, "milligrams in lists", stock.CorrectedGoods(&b.line(number).Row).Mass.GetMicrograms(), s.Matter.Mass)
+	WantEqual(b.t, "milligrams in lists", b.line(number).Goods.ItemRegister.Mass.GetMicrograms(), s.Matter.Mass)
 }
 
 func (b *bench) isCorrected(stock string) bool {
@@ -81,7 +81,7 @@ func TestKaratIsLoweredAfterSizing(t *testing.T) {
 	wantRefusal(t, b.Shop, ring, set("1.material=gold 14k"), registry.NothingToFix)
 	b.tells("R", "4800 1000/750 3800/585")
 	WantEqual(t, "value", valuesOf(b.Shop, ring)["1.material"], "gold 585")
-	WantText(t, b.line("R").Stone, "14K", "18K")
+	WantText(t, b.line("R").Description, "14K", "18K")
 
 	Must(fix(b.Shop, ring, set("1.material=gold 10k")))
 	WantEqual(t, "undo", b.takeBack(), "")
@@ -124,7 +124,7 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 	WantEqual(t, "offered", Must(b.Fresh().Registry.Fixable(ctx, mounting, 0)).Has("material"), true)
 	Must(fix(b.Shop, mounting, set("material=gold 14k")))
 	b.tells("P", "3006 3000/585 6/0")
-	WantText(t, b.line("P").Stone, "14K")
+	WantText(t, b.line("P").Description, "14K")
 }
 
 func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
@@ -214,7 +214,7 @@ func TestSizingIsUndone(t *testing.T) {
 	b.tells("R", "4300 300/585 4000/750")
 	b.takeBack()
 	b.tells("R", "4000 4000/750")
-	WantEqual(t, "14K in lists", strings.Contains(b.line("R").Stone, "14K"), false)
+	WantEqual(t, "14K in lists", strings.Contains(b.line("R").Description, "14K"), false)
 
 	b.enter("UP", "form=piece", shank)
 	b.resize("UP", workshop.Sizing{Mass: mass("4.5g"), Supplies: b.pick("G")})
@@ -324,7 +324,7 @@ func TestFixNamesTheHolder(t *testing.T) {
 		return warned(Must(fix(b.Shop, ring, set("1.material=gold "+karat))), registry.TellBuyer)
 	}
 	WantEqual(t, "on the shelf", toTell("14k"), false)
-	line, _, err := b.Stock.Look(t.Context(), Must(b.Fresh().Stock.Item(ring.Item)).View)
+	line, _, err := b.Stock.Look(t.Context(), Must(b.Fresh().Stock.Item(ring.Item)).Raw().View)
 	var shown strings.Builder
 	Must(line, err).ItemReport().Text(&shown)
 	WantEqual(t, "its line shows the lower karat", strings.Contains(shown.String(), "14K gold"), true)
@@ -353,7 +353,7 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	want("on offer", "5850")
 	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
 	want("corrected while on offer", "3750")
-	WantEqual(t, "goods on the memo", holder.AcceptAll(memo).Lines[0].Goods, b.line("R").Stone)
+	WantEqual(t, "goods on the memo", holder.AcceptAll(memo).Lines[0].Goods, b.line("R").Description)
 	want("accepted", "3750")
 	WantEqual(t, "notices", len(Must(holder.Unsettled())), 1)
 	WantEqual(t, "undo", b.takeBack(), "")

@@ -57,7 +57,9 @@ func incident(kind custodyv1.IncidentKind) func(s, _ shop, l *stock.Item) (*plan
 
 func (s shop) goods() []*stock.Item {
 	lines := Must(s.Fresh().Stock.Items(book.In(book.Shelf, book.Busy)))
-	slices.SortFunc(lines, func(a, b *stock.Item) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
+	slices.SortFunc(lines, func(a, b *stock.Item) int {
+		return cmp.Compare(a.Raw().View.RegisteredIndex, b.Raw().View.RegisteredIndex)
+	})
 	return Must(lines, s.Stock.Describe(lines...))
 }
 
@@ -97,7 +99,7 @@ func TestNoUndoLaunders(t *testing.T) {
 			}
 			for i, l := range buyer.goods() {
 				WantEqual(t, "last entry on the buyer's goods", l.Entry, bought[i].Entry)
-				WantEqual(t, "their summary", book.JSONText(l.Summary), book.JSONText(bought[i].Summary))
+				WantEqual(t, "their summary", book.JSONText(l.RawSummary()), book.JSONText(bought[i].RawSummary()))
 			}
 			if undone == 0 || len(bought) == 0 {
 				t.Errorf("the seed tests too little: %d lines undone, %d items bought", undone, len(bought))
@@ -110,7 +112,7 @@ func (s shop) checkNoBetter(was *stock.Item) {
 	now := Must(s.Stock.Item(was.ID))
 	if now.State == stock.Gone {
 		WantEqual(s.t, was.Label+": warnings of goods whose record ended", len(was.Concerns.Adverse()), 0)
-		WantEqual(s.t, was.Label+": Russia in a record that ended", screens(was.Summary.Parts[0], "RU"), false)
+		WantEqual(s.t, was.Label+": Russia in a record that ended", screens(was.RawSummary().Parts[0], "RU"), false)
 		return
 	}
 	for _, c := range was.Concerns.Adverse() {
@@ -123,8 +125,8 @@ func (s shop) checkNoBetter(was *stock.Item) {
 		}
 	}
 	Must(0, s.Stock.Describe(now))
-	for i, part := range was.Summary.Parts {
-		after := now.Summary.Parts[i]
+	for i, part := range was.RawSummary().Parts {
+		after := now.RawSummary().Parts[i]
 		for _, country := range []string{"RU", "BW", "CA"} {
 			if screens(part, country) && !screens(after, country) {
 				s.t.Errorf("%s hides %s", was.Label, country)

@@ -102,7 +102,7 @@ func (s shop) state() string {
 	add := func(values ...any) { facts = append(facts, fmt.Sprintln(values...)) }
 	pieces := map[string]uint32{}
 	for _, l := range Must(s.Fresh().Stock.Items(book.In(book.Shelf, book.Busy))) {
-		if m := l.View.Matter; m.Form == custodyv1.Form_FORM_PIECE {
+		if m := l.Raw().View.Matter; m.Form == custodyv1.Form_FORM_PIECE {
 			pieces[strings.Split(l.Stock, ".")[0]] += max(m.Count, 1)
 		} else {
 			add(l.Stock, l.Price, m.Count, m.Micrograms)

@@ -114,7 +114,7 @@ func (b *bench) has(stock string, want ...string) {
 
 func (b *bench) isCalculated(stock string) {
 	b.t.Helper()
-	WantEqual(b.t, "basis of "+stock, b.line(stock).View.Matter.Basis, custodyv1.MassBasis_MASS_BASIS_CALCULATED)
+	WantEqual(b.t, "basis of "+stock, b.line(stock).Raw().View.Matter.Basis, custodyv1.MassBasis_MASS_BASIS_CALCULATED)
 }
 
 func mass(text string) *custodyv1.Mass { return Must(typedgoods.Weighed(text)) }
@@ -195,9 +195,9 @@ func TestBenchWorkOnACustomersPiece(t *testing.T) {
 	b.do(b.replace("R", workshop.Kept, "MEL=1"))
 	b.do(b.replace("P", workshop.Lost, "MEL=1"))
 	b.do(b.Workshop.PlanSizing(t.Context(), b.item("R"), workshop.Sizing{Supplies: b.pick("G=0.3g")}))
-	WantEqual(t, "weight of R", b.line("R").View.Matter.Micrograms, 4_382_000)
-	WantEqual(t, "old stones in R", b.line("R").View.Matter.Bill[1].Count, 20)
-	WantEqual(t, "weight of P", b.line("P").View.Matter.Micrograms, 4_042_000)
+	WantEqual(t, "weight of R", b.line("R").Raw().View.Matter.Micrograms, 4_382_000)
+	WantEqual(t, "old stones in R", b.line("R").Raw().View.Matter.Bill[1].Count, 20)
+	WantEqual(t, "weight of P", b.line("P").Raw().View.Matter.Micrograms, 4_042_000)
 	b.do(b.Workshop.PlanReplacement(t.Context(), b.item("P"), workshop.Replacement{Stone: "MEL.1", Old: workshop.Broken}))
 	b.has("MEL", "977 1954 BW")
 	for _, number := range []string{"R", "R.1", "P"} {
@@ -224,7 +224,7 @@ func TestSizeMeltAndRefine(t *testing.T) {
 	melt.Found = []string{"1 2g fineness=750"}
 	b.do(b.Workshop.PlanMelting(ctx, melt))
 	b.has("R.2", "21 84 CA")
-	WantEqual(t, "gold", b.line("BAR").View.Matter.Composition[0].Micrograms, 5_250_000)
+	WantEqual(t, "gold", b.line("BAR").Raw().View.Matter.Composition[0].Micrograms, 5_250_000)
 	b.do(b.refine("BAR", "gold 999 5.2g"))
 	b.has("FINE", "1 5200 recycled")
 }

@@ -50,7 +50,7 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 		t.Errorf("customers to call: %+v", calls)
 	}
 	WantEqual(t, "warning in a list", b.line("R").Concerns.Has(summary.CountryListed), true)
-	looked, _, err := b.Stock.Look(t.Context(), b.line("R").View)
+	looked, _, err := b.Stock.Look(t.Context(), b.line("R").Raw().View)
 	Must(0, err)
 	WantEqual(t, "warning on the ring's page", looked.Concerns.Has(summary.CountryListed), true)
 	WantEqual(t, "warning to whoever prints", Must(b.Stock.CachedPrivateConcerns([]ledger.ItemID{ring}))[ring].Has(summary.CountryListed), true)

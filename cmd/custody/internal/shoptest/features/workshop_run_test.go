@@ -70,7 +70,7 @@ func TestPartlyRefusedRunKeepsWhatWasMade(t *testing.T) {
 	other := b.market.RestartEmpty(b.Shop)
 	Must(0, other.SyncCopy(ctx))
 	lines := Must(other.Stock.List(stock.Query{})).Items
-	portion := lines[slices.IndexFunc(lines, func(l *stock.Item) bool { return l.View.Matter.Count == 5 })]
+	portion := lines[slices.IndexFunc(lines, func(l *stock.Item) bool { return l.Raw().View.Matter.Count == 5 })]
 	other.Do(other.Retail.PlanSale(ctx, stock.Target{Item: portion.ID}, retail.Sale{}))
 
 	Must(0, b.SyncCopy(ctx))

@@ -191,7 +191,7 @@ func (c *computer) onLedger(queries ...client.ItemQuery) map[ledger.ItemID]uint6
 func (c *computer) checkStock() {
 	var inBook, onLedger []string
 	for _, l := range must(c.Stock.List(stock.Query{})).Items {
-		inBook = append(inBook, fmt.Sprint(l.ID, l.View.GetLastIndex()))
+		inBook = append(inBook, fmt.Sprint(l.ID, l.Raw().View.GetLastIndex()))
 	}
 	for item, entry := range c.onLedger(client.ItemQuery{Owner: &c.party}, client.ItemQuery{Holder: &c.party}) {
 		onLedger = append(onLedger, fmt.Sprint(item, entry))

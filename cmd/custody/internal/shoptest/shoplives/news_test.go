@@ -117,7 +117,7 @@ func (c *computer) checkSummaries() {
 	fresh, omitted, err := c.Records.FreshSummaries(c.ctx, nil, slices.Collect(maps.Keys(cached))...)
 	for item, r := range fresh {
 		l := cached[item]
-		got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(r.Summary))
+		got, want := must(json.Marshal(l.RawSummary().Summary)), must(json.Marshal(r.Summary))
 		require(bytes.Equal(got, want), "%s: the summary of %s (%s) is\n%s\nand not\n%s", c.name, l.Label, l.Standing(), got, want)
 	}
 	require(err == nil, "%s: %v", c.name, err)

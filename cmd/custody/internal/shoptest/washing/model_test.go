@@ -160,7 +160,7 @@ func (w *world) judge(g *goods, l *stock.Item, r *screen.Report) {
 	for _, c := range r.Adverse() {
 		screened = append(screened, c.Code)
 	}
-	isListedCalm := listed == nil && !namesBanned(l.Summary.Summary)
+	isListedCalm := listed == nil && !namesBanned(l.RawSummary().Summary)
 	isScreenedCalm := screened == nil && r.Verdict == screen.Clear
 	p := pastOf(g)
 	fail := func(what string) {

@@ -294,7 +294,7 @@ func (w *world) tradeIn() {
 	})
 	b := pick(w, w.traders)
 	describe := func(g *goods) string {
-		m := Must(old.owner.Stock.Item(g.item)).View.Matter
+		m := Must(old.owner.Stock.Item(g.item)).Raw().View.Matter
 		return g.is + " " + amount(m.Micrograms, m.Count) + " origin=CA"
 	}
 	fields := typedgoods.Fields{"is": old.is, "acquired": "trade-in", "earlier": old.item.String()}

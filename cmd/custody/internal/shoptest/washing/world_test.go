@@ -190,7 +190,7 @@ func (w *world) arrivals(b *trader) []*stock.Item {
 		w.seen[l.ID] = true
 	}
 	slices.SortFunc(lines, func(a, b *stock.Item) int {
-		return cmp.Or(cmp.Compare(a.View.Matter.Micrograms, b.View.Matter.Micrograms), cmp.Compare(a.View.Matter.Count, b.View.Matter.Count))
+		return cmp.Or(cmp.Compare(a.Raw().View.Matter.Micrograms, b.Raw().View.Matter.Micrograms), cmp.Compare(a.Raw().View.Matter.Count, b.Raw().View.Matter.Count))
 	})
 	return lines
 }
@@ -226,7 +226,9 @@ func (w *world) atHand(owner *trader, kinds ...*kind) *goods {
 
 func (g *goods) target() stock.Target { return stock.Target{Item: g.item} }
 
-func (g *goods) matter() *custodyv1.MatterView { return Must(g.owner.Stock.Item(g.item)).View.Matter }
+func (g *goods) matter() *custodyv1.MatterView {
+	return Must(g.owner.Stock.Item(g.item)).Raw().View.Matter
+}
 
 // commit records a plan, or skips the step.
 func (b *trader) commit(p *planning.Plan, err error) *outbox.Result {

@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Item is goods as the business's book has them.
@@ -60,15 +59,17 @@ func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 	if !c.isCurrent() {
 		l.MarkUnchecked()
 	}
-	s := l.CorrectedSummary()
+	s := l.Summary
 	item := Item{
 		Item: l.ID.String(), Stock: l.Stock, Name: l.Name, Description: l.Specs(), Report: l.Report,
 		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, Due: l.Due.UTC(),
-		Parts: stock.PartDetails(s), Treatments: l.Treatments, Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
-		Listed: watch.Goods(l.Summary.WithAnswers(l.Concerns)), Status: private(c, l.Status), Price: private(c, l.Price.String()),
+		Parts: s.PartDetails(), Treatments: l.Treatments(), Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
+		Listed: watch.Summary(l.Summary), Status: private(c, l.Status()), Price: private(c, l.Price.String()),
 	}
-	for i := 0; i < len(item.Concerns) && len(s.Parts) != len(l.Summary.Parts); i++ {
-		item.Concerns[i].Part = 0 // it counts a part that the book has taken out
+	if s.LacksRecordedPart {
+		for i := range item.Concerns {
+			item.Concerns[i].Part = 0 // the number would point to the wrong part
+		}
 	}
 	_ = json.Unmarshal([]byte(private(c, l.Details)), &item.Details) // most items have none
 	return item
@@ -173,7 +174,7 @@ func (c *call) item(name string, prefer ...stock.State) (ledger.ItemID, error) {
 		fmt.Sprintf("several items have or had the number %q; name one by its id. A piece that was sold from a lot has the id in the sale's result", name))
 	p.cause = err
 	for _, l := range lines {
-		if l.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+		if l.Custody().IsLive {
 			p.Items = append(p.Items, l.ID.String())
 		}
 	}

@@ -28,7 +28,7 @@ func (p *itemPage) families() (prints, bench, away, papers family) {
 		if len(p.Holders) > 0 {
 			prints.forms = append(prints.forms, "report")
 		}
-		if p.View.GetMatter().GetMaterial() == custodyv1.Material_MATERIAL_DIAMOND {
+		if p.Goods.GetMaterial() == custodyv1.Material_MATERIAL_DIAMOND {
 			prints.forms = append(prints.forms, "us-grandfathered")
 		}
 	}

@@ -112,10 +112,10 @@ func planRepair(handBack bool) planner {
 
 // BenchWork lists the forms that change the goods.
 func (p *itemPage) BenchWork() (fitting []*form) {
-	m := p.View.GetMatter()
+	m := p.Goods
 	isPiece := m.GetForm() == custodyv1.Form_FORM_PIECE
 	atBench := isPiece && (p.MayWork() || p.State == stock.InRepair)
-	hasStones := len(m.GetChildren()) > 0 ||
+	hasStones := p.HasSetItems() ||
 		slices.ContainsFunc(m.GetBill(), func(line *custodyv1.BillLine) bool { return telling.IsStone(line.Material) })
 	for _, choice := range []struct {
 		name string
@@ -126,11 +126,11 @@ func (p *itemPage) BenchWork() (fitting []*form) {
 		{"size", atBench},
 		{"rework", atBench},
 		{"take-apart", atBench},
-		{"cut-length", p.MayWork() && workshop.MayCut(m)},
+		{"cut-length", p.MayWork() && workshop.IsSpool(p.Item)},
 		{"melt", p.MayWork() && (isPiece || workshop.IsMetal(m.GetMaterial()))},
 		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
 		{"to-setter", p.State == stock.InStock},
-		{"reweigh", p.State == stock.InStock && m.GetMicrograms() > 0},
+		{"reweigh", p.State == stock.InStock && m.GetMass().GetMicrograms() > 0},
 	} {
 		if choice.fits {
 			fitting = append(fitting, formNamed(choice.name))

@@ -90,7 +90,7 @@ func fitToGoods(v *visit, f *filled) error {
 				continue
 			}
 		case ownAmount.Name:
-			if field.Example = amountExample(f.Line.View.GetMatter()); field.Example == "" {
+			if field.Example = amountExample(f.Line.Goods); field.Example == "" {
 				continue
 			}
 		}
@@ -101,7 +101,7 @@ func fitToGoods(v *visit, f *filled) error {
 }
 
 func (v *visit) offerComponents(field *site.Field, piece *stock.Item, fits func(custodyv1.Material) bool) {
-	all := v.Dealer.Workshop.Components(v.Dealer.WithParts(piece.Copy, 0), fits)
+	all := v.Dealer.Workshop.ComponentsOf(piece, fits)
 	if len(all) != 1 {
 		field.Choices = []string{""}
 	}
@@ -116,13 +116,13 @@ func (v *visit) offerComponents(field *site.Field, piece *stock.Item, fits func(
 func fitToOpenLines(v *visit, f *filled) error {
 	var open []site.Field
 	where := ""
-	if f.Line.View.GetMatter().GetCount() > 1 {
+	if f.Line.Goods.GetCount() > 1 {
 		where = ", in one piece"
 		if f.Name == "melt" {
 			where = ", in all the pieces that are melted"
 		}
 	}
-	for i, line := range workshop.BillOfOne(f.Line.View.GetMatter()) {
+	for i, line := range workshop.RecordedBill(f.Line) {
 		if names, example := workshop.Lacking(line); names != "" {
 			label := telling.Capital(names) + " of the " + format.NameIn(line, telling.Tag{Terse: true}) + where
 			open = append(open, site.Field{Name: fmt.Sprint("line-", i+1), Label: label, Example: example, Required: true, Wide: true})
@@ -134,7 +134,7 @@ func fitToOpenLines(v *visit, f *filled) error {
 
 // fitToSpool has the form of a sale ask for a length, if the goods can be chain.
 func fitToSpool(_ *visit, f *filled) error {
-	if !workshop.MayCut(f.Line.View.GetMatter()) {
+	if !workshop.IsSpool(f.Line) {
 		return nil
 	}
 	f.Fields = slices.Clone(f.Fields)

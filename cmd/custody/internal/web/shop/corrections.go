@@ -79,7 +79,7 @@ func fitFix(v *visit, f *filled) error {
 	}
 	f.Note = cmp.Or(fixable.Limit, f.Note)
 	f.URLEncoded = true
-	offered := onlyFields(fixFields(f.Line.Goods), fixable.Has)
+	offered := onlyFields(fixFields(f.Line), fixable.Has)
 	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
 	work, err := v.Dealer.Undo.LastWork(f.Line.ID)
 	switch {
@@ -135,22 +135,23 @@ func onlyFields(all []site.Field, wanted func(name string) bool) (kept []site.Fi
 	return kept
 }
 
-func fixFields(g *custodyv1.ItemRegister) []site.Field {
+func fixFields(item *stock.Item) []site.Field {
+	g, materials := item.Goods, registry.LineMaterials(item)
 	others := folded("Numbers and places", fieldsOf(0, slices.Concat(typedgoods.NumberNames, typedgoods.PlaceNames, []string{"hs"})...))
 	if g.GetForm() != custodyv1.Form_FORM_PIECE {
 		return append(matterFields(0, g.GetMaterial()), others...)
 	}
 	fields := []site.Field{{Name: "count", Label: "Equal pieces"}, {Name: "weight", Label: "Weight of one piece", Example: "4.2g"}}
-	for i, line := range g.Bill {
+	for i, material := range materials {
 		fields = append(fields, site.Field{Type: "heading", Label: fmt.Sprintf("Part %d, in one piece", i+1)})
-		fields = append(fields, matterFields(i+1, line.Material)...)
+		fields = append(fields, matterFields(i+1, material)...)
 		fields = append(fields, site.Field{
 			Name: typedgoods.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Choices: []string{"false", "true"},
 		})
 	}
 	var added []site.Field
 	for i := range addedPartsMax {
-		added = append(added, fieldsOf(len(g.Bill)+i+1, "material", "weight", "count", "nature", "origin")...)
+		added = append(added, fieldsOf(len(materials)+i+1, "material", "weight", "count", "nature", "origin")...)
 	}
 	return slices.Concat(fields, folded("Add a part", append(added, fieldsOf(0, "bill-incomplete")...)), others)
 }
@@ -206,7 +207,7 @@ func fixMistake(t *task) error {
 		return site.ErrNoPage
 	}
 	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", NewID: true}
-	for _, field := range fixFields(t.Line.Goods) {
+	for _, field := range fixFields(t.Line) {
 		value := t.Values[field.Name]
 		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
 			fix.Values[prefix+"material"] = ""

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -28,7 +30,7 @@ func TestFixFormHasNoEmptySections(t *testing.T) {
 		{Material: custodyv1.Material_MATERIAL_DIAMOND}, {Material: custodyv1.Material_MATERIAL_METAL},
 	}}
 	var got []string
-	for _, field := range onlyFields(fixFields(ring), func(name string) bool { return name == "1.nature" || name == "hs" }) {
+	for _, field := range onlyFields(fixFields(stock.Sketch("", &book.Row{Copy: book.Copy{Goods: ring}})), func(name string) bool { return name == "1.nature" || name == "hs" }) {
 		got = append(got, cmp.Or(field.Name, field.Type))
 	}
 	if want := []string{"heading", "1.nature", "fold", "hs", "end-fold"}; !slices.Equal(got, want) {

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -59,7 +58,6 @@ type itemPage struct {
 	Confidential                 bool // its entries are
 	Missing                      string
 	Actions                      itemActions
-	MayFix                       bool
 	MayVoid                      bool // the rules still allow taking the registration back
 }
 
@@ -105,7 +103,6 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		return nil, err
 	}
 	p.Deliveries = len(deliveries.OfPiece(l.ID))
-	p.MayFix = l.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && (v.Dealer.Owns(l.View) || v.Dealer.IsCustomers(l.View))
 	switch r, err := v.record(v.R.Context(), l.ID); {
 	case err == nil:
 		if err := v.Dealer.AddRecord(l, r); err != nil {
@@ -141,13 +138,13 @@ const originTerm = "Origin"
 func describe(l *stock.Item) (facts look.Facts) {
 	for _, fact := range format.Facts {
 		switch {
-		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
+		case l.Goods.ItemRegister == nil, fact.Name == "carat" && l.Micrograms == 0:
 		case fact.Name == "treatment":
-			facts.Add("Treatment", l.Treatments)
+			facts.Add("Treatment", l.Treatments())
 		case fact.Name == "origin":
-			facts.Add(originTerm, fact.Of(stock.NamedGoods(&l.Row)))
+			facts.Add(originTerm, fact.Of(l.NamedGoods().ItemRegister))
 		default:
-			facts.Add(telling.Capital(strings.Replace(fact.Name, "colour", "color", 1)), fact.Of(stock.NamedGoods(&l.Row)))
+			facts.Add(telling.Capital(strings.Replace(fact.Name, "colour", "color", 1)), fact.Of(l.NamedGoods().ItemRegister))
 		}
 	}
 	return facts
@@ -164,15 +161,14 @@ func notes(l *stock.Item) (facts look.Facts) {
 }
 
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
-	told := *r.Summary.WithAnswers(p.Concerns)
+	known := p.VerifiedSummary(r)
 	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
-		p.Listed = v.Dealer.Watch().Goods(&told)
+		p.Listed = v.Dealer.Watch().Summary(known)
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
 	}
-	unrecorded.ApplyCorrections(&told, p.Concerns.Filter(summary.Concern.Corrects))
-	s, _ := v.Dealer.GemNames(p.Copy).Summary(&told)
+	s := p.NamedSummary(known)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
 	if s.Description != nil || !isPiece && s.Parts[0].Description != nil || p.Goods.GetDescription() == nil {
 		p.Facts = certificate.FactsIn(s, v.InUnit())
@@ -180,8 +176,8 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	// The copy has the origin as it was registered. The table of materials has today's.
 	p.Facts = slices.DeleteFunc(p.Facts, func(f struct{ Term, Value string }) bool { return f.Term == originTerm })
 	if isPiece {
-		p.Heading = telling.NameOf(s, format.PaperName(p.Name, &told))
-		p.Facts.Add("Weight and parts", telling.Capital(v.Dealer.StoneIn(p.Item, v.InUnit())))
+		p.Heading = telling.NameOf(s, format.PaperName(p.Name, known.Summary))
+		p.Facts.Add("Weight and parts", telling.Capital(p.Item.DescriptionIn(v.InUnit())))
 	}
 	p.Origin = telling.OriginOf(s)
 	p.Origins = v.InUnit().OriginRows(s)
@@ -194,7 +190,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	if r.Entries != nil {
 		return
 	}
-	p.Confidential = p.View.GetDetails() != nil
+	p.Confidential = p.Custody().IsConfidential
 	for _, part := range s.Parts {
 		for _, d := range part.Documents {
 			p.Documents.Add(telling.Capital(telling.QualifiedNoun(part.Matter)), telling.Capital(telling.DocumentNameOf(d)))
@@ -282,17 +278,17 @@ func (v *visit) sendPhoto() error {
 
 // prevOf is the last event on an item that the page knows of. A form carries it, so that nobody
 // signs for terms that have changed since they were shown.
-func prevOf(l *stock.Item) string { return hex.EncodeToString(l.View.GetPrev()) }
+func prevOf(l *stock.Item) string { return hex.EncodeToString(l.Custody().LastEvent) }
 
 // actionsFor gives the forms that fit an item, the likeliest first.
 func actionsFor(l *stock.Item) (fitting []*form) {
 	var names string
-	switch outside := l.View.GetCustody().GetOutside(); {
+	switch outside := l.Custody().Holder.GetOutside(); {
 	case l.State == stock.Waiting:
 		names = "receive decline"
 	case l.State == stock.Sent:
 		names = "withdraw"
-	case summary.OfView(l.View).Has(summary.Lost, summary.Stolen) && (l.State != stock.Gone || outside != nil):
+	case l.IsMissing() && (l.State != stock.Gone || outside != nil):
 		names = "found"
 	case l.SaleWaits && l.Queued > 0:
 		names = "pay record-sale cancel-sale"
@@ -308,7 +304,7 @@ func actionsFor(l *stock.Item) (fitting []*form) {
 		if l.OnMemo() {
 			names = "return sell-memo"
 		}
-	case l.State == stock.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
+	case l.State == stock.InStock && l.Custody().IsUntouched:
 		names = "sell memo send void"
 	case l.State == stock.InStock:
 		names = "sell memo send"
@@ -328,7 +324,7 @@ func actionsFor(l *stock.Item) (fitting []*form) {
 		names = "certificate pay edit-sale void-sale repair take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
-		if records.Blocked(l.View, formUses[name]) == "" {
+		if !l.IsBlocked(formUses[name]) {
 			fitting = append(fitting, formNamed(name))
 		}
 	}

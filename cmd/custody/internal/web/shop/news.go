@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Versions has the topics change with the book, and with the minute because goods become late.
@@ -61,8 +60,8 @@ func readTopics(shop *shop.Service) (map[string]site.Topic, error) {
 			topics[n.ID.String()+n.NewsKey()] = site.Topic{Waits: n.Kind != stock.Remarked, Came: site.Sentence(what + ": " + n.Text)}
 		case stock.Sent:
 			t := site.Topic{Went: what + " no longer waits for an answer."}
-			if slices.ContainsFunc(n.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetDeclined) {
-				t = site.Topic{Waits: true, Came: site.Sentence(what + ": " + n.Status)}
+			if n.Custody().IsDeclined {
+				t = site.Topic{Waits: true, Came: site.Sentence(what + ": " + n.Status())}
 			}
 			topics[n.ID.String()] = t
 		}

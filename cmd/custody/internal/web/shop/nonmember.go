@@ -50,7 +50,7 @@ var nonMemberForms = []*form{
 }
 
 func fitPart(f *filled) {
-	if !newShippingRow(f.Line).Divisible && f.Line.View.GetMatter().GetMaterial() != custodyv1.Material_MATERIAL_METAL {
+	if !newShippingRow(f.Line).Divisible && f.Line.Goods.GetMaterial() != custodyv1.Material_MATERIAL_METAL {
 		f.Fields = withoutFields(f.Fields, partOfLot.Name)
 	}
 }

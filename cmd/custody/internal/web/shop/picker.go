@@ -50,7 +50,7 @@ func (v *visit) sendParts() error {
 			row.Key = l.ID.String()
 		}
 		if kind != pickWhole && kind != pickOut {
-			row.Example = amountExample(l.View.GetMatter())
+			row.Example = amountExample(l.Goods)
 		}
 		rows = append(rows, row)
 	}
@@ -99,7 +99,7 @@ func (v *visit) pickable(kind string) (lines []*stock.Item, more int, err error)
 }
 
 // amountExample returns "" for goods that cannot be divided.
-func amountExample(m *custodyv1.MatterView) string {
+func amountExample(m stock.Goods) string {
 	switch {
 	case m.GetCount() > 1:
 		return "1"

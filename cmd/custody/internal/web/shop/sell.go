@@ -31,8 +31,8 @@ func fitSale(v *visit, f *filled) error {
 	if shelf != nil && f.Line.State == stock.InStock {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
-	m := f.Line.View.GetMatter()
-	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && m.GetCount() > 1 && !workshop.MayCut(m) {
+	m := f.Line.Goods
+	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && m.GetCount() > 1 && !workshop.IsSpool(f.Line) {
 		f.Values["pieces"] = "1"
 		if f.Line.Price.Is(money.Total) { // of all pieces
 			f.Values["price"] = ""

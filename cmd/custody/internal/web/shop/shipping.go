@@ -99,7 +99,7 @@ type shippingRow struct {
 }
 
 func newShippingRow(l *stock.Item) shippingRow {
-	m := l.View.GetMatter()
+	m := l.Goods
 	return shippingRow{Item: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
 }
 
@@ -108,7 +108,7 @@ func (v *visit) sendShippingLine() error {
 	v.Sync(site.PagePatience)
 	l, err := v.Dealer.Scanned(v.R.FormValue("code"))
 	if err == nil && (l.State == stock.Gone || l.State == stock.Sent || l.State == stock.Waiting) {
-		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status)
+		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status())
 	}
 	if err != nil {
 		http.Error(v.W, look.Plain(site.Sentence(err.Error())), http.StatusUnprocessableEntity)

@@ -10,9 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -89,18 +87,18 @@ func (p *stockPage) FilterTitle() string {
 
 // addSummaries leaves out goods that are gone: the book's record of them may be old, or of another delivery.
 func (v *visit) addSummaries(p *stockPage) error {
-	var rows []*book.Row
+	var items []*stock.Item
 	for _, row := range p.Rows {
 		if row.State != stock.Gone {
-			rows = append(rows, &row.Row)
+			items = append(items, row.Item)
 		}
 	}
-	summaries, err := v.Dealer.SummariesOf(rows)
+	summaries, err := v.Dealer.LastSummaries(items)
 	p.Treatments = map[ledger.ItemID]string{}
 	p.origins = map[ledger.ItemID][]telling.OriginRow{}
 	for _, row := range p.Rows {
 		if s := summaries[row.ID]; s != nil {
-			named, _ := format.GemNamesIn(row.Details).Summary(s.WithAnswers(row.Concerns))
+			named := row.NamedSummary(s)
 			p.Treatments[row.ID] = telling.Treatments(named)
 			p.origins[row.ID] = telling.OriginRows(named)
 		}

@@ -103,7 +103,9 @@ func (t *task) confirmForm(b *planning.Batch) error {
 	seen := t.target()
 	for _, p := range b.Plans {
 		otherDelivery := t.Name == "sell" && p.Goods.ID != seen.Item
-		if t.form.scope == itemSeen && !otherDelivery && p.Goods.View != nil && !bytes.Equal(p.Goods.View.Prev, seen.Prev[:]) {
+		lastEvent := p.Goods.Custody().LastEvent
+		hasChanged := lastEvent != nil && !bytes.Equal(lastEvent, seen.Prev[:])
+		if t.form.scope == itemSeen && !otherDelivery && hasChanged {
 			return &client.Refused{Reason: ledger.StalePrev}
 		}
 		question = words.Join(" ", question, p.Question)
@@ -135,7 +137,7 @@ func (t *task) target() (target stock.Target) {
 		target.Item = t.Line.ID
 	}
 	if t.form.scope == itemSeen {
-		copy(target.Prev[:], t.Line.View.GetPrev())
+		copy(target.Prev[:], t.Line.Custody().LastEvent)
 		target.Prev = cmp.Or(site.Parsed(t, "prev", ledger.ParseEventID), target.Prev)
 	}
 	return target

@@ -72,7 +72,7 @@ func planOffer(mode custodyv1.Mode) planner {
 		if mode == custodyv1.Mode_MODE_MEMO_TO_SALE && retail.OnOutsideMemo(t.Line) {
 			return t.Dealer.Retail.PlanSaleToHolder(t.Ctx, item, to)
 		}
-		if !retail.IsWhole(to.Part, t.Line.View.GetMatter()) && to.Price.Is(money.Total) && to.Price.Equal(t.Line.Price) {
+		if !retail.IsAllOf(to.Part, t.Line) && to.Price.Is(money.Total) && to.Price.Equal(t.Line.Price) {
 			return nil, fault.New(fault.Invalid, "price", "this is your asking price for all of it; enter the price of the part")
 		}
 		member, nonMember, err := t.receiver()
@@ -97,7 +97,7 @@ func planVoid(t *task, item stock.Target) (*planning.Plan, error) {
 }
 
 func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
-	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
+	item.Item = cmp.Or(t.Line.Custody().SetIn, item.Item) // a set stone comes back in its piece
 	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, t.takingIn())
 }
 

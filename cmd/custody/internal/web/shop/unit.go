@@ -14,4 +14,4 @@ func (v *visit) InUnit() telling.Tag {
 }
 
 // SpecsOf returns a line's Specs in the shop's unit.
-func (v *visit) SpecsOf(l *stock.Item) string { return v.Dealer.SpecsIn(l, v.InUnit()) }
+func (v *visit) SpecsOf(l *stock.Item) string { return l.SpecsIn(v.InUnit()) }

@@ -1,17 +1,6 @@
 package papers
 
-import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/summary"
-)
-
-// correctionTexts words an item's dealer.BookCorrections for a paper. who is "seller" or "declarant".
-func correctionTexts(who string, goods *summary.Summary, corrections summary.Concerns) (texts []string) {
-	for _, c := range corrections {
-		texts = append(texts, declaration.CorrectionText(who, goods, c))
-	}
-	return texts
-}
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 
 // reservations returns what the book says against the records of goods, for a declaration.
 func (s *Service) reservations() (declaration.Reservations, error) {

@@ -1,0 +1,99 @@
+package stock
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Item returns an item from the book's copy of the ledger. It asks no node.
+func (s *Service) Item(id ledger.ItemID) (*Item, error) {
+	items, err := s.Items(book.WithID(id))
+	if err != nil {
+		return nil, err
+	}
+	if len(items) == 0 {
+		return nil, fault.New(business.UnknownItem, "", "%w: %s is not among your goods", business.ErrUnknown, id)
+	}
+	return items[0], nil
+}
+
+// Items returns the selected items of the book's copy.
+func (s *Service) Items(selection book.Selection) ([]*Item, error) {
+	rows, err := s.Book.Rows(selection)
+	return s.ItemsOf(rows), err
+}
+
+// ReadableItems reads items in one batch. It omits those that the book lacks or cannot read.
+func (s *Service) ReadableItems(ids []ledger.ItemID) map[ledger.ItemID]*Item {
+	if len(ids) == 0 {
+		return nil
+	}
+	byID := make(map[ledger.ItemID]*Item, len(ids))
+	for _, item := range s.ItemsOf(slices.Collect(maps.Values(s.records.ReadableRows(ids)))) {
+		byID[item.ID] = item
+	}
+	return byID
+}
+
+// ItemsOf returns the items of rows.
+func (s *Service) ItemsOf(rows []*book.Row) []*Item {
+	n, items := s.Builder(), make([]*Item, len(rows))
+	for i, row := range rows {
+		items[i] = n.Item(row)
+		items[i].Label = s.RowLabel(row)
+	}
+	return items
+}
+
+// ItemOf returns the described item of a record that was just fetched. It leaves out queued sales, because a plan needs
+// the ledger's state. With an error, the item still has its state and description.
+func (s *Service) ItemOf(record *records.Record) (*Item, error) {
+	private, err := s.Book.PrivateOf(record.ID)
+	builder := s.Builder()
+	builder.queued = nil
+	item := builder.build(&book.Row{Copy: record.Copy, Private: private}, record)
+	item.Label = s.RowLabel(&item.row)
+	if err != nil {
+		return item, err
+	}
+	return item, s.Describe(item)
+}
+
+// Look gives an item as a node has just shown it, with its record if the reader gets that, and what else has its report number.
+func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Item, []records.Duplicate, error) {
+	f, err := s.records.Fetch(ctx, wire.ItemID(view.Item), view, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	item, err := s.ItemOf(f)
+	if err != nil {
+		return nil, nil, err
+	}
+	duplicates, err := s.records.DuplicatesOf(ctx, f)
+	if err != nil {
+		return item, duplicates, err
+	}
+	return item, duplicates, s.refresh(ctx, []*Item{item}, wholeRecords)
+}
+
+// LookUnproven returns an item as a node describes it, with today's advisories. It reads no record.
+func (s *Service) LookUnproven(ctx context.Context, id ledger.ItemID) (*Item, *records.Record, error) {
+	f, err := s.records.Fetch(ctx, id, nil, 0)
+	if err != nil {
+		return nil, nil, s.Explain(ctx, id, err)
+	}
+	item, err := s.ItemOf(f)
+	if err != nil {
+		return item, f, err
+	}
+	return item, f, s.refresh(ctx, []*Item{item}, advisoriesOnly)
+}

@@ -1,0 +1,94 @@
+package stock
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// PaperName returns as much of the shop's own name for the goods as they bear out; see format.PaperName.
+func (item *Item) PaperName() string {
+	if item.Name == "" {
+		return ""
+	}
+	return format.PaperName(item.Name, item.WithGoods().outline())
+}
+
+// InvoiceName returns PaperName for a line of an invoice, followed by the figures that the book corrects.
+func (item *Item) InvoiceName() string {
+	if item.Figures == nil {
+		return item.PaperName()
+	}
+	correction := telling.Correction(unrecorded.FigureConcern(item.Figures))
+	return words.Join(". ", item.PaperName(), "By the seller's word, "+correction)
+}
+
+// outline returns the materials, numbers and stated countries of the goods in the form of a summary. That is enough to
+// judge a name, and much cheaper than Describe.
+func (item *Item) outline() *summary.Summary {
+	whole := item.correctedParts()
+	outline := &summary.Summary{Matter: telling.MatterOf(whole.Goods)}
+	outline.Matter.Incomplete = whole.Goods.GetBillIncomplete()
+
+	// If bench work has removed a line of the bill, any other line may be its replacement.
+	var chains []summary.Chain
+	hasHistory := whole.View.GetLastIndex() != whole.View.GetRegisteredIndex()
+	if hasHistory && item.builder != nil && item.builder.Book.HasLostLine(item.ID) {
+		chains = []summary.Chain{{Acquired: []string{summary.Added}}}
+	}
+
+	for record := range eachRecord(whole) {
+		goods := record.Goods
+		own := statedPart(telling.MatterOf(goods), goods.GetOrigin())
+		own.Description = goods.GetDescription()
+		own.Numbers = numbersOf(goods)
+		if record == whole {
+			outline.Numbers = own.Numbers
+		}
+		outline.Parts = append(slices.Grow(outline.Parts, 1+len(goods.GetBill())), own)
+		for i, line := range goods.GetBill() {
+			part := statedPart(telling.MatterOf(line), line.Origin)
+			part.Line = i + 1
+			part.Description = line.Description
+			part.Chains = chains
+			outline.Parts = append(outline.Parts, part)
+		}
+	}
+	return outline
+}
+
+// statedPart omits unknown origins, which a later document may have filled in.
+func statedPart(m rules.Matter, origin []*custodyv1.OriginComponent) summary.Part {
+	p := summary.Part{Matter: m}
+	for _, c := range origin {
+		if len(c.Countries) > 0 {
+			source := rules.Source{Metal: cmp.Or(c.Metal, m.Metal), Countries: strings.Join(c.Countries, " ")}
+			p.Origins = append(p.Origins, summary.Origin{Source: source})
+		}
+	}
+	return p
+}
+
+// PieceSpecs returns the Specs of one piece of a lot, as a tag or a web shop gives them.
+func (item *Item) PieceSpecs() string {
+	item = item.WithGoods()
+	tag := telling.Tag{Scale: true}
+	goods := item.NamedGoods().ItemRegister
+	isLot := goods.GetCount() > 1
+	switch {
+	case isLot && goods.Form == custodyv1.Form_FORM_PART:
+		lot := summary.Summary{Matter: telling.MatterOf(goods)}
+		return tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: goods.Description})
+	case isLot && goods.Form == custodyv1.Form_FORM_PIECE && !item.HasSetItems():
+		return format.PieceSpecs(goods, item.Name+"\n"+item.Details, tag)
+	}
+	return item.SpecsIn(tag)
+}

@@ -1,0 +1,96 @@
+package stock
+
+import (
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ItemReport returns what list and show print of a described item.
+func (item *Item) ItemReport() *format.ItemReport {
+	goods := item.Goods.ItemRegister
+	if goods.GetForm() == 0 && item.Summary.Current { // a final statement has only the weight and the count
+		goods = withKind(goods, item.Summary.Matter)
+	}
+	r := format.NewItemReport(item.correctedView(), goods)
+	r.Treated = item.Treatments()
+	r.Route = item.Route
+	r.AddConcerns(item.Concerns)
+	if item.Summary.Current {
+		r.AddSummary(item.Summary.Summary)
+		r.SetChecked(string(item.Summary.Basis), item.Summary.Basis.Text())
+	}
+	return r
+}
+
+// AddEvidence adds to the item's report the gradings and amendments of its record, if that was verified.
+func (item *Item) AddEvidence(r *format.ItemReport) {
+	if item.Summary.Basis != "" {
+		r.AddEvidence(item.Summary.Summary, item.entries)
+		r.LacksLateNews = item.Summary.LacksLateNews()
+	}
+}
+
+// LedgerState says in a few words what is special about the item on the ledger, such as "sent (memo)".
+func (item *Item) LedgerState() string {
+	return strings.TrimPrefix(format.NewItemReport(item.row.View, item.row.Goods).StateText(), ", ")
+}
+
+// correctedView returns the node's view of the item with the weight, origin and bill of materials of Goods.
+func (item *Item) correctedView() *custodyv1.ItemView {
+	if item.Goods.ItemRegister == item.row.Goods || item.row.View.GetMatter() == nil {
+		return item.row.View
+	}
+	view := proto.CloneOf(item.row.View)
+	view.Matter.Micrograms = item.Goods.Mass.GetMicrograms()
+	view.Matter.Origin = item.Goods.Origin
+	view.Matter.Bill = item.Goods.Bill
+	return view
+}
+
+// withKind returns a copy of goods that says what kind of goods they are.
+func withKind(goods *custodyv1.ItemRegister, m rules.Matter) *custodyv1.ItemRegister {
+	g := proto.CloneOf(goods)
+	g.Material = m.Material
+	g.Form = m.Form
+	g.Nature = m.Nature
+	g.Stage = m.Stage
+	g.Mass.Basis = m.Basis
+	g.CountBasis = m.CountBasis
+	if m.Mass == g.Mass.Micrograms {
+		for _, c := range m.Composition {
+			g.Composition = append(g.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: c.Micrograms})
+		}
+	}
+	return g
+}
+
+// GoodsWithSetItems returns the Goods of a piece with the items that are set in it as further lines of its bill of
+// materials. The bill is incomplete if the book lacks one of those items.
+func (item *Item) GoodsWithSetItems() Goods {
+	setCount := len(item.row.View.GetMatter().GetChildren())
+	if setCount == 0 {
+		return item.Goods
+	}
+	whole := item.correctedParts()
+	goods := proto.CloneOf(whole.Goods)
+	goods.BillIncomplete = goods.BillIncomplete || len(whole.Parts) < setCount
+	for _, part := range whole.Parts {
+		g := part.Goods
+		if g.Form == custodyv1.Form_FORM_PIECE {
+			hasSetItems := len(part.View.GetMatter().GetChildren()) > 0
+			goods.Bill = append(goods.Bill, g.Bill...)
+			goods.BillIncomplete = goods.BillIncomplete || g.BillIncomplete || hasSetItems
+			continue
+		}
+		goods.Bill = append(goods.Bill, &custodyv1.BillLine{
+			Material: g.Material, Form: g.Form, Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count,
+			Description: g.Description, Composition: g.Composition, Treatments: g.Treatments, Origin: g.Origin,
+		})
+	}
+	return Goods{goods}
+}
