@@ -16,6 +16,21 @@ const clientRoot = "cmd/custody/internal/"
 // clientGroups are the folders below clientRoot. A package imports only its own group and later ones.
 var clientGroups = []string{"shoptest", "cli", "web", "office", "enroll", "shop", "dealer", "verify", "local", "files", "value"}
 
+// coreParts are the packages of the group dealer. A part imports only earlier ones.
+var coreParts = []string{
+	"dealer/business", "dealer/records", "dealer/lineage", "dealer/unrecorded", "dealer/syncing", "dealer/stock",
+	"dealer/planning", "dealer/outbox", "dealer",
+}
+
+// flowsBackward reports whether an import inside the core goes against the direction of its data.
+func flowsBackward(importer, imported string) bool {
+	if groupOf(importer) != "dealer" || groupOf(imported) != "dealer" {
+		return false
+	}
+	listSyncs := importer == "dealer/stock" && imported == "dealer/syncing" // only the book is between them
+	return listSyncs || slices.Index(coreParts, imported) > slices.Index(coreParts, importer)
+}
+
 var commandLineLibraries = []string{"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"}
 
 func groupOf(name string) string {
@@ -42,6 +57,9 @@ func checkClient(f file) (bad []string) {
 		if ours && !isHarness && slices.Index(clientGroups, groupOf(other)) < position {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which is in an earlier group", f, other))
 		}
+		if ours && flowsBackward(name, other) {
+			bad = append(bad, fmt.Sprintf("%s: imports %s, against the order of the core's parts", f, other))
+		}
 		if slices.Contains(commandLineLibraries, imported) && groupOf(name) != "cli" {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which only cli may", f, imported))
 		}
@@ -63,6 +81,9 @@ func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
 		{"value/parse", "a.go", "files/sheet", 1},
 		{"shop/retail", "a.go", "shop/workshop", 0},
 		{"shop/retail", "a.go", "dealer", 0},
+		{"dealer/syncing", "a.go", "dealer/outbox", 1},
+		{"dealer/stock", "a.go", "dealer/syncing", 1},
+		{"dealer/outbox", "a.go", "dealer/planning", 0},
 	} {
 		f := file{dir: clientRoot + c.dir, name: c.name, imports: []string{module + "/" + clientRoot + c.imported}}
 		if bad := check([]file{f}); len(bad) != c.want {

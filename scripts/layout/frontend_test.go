@@ -18,7 +18,7 @@ var signsForMembers = []string{"cli/admin", "cli/record.go"}
 var reserved = map[string][]string{
 	// The subject of 'custody book path', 'backup', 'restore', 'merge' and 'forget' is the file itself.
 	"Book": {"cli/admin/book.go", "cli/admin/bookwords.go", "cli/backup.go"},
-	// Goods are signed for by dealer.Service.Execute.
+	// Goods are signed for by outbox.Outbox.Execute.
 	"Session":          signsForMembers,
 	"Append":           signsForMembers,
 	"AppendFinal":      signsForMembers,
@@ -50,7 +50,7 @@ func TestFrontEndsUseNeitherBookNorAppend(t *testing.T) {
 		name := strings.TrimPrefix(path, clientRoot)
 		if strings.HasSuffix(name, ".go") && (below(name, "cli") || below(name, "web")) {
 			if found := reservedIn(t, name, source); found != nil {
-				t.Errorf("%s uses %q; use package shopdata, or dealer.Service.Execute", path, found)
+				t.Errorf("%s uses %q; use package shopdata, or outbox.Outbox.Execute", path, found)
 			}
 		}
 	}

@@ -27,6 +27,7 @@ var outputGroups = []string{"cli", "web", "shop/papers", "shop/feed"}
 // provers are the patterns of the files in those folders that make or verify proofs, and so need the raw record.
 var provers = []string{
 	"cli/audit/*",              // verifies and exports the signed log
+	"cli/trade/history.go",     // verifies and prints the events as they were signed
 	"shop/papers/declare*.go",  // the facts in a declaration's archive follow the signed summaries
 	"shop/papers/linkproof.go", // verifies the record before a link to it is signed
 	"shop/papers/since.go",     // completes a bundle by signed summaries

@@ -102,7 +102,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		if a.BookPath() != "" {
 			s, err := a.Shop()
 			if err == nil {
-				err = p.AddAnswers(s.Papers)
+				err = p.ApplyBook(s.Papers)
 			}
 			if err != nil {
 				a.Warn(fmt.Errorf("going on without the suppliers' answers that only your book has: %w", err))

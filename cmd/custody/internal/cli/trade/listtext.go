@@ -22,7 +22,7 @@ import (
 // listBatch is the number of items whose goods and summaries are read together.
 const listBatch = 100
 
-// lineResult is a dealer.Line for programs.
+// lineResult is a stock.Item for programs.
 type lineResult struct {
 	Label    string            `json:"label"`
 	Stock    string            `json:"stock,omitempty"`

@@ -64,7 +64,7 @@ type Position struct {
 type ToldLine struct {
 	Title string `json:"title"`
 	State string `json:"state"`          // a change of it is an update
-	News  string `json:"news,omitempty"` // likewise; see dealer.Line.NewsKey
+	News  string `json:"news,omitempty"` // likewise; see stock.Item.NewsKey
 	Key   string `json:"key,omitempty"`  // of that update
 }
 

@@ -61,7 +61,7 @@ type Material struct {
 	splits        []book.Split   // that led to the item, the latest first
 	registered    uint64         // the item's first entry
 	boughtAt      int64          // Day in Unix seconds, or 0
-	order         []byte         // see dealer.NumberKey
+	order         []byte         // see stock.NumberKey
 	asked         bool           // suppliers are asked about such matter
 	gap           bool           // the origin of some of it is unknown
 	current       bool           // its summary is

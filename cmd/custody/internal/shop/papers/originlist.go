@@ -81,7 +81,7 @@ func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin 
 type OriginListRequest struct {
 	Search  string
 	NoLinks bool
-	// After and Limit cut out a page, as in dealer.Query.
+	// After and Limit cut out a page, as in stock.Query.
 	After *ledger.ItemID
 	Limit int
 	LinkTerms

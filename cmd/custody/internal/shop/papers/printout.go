@@ -85,16 +85,11 @@ func (p *Printout) AddBook(s *Service) error {
 	p.self = b.Party
 	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
+	if err := p.ApplyBook(s); err != nil {
+		return err
+	}
 	var subjects []ledger.ItemID
 	for _, subject := range g.Subjects {
-		known, err := s.core.Stock.SummaryOf(subject.ID, p.summaries[subject.ID])
-		if err != nil {
-			return err
-		}
-		p.summaries[subject.ID] = known.Summary
-		for _, text := range correctionTexts(known) {
-			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
-		}
 		subjects = append(subjects, subject.ID)
 		for _, item := range append([]*provenance.Item{subject}, subject.Children...) {
 			label, err := b.PrivateOf(item.ID)
@@ -117,14 +112,17 @@ func (p *Printout) AddBook(s *Service) error {
 	return err
 }
 
-// AddAnswers adds the suppliers' answers that contradict the record. AddBook does that too.
-func (p *Printout) AddAnswers(s *Service) error {
-	answers, err := s.core.Unrecorded.ContraryAnswers()
-	if err != nil {
-		return err
-	}
-	for item, goods := range p.summaries {
-		p.summaries[item] = goods.WithAnswers(answers[item])
+// ApplyBook gives the summaries the book's corrections and the suppliers' contrary answers. AddBook does that too.
+func (p *Printout) ApplyBook(s *Service) error {
+	for _, subject := range p.graph.Subjects {
+		known, err := s.core.Stock.SummaryOf(subject.ID, p.summaries[subject.ID])
+		if err != nil {
+			return err
+		}
+		p.summaries[subject.ID] = known.Summary
+		for _, text := range correctionTexts(known) {
+			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
+		}
 	}
 	return nil
 }

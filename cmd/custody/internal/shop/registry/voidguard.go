@@ -20,8 +20,8 @@ import (
 )
 
 // CheckVoid returns an error if voiding goods could hide something, since a new registration starts without a past.
-// The code is dealer.GoodsInDoubt for a stop, a warning, a flag, or a country or name that screening rules list, and
-// dealer.GoodsNotChecked if there may be one. The line needs today's concerns: call CheckGoods first, or PlansFromCopy
+// The code is planning.GoodsInDoubt for a stop, a warning, a flag, or a country or name that screening rules list, and
+// planning.GoodsNotChecked if there may be one. The line needs today's concerns: call CheckGoods first, or PlansFromCopy
 // after a sync.
 func (s *Service) CheckVoid(l *stock.Item) error {
 	hidden, err := s.hiddenByVoid(l, l.Concerns)

@@ -17,5 +17,5 @@ func New(core *dealer.Core) *Service {
 	return &Service{core: core, book: core.Book}
 }
 
-// HomeRules is dealer.Service.HomeRules.
+// HomeRules is stock.Service.HomeRules.
 func (s *Service) HomeRules() string { return s.core.Stock.HomeRules() }

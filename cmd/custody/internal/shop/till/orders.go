@@ -116,7 +116,7 @@ func (l *OrderLine) refuse(s *Service, err error) {
 	l.Code = fault.CodeOf(err)
 }
 
-// Strict leaves out the sales that dealer.Service.Strict refuses, now or when they are signed, and the later lines of their SKUs.
+// Strict leaves out the sales that planning.Planner.Strict refuses, now or when they are signed, and the later lines of their SKUs.
 func (o *Orders) Strict(s *Service) {
 	refused := map[string]bool{}
 	for _, l := range o.Lines {

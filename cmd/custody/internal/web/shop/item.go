@@ -42,7 +42,7 @@ type itemPage struct {
 	Facts, Notes look.Facts
 	Deliveries   int    // that it may be from, if it was sold by stock number
 	Tag          string // the scanned code that led here
-	Listed       string // see dealer.Watch.Goods
+	Listed       string // see stock.Watch.Summary
 	Contradictor string // the supplier whose answer contradicts the record
 
 	// These come from the verified record. Without one, Missing says why.

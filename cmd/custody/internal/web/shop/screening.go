@@ -49,7 +49,7 @@ var screeningForms = []*form{
 // screeningPage has a Result only when that was asked for: a large stock takes a while.
 type screeningPage struct {
 	Rules   string
-	Home    string // see dealer.Service.HomeRules
+	Home    string // see stock.Service.HomeRules
 	Lists   []watchlist.ListSummary
 	IsSetUp bool
 	Result  *screening.Screening
