@@ -59,7 +59,8 @@ const labGrown = "lab-grown"
 func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 	said := rules.Source{Kind: a.Kind, Countries: strings.Join(a.Countries, " "), Producer: a.Producer, Refiner: a.Refiner}
 	c := summary.Concern{
-		Code: summary.AnswerUnrecorded, Ground: summary.OtherOrigin, Material: a.Material, Found: summary.FindingOf(said), Was: a.Recorded,
+		Code: summary.AnswerUnrecorded, Ground: summary.OtherOrigin,
+		Material: a.Material, Found: summary.FindingOf(said), Was: a.Recorded,
 	}
 	if a.Grown {
 		c.Ground = summary.OtherNature
@@ -123,10 +124,12 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 	return all, nil
 }
 
-// partsFrom returns the parts, counted from 1, that have the material of a line of some items. The line has its stable
-// number. The result is the single part 0 if the goods may have that material, but the book cannot tell in which part.
+// partsFrom returns the parts of a summary, counted from 1, whose material comes from a line of one of the items. line
+// is a stable line number. The result is the single part 0 if the goods may have the material, but the book cannot tell
+// in which part.
 func partsFrom(s *records.Summary, items []ledger.ItemID, line uint32, numbers book.LineNumbers) (parts []int) {
-	candidates, ruledOut := 0, 0
+	candidates := 0
+	ruledOut := 0
 	for i, at := range s.Places {
 		if !slices.Contains(items, at.Item) {
 			continue
@@ -147,7 +150,7 @@ func partsFrom(s *records.Summary, items []ledger.ItemID, line uint32, numbers b
 	return parts
 }
 
-// placeAnswers returns each answer once for each part, unless the record has come to say the same.
+// placeAnswers returns each answer once for each part, unless the record now agrees with the answer.
 func placeAnswers(s *records.Summary, answers summary.Concerns, parts []int) (placed summary.Concerns) {
 	for _, part := range parts {
 		for _, answer := range answers {

@@ -18,24 +18,24 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// A business outside the ledger hears of news on the goods that it bought only from its supplier.
-
-// Notes by item and entry of its sale. Each has a gist.
+// A buyer outside the ledger learns of news about its goods only from the seller, so the book tracks what each buyer
+// knows. These notes hold a gist, and their subject is a saleSubject.
 const (
-	customerKnowsNote book.Kind = "customer knows" // at the sale, or at the last reply
-	customerNewsNote  book.Kind = "customer news"  // today, if that differs
+	customerKnowsNote book.Kind = "customer knows" // the gist at the sale, or at the last reply to the buyer
+	customerNewsNote  book.Kind = "customer news"  // today's gist, if it differs
 )
 
-// customerKnowsAnswersNote has the same subject as those notes. It stands for the suppliers' contrary answers that the
-// last reply reported, since no summary has them.
+// customerKnowsAnswersNote also has a saleSubject. It holds a hash of the suppliers' contrary answers that the last
+// reply reported, since no summary has these answers.
 const customerKnowsAnswersNote book.Kind = "customer knows answers"
 
-// gist stands for what a buyer cares about in a summary.
+// gist has short hashes of what a buyer cares about in a summary. concerns is empty if no concern is adverse.
 type gist struct{ origins, concerns string }
 
 func (g gist) String() string { return g.origins + " " + g.concerns }
 
-// gistOf leaves out late origins unless withLate is set. A listed country counts as a concern.
+// gistOf returns the gist of a summary. It ignores late origins unless withLate is set. A listed country counts as
+// a concern.
 func gistOf(parts []summary.Part, concerns summary.Concerns, withLate bool) gist {
 	var origins, adverse []string
 	for _, p := range parts {
@@ -46,7 +46,9 @@ func gistOf(parts []summary.Part, concerns summary.Concerns, withLate bool) gist
 			origins = append(origins, fmt.Sprint(o.Kind, o.Countries, o.Producer, o.Refiner))
 		}
 		if late := p.LateCountries(); withLate && len(late) > 0 {
-			adverse = append(adverse, slices.DeleteFunc(policies.Listed(p), func(c string) bool { return !slices.Contains(late, c) })...)
+			adverse = append(adverse, slices.DeleteFunc(policies.Listed(p), func(c string) bool {
+				return !slices.Contains(late, c)
+			})...)
 		}
 	}
 	for _, c := range concerns.Public().Adverse().Filter(records.IsChecked) {
@@ -59,6 +61,7 @@ func gistOf(parts []summary.Part, concerns summary.Concerns, withLate bool) gist
 	return g
 }
 
+// saleSubject identifies a sale by its item and the index of its entry.
 func saleSubject(row *book.Row) string {
 	return fmt.Sprint(row.ID, " ", row.View.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex())
 }
@@ -74,25 +77,35 @@ func (s *Finder) FindCustomerNews(stored *book.Summary, row *book.Row, now *summ
 	if err != nil || known == "" && now.Owner.Role != summary.NonMember {
 		return err
 	}
+
+	// The first time, assume that the buyer knows the cached summary or, without one, the origins as first recorded.
 	if known == "" {
 		known = gistOf(now.Parts, nil, false).String()
 		err = s.Book.Summaries([]ledger.ItemID{row.ID}, func(_ ledger.ItemID, body []byte) error {
 			var before summary.Summary
-			err := json.Unmarshal(body, &before)
+			if err := json.Unmarshal(body, &before); err != nil {
+				return err
+			}
 			known = gistOf(before.Parts, row.Cached.Concerns, true).String()
-			return err
+			return nil
 		})
+		if err != nil {
+			return err
+		}
 		stored.Suggested = append(stored.Suggested, book.Note{Kind: customerKnowsNote, Subject: subject, Value: known})
 	}
 	news := book.Note{Kind: customerNewsNote, Subject: subject, Value: gistOf(now.Parts, now.Concerns, true).String()}
 	if news.Value == known {
 		news.Value = ""
 	}
-	was, wasErr := s.Book.Note(news.Kind, subject)
+	was, err := s.Book.Note(news.Kind, subject)
+	if err != nil {
+		return err
+	}
 	if was != news.Value {
 		stored.Notes = append(stored.Notes, news)
 	}
-	return cmp.Or(err, wasErr)
+	return nil
 }
 
 // CustomerNews returns the sold goods whose origin, stops or warnings their buyer has not been told. The value says
@@ -157,29 +170,41 @@ func ToldAnswersNote(row *book.Row, answers summary.Concerns) book.Note {
 // newsInSummaries is CustomerNews for what the ledger knows.
 func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
 	news, err := s.Book.Notes(customerNewsNote)
+	if err != nil {
+		return nil, err
+	}
 	maps.DeleteFunc(news, func(_, value string) bool { return value == "" })
 	if len(news) == 0 {
-		return nil, err
+		return nil, nil
 	}
 	var items []ledger.ItemID
 	for subject := range news {
 		id, _, _ := strings.Cut(subject, " ")
-		item, _ := ledger.ParseItemID(id) // a damaged one finds no goods
+		item, _ := ledger.ParseItemID(id) // a damaged id matches no goods
 		items = append(items, item)
 	}
-	known, knownErr := s.Book.Notes(customerKnowsNote)
+	known, err := s.Book.Notes(customerKnowsNote)
+	if err != nil {
+		return nil, err
+	}
 	rows, err := s.Book.RowsByID(items)
+	if err != nil {
+		return nil, err
+	}
 	all := map[ledger.ItemID]bool{}
 	for id, row := range rows {
-		if today, told := news[saleSubject(row)], known[saleSubject(row)]; s.IsCustomers(row.View) && today != "" && today != told {
+		today := news[saleSubject(row)]
+		told := known[saleSubject(row)]
+		if s.IsCustomers(row.View) && today != "" && today != told {
+			// The news is bad if the goods have concerns, and these differ from the concerns that the buyer knows.
 			_, concerns, _ := strings.Cut(today, " ")
 			all[id] = concerns != "" && !strings.HasSuffix(told, " "+concerns)
 		}
 	}
-	return all, cmp.Or(knownErr, err)
+	return all, nil
 }
 
-// CustomerNewsMark changes whenever CustomerNews may.
+// CustomerNewsMark returns a value that changes whenever the result of CustomerNews may change.
 func (s *Finder) CustomerNewsMark() (string, error) {
 	return s.Book.MarkOfNotes(customerNewsNote, customerKnowsAnswersNote, book.SupplierSaid, book.ContraryAnswers)
 }

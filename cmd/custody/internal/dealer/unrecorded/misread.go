@@ -1,20 +1,70 @@
 package unrecorded
 
 import (
-	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// findMisreadings returns those of the items that an import registered, and that are among known or follow the mark after.
-// The new mark spares the next call all other items.
-func findMisreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
+// misreadItemsSetting caches how far the imported items were searched for misread origins, and which items have one.
+const misreadItemsSetting book.Setting = "misread items"
+
+// OriginsMisread is the code of the warning that goods have an origin that their list did not state.
+const OriginsMisread fault.Code = "origins-misread"
+
+// Misreadings returns the misread origins that the owner has neither corrected nor confirmed, and those that only
+// the book corrects although the record can now be amended. It asks no node, and the result is shared.
+func (s *Finder) Misreadings() (map[ledger.ItemID][]stocklist.Misreading, error) {
+	found, err := s.Corrections()
+	return found.misread, err
+}
+
+// MisreadWarnings returns a warning while any misread origin waits for the owner's decision.
+func (s *Finder) MisreadWarnings() ([]business.Warning, error) {
+	misread, err := s.Misreadings()
+	if err != nil || len(misread) == 0 {
+		return nil, err
+	}
+	message := "An earlier version gave " + telling.Count(len(misread), "item") +
+		` a mining country that your list does not state, such as India for "18 in".`
+	return []business.Warning{{Code: OriginsMisread, Message: message}}, nil
+}
+
+// searchImports returns the misread origins of all imported items. It reads each item once, and after that only the
+// items with a misread origin.
+func (s *Finder) searchImports() (map[ledger.ItemID][]stocklist.Misreading, error) {
+	var last struct {
+		Mark  int64
+		Items []ledger.ItemID
+	}
+	text, _ := s.Book.Setting(misreadItemsSetting)
+	_ = json.Unmarshal([]byte(text), &last) // on an error, all items are read
+	found, mark, err := findMisreadings(s.Book, last.Mark, last.Items)
+	if err != nil {
+		return nil, err
+	}
+	if mark != last.Mark {
+		last.Mark = mark
+		last.Items = slices.Collect(maps.Keys(found))
+		business.Remember(s.Book, misreadItemsSetting, book.JSONText(last))
+	}
+	return found, nil
+}
+
+// findMisreadings returns the misread origins of the imported items that are in known or were imported after the mark
+// after. It also returns the mark for the next call.
+func findMisreadings(
+	b *book.Book, after int64, known []ledger.ItemID,
+) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
 	all := map[ledger.ItemID][]stocklist.Misreading{}
 	var finder stocklist.MisreadingFinder
 	mark, err := b.ImportedItems(after, known, func(item book.Item) error {
@@ -43,10 +93,14 @@ func findMisreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[le
 	return all, mark, allowForEdits(b, all)
 }
 
-// allowForEdits handles countries that stand in the materials that the shop typed for a row. Where the row's own words
-// suggest the country too, the shop may only have left it in.
+// allowForEdits adjusts the misreadings whose country appears in the materials that the shop typed for a row. Such a
+// misreading is dropped, unless the row's own text suggests the country too. It is then marked as unsure, because the
+// shop may only have left the suggestion in place.
 func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) error {
-	answers, answersErr := b.RowAnswers()
+	answers, err := b.RowAnswers()
+	if err != nil {
+		return err
+	}
 	var edits []string
 	for _, answer := range answers {
 		if stocklist.IsTyped(answer) {
@@ -54,9 +108,12 @@ func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) e
 		}
 	}
 	if edits == nil {
-		return answersErr
+		return nil
 	}
 	listings, err := book.JSONNotes[stocklist.Wording](b, book.ListedRow)
+	if err != nil {
+		return err
+	}
 	for subject, l := range listings {
 		id, _, _ := strings.Cut(subject, " ")
 		item, _ := ledger.ParseItemID(id)
@@ -72,7 +129,9 @@ func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) e
 		for i, m := range all[item] {
 			all[item][i].Unsure = m.Unsure || slices.Contains(typed, m.Was)
 		}
-		all[item] = slices.DeleteFunc(all[item], func(m stocklist.Misreading) bool { return m.Text == "" && slices.Contains(typed, m.Was) })
+		all[item] = slices.DeleteFunc(all[item], func(m stocklist.Misreading) bool {
+			return m.Text == "" && slices.Contains(typed, m.Was)
+		})
 	}
-	return cmp.Or(answersErr, err)
+	return nil
 }

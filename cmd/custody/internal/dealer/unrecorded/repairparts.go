@@ -21,7 +21,7 @@ type RepairParts struct {
 	InPiece map[ledger.ItemID][]ledger.ItemID // the parts that a piece still has
 }
 
-// RepairParts reads the book once for each of its states. The result is shared.
+// RepairParts is like ReadRepairParts, but caches the result until the book changes. The result is shared.
 func (s *Finder) RepairParts() (RepairParts, error) {
 	now, err := s.snapshot()
 	if err != nil {
@@ -30,6 +30,7 @@ func (s *Finder) RepairParts() (RepairParts, error) {
 	return now.repairParts()
 }
 
+// ReadRepairParts reads from the book which goods went into customers' pieces during repairs.
 func (s *Finder) ReadRepairParts() (RepairParts, error) {
 	all, err := s.Book.RepairParts()
 	if err != nil {
@@ -61,7 +62,7 @@ const addedInRepair = " added in a repair"
 // IsOfRepairPart reports whether a piece has a concern from a part that a repair has set in it.
 func IsOfRepairPart(c summary.Concern) bool { return strings.HasSuffix(c.Material, addedInRepair) }
 
-// findUnrecorded adds to the contrary answers what the records of the parts of repairs say against the pieces.
+// findUnrecorded returns the contrary answers, and the concerns that pieces get from the parts set in repairs.
 func (p *snapshot) findUnrecorded() (map[ledger.ItemID]summary.Concerns, error) {
 	answers, err := p.answers()
 	if err != nil {

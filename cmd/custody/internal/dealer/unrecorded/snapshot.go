@@ -15,7 +15,7 @@ import (
 // at the first call, and callers share that result.
 type snapshot struct {
 	service     *Finder
-	setup       *records.Screening                     // a new one means that the book has changed
+	setup       *records.Screening                     // a different pointer means that the book has changed
 	objections  map[records.PartPlace]summary.Concerns // see readObjections
 	answers     func() (map[ledger.ItemID]summary.Concerns, error)
 	unrecorded  func() (map[ledger.ItemID]summary.Concerns, error)
