@@ -8,17 +8,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Whole describes the action that an event is the first of.
-type Whole struct {
-	Shipment string                  `json:"shipment,omitzero"` // empty for a new one
-	Text     string                  `json:"text"`
-	Accepted []business.CodedWarning `json:"accepted,omitzero"`
-}
-
 // Action makes a batch one step for a person, such as sending a shipment: it has one question and one result, and is
 // recorded as one group. Its batch may have no plans, and then changes only the book. All functions must be set.
 type Action struct {
-	ID             string // becomes Outcome.Shipment; empty for a new one
+	ID             string // becomes outbox.Outcome.Shipment; empty for a new shipment
 	Question, Text string
 	Source         any            // the feature's own plan
 	Notes          []book.Note    // written with the events, or alone
@@ -30,4 +23,11 @@ type Action struct {
 	Store func(*book.Tx)
 	// Finish runs once the plans are recorded, and returns a text to add to the outcome, or "".
 	Finish func(context.Context) string
+}
+
+// Whole describes an Action in the Summary of the action's first event.
+type Whole struct {
+	Shipment string                  `json:"shipment,omitzero"` // empty for a new shipment
+	Text     string                  `json:"text"`
+	Accepted []business.CodedWarning `json:"accepted,omitzero"`
 }

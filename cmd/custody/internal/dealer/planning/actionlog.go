@@ -16,13 +16,13 @@ import (
 type actionKey struct{}
 
 // NewAction returns a context in which all requests are one action of the book's log, and are undone together.
-// Without it, each call of Execute is an action. The requests must not run concurrently.
+// Without it, each call of outbox.Outbox.Execute is an action. The requests must not run concurrently.
 func NewAction(ctx context.Context) (context.Context, *book.Action) {
 	a := &book.Action{ID: strings.ToLower(rand.Text()[:8])}
 	return context.WithValue(ctx, actionKey{}, a), a
 }
 
-// BeginAction returns the context's action, or else a new one. The first call gives it its kind and title.
+// BeginAction returns the context's action, or else a new action. It sets the kind and title if the action has no kind.
 func (s *Planner) BeginAction(ctx context.Context, kind book.ActionKind, title string) (context.Context, *book.Action) {
 	a, ok := ctx.Value(actionKey{}).(*book.Action)
 	if !ok {
@@ -36,18 +36,19 @@ func (s *Planner) BeginAction(ctx context.Context, kind book.ActionKind, title s
 	return ctx, a
 }
 
-// verb returns what the plan's event does, and the kind of action that it makes. Both are empty if it has no undo.
+// verb returns how the log names the plan's event, and the kind of action that the event starts. The kind is empty if
+// the event can only be a step of another action. Both are empty if the event cannot be undone.
 func (p *Plan) verb() (book.Verb, book.ActionKind) {
 	if p.work != nil {
 		return book.Worked, book.BenchAction
 	}
 	switch body := p.body.(type) {
 	case *custodyv1.ItemRegister:
-		if len(p.then) > 0 { // with its past; the import of a list logs its own rows
+		if len(p.then) > 0 { // goods registered with their history; the import of a list logs its rows itself
 			return book.Registered, ""
 		}
 	case *custodyv1.Release:
-		if p.change.Trade != nil && !p.reserved { // any sync may record a sale that has waited
+		if p.change.Trade != nil && !p.reserved { // a queued sale is not an action, because any sync may record it
 			return book.Sold, book.SaleAction
 		}
 		if p.change.Outgoing != nil {
@@ -85,7 +86,8 @@ func (b *Batch) actionKind() book.ActionKind {
 	return ""
 }
 
-// JoinAction makes a batch part of the context's action, or of a new one, and notes if undoing would leave some of it.
+// JoinAction makes a batch part of the context's action, or of a new action. It marks the action as incomplete if
+// undoing it would not reverse the whole batch.
 func (s *Planner) JoinAction(ctx context.Context, b *Batch) context.Context {
 	ctx, action := s.BeginAction(ctx, b.actionKind(), "")
 	for _, p := range b.Plans {
@@ -102,7 +104,7 @@ func (p *Plan) isReversedBy(kind book.ActionKind) bool {
 	case "":
 		return false
 	case book.ImportAction, book.OrdersAction, book.AnswerAction:
-		// These log their own rows, and their preview names each one that stays.
+		// These actions log their rows themselves, and the preview of their undo names each row that stays.
 		return true
 	case book.BenchAction:
 		return p.work != nil
@@ -117,7 +119,8 @@ func (p *Plan) isReversedBy(kind book.ActionKind) bool {
 	return true
 }
 
-// logSteps has a request add its events to the context's action once they are recorded. It takes each event's plan.
+// logSteps prepares the steps that the request's events add to the context's action once they are recorded. plans has
+// the plan of each event.
 func (r *Request) logSteps(ctx context.Context, plans []*Plan) {
 	a, _ := ctx.Value(actionKey{}).(*book.Action)
 	if a == nil || a.Kind == "" {
@@ -129,21 +132,18 @@ func (r *Request) logSteps(ctx context.Context, plans []*Plan) {
 		e := &r.Events[i]
 		made.bindOutputs(p, e.Event.ID())
 		verb, _ := p.verb()
+		if !isLogged(verb, a.Kind, p, plans) {
+			continue
+		}
 		step := book.Step{Verb: verb, Item: e.Item, Event: e.Event.ID(), Edits: p.undoEdits}
-		switch {
-		case verb == "", verb == book.TookBack && a.Kind != book.OrdersAction, verb == book.Worked && a.Kind != book.BenchAction:
-			continue
-		case verb == book.Parted && a.Kind != book.AssemblyAction && !suppliesWork(p, plans):
-			continue
-		case verb == book.Worked:
+		switch verb {
+		case book.Worked:
 			step = p.workStep(made, step.Event)
-		case verb == book.Registered && a.Kind != book.ImportAction, verb == book.Filed && a.Kind == book.ImportAction:
-			continue
-		case verb == book.Filed:
+		case book.Filed:
 			step.Item = wire.ItemID(p.body.(*custodyv1.Attest).Item)
-		case verb == book.Parted:
+		case book.Parted:
 			step.Outputs = len(p.body.(*custodyv1.Transform).Outputs)
-		case verb == book.Assembled:
+		case book.Assembled:
 			step.Item = ledger.NewItemID(step.Event, 0)
 			step.Edits = []book.Edit{{Slot: book.StockSlot(step.Item), Now: p.change.Label.Stock}}
 		}
@@ -151,35 +151,60 @@ func (r *Request) logSteps(ctx context.Context, plans []*Plan) {
 	}
 }
 
-// LogWork makes the plan a task at the bench, which can be undone. Items may be placeholders. The edits are of the item.
+// isLogged reports whether the event of p, which is one of plans, is a step of an action of a kind.
+func isLogged(verb book.Verb, kind book.ActionKind, p *Plan, plans []*Plan) bool {
+	switch verb {
+	case "":
+		return false
+	case book.TookBack:
+		return kind == book.OrdersAction
+	case book.Worked:
+		return kind == book.BenchAction
+	case book.Parted:
+		return kind == book.AssemblyAction || suppliesWork(p, plans)
+	case book.Registered:
+		return kind == book.ImportAction
+	case book.Filed:
+		return kind != book.ImportAction
+	}
+	return true
+}
+
+// LogWork makes the plan a task at the bench, which can be undone. Items may be placeholders; see Output. The edits
+// are the task's changes to what the book says of item.
 func (p *Plan) LogWork(item ledger.ItemID, w book.Work, edits ...book.Edit) {
 	p.work = &book.Step{Verb: book.Worked, Item: item, Work: &w, Edits: edits}
 }
 
-// workStep returns the step of LogWork without placeholders.
+// workStep returns the step of LogWork, with its placeholders replaced by the items that they stand for.
 func (p *Plan) workStep(made chain, event ledger.EventID) book.Step {
-	step, w := *p.work, *p.work.Work
+	step := *p.work
+	w := *p.work.Work
 	resolved := func(items []ledger.ItemID) (all []ledger.ItemID) {
 		for _, item := range items {
 			all = append(all, made.resolve(item))
 		}
 		return all
 	}
-	w.In, w.Out = resolved(w.In), resolved(w.Out)
-	step.Item, step.Event, step.Work, step.Edits = made.resolve(step.Item), event, &w, slices.Clone(step.Edits)
+	w.In = resolved(w.In)
+	w.Out = resolved(w.Out)
+	step.Item = made.resolve(step.Item)
+	step.Event = event
+	step.Work = &w
+	step.Edits = slices.Clone(step.Edits)
 	for i := range step.Edits {
 		step.Edits[i].Subject = step.Item.String()
 	}
 	return step
 }
 
-// suppliesWork reports whether a split takes out what a task at the bench sets in.
+// suppliesWork reports whether a split takes out the goods that a task at the bench sets into a piece.
 func suppliesWork(split *Plan, plans []*Plan) bool {
 	taken := ledger.NewItemID(split.placeholder, TakenOutput)
 	return slices.ContainsFunc(plans, func(p *Plan) bool { return p.work != nil && slices.Contains(p.work.Work.In, taken) })
 }
 
-// Steps returns what logSteps has noted, with the entries.
+// Steps returns the steps of a recorded request for the log of actions, each with the index of its entry.
 func (r *Request) Steps(receipts []ledger.Receipt) (steps []book.Step) {
 	for i, e := range r.Events {
 		if e.Step != nil {

@@ -5,7 +5,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 )
 
-// Batch is all that one Operation would sign.
+// Batch is all that one outbox.Operation would sign.
 type Batch struct {
 	Plans    []*Plan
 	Action   *Action // nil unless the plans are one step for a person

@@ -20,7 +20,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file has the methods with which a feature builds a plan. Only the core signs, chains and stores one.
+// This file has the methods with which a feature builds a plan. Features never sign or store a plan themselves.
 
 // NewPlan starts a plan that reads no item. The body may be set later.
 func NewPlan(body proto.Message) *Plan { return &Plan{Goods: &stock.Item{}, body: body} }
@@ -40,7 +40,7 @@ func (p *Plan) Body() proto.Message { return p.body }
 // Resend makes the plan record an event that all have signed already.
 func (p *Plan) Resend(signed *ReceivedDraft) { p.received = signed }
 
-// SetPrivate has the event carry the salted hash of a value, unless that is empty.
+// SetPrivate makes the event carry the salted hash of a value, unless the value is empty.
 func (p *Plan) SetPrivate(field custodyv1.PrivateField, value string) {
 	if p.private == nil {
 		p.private = map[custodyv1.PrivateField]string{}
@@ -59,7 +59,7 @@ func (p *Plan) Change() *Change { return &p.change }
 // SetInputs notes the goods that go into a transformation, so that a refusal can be explained.
 func (p *Plan) SetInputs(inputs ...*custodyv1.ItemView) { p.inputs = inputs }
 
-// Inputs returns those goods.
+// Inputs returns the goods that SetInputs has noted.
 func (p *Plan) Inputs() []*custodyv1.ItemView { return p.inputs }
 
 // SplitFirst records splits at the start of the plan's group. The plan is then about the parts that they take out.
@@ -68,17 +68,8 @@ func (p *Plan) SplitFirst(splits ...*Plan) { p.splits = append(p.splits, splits.
 // First records steps between the splits and the plan's own event.
 func (p *Plan) First(steps ...*Plan) { p.before = append(p.before, steps...) }
 
-// Then records steps after the plan's own event. In them, the zero item stands for its first output.
+// Then records steps after the plan's own event. In these steps, the zero item stands for the event's first output.
 func (p *Plan) Then(steps ...*Plan) { p.then = append(p.then, steps...) }
-
-// Cosign makes the plan a draft, and adds parties that sign it. The keys of all of them need the scopes.
-func (p *Plan) Cosign(scopes ledger.Scopes, parties ...ledger.PartyID) {
-	if p.cosigners == nil {
-		p.cosigners = &cosigners{}
-	}
-	p.cosigners.Scopes |= scopes
-	p.cosigners.Parties = append(p.cosigners.Parties, parties...)
-}
 
 // UseReservation marks the plan as the one that records a waiting sale, so that this sale does not block it.
 func (p *Plan) UseReservation() {
@@ -125,20 +116,23 @@ func OnLine(line uint32) string {
 	return fmt.Sprintf(" line %d of", line)
 }
 
-// Hide adds a private value, unless it is empty. No node checks it, so it must be one that a disclosure can have.
+// Hide is SetPrivate for a typed value; name is the request's field. No node sees the value, so Hide checks that a
+// later disclosure could carry it.
 func (p *Plan) Hide(field custodyv1.PrivateField, name, value string) error {
-	if value = words.OneLine(value); value == "" {
+	value = words.OneLine(value)
+	if value == "" {
 		return nil
 	}
 	opening := &custodyv1.Opening{Field: field, Salt: make([]byte, len(ledger.Opening{}.Salt)), Value: value}
-	if _, rejection := ledger.DecodeOpening(&ledger.Event{}, opening); rejection != nil && rejection.Reason != ledger.OpeningMismatch {
+	_, rejection := ledger.DecodeOpening(&ledger.Event{}, opening)
+	if rejection != nil && rejection.Reason != ledger.OpeningMismatch { // an empty event matches no opening
 		return fault.New(fault.Invalid, name, "%s; type it otherwise", rejection.Message)
 	}
 	p.SetPrivate(field, value)
 	return nil
 }
 
-// Say words the question and the result: "Sell", "Sold", "to A Customer".
+// Say sets the plan's title, question and result text, as in Say("Sell", "Sold", "to A Customer").
 func (p *Plan) Say(verb, past string, rest ...string) {
 	text := words.Join(" ", p.Goods.Title(), words.Join(" ", rest...))
 	p.Title = verb + " " + p.Goods.Title()
@@ -163,8 +157,7 @@ func (p *Plan) Country(field, text string) string {
 	}
 	code, err := typedgoods.CountryCode(text)
 	if err != nil {
-		invalid := fault.New(fault.Invalid, field, "%.60q: %w", text, err)
-		p.Obstacle = &business.Refusal{Refused: &client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, Fault: invalid}
+		p.Refuse(ledger.CountryInvalid, fault.New(fault.Invalid, field, "%.60q: %w", text, err))
 	}
 	return cmp.Or(code, text)
 }
@@ -184,10 +177,7 @@ func (p *Plan) Adopt(step *Plan) {
 	}
 }
 
-// Cosigners returns the other parties that sign the plan, or nil if the business signs alone.
-func (p *Plan) Cosigners() *cosigners { return p.cosigners }
-
-// WarnListed adds a sentence of a Watch, unless it is empty. A person is asked, and a script goes on.
+// WarnListed adds a sentence from a stock.Watch as a routine warning, unless the sentence is empty.
 func (p *Plan) WarnListed(l *stock.Item, sentence string) {
 	if sentence != "" {
 		p.Warn(business.Warning{Code: stock.GoodsListed, Routine: true, Message: l.Title() + ": " + sentence})
@@ -199,7 +189,8 @@ func (p *Plan) WarnIfRate(field string, price money.Price) {
 	if price.Is(money.Each, money.PerCarat, money.PerGram) {
 		p.Warn(business.Warning{
 			Code: business.PriceNotTotaled, Field: field, Routine: true,
-			Message: price.String() + " gives no total for " + p.Goods.Title() + ", so your sums leave it out. A total price would count.",
+			Message: price.String() + " gives no total for " + p.Goods.Title() +
+				", so your sums leave it out. A total price would count.",
 		})
 	}
 }

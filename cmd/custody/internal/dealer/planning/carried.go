@@ -24,8 +24,8 @@ func (s *Planner) CheckPlansNotCarried(plans []*Plan) error {
 }
 
 // NewReplay returns one plan for steps that repeat events of another ledger, each named by its Change.Repeats.
-// Their bodies and items have that ledger's ids. Signing replaces those by the ids that earlier steps got, or else
-// by those in ids. A replay is no action that can be undone.
+// The steps' bodies and items have the other ledger's ids. Signing replaces each id by the id that an earlier step got,
+// or else by its value in ids. A replay cannot be undone.
 func NewReplay(steps []*Plan, ids map[string][]byte) *Plan {
 	p := *steps[len(steps)-1]
 	p.before = steps[:len(steps)-1]
@@ -34,6 +34,7 @@ func NewReplay(steps []*Plan, ids map[string][]byte) *Plan {
 	return &p
 }
 
+// signReplay signs the steps of a plan from NewReplay.
 func (r *Request) signReplay(by business.Signer, p *Plan) error {
 	ids := maps.Clone(p.newIDs)
 	for _, step := range eventPlans([]*Plan{p}) {

@@ -13,13 +13,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// chain maps items to their last events in a group that is being signed. The zero item stands for a new one.
+// chain maps items to their last events in a group that is being signed. The zero item stands for a new item.
 type chain map[ledger.ItemID]*custodyv1.ItemRef
 
 func newRef(item ledger.ItemID, prev ledger.EventID) *custodyv1.ItemRef {
 	return &custodyv1.ItemRef{Item: item[:], Prev: prev[:]}
 }
 
+// advance notes that a plan was signed as event, which is now the last event of the plan's items and outputs.
 func (c chain) advance(p *Plan, event ledger.EventID) {
 	for _, item := range p.Items() {
 		c[item] = newRef(item, event)
@@ -81,14 +82,15 @@ func (c chain) continued(p *Plan) *Plan {
 	}
 	for _, ref := range refs {
 		if last := c[c.resolve(wire.ItemID(ref.Item))]; last != nil {
-			ref.Item, ref.Prev = last.Item, last.Prev
+			ref.Item = last.Item
+			ref.Prev = last.Prev
 		}
 	}
 	next.Item = wire.ItemID(refs[0].Item)
 	return &next
 }
 
-// addSteps signs the plans that go before or after another one.
+// addSteps signs the auxiliary plans that go before or after a main plan, and appends their openings.
 func (r *Request) addSteps(by business.Signer, last chain, title string, steps []*Plan, openings *[]book.Opening) error {
 	for _, p := range steps {
 		p = last.continued(p)
@@ -118,7 +120,8 @@ const (
 
 // after returns the plan with the part that a signed split has taken out, in place of the whole.
 func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
-	next, part := *p, ledger.NewItemID(split, TakenOutput)
+	next := *p
+	part := ledger.NewItemID(split, TakenOutput)
 	if p.Item == whole {
 		next.Item = part
 	}
@@ -132,7 +135,8 @@ func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
 	}
 	for _, ref := range refs {
 		if bytes.Equal(ref.Item, whole[:]) {
-			ref.Item, ref.Prev = part[:], split[:]
+			ref.Item = part[:]
+			ref.Prev = split[:]
 		}
 	}
 	return &next

@@ -36,7 +36,7 @@ type Change struct {
 	Continues ledger.ItemID `json:"continues,omitzero"`
 	// CutOff is the weight of the first new item, if that is a part of the event's item, which lives on.
 	CutOff uint64 `json:"cut_off,omitzero"`
-	// Labels are those of the event's new items, by output.
+	// Labels has the labels of the event's new items, by output.
 	Labels []business.Label `json:"labels,omitzero"`
 	// PaidUnder is the event under which Trade's payments were noted while it waited.
 	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
@@ -63,14 +63,42 @@ func (c Change) uniqueNumber() string {
 
 // IsPrivate reports whether the change has anything that the ledger cannot supply again.
 func (c Change) IsPrivate() bool {
-	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price.String()+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero() || c.Invoice != nil) {
-		return true
-	}
-	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes)+len(c.Labels)+len(c.MayBeFrom) > 0 ||
-		c.Replaces != nil || c.Repeats != ledger.EventID{} || c.NotedAt.Kind != ""
+	hasLabels := !c.Label.Empty() || !c.Taken.Empty() || len(c.Labels) > 0
+	hasHiddenValues := c.Sealed != "" || len(c.Openings) > 0
+	hasNotes := len(c.Notes) > 0 || len(c.MayBeFrom) > 0 || c.NotedAt.Kind != ""
+	describesGoods := hasLabels || hasHiddenValues || hasNotes
+	linksEvents := c.Replaces != nil || c.Repeats != ledger.EventID{}
+	return describesGoods || linksEvents || c.hasTradeDetails()
 }
 
+// hasTradeDetails reports whether the change says more about a trade than the ledger does.
+func (c Change) hasTradeDetails() bool {
+	t := c.Trade
+	if t == nil {
+		return false
+	}
+	hasText := t.Name+t.Address+t.Price.String()+t.Invoice+t.Note != ""
+	hasBilling := len(t.Payments) > 0 || c.Invoice != nil
+	return hasText || hasBilling || !t.At.IsZero()
+}
+
+// Apply writes the change of a recorded event on an item into the book.
+//
+// A sync may have copied the event first, and has then missed the private description, or the return of sold goods.
+// Apply therefore invalidates the item's copy in these cases, so that the next sync reads the item again.
 func (c Change) Apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
+	c.applyToEvent(tx, item, receipt, signedAt)
+	if c.OfOutput {
+		item = ledger.NewItemID(receipt.Event, 0)
+	}
+	c.applyToGoods(tx, item, receipt)
+	if c.Trade != nil {
+		c.applyTrade(tx, item, receipt, signedAt)
+	}
+}
+
+// applyToEvent writes what belongs to the event and the item that it names, regardless of OfOutput.
+func (c Change) applyToEvent(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
 	tx.ClearFailure(item)
 	for _, o := range book.Openings(receipt.Event, item, c.Openings) {
 		tx.Keep(o)
@@ -94,9 +122,10 @@ func (c Change) Apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	if c.NotedAt.Kind != "" {
 		tx.SetNote(c.NotedAt.Kind, c.NotedAt.Subject, item.String())
 	}
-	if c.OfOutput {
-		item = ledger.NewItemID(receipt.Event, 0)
-	}
+}
+
+// applyToGoods writes where the goods came from or went, and their labels and private descriptions.
+func (c Change) applyToGoods(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt) {
 	if lost := c.Replaces; lost != nil && lost.Receipt != nil {
 		tx.MoveReceipt(*lost.Receipt, item, receipt.Index)
 	}
@@ -139,14 +168,14 @@ func (c Change) Apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 			label.Write(tx, ledger.NewItemID(receipt.Event, uint32(i)))
 		}
 	}
-	// A sync may have come first, and has then missed the description, or the return of what was sold.
 	if c.Sealed != "" {
 		tx.SetNote(book.Sealed, item.String(), c.Sealed)
 		tx.Invalidate(item, receipt.Index)
 	}
-	if c.Trade == nil {
-		return
-	}
+}
+
+// applyTrade writes the purchase or sale, and takes over the payments of a queued sale.
+func (c Change) applyTrade(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
 	tx.Invalidate(item, receipt.Index+1)
 	trade := *c.Trade
 	trade.Item = item
@@ -174,7 +203,7 @@ type Numbered struct {
 	Stock string        `json:"stock"`
 }
 
-// AppendNumbered adds the stock numbers that apply writes.
+// AppendNumbered appends the stock numbers that Apply writes, including empty numbers, which LastNumbered drops.
 func (c Change) AppendNumbered(all []Numbered, item ledger.ItemID, event ledger.EventID) []Numbered {
 	if c.OfOutput {
 		item = ledger.NewItemID(event, 0)

@@ -23,12 +23,14 @@ import (
 // PlansMax is the most plans that are recorded together.
 const PlansMax = ledger.GroupEventsMax
 
-// Codes of the errors of Execute.
+// Codes of the errors of outbox.Outbox.Execute.
 const (
 	ItemPending fault.Code = "item-pending" // an earlier request on the item has an unknown outcome
 	ItemChanged fault.Code = "item-changed" // an earlier request was recorded after the plan was made
 )
 
+// CheckPlans returns an error if plans cannot be signed as one request: there are none or too many, a plan needs other
+// signers, an item is named twice, or a private value is too long. It asks no node.
 func CheckPlans(plans []*Plan) error {
 	if len(plans) == 0 || len(plans) > PlansMax {
 		return fault.New(fault.Invalid, "", "%d items at once: expected 1 to %d", len(plans), PlansMax)
@@ -72,6 +74,8 @@ func (s *Planner) CheckCurrent(ctx context.Context, plans []*Plan) error {
 	if err := s.CheckPlansNotCarried(plans); err != nil {
 		return err
 	}
+
+	// Check the plans against the sales that are queued in the book.
 	var moved []ledger.ItemID
 	for _, p := range eventPlans(plans) {
 		if err := p.checkStillWaits(s.Book); err != nil {
@@ -87,6 +91,8 @@ func (s *Planner) CheckCurrent(ctx context.Context, plans []*Plan) error {
 	if err := s.stock.CheckNotSold(moved...); err != nil {
 		return err
 	}
+
+	// Ask a node whether each item still has the last event that its plan builds on.
 	var refs []*custodyv1.ItemRef
 	for _, p := range plans {
 		for _, step := range append([]*Plan{p}, p.splits...) {
@@ -99,10 +105,14 @@ func (s *Planner) CheckCurrent(ctx context.Context, plans []*Plan) error {
 		if err != nil {
 			return s.stock.Explain(ctx, item, err)
 		}
-		refused := &client.Refused{Reason: ledger.StalePrev, Message: fmt.Sprintf("item %s has changed, so nothing was signed", item)}
+		refused := &client.Refused{
+			Reason: ledger.StalePrev, Message: fmt.Sprintf("item %s has changed, so nothing was signed", item),
+		}
 		switch {
 		case now.Item.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
-			refused = &client.Refused{Reason: ledger.ItemConsumed, Message: fmt.Sprintf("item %s is used up, so nothing was signed", item)}
+			refused = &client.Refused{
+				Reason: ledger.ItemConsumed, Message: fmt.Sprintf("item %s is used up, so nothing was signed", item),
+			}
 		case bytes.Equal(now.Item.Prev, refs[i].Prev):
 			return nil
 		}
@@ -171,7 +181,8 @@ func (s *Planner) Rehearse(ctx context.Context, group []*Plan) error {
 	return nil
 }
 
-// checkEvents builds the events under a throwaway key, which belongs to no party, and applies the rules that need no state.
+// checkEvents builds the events under a throwaway key, which belongs to no party, and applies the rules that need no
+// state.
 func checkEvents(s *Planner, plans []*Plan) error {
 	if slices.ContainsFunc(eventPlans(plans), func(p *Plan) bool { return p.received != nil }) {
 		return nil // decoded when it was read

@@ -29,6 +29,7 @@ type Stopped struct {
 	Concerns []stock.ItemConcern
 }
 
+// Unwrap returns the *fault.Error.
 func (e *Stopped) Unwrap() error { return e.error }
 
 // Strict returns a *Stopped if one of the concerns is a stop, or says that stops could not be checked.
@@ -71,7 +72,8 @@ func (s *Planner) CheckTrade(ctx context.Context, p *Plan, others ...ledger.Item
 	if err != nil {
 		return err
 	}
-	if err = s.CheckGoods(ctx, p, lines...); p.item != nil && p.Obstacle == nil {
+	err = s.CheckGoods(ctx, p, lines...)
+	if p.item != nil && p.Obstacle == nil {
 		s.LearnOwnRecord(ctx)
 		s.WarnOfListed(p, append(lines, p.Goods)...)
 	}
@@ -85,19 +87,13 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 	for _, l := range lines {
 		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
 		for _, c := range l.Concerns.Adverse() {
-			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord &&
-				(s.records.HasLeft(l.Raw().Copy) || s.records.OnlyHolds(l.Raw().Copy) && l.Raw().View.Details == nil) {
-				continue // true of all memo goods on an open ledger whose nodes sign no summaries
+			lacksRecord := c.Code == summary.NotChecked && c.Ground == summary.NoRecord
+			if lacksRecord && s.expectsNoRecord(l) {
+				continue
 			}
 			tell := ""
-			_, isOffer := p.body.(*custodyv1.Offer)
-			if isOffer && c.IsContraryAnswer() {
-				tell = " The receiver sees only the record, until you file that answer as a finding."
-			}
-			if isOffer && c.Corrects() {
-				if tell = " The receiver sees only the record: tell them."; unrecorded.IsFigure(c.Changes[0]) {
-					tell = " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
-				}
+			if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
+				tell = receiverAdvice(c)
 			}
 			warnings = append(warnings, business.Warning{
 				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
@@ -105,6 +101,26 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 		}
 	}
 	p.Warnings = WithWarnings(p.Warnings, warnings)
+}
+
+// expectsNoRecord reports whether it is normal that the business cannot check the record of goods: the goods have left,
+// or it only holds them, like memo goods on an open ledger whose nodes sign no summaries.
+func (s *Planner) expectsNoRecord(l *stock.Item) bool {
+	return s.records.HasLeft(l.Raw().Copy) || s.records.OnlyHolds(l.Raw().Copy) && l.Raw().View.Details == nil
+}
+
+// receiverAdvice says what the receiver of an offer learns of a concern that only the book has. It returns sentences
+// with a leading space, or "" for other concerns.
+func receiverAdvice(c summary.Concern) string {
+	switch {
+	case c.Corrects() && unrecorded.IsFigure(c.Changes[0]):
+		return " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
+	case c.Corrects():
+		return " The receiver sees only the record: tell them."
+	case c.IsContraryAnswer():
+		return " The receiver sees only the record, until you file that answer as a finding."
+	}
+	return ""
 }
 
 // WithWarnings appends warnings, and puts stops first. It says only once that goods are not checked.
@@ -137,11 +153,13 @@ func (s *Planner) CheckInputs(ctx context.Context, p *Plan, others []ledger.Item
 	return s.CheckGoods(ctx, p, lines...)
 }
 
-// WarnOfListed warns of goods that change hands, unless a flag or the screening of a receipt already does.
+// WarnOfListed warns of listed countries and names in goods that change hands, unless a flag or the screening of
+// a receipt already does.
 func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) {
 	w := s.stock.Watch()
 	for _, l := range lines {
-		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !(w.Chosen && l.State == stock.Waiting) {
+		isScreenedOnReceipt := w.Chosen && l.State == stock.Waiting
+		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !isScreenedOnReceipt {
 			p.WarnListed(l, w.Summary(l.Summary))
 		}
 	}

@@ -17,7 +17,7 @@ const (
 	DraftForOtherLedger fault.Code = "draft-for-other-ledger"
 )
 
-// ErrOthersMustSign is returned by Execute for a plan that needs a draft.
+// ErrOthersMustSign is returned by outbox.Outbox.Execute for a plan that needs a draft.
 var ErrOthersMustSign error = fault.New(OthersMustSign, "", "others have to sign this event")
 
 // cosigners are the other parties that sign a plan, and the scopes that their keys need.
@@ -25,6 +25,18 @@ type cosigners struct {
 	Scopes  ledger.Scopes
 	Parties []ledger.PartyID
 }
+
+// Cosign makes the plan a draft, and adds parties that must sign it. Each party's key needs the scopes.
+func (p *Plan) Cosign(scopes ledger.Scopes, parties ...ledger.PartyID) {
+	if p.cosigners == nil {
+		p.cosigners = &cosigners{}
+	}
+	p.cosigners.Scopes |= scopes
+	p.cosigners.Parties = append(p.cosigners.Parties, parties...)
+}
+
+// Cosigners returns the other parties that sign the plan, or nil if the business signs alone.
+func (p *Plan) Cosigners() *cosigners { return p.cosigners }
 
 // CosignWith has an association countersign the plan, unless it is zero, and returns its id for the event.
 func (p *Plan) CosignWith(association ledger.PartyID) []byte {
@@ -38,6 +50,7 @@ func (p *Plan) CosignWith(association ledger.PartyID) []byte {
 // NeedsDraft reports whether others sign the plan too.
 func (p *Plan) NeedsDraft() bool { return p.cosigners != nil }
 
+// HasBody reports whether body equals the body of the plan's event.
 func (p *Plan) HasBody(body any) bool {
 	message, ok := body.(proto.Message)
 	return ok && proto.Equal(p.body, message)
@@ -50,6 +63,7 @@ type ReceivedDraft struct {
 	Message *custodyv1.Event
 }
 
+// Plan returns the plan that records the draft once all have signed it.
 func (d *ReceivedDraft) Plan() *Plan {
 	p := &Plan{Goods: &stock.Item{}, received: d}
 	p.Title = "Countersign: " + format.EventText(d.Event.Body)

@@ -23,14 +23,15 @@ func (s *Planner) ExplainFailure(ctx context.Context, plans []*Plan, err error) 
 	}
 	events := eventPlans(plans)
 	refused, ok := errors.AsType[*client.Refused](err)
-	if !ok || refused.Event < 0 || refused.Event >= len(events) || fault.CodeOf(err) == PartlyRecorded {
+	namesEvent := ok && refused.Event >= 0 && refused.Event < len(events)
+	if !namesEvent || fault.CodeOf(err) == PartlyRecorded {
 		return err
 	}
 	p := events[refused.Event]
 	if expected, ok := errors.AsType[*business.Refusal](p.Obstacle); ok && refused.Reason == expected.Reason {
 		return &business.Refusal{Refused: refused, Fault: expected.Fault}
 	}
-	if len(p.Items()) > 1 { // any of them may be at fault
+	if len(p.Items()) > 1 { // any of the items may be at fault
 		return cmp.Or(explainDueDates(p.inputs, refused), err)
 	}
 	return s.stock.Explain(ctx, p.Item, err)
@@ -44,7 +45,8 @@ func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) erro
 	term := wire.LastTerm(inputs[0])
 	for _, input := range inputs[1:] {
 		other := wire.LastTerm(input)
-		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
+		isSameSender := term != nil && other != nil && bytes.Equal(term.From, other.From)
+		if !isSameSender || term.UntilMs == other.UntilMs {
 			continue
 		}
 		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
@@ -78,11 +80,13 @@ func (s *Planner) explainWrongDate(ctx context.Context, err error) error {
 		ahead.Err = errors.New(telling.Capital(ahead.Error()) + ".")
 		return &business.Refusal{Refused: refused, Fault: ahead}
 	}
-	latest, now := time.UnixMilli(int64(status.LedgerTimeMs)), s.Now()
+	latest := time.UnixMilli(int64(status.LedgerTimeMs))
+	now := s.Now()
 	if refused.Reason != ledger.OccurredBehind || !latest.After(now) {
 		return nil
 	}
-	return business.NewRefusal(refused, GoodsDatedAhead, "This computer's clock says "+now.Local().Format(business.MomentLayout)+
-		", but these goods have a later entry, and dates in your records never go back. Your records go up to "+
-		latest.Local().Format(business.MomentLayout)+".")
+	return business.NewRefusal(refused, GoodsDatedAhead,
+		"This computer's clock says "+now.Local().Format(business.MomentLayout)+
+			", but these goods have a later entry, and dates in your records never go back. Your records go up to "+
+			latest.Local().Format(business.MomentLayout)+".")
 }

@@ -1,7 +1,6 @@
 package planning
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -11,18 +10,23 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// PlansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
-// Execute reads each item again before it signs.
+// PlansFromCopy starts a plan for each item from the book's copy, which saves a request per item. CheckCurrent reads
+// each item again before the plans are signed.
 func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
 	if err := s.syncer.UpdateSummaries(ctx, items...); err != nil && !book.IsFull(err) {
 		return nil, err
 	}
-	behind, behindErr := s.Book.AdvisoriesBehind()
-	rows, err := s.Book.RowsByID(items)
-	if err := cmp.Or(behindErr, err); err != nil {
+	behind, err := s.Book.AdvisoriesBehind()
+	if err != nil {
 		return nil, err
 	}
-	n, plans, seen := s.stock.Builder(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
+	rows, err := s.Book.RowsByID(items)
+	if err != nil {
+		return nil, err
+	}
+	n := s.stock.Builder()
+	plans := make([]*Plan, len(items))
+	seen := map[ledger.ItemID]bool{}
 	for i, item := range items {
 		row := rows[item]
 		if row == nil {
@@ -43,7 +47,8 @@ func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 		if seen[item] {
 			return nil, fault.New(business.NamedTwice, "lines", "%s is on two lines; make them one", p.Goods.Title())
 		}
-		plans[i], seen[item] = p, true
+		plans[i] = p
+		seen[item] = true
 	}
 	return plans, ctx.Err()
 }

@@ -27,8 +27,10 @@ func (s *Planner) formerIDs(goods *stock.Item, losses []book.Loss) (items []ledg
 			items = append(items, wire.ItemID([]byte(old)))
 		}
 	}
-	for _, l := range losses { // only the next sync settles a list that was just imported again
-		if !l.Settled && l.Imported && l.Item != goods.ID && goods.Stock != "" {
+	// Match lost imports by stock number too: if a list was just imported again, only the next sync links the ids.
+	for _, l := range losses {
+		isLostImport := l.Imported && !l.Settled
+		if isLostImport && l.Item != goods.ID && goods.Stock != "" {
 			if private, _ := s.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
 				items = append(items, l.Item)
 			}
@@ -37,9 +39,12 @@ func (s *Planner) formerIDs(goods *stock.Item, losses []book.Loss) (items []ledg
 	return items
 }
 
-// warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
+// warnOfLostSale warns if the book says that the plan's goods are sold already, by an entry that the ledger has lost.
 func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
-	if p.item == nil || p.Obstacle != nil || !s.Owns(p.item.View) && !p.Goods.OnMemo() {
+	if p.item == nil || p.Obstacle != nil {
+		return
+	}
+	if !s.Owns(p.item.View) && !p.Goods.OnMemo() {
 		return
 	}
 	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
@@ -54,10 +59,12 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 			return !sale.WithMember() && e.Event.ID == sale.Event || slices.Equal(accept.GetOffer(), sale.Event[:])
 		})
 		settled := slices.ContainsFunc(losses, func(l book.Loss) bool { return l.Event == sale.Event && l.Settled })
-		if recorded || settled || !sale.TakenBack.IsZero() || sale.Part > 0 {
+		leavesGoodsInStock := !sale.TakenBack.IsZero() || sale.Part > 0
+		if recorded || settled || leavesGoodsInStock {
 			continue
 		}
-		// Unless the history has the offer without its acceptance, ask: a node may show only a part of a history.
+		// If the history has the offer, its acceptance is lost. Otherwise look up the event, because a node may show only
+		// a part of a history.
 		if !slices.ContainsFunc(p.item.History, func(e client.Entry) bool { return e.Event.ID == sale.Event }) {
 			if receipt, _, err := s.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
 				continue
@@ -65,6 +72,7 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 		}
 		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
 		p.Warn(business.Warning{Code: business.SoldBefore, Message: fmt.Sprintf(
-			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Goods.Title(), to, format.ISODay(sale.At))})
+			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Goods.Title(), to,
+			format.ISODay(sale.At))})
 	}
 }

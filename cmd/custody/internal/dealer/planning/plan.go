@@ -24,7 +24,7 @@ type Plan struct {
 	Summary
 	Goods    *stock.Item // the item before the event
 	Question string      // Sell AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR?
-	// Warnings must be accepted in Execute.
+	// Warnings must be accepted by outbox.Operation.Decide.
 	Warnings []business.Warning
 	// Obstacle is the refusal to expect. Show it instead of the question.
 	Obstacle error
@@ -35,9 +35,9 @@ type Plan struct {
 	private map[custodyv1.PrivateField]string // the event carries their salted hashes
 	change  Change
 	inputs  []*custodyv1.ItemView // of a transformation
-	splits  []*Plan               // take parts out of its items first, in the same group
-	before  []*Plan               // are recorded after the splits, in the same group
-	then    []*Plan               // follow in the same group; the zero item stands for this plan's first output
+	splits  []*Plan               // see SplitFirst
+	before  []*Plan               // see First
+	then    []*Plan               // see Then
 
 	undoEdits  []book.Edit // see NoteUntilUndone
 	attachment Attachment  // see Attach
@@ -53,13 +53,13 @@ type Plan struct {
 	received  *ReceivedDraft // signed by all; replaces body
 }
 
-// Summary is what a Plan and its Result both say. The book stores it as JSON.
+// Summary is what a Plan and its outbox.Result have in common. The book stores it as JSON.
 type Summary struct {
 	Title string        `json:"title"` // Sell AL-101 (round diamond 1.01 ct); names no customer
 	Text  string        `json:"text"`  // Sold AL-101 (round diamond 1.01 ct) to A Customer for 4500 EUR.
 	Item  ledger.ItemID `json:"item"`  // zero in the plan of a new item
 
-	// Concerns are those of the goods at planning; nil for a kind of plan that does not look at them.
+	// Concerns has the goods' concerns at the time of planning. It is nil for a kind of plan that checks no concerns.
 	Concerns   []stock.ItemConcern     `json:"concerns,omitzero"`
 	Accepted   []business.CodedWarning `json:"accepted,omitzero"` // the warnings; set at signing
 	Duplicates []records.Duplicate     `json:"duplicates,omitzero"`
@@ -73,9 +73,10 @@ type Summary struct {
 	Lost    []string `json:"lost,omitzero"`
 	// Products are the goods that a plan of several steps leaves, the main one first. Signing resolves placeholders.
 	Products []ledger.ItemID `json:"products,omitzero"`
-	// Claims are those of a document, with their levels. Notes are sentences on how it is recorded; Text ends with them.
-	Claims string   `json:"claims,omitzero"`
-	Notes  []string `json:"notes,omitzero"`
+	// Claims describes a document's claims, with their levels.
+	Claims string `json:"claims,omitzero"`
+	// Notes are sentences on how the event is recorded. Text ends with these sentences.
+	Notes []string `json:"notes,omitzero"`
 	// Screening is the verdict on goods that are received; empty if they were not screened.
 	Screening string `json:"screening,omitzero"`
 	// Shipment is the id of the shipment that a signed offer belongs to.
@@ -116,7 +117,8 @@ func (s *Planner) Start(ctx context.Context, t stock.Target, mayBeHidden bool) (
 		return p, nil
 	}
 	if errors.Is(err, client.ErrTampered) {
-		if _, other := s.Client.Status(ctx); errors.Is(other, client.ErrTampered) { // a wrong genesis file, not a lie
+		// If the node's status fails verification too, the genesis file is of another ledger.
+		if _, other := s.Client.Status(ctx); errors.Is(other, client.ErrTampered) {
 			return nil, &client.Refused{Reason: ledger.WrongLedger, Message: other.Error()}
 		}
 	}

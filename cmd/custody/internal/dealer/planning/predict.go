@@ -107,7 +107,8 @@ func predictTransform(ctx context.Context, s *Planner, t *custodyv1.Transform) (
 		if err != nil {
 			return item, "", err
 		}
-		if i >= len(t.Inputs) || i > 0 && t.Process == custodyv1.Process_PROCESS_DISASSEMBLE { // the event takes it out of its piece
+		leavesPiece := i >= len(t.Inputs) || i > 0 && t.Process == custodyv1.Process_PROCESS_DISASSEMBLE
+		if leavesPiece { // being set in the piece is then no obstacle
 			now.Item.Within = nil
 		}
 		if reason := records.Blocked(now.Item, records.Altering); reason != "" {
@@ -129,12 +130,15 @@ func predictRegistration(s *Planner, stock string) (none ledger.ItemID, _ ledger
 		selection = book.WithReference(client.StockReference(s.Secret(), stock))
 	}
 	rows, err := s.Book.Rows(selection)
+	if err != nil {
+		return none, "", err
+	}
 	for _, row := range rows {
 		v := row.View
-		if v.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && s.IsMe(v.RegisteredBy) &&
-			(unlocked || len(v.Registration.GetReference()) > 0) {
+		isOwnLiveItem := v.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && s.IsMe(v.RegisteredBy)
+		if isOwnLiveItem && (unlocked || len(v.Registration.GetReference()) > 0) {
 			return row.ID, ledger.ReferenceTaken, nil
 		}
 	}
-	return none, "", err
+	return none, "", nil
 }

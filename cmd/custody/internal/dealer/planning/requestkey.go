@@ -23,7 +23,8 @@ type RequestKey struct {
 // while its request is pending.
 func NewRequestKey(id string, request ...string) (RequestKey, error) {
 	if len(id) > RequestIDBytesMax || !utf8.ValidString(id) {
-		return RequestKey{}, fault.New(fault.Invalid, "request-id", "%.40q: expected text of at most %d bytes", id, RequestIDBytesMax)
+		return RequestKey{}, fault.New(fault.Invalid, "request-id", "%.40q: expected text of at most %d bytes", id,
+			RequestIDBytesMax)
 	}
 	digest := sha256.New()
 	for _, part := range request {

@@ -9,8 +9,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Scopes returns those that a plan certainly needs. They depend on what was entered: selling one of several pieces
-// divides them.
+// Scopes returns the key scopes that a plan certainly needs. The scopes depend on the request: selling one of several
+// equal pieces also needs the scope to split them.
 func (p *Plan) Scopes() (needed ledger.Scopes) {
 	for _, step := range eventPlans([]*Plan{p}) {
 		if step.received == nil {
@@ -37,11 +37,13 @@ func scopesOf(body proto.Message) (needed ledger.Scopes) {
 	case *custodyv1.Share:
 		return ledger.ScopePassTitle
 	case *custodyv1.Repair:
-		if needed = ledger.ScopeReceive; body.HandBack {
+		needed = ledger.ScopeReceive
+		if body.HandBack {
 			needed = ledger.ScopeHandOver
 		}
 	case *custodyv1.Release:
-		if needed = ledger.ScopeHandOver; wire.IsSale(body.Reason) {
+		needed = ledger.ScopeHandOver
+		if wire.IsSale(body.Reason) {
 			needed |= ledger.ScopePassTitle
 		}
 	case *custodyv1.Offer:

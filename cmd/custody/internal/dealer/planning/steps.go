@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file has plans of several events, in which later events use what earlier ones make.
+// This file has plans of several events, in which later events use the outputs of earlier events.
 
 // Output returns a placeholder for an item that the plan's event will make. Later steps of the same plan may name it.
 func (p *Plan) Output(index int) *custodyv1.ItemRef {
@@ -26,7 +26,7 @@ func (p *Plan) Output(index int) *custodyv1.ItemRef {
 }
 
 // SetSteps makes the plan record the events of steps, in order and with one result. The plan takes over the last
-// step's body and change. Steps name items as they were read, or by Output. The planner checks Blocked itself.
+// step's body and change. Steps name items as they were read, or by Output. The caller checks records.Blocked itself.
 func (p *Plan) SetSteps(steps ...*Plan) {
 	seen := map[ledger.ItemID]bool{}
 	for _, step := range steps {
@@ -50,7 +50,7 @@ func (p *Plan) SetSteps(steps ...*Plan) {
 // sent, so the outbox completes an interrupted plan. Only a refusal can leave it PartlyRecorded.
 func (p *Plan) AllowGroups() { p.mayDivide = true }
 
-// PartlyRecorded is the code of a request of several groups, of which the ledger refused a later one.
+// PartlyRecorded is the code of a request whose first groups are recorded, and whose next group the ledger refused.
 const PartlyRecorded fault.Code = "partly-recorded"
 
 const (
@@ -67,7 +67,8 @@ func groupEnds(events []*Plan) (ends []int) {
 	total := 0
 	for i, p := range events {
 		size := proto.Size(p.body) + eventOverheadBytes + refOverheadBytes*len(refsOf(p.body))
-		if total += size; total > groupBytesMax && i > 0 { // the overhead keeps a group below PlansMax events
+		total += size
+		if total > groupBytesMax && i > 0 { // the overhead keeps a group below PlansMax events
 			ends = append(ends, i)
 			total = size
 		}
@@ -94,7 +95,7 @@ func (r *Request) formGroups(author *client.Author, events []*Plan) error {
 	return nil
 }
 
-// signNext signs the event that follows those of the request.
+// signNext signs the request's next event, as a member of its group. The caller appends the event to the request.
 func (r *Request) signNext(by business.Signer, p *Plan) (SignedPlan, error) {
 	by.Author = r.authors[len(r.Events)]
 	return signPlan(by, p)
