@@ -55,7 +55,8 @@ func problemWarnings(status backup.Status) []business.Warning {
 			Message: telling.Capital(words.OneLine(status.Problem)) + ". Until that is settled, nothing is signed or backed up."}
 	case status.Folder == "":
 		w = business.Warning{
-			Code: backup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer.",
+			Code:    backup.None,
+			Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer.",
 		}
 	case status.Problem != "":
 		w = business.Warning{Code: status.ProblemCode, Message: "Your backup failed: " + words.OneLine(status.Problem) + "."}

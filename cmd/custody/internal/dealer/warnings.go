@@ -93,7 +93,8 @@ func Standing(v *custodyv1.PartyView, members client.Members) (warnings []busine
 		say(KeysToBeReplaced, "From %s, %s may replace all keys of this business for %s.", telling.Day(n.DueMs), by.Name, whom)
 	}
 	for _, m := range v.GetMemberships() {
-		if sponsor, _ := members.Association(format.Party(m.Association)); sponsor.Left > 0 && (v.SponsoredUntilMs > 0 || v.Suspended) {
+		sponsor, _ := members.Association(format.Party(m.Association))
+		if sponsor.Left > 0 && (v.SponsoredUntilMs > 0 || v.Suspended) {
 			say(SponsorLeft, "%s left the ledger on %s.", sponsor.Name, telling.Day(sponsor.Left))
 		}
 	}

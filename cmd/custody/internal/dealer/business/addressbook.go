@@ -31,7 +31,8 @@ func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
 	}
 	for other, taken := range s.core.Contacts() {
 		if other != party && parse.Key(taken) == parse.Key(name) {
-			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); call them to find out which is right", taken, other, party)
+			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); "+
+				"call them to find out which is right", taken, other, party)
 		}
 	}
 	if s.core.DryRun {

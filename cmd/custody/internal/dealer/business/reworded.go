@@ -120,7 +120,8 @@ func (s *Business) rewordingWarnings(all []book.TypedText) []Warning {
 		places[t.Text] = words.AppendOnce(places[t.Text], place)
 	}
 	for i, w := range warnings {
-		warnings[i].Message = fmt.Sprintf("An earlier version of this program may have changed your words in the %s: “%s”. You may have typed “%s”.",
+		warnings[i].Message = fmt.Sprintf("An earlier version of this program may have changed your words in the %s: “%s”. "+
+			"You may have typed “%s”.",
 			words.Some(places[w.Values["text"]], rewordedPlacesShown, "and"), words.OneLine(w.Values["text"]),
 			words.OneLine(w.Values["typed"]))
 	}

@@ -13,7 +13,8 @@ const SelfKept fault.Code = "self-kept"
 
 // ErrSelfKept refuses a feature that needs another reader of the ledger, such as a card, a link or a dispute.
 var ErrSelfKept = fault.New(SelfKept, "",
-	"you keep your records alone, so nobody else can open them or take part; give others a declaration or a certificate instead")
+	"you keep your records alone, so nobody else can open them or take part; "+
+		"give others a declaration or a certificate instead")
 
 // IsSelfKept reports whether the business keeps its ledger alone.
 func (s *Business) IsSelfKept() bool { return s.Client != nil && selfkept.Is(s.Client.Genesis().Name) }

@@ -198,7 +198,8 @@ func (s *Drafts) signerOf(d *PostedDraft) (business.Signer, int, error) {
 	}
 	at := slices.Index(d.Received.Draft.Signers, signer.Key.Public())
 	if at < 0 {
-		return signer, 0, fault.New(DraftOtherKey, "", "this draft names another of your keys: answer it where that key is, or ask %s for a new draft that names key %s",
+		return signer, 0, fault.New(DraftOtherKey, "", "this draft names another of your keys: "+
+			"answer it where that key is, or ask %s for a new draft that names key %s",
 			d.From, ledger.KeyIDText(signer.Key.Public().ID()))
 	}
 	return signer, at, nil

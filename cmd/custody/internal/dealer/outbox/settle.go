@@ -107,7 +107,8 @@ func (s *Outbox) drop(r *planning.Request, late *client.Refused) error {
 		stillWaits := r.Events[len(r.Events)-1].Change.PaidUnder != ledger.EventID{}
 		if late != nil && !stillWaits {
 			for _, e := range r.Events {
-				notice := fmt.Sprintf("Not recorded: %s, signed on %s. The ledger refused it (%s). Enter it again if it still holds.",
+				notice := fmt.Sprintf("Not recorded: %s, signed on %s. The ledger refused it (%s). "+
+					"Enter it again if it still holds.",
 					e.Title, s.Day(r.SignedAt), late.Reason)
 				tx.SetFailure(e.Item, s.Now(), notice)
 			}
