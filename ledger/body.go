@@ -135,6 +135,12 @@ func unmarshalShared(b []byte, message proto.Message) error {
 // items appends the items that a body advances.
 func items(body any, refs []ItemRef) []ItemRef {
 	switch b := body.(type) {
+	case *custodyv1.Amend:
+		refs = addItem(refs, b.Item)
+		for _, piece := range b.Revision.GetPieces() {
+			refs = addItem(refs, piece)
+		}
+		return refs
 	case *custodyv1.Downgrade:
 		if refs = addItem(refs, b.Item); b.Part != nil {
 			refs = addItem(refs, b.Part)

@@ -20,6 +20,8 @@ func eventFields(rulesVersion uint32) *message {
 		return eventV3
 	case RulesVersion4:
 		return eventV4
+	case RulesVersion5:
+		return eventV5
 	}
 	return nil
 }

@@ -13,11 +13,12 @@ const (
 	RulesVersion2 uint32 = 2
 	RulesVersion3 uint32 = 3
 	RulesVersion4 uint32 = 4
+	RulesVersion5 uint32 = 5
 )
 
 // RulesVersionNewest is the newest that this program knows. Its table accepts what all
 // earlier ones do, so a reader of recorded events can decode with it.
-const RulesVersionNewest = RulesVersion4
+const RulesVersionNewest = RulesVersion5
 
 // addressBytesMax is a host name, a colon and a port.
 const addressBytesMax = 70

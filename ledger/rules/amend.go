@@ -10,6 +10,14 @@ import (
 // amend replaces what the registrant stated about its goods. It could register anything anew, so an amendment gives
 // it no new power; unlike a new registration, it keeps the history with the goods.
 func (j *judge) amend(body *custodyv1.Amend) *ledger.Rejection {
+	switch {
+	case body.Revision.GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO:
+		return j.undoRevision(body)
+	case body.Goods == nil:
+		return ledger.RejectField(ledger.MissingField, "amend.goods", "an amendment states the goods in full")
+	case body.Revision != nil:
+		return j.restate(body)
+	}
 	if rejection := cmp.Or(checkRegistration(body.Goods), j.checkAsOf(body.Goods)); rejection != nil {
 		rejection.Field = "amend.goods." + rejection.Field
 		return rejection
@@ -29,14 +37,20 @@ func (j *judge) amend(body *custodyv1.Amend) *ledger.Rejection {
 		return ledger.RejectField(ledger.OfferOpen, "amend.item",
 			"an offer of entry %d stands on item %s; withdraw it first", item.Offers[0].Index, item.ID)
 	}
-	for _, id := range j.state.Claims(item.ID) {
-		j.state.putClaim(Claim{ID: id, Item: item.ID})
-	}
+	j.dropClaims(item.ID)
 	j.claim(item.ID, body.Goods.OutsideIds)
 	j.state.putMatter(Registered(item.ID, body.Goods))
+	item.endUndo()
 	item.Amended = j.index
 	j.put(item)
 	return nil
+}
+
+// dropClaims ends an item's claims to report and serial numbers.
+func (j *judge) dropClaims(item ledger.ItemID) {
+	for _, id := range j.state.Claims(item) {
+		j.state.putClaim(Claim{ID: id, Item: item})
+	}
 }
 
 // NeverLeftUntil returns the last ledger time at which a reentry can say that the goods never left; 0 if there is none.

@@ -169,6 +169,7 @@ func (o *overlay) putKey(k Key) {
 
 // putItem writes an item as its event leaves it, whose entry is the last one that names it.
 func (o *overlay) putItem(i Item) {
+	i.expireUndo()
 	if i.Registered != i.LastIndex { // else there was none
 		if before, ok := o.Item(i.ID); ok {
 			o.changes.Losses = append(o.changes.Losses, Losses(before, i)...)

@@ -64,7 +64,8 @@ func (j *judge) live(id ledger.ItemID) bool {
 }
 
 // checkRegistration looks at nothing but what the registration says.
-func checkRegistration(body *custodyv1.ItemRegister) *ledger.Rejection {
+// In an amendment of a piece, set has the matter of the items that are set in the piece.
+func checkRegistration(body *custodyv1.ItemRegister, set ...Matter) *ledger.Rejection {
 	g := registeredGoods(body)
 	if rejection := g.check(); rejection != nil {
 		return rejection
@@ -79,7 +80,7 @@ func checkRegistration(body *custodyv1.ItemRegister) *ledger.Rejection {
 		return ledger.RejectField(ledger.InvalidField, "earlier_item", "only a trade-in has an earlier record; leave it out")
 	}
 	if body.Form == piece {
-		return checkPiece(body)
+		return checkPiece(body, set)
 	}
 	switch {
 	case len(body.Bill) > 0 || body.BillIncomplete:
@@ -94,16 +95,16 @@ func checkRegistration(body *custodyv1.ItemRegister) *ledger.Rejection {
 }
 
 // checkPiece: a piece has what its bill has.
-func checkPiece(body *custodyv1.ItemRegister) *ledger.Rejection {
+func checkPiece(body *custodyv1.ItemRegister, set []Matter) *ledger.Rejection {
 	switch {
 	case len(body.Origin) > 0:
 		return ledger.RejectField(ledger.FormInvalid, "origin", "a piece has the origins of its bill; leave it out")
 	case body.Treatments != nil:
 		return ledger.RejectField(ledger.TreatmentInvalid, "treatments", "the parts of a piece are treated; say so in its bill")
-	case len(body.Bill) == 0 && !body.BillIncomplete:
+	case len(body.Bill)+len(set) == 0 && !body.BillIncomplete:
 		return ledger.RejectField(ledger.MissingField, "bill", "a piece says what it is made of")
 	}
-	var parts weight
+	parts := weightOf(set)
 	for _, line := range body.Bill {
 		if rejection := checkLine(line, body.Count); rejection != nil {
 			rejection.Field = "bill." + rejection.Field
@@ -118,7 +119,7 @@ func checkPiece(body *custodyv1.ItemRegister) *ledger.Rejection {
 	if rejection := parts.within(gross, "bill"); rejection != nil || body.HsCode == "" {
 		return rejection
 	}
-	return checkPieceHS(body.HsCode, lines(body.Bill), body.BillIncomplete)
+	return checkPieceHS(body.HsCode, append(lines(body.Bill), set...), body.BillIncomplete)
 }
 
 // checkLine judges a line in the bill of one piece or of so many equal ones.

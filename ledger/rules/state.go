@@ -132,11 +132,14 @@ type Item struct {
 	// Amendable means that Registrant registered the goods, that they were at most split since, and that no other
 	// member has owned or held them.
 	Amendable bool `json:",omitempty"`
-	// Amended is the index of the item's last amendment; 0 if it has none.
+	// Amended is the index of the item's last amendment that was not undone; 0 if it has none.
 	Amended uint64 `json:",omitempty"`
 	// ReleasedAt is the ledger time of the release that took the goods outside. It is 0 while they are inside, after
 	// a sale by several owners under version 4, and once a second release or a repair has shown that they left.
 	ReleasedAt uint64 `json:",omitempty"`
+
+	// Revisions is nil until the item is restated under rules version 5. Its value is shared, and never changed.
+	Revisions *Revisions `json:",omitempty"`
 }
 
 // Owner is the managing owner, who signs.

@@ -26,6 +26,7 @@ const (
 	itemHasDisputes
 	itemHasHolds
 	itemAmended   // itemVersion4 only
+	itemRevised   // itemVersion4 only, and only under rules version 5
 	itemMoreFlags = 1<<iota - 1
 )
 
@@ -46,17 +47,19 @@ const (
 func encodeItem(i rules.Item) ([]byte, error) {
 	i.SetLeeway(rules.Leeway{})
 	i.Amended = 0
+	i.Revisions = nil
 	b, err := encodeItem4(i)
 	b[0] = itemVersion
 	return b, err
 }
 
 // encodeItem4 is like encodeItem, with version 4, the time of the release before the custody, and the index of the
-// amendment at the end.
+// amendment and the revisions at the end.
 func encodeItem4(i rules.Item) ([]byte, error) {
 	held, owned := i.Custody.Is(i.Registrant), ownedByHolder(i)
 	more := bit(i.Set(), itemWithin) | bit(i.Lost, itemLost) | bit(i.Stolen, itemStolen) | bit(i.Damaged, itemDamaged) |
-		bit(len(i.Disputes) > 0, itemHasDisputes) | bit(len(i.Holds) > 0, itemHasHolds) | bit(i.Amended != 0, itemAmended)
+		bit(len(i.Disputes) > 0, itemHasDisputes) | bit(len(i.Holds) > 0, itemHasHolds) | bit(i.Amended != 0, itemAmended) |
+		bit(i.Revisions != nil, itemRevised)
 	e := encoder{b: make([]byte, 0, 96+32*len(i.Title)+32*len(i.Terms)+128*len(i.Offers)+64*len(i.Disputes)+40*len(i.Holds))}
 	e.uint8(itemVersion4)
 	e.uint8(uint8(i.Status))
@@ -93,6 +96,9 @@ func encodeItem4(i rules.Item) ([]byte, error) {
 	listed(&e, i.Holds, (*encoder).hold)
 	if i.Amended != 0 {
 		e.number(i.Amended)
+	}
+	if i.Revisions != nil {
+		e.revisions(i.Revisions)
 	}
 	return e.b, e.err
 }
@@ -153,7 +159,7 @@ func decodeItem(id ledger.ItemID, b []byte) (rules.Item, error) {
 	if flags&itemHasMore != 0 {
 		d.more(&i)
 	}
-	if version == itemVersion && (i.Leeway() != rules.Leeway{} || i.Amended != 0) {
+	if version == itemVersion && (i.Leeway() != rules.Leeway{} || i.Amended != 0 || i.Revisions != nil) {
 		d.fail("fields of version %d", itemVersion4)
 	}
 	return i, d.end()
@@ -185,6 +191,9 @@ func (d *decoder) more(i *rules.Item) {
 	i.Disputes = listOf(d, flags&itemHasDisputes != 0, disputeBytes, (*decoder).dispute)
 	i.Holds = listOf(d, flags&itemHasHolds != 0, holdBytes, (*decoder).hold)
 	i.Amended = d.nonzero(flags&itemAmended != 0)
+	if flags&itemRevised != 0 {
+		i.Revisions = d.revisions(i.ID)
+	}
 }
 
 func ownedByHolder(i rules.Item) bool {

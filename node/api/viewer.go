@@ -190,6 +190,15 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 	return view, err
 }
 
+// piecesAround returns the pieces that an item is set in, the innermost first.
+func (v viewer) piecesAround(item rules.Item) (pieces []rules.Item) {
+	for item.Set() && len(pieces) < ledger.NestingMax {
+		item, _ = v.snapshot.Item(item.Within)
+		pieces = append(pieces, item)
+	}
+	return pieces
+}
+
 // addLeeway tells the party that could put a mistake right that it still can.
 func (v viewer) addLeeway(view *custodyv1.ItemView, id ledger.ItemID) {
 	item, _ := v.snapshot.Item(id)
@@ -198,6 +207,10 @@ func (v viewer) addLeeway(view *custodyv1.ItemView, id ledger.ItemID) {
 	}
 	seesAll := v.kind == access.Reader
 	view.Amendable = item.Amendable && (seesAll || item.Registrant == v.party)
+	view.Revisions = item.RevisionsBy(v.party)
+	if view.Revisions > 0 {
+		view.Undoable = item.UndoableBy(v.party, v.piecesAround(item))
+	}
 	if outside := item.Custody.Outside; outside != nil && (seesAll || outside.ReleasedBy == v.party) {
 		view.NeverLeftUntilMs = item.NeverLeftUntil()
 	}

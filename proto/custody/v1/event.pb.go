@@ -1382,6 +1382,58 @@ func (CorrectReason) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{22}
 }
 
+// RevisionKind says what a revision does.
+type RevisionKind int32
+
+const (
+	RevisionKind_REVISION_KIND_UNSPECIFIED RevisionKind = 0
+	RevisionKind_REVISION_KIND_RESTATE     RevisionKind = 1
+	// Restores the record from before the party's restatement, which must be the last entry on the item and on
+	// the pieces around it.
+	RevisionKind_REVISION_KIND_UNDO RevisionKind = 2
+)
+
+// Enum value maps for RevisionKind.
+var (
+	RevisionKind_name = map[int32]string{
+		0: "REVISION_KIND_UNSPECIFIED",
+		1: "REVISION_KIND_RESTATE",
+		2: "REVISION_KIND_UNDO",
+	}
+	RevisionKind_value = map[string]int32{
+		"REVISION_KIND_UNSPECIFIED": 0,
+		"REVISION_KIND_RESTATE":     1,
+		"REVISION_KIND_UNDO":        2,
+	}
+)
+
+func (x RevisionKind) Enum() *RevisionKind {
+	p := new(RevisionKind)
+	*p = x
+	return p
+}
+
+func (x RevisionKind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (RevisionKind) Descriptor() protoreflect.EnumDescriptor {
+	return file_custody_v1_event_proto_enumTypes[23].Descriptor()
+}
+
+func (RevisionKind) Type() protoreflect.EnumType {
+	return &file_custody_v1_event_proto_enumTypes[23]
+}
+
+func (x RevisionKind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use RevisionKind.Descriptor instead.
+func (RevisionKind) EnumDescriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{23}
+}
+
 type Mode int32
 
 const (
@@ -1433,11 +1485,11 @@ func (x Mode) String() string {
 }
 
 func (Mode) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[23].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[24].Descriptor()
 }
 
 func (Mode) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[23]
+	return &file_custody_v1_event_proto_enumTypes[24]
 }
 
 func (x Mode) Number() protoreflect.EnumNumber {
@@ -1446,7 +1498,7 @@ func (x Mode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Mode.Descriptor instead.
 func (Mode) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{24}
 }
 
 type DeclineReason int32
@@ -1485,11 +1537,11 @@ func (x DeclineReason) String() string {
 }
 
 func (DeclineReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[24].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[25].Descriptor()
 }
 
 func (DeclineReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[24]
+	return &file_custody_v1_event_proto_enumTypes[25]
 }
 
 func (x DeclineReason) Number() protoreflect.EnumNumber {
@@ -1498,7 +1550,7 @@ func (x DeclineReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DeclineReason.Descriptor instead.
 func (DeclineReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
 }
 
 type OutsideReason int32
@@ -1546,11 +1598,11 @@ func (x OutsideReason) String() string {
 }
 
 func (OutsideReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[25].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[26].Descriptor()
 }
 
 func (OutsideReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[25]
+	return &file_custody_v1_event_proto_enumTypes[26]
 }
 
 func (x OutsideReason) Number() protoreflect.EnumNumber {
@@ -1559,7 +1611,7 @@ func (x OutsideReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutsideReason.Descriptor instead.
 func (OutsideReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
 }
 
 // Identity is how goods that come back were recognised.
@@ -1602,11 +1654,11 @@ func (x Identity) String() string {
 }
 
 func (Identity) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[26].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[27].Descriptor()
 }
 
 func (Identity) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[26]
+	return &file_custody_v1_event_proto_enumTypes[27]
 }
 
 func (x Identity) Number() protoreflect.EnumNumber {
@@ -1615,7 +1667,7 @@ func (x Identity) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Identity.Descriptor instead.
 func (Identity) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
 }
 
 type DocumentKind int32
@@ -1696,11 +1748,11 @@ func (x DocumentKind) String() string {
 }
 
 func (DocumentKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[27].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[28].Descriptor()
 }
 
 func (DocumentKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[27]
+	return &file_custody_v1_event_proto_enumTypes[28]
 }
 
 func (x DocumentKind) Number() protoreflect.EnumNumber {
@@ -1709,7 +1761,7 @@ func (x DocumentKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DocumentKind.Descriptor instead.
 func (DocumentKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
 }
 
 type Claim int32
@@ -1766,11 +1818,11 @@ func (x Claim) String() string {
 }
 
 func (Claim) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[28].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[29].Descriptor()
 }
 
 func (Claim) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[28]
+	return &file_custody_v1_event_proto_enumTypes[29]
 }
 
 func (x Claim) Number() protoreflect.EnumNumber {
@@ -1779,7 +1831,7 @@ func (x Claim) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Claim.Descriptor instead.
 func (Claim) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
 }
 
 type AttestWithdrawReason int32
@@ -1818,11 +1870,11 @@ func (x AttestWithdrawReason) String() string {
 }
 
 func (AttestWithdrawReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[29].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
 }
 
 func (AttestWithdrawReason) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[29]
+	return &file_custody_v1_event_proto_enumTypes[30]
 }
 
 func (x AttestWithdrawReason) Number() protoreflect.EnumNumber {
@@ -1831,7 +1883,7 @@ func (x AttestWithdrawReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AttestWithdrawReason.Descriptor instead.
 func (AttestWithdrawReason) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
 }
 
 type ReviewOutcome int32
@@ -1867,11 +1919,11 @@ func (x ReviewOutcome) String() string {
 }
 
 func (ReviewOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[30].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
 }
 
 func (ReviewOutcome) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[30]
+	return &file_custody_v1_event_proto_enumTypes[31]
 }
 
 func (x ReviewOutcome) Number() protoreflect.EnumNumber {
@@ -1880,7 +1932,7 @@ func (x ReviewOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ReviewOutcome.Descriptor instead.
 func (ReviewOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
 }
 
 type DisputeGround int32
@@ -1925,11 +1977,11 @@ func (x DisputeGround) String() string {
 }
 
 func (DisputeGround) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[31].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
 }
 
 func (DisputeGround) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[31]
+	return &file_custody_v1_event_proto_enumTypes[32]
 }
 
 func (x DisputeGround) Number() protoreflect.EnumNumber {
@@ -1938,7 +1990,7 @@ func (x DisputeGround) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DisputeGround.Descriptor instead.
 func (DisputeGround) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
 }
 
 type RulingOutcome int32
@@ -1977,11 +2029,11 @@ func (x RulingOutcome) String() string {
 }
 
 func (RulingOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[32].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[33].Descriptor()
 }
 
 func (RulingOutcome) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[32]
+	return &file_custody_v1_event_proto_enumTypes[33]
 }
 
 func (x RulingOutcome) Number() protoreflect.EnumNumber {
@@ -1990,7 +2042,7 @@ func (x RulingOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RulingOutcome.Descriptor instead.
 func (RulingOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
 }
 
 type HoldAuthority int32
@@ -2035,11 +2087,11 @@ func (x HoldAuthority) String() string {
 }
 
 func (HoldAuthority) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[33].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[34].Descriptor()
 }
 
 func (HoldAuthority) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[33]
+	return &file_custody_v1_event_proto_enumTypes[34]
 }
 
 func (x HoldAuthority) Number() protoreflect.EnumNumber {
@@ -2048,7 +2100,7 @@ func (x HoldAuthority) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HoldAuthority.Descriptor instead.
 func (HoldAuthority) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
 }
 
 type IncidentKind int32
@@ -2096,11 +2148,11 @@ func (x IncidentKind) String() string {
 }
 
 func (IncidentKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[34].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[35].Descriptor()
 }
 
 func (IncidentKind) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[34]
+	return &file_custody_v1_event_proto_enumTypes[35]
 }
 
 func (x IncidentKind) Number() protoreflect.EnumNumber {
@@ -2109,7 +2161,7 @@ func (x IncidentKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use IncidentKind.Descriptor instead.
 func (IncidentKind) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
 }
 
 type RecallGround int32
@@ -2157,11 +2209,11 @@ func (x RecallGround) String() string {
 }
 
 func (RecallGround) Descriptor() protoreflect.EnumDescriptor {
-	return file_custody_v1_event_proto_enumTypes[35].Descriptor()
+	return file_custody_v1_event_proto_enumTypes[36].Descriptor()
 }
 
 func (RecallGround) Type() protoreflect.EnumType {
-	return &file_custody_v1_event_proto_enumTypes[35]
+	return &file_custody_v1_event_proto_enumTypes[36]
 }
 
 func (x RecallGround) Number() protoreflect.EnumNumber {
@@ -2170,7 +2222,7 @@ func (x RecallGround) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RecallGround.Descriptor instead.
 func (RecallGround) EnumDescriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
 }
 
 // SignedEvent is what a client sends: the exact bytes of an Event and one
@@ -5577,13 +5629,17 @@ func (x *OriginCorrection) GetCountries() []string {
 	return nil
 }
 
-// Amend: the party that registered goods states them anew. They keep their id, and the earlier
-// statement stays readable. The goods were at most split, and no other member has owned or held them.
+// Amend: goods are stated anew. They keep their id, and the earlier statement stays readable.
+// Without a revision, only the party that registered the goods may amend them, and only if they were at most
+// split and no other member has owned or held them.
 type Amend struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	// The goods as they are, in full. It has no acquisition, reference or earlier_item.
-	Goods         *ItemRegister `protobuf:"bytes,2,opt,name=goods,proto3" json:"goods,omitempty"`
+	// The goods as they are, in full. It has no acquisition, reference or earlier_item. The bill of a piece
+	// leaves out the items that are set in it, and its mass includes them. Absent in an undo.
+	Goods *ItemRegister `protobuf:"bytes,2,opt,name=goods,proto3" json:"goods,omitempty"`
+	// From rules version 5 on.
+	Revision      *Revision `protobuf:"bytes,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5632,6 +5688,123 @@ func (x *Amend) GetGoods() *ItemRegister {
 	return nil
 }
 
+func (x *Amend) GetRevision() *Revision {
+	if x != nil {
+		return x.Revision
+	}
+	return nil
+}
+
+// Revision makes an amendment one by the managing owner, whatever the goods have been through. For goods that
+// were sold to somebody outside the ledger, it is by their seller.
+type Revision struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Kind  RevisionKind           `protobuf:"varint,1,opt,name=kind,proto3,enum=custody.v1.RevisionKind" json:"kind,omitempty"`
+	// The pieces around the item, from the innermost to the outermost. The event advances them too.
+	Pieces []*ItemRef `protobuf:"bytes,2,rep,name=pieces,proto3" json:"pieces,omitempty"`
+	// Lines of the bill that never were in the piece, ascending. The other lines continue, in their order, as
+	// the first lines of the new bill. Any further line of the new bill is added.
+	Dropped       []*DroppedLine `protobuf:"bytes,3,rep,name=dropped,proto3" json:"dropped,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Revision) Reset() {
+	*x = Revision{}
+	mi := &file_custody_v1_event_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Revision) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Revision) ProtoMessage() {}
+
+func (x *Revision) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Revision.ProtoReflect.Descriptor instead.
+func (*Revision) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *Revision) GetKind() RevisionKind {
+	if x != nil {
+		return x.Kind
+	}
+	return RevisionKind_REVISION_KIND_UNSPECIFIED
+}
+
+func (x *Revision) GetPieces() []*ItemRef {
+	if x != nil {
+		return x.Pieces
+	}
+	return nil
+}
+
+func (x *Revision) GetDropped() []*DroppedLine {
+	if x != nil {
+		return x.Dropped
+	}
+	return nil
+}
+
+// DroppedLine names a line of the bill before the revision.
+type DroppedLine struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Line          uint32                 `protobuf:"varint,1,opt,name=line,proto3" json:"line,omitempty"` // from 1
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DroppedLine) Reset() {
+	*x = DroppedLine{}
+	mi := &file_custody_v1_event_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DroppedLine) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DroppedLine) ProtoMessage() {}
+
+func (x *DroppedLine) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DroppedLine.ProtoReflect.Descriptor instead.
+func (*DroppedLine) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *DroppedLine) GetLine() uint32 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
 // Specify: the managing owner fills in what was unknown about a piece. Each value is given once.
 type Specify struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5646,7 +5819,7 @@ type Specify struct {
 
 func (x *Specify) Reset() {
 	*x = Specify{}
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5658,7 +5831,7 @@ func (x *Specify) String() string {
 func (*Specify) ProtoMessage() {}
 
 func (x *Specify) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5671,7 +5844,7 @@ func (x *Specify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Specify.ProtoReflect.Descriptor instead.
 func (*Specify) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Specify) GetItem() *ItemRef {
@@ -5723,7 +5896,7 @@ type LineDetails struct {
 
 func (x *LineDetails) Reset() {
 	*x = LineDetails{}
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5735,7 +5908,7 @@ func (x *LineDetails) String() string {
 func (*LineDetails) ProtoMessage() {}
 
 func (x *LineDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5748,7 +5921,7 @@ func (x *LineDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineDetails.ProtoReflect.Descriptor instead.
 func (*LineDetails) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *LineDetails) GetLine() uint32 {
@@ -5801,7 +5974,7 @@ type Downgrade struct {
 
 func (x *Downgrade) Reset() {
 	*x = Downgrade{}
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5813,7 +5986,7 @@ func (x *Downgrade) String() string {
 func (*Downgrade) ProtoMessage() {}
 
 func (x *Downgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5826,7 +5999,7 @@ func (x *Downgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Downgrade.ProtoReflect.Descriptor instead.
 func (*Downgrade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Downgrade) GetItem() *ItemRef {
@@ -5876,7 +6049,7 @@ type Repair struct {
 
 func (x *Repair) Reset() {
 	*x = Repair{}
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5888,7 +6061,7 @@ func (x *Repair) String() string {
 func (*Repair) ProtoMessage() {}
 
 func (x *Repair) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5901,7 +6074,7 @@ func (x *Repair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Repair.ProtoReflect.Descriptor instead.
 func (*Repair) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Repair) GetItem() *ItemRef {
@@ -5936,7 +6109,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5948,7 +6121,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5961,7 +6134,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Offer) GetItem() *ItemRef {
@@ -6043,7 +6216,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6055,7 +6228,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6068,7 +6241,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Accept) GetItem() *ItemRef {
@@ -6111,7 +6284,7 @@ type Decline struct {
 
 func (x *Decline) Reset() {
 	*x = Decline{}
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6123,7 +6296,7 @@ func (x *Decline) String() string {
 func (*Decline) ProtoMessage() {}
 
 func (x *Decline) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6136,7 +6309,7 @@ func (x *Decline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decline.ProtoReflect.Descriptor instead.
 func (*Decline) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Decline) GetItem() *ItemRef {
@@ -6172,7 +6345,7 @@ type Withdraw struct {
 
 func (x *Withdraw) Reset() {
 	*x = Withdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6184,7 +6357,7 @@ func (x *Withdraw) String() string {
 func (*Withdraw) ProtoMessage() {}
 
 func (x *Withdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6197,7 +6370,7 @@ func (x *Withdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withdraw.ProtoReflect.Descriptor instead.
 func (*Withdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Withdraw) GetItem() *ItemRef {
@@ -6227,7 +6400,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6239,7 +6412,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6252,7 +6425,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Release) GetItem() *ItemRef {
@@ -6292,7 +6465,7 @@ type Reenter struct {
 
 func (x *Reenter) Reset() {
 	*x = Reenter{}
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6304,7 +6477,7 @@ func (x *Reenter) String() string {
 func (*Reenter) ProtoMessage() {}
 
 func (x *Reenter) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6317,7 +6490,7 @@ func (x *Reenter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reenter.ProtoReflect.Descriptor instead.
 func (*Reenter) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Reenter) GetItem() *ItemRef {
@@ -6368,7 +6541,7 @@ type Reclaim struct {
 
 func (x *Reclaim) Reset() {
 	*x = Reclaim{}
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6380,7 +6553,7 @@ func (x *Reclaim) String() string {
 func (*Reclaim) ProtoMessage() {}
 
 func (x *Reclaim) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6393,7 +6566,7 @@ func (x *Reclaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reclaim.ProtoReflect.Descriptor instead.
 func (*Reclaim) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Reclaim) GetItem() *ItemRef {
@@ -6430,7 +6603,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6442,7 +6615,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6455,7 +6628,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Share) GetItem() *ItemRef {
@@ -6489,7 +6662,7 @@ type TitlePart struct {
 
 func (x *TitlePart) Reset() {
 	*x = TitlePart{}
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6501,7 +6674,7 @@ func (x *TitlePart) String() string {
 func (*TitlePart) ProtoMessage() {}
 
 func (x *TitlePart) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6514,7 +6687,7 @@ func (x *TitlePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitlePart.ProtoReflect.Descriptor instead.
 func (*TitlePart) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *TitlePart) GetParty() []byte {
@@ -6545,7 +6718,7 @@ type BorderCross struct {
 
 func (x *BorderCross) Reset() {
 	*x = BorderCross{}
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6557,7 +6730,7 @@ func (x *BorderCross) String() string {
 func (*BorderCross) ProtoMessage() {}
 
 func (x *BorderCross) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6570,7 +6743,7 @@ func (x *BorderCross) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BorderCross.ProtoReflect.Descriptor instead.
 func (*BorderCross) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *BorderCross) GetItem() *ItemRef {
@@ -6643,7 +6816,7 @@ type Attest struct {
 
 func (x *Attest) Reset() {
 	*x = Attest{}
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6655,7 +6828,7 @@ func (x *Attest) String() string {
 func (*Attest) ProtoMessage() {}
 
 func (x *Attest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6668,7 +6841,7 @@ func (x *Attest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attest.ProtoReflect.Descriptor instead.
 func (*Attest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Attest) GetItem() []byte {
@@ -6855,7 +7028,7 @@ type Past struct {
 
 func (x *Past) Reset() {
 	*x = Past{}
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6867,7 +7040,7 @@ func (x *Past) String() string {
 func (*Past) ProtoMessage() {}
 
 func (x *Past) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6880,7 +7053,7 @@ func (x *Past) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Past.ProtoReflect.Descriptor instead.
 func (*Past) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Past) GetOwners() []*PastOwner {
@@ -6972,7 +7145,7 @@ type PastOwner struct {
 
 func (x *PastOwner) Reset() {
 	*x = PastOwner{}
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7157,7 @@ func (x *PastOwner) String() string {
 func (*PastOwner) ProtoMessage() {}
 
 func (x *PastOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7170,7 @@ func (x *PastOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PastOwner.ProtoReflect.Descriptor instead.
 func (*PastOwner) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *PastOwner) GetRole() Role {
@@ -7035,7 +7208,7 @@ type PastConcern struct {
 
 func (x *PastConcern) Reset() {
 	*x = PastConcern{}
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7047,7 +7220,7 @@ func (x *PastConcern) String() string {
 func (*PastConcern) ProtoMessage() {}
 
 func (x *PastConcern) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7060,7 +7233,7 @@ func (x *PastConcern) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PastConcern.ProtoReflect.Descriptor instead.
 func (*PastConcern) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PastConcern) GetCode() string {
@@ -7102,7 +7275,7 @@ type ClaimMade struct {
 
 func (x *ClaimMade) Reset() {
 	*x = ClaimMade{}
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7114,7 +7287,7 @@ func (x *ClaimMade) String() string {
 func (*ClaimMade) ProtoMessage() {}
 
 func (x *ClaimMade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7127,7 +7300,7 @@ func (x *ClaimMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimMade.ProtoReflect.Descriptor instead.
 func (*ClaimMade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ClaimMade) GetClaim() Claim {
@@ -7157,7 +7330,7 @@ type AttestWithdraw struct {
 
 func (x *AttestWithdraw) Reset() {
 	*x = AttestWithdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7169,7 +7342,7 @@ func (x *AttestWithdraw) String() string {
 func (*AttestWithdraw) ProtoMessage() {}
 
 func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7182,7 +7355,7 @@ func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestWithdraw.ProtoReflect.Descriptor instead.
 func (*AttestWithdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *AttestWithdraw) GetItem() []byte {
@@ -7225,7 +7398,7 @@ type AttestReview struct {
 
 func (x *AttestReview) Reset() {
 	*x = AttestReview{}
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7237,7 +7410,7 @@ func (x *AttestReview) String() string {
 func (*AttestReview) ProtoMessage() {}
 
 func (x *AttestReview) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7250,7 +7423,7 @@ func (x *AttestReview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestReview.ProtoReflect.Descriptor instead.
 func (*AttestReview) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *AttestReview) GetItem() []byte {
@@ -7287,7 +7460,7 @@ type Dispute struct {
 
 func (x *Dispute) Reset() {
 	*x = Dispute{}
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7299,7 +7472,7 @@ func (x *Dispute) String() string {
 func (*Dispute) ProtoMessage() {}
 
 func (x *Dispute) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7312,7 +7485,7 @@ func (x *Dispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispute.ProtoReflect.Descriptor instead.
 func (*Dispute) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Dispute) GetItem() []byte {
@@ -7357,7 +7530,7 @@ type Ruling struct {
 
 func (x *Ruling) Reset() {
 	*x = Ruling{}
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7369,7 +7542,7 @@ func (x *Ruling) String() string {
 func (*Ruling) ProtoMessage() {}
 
 func (x *Ruling) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7382,7 +7555,7 @@ func (x *Ruling) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ruling.ProtoReflect.Descriptor instead.
 func (*Ruling) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Ruling) GetItem() []byte {
@@ -7433,7 +7606,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7445,7 +7618,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7458,7 +7631,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Hold) GetItem() []byte {
@@ -7501,7 +7674,7 @@ type HoldRelease struct {
 
 func (x *HoldRelease) Reset() {
 	*x = HoldRelease{}
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7513,7 +7686,7 @@ func (x *HoldRelease) String() string {
 func (*HoldRelease) ProtoMessage() {}
 
 func (x *HoldRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7526,7 +7699,7 @@ func (x *HoldRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRelease.ProtoReflect.Descriptor instead.
 func (*HoldRelease) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *HoldRelease) GetItem() []byte {
@@ -7561,7 +7734,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_custody_v1_event_proto_msgTypes[60]
+	mi := &file_custody_v1_event_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7573,7 +7746,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[60]
+	mi := &file_custody_v1_event_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7586,7 +7759,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{60}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Incident) GetItem() *ItemRef {
@@ -7617,7 +7790,7 @@ type Accredit struct {
 
 func (x *Accredit) Reset() {
 	*x = Accredit{}
-	mi := &file_custody_v1_event_proto_msgTypes[61]
+	mi := &file_custody_v1_event_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7629,7 +7802,7 @@ func (x *Accredit) String() string {
 func (*Accredit) ProtoMessage() {}
 
 func (x *Accredit) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[61]
+	mi := &file_custody_v1_event_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7642,7 +7815,7 @@ func (x *Accredit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accredit.ProtoReflect.Descriptor instead.
 func (*Accredit) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{61}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Accredit) GetParty() []byte {
@@ -7683,7 +7856,7 @@ type AccreditedKind struct {
 
 func (x *AccreditedKind) Reset() {
 	*x = AccreditedKind{}
-	mi := &file_custody_v1_event_proto_msgTypes[62]
+	mi := &file_custody_v1_event_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7695,7 +7868,7 @@ func (x *AccreditedKind) String() string {
 func (*AccreditedKind) ProtoMessage() {}
 
 func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[62]
+	mi := &file_custody_v1_event_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7708,7 +7881,7 @@ func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditedKind.ProtoReflect.Descriptor instead.
 func (*AccreditedKind) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{62}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *AccreditedKind) GetKind() DocumentKind {
@@ -7729,7 +7902,7 @@ type AccreditRevoke struct {
 
 func (x *AccreditRevoke) Reset() {
 	*x = AccreditRevoke{}
-	mi := &file_custody_v1_event_proto_msgTypes[63]
+	mi := &file_custody_v1_event_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7741,7 +7914,7 @@ func (x *AccreditRevoke) String() string {
 func (*AccreditRevoke) ProtoMessage() {}
 
 func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[63]
+	mi := &file_custody_v1_event_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7754,7 +7927,7 @@ func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditRevoke.ProtoReflect.Descriptor instead.
 func (*AccreditRevoke) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{63}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *AccreditRevoke) GetParty() []byte {
@@ -7786,7 +7959,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_custody_v1_event_proto_msgTypes[64]
+	mi := &file_custody_v1_event_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7798,7 +7971,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[64]
+	mi := &file_custody_v1_event_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7811,7 +7984,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{64}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Recall) GetItem() []byte {
@@ -7861,7 +8034,7 @@ type Dismiss struct {
 
 func (x *Dismiss) Reset() {
 	*x = Dismiss{}
-	mi := &file_custody_v1_event_proto_msgTypes[65]
+	mi := &file_custody_v1_event_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7873,7 +8046,7 @@ func (x *Dismiss) String() string {
 func (*Dismiss) ProtoMessage() {}
 
 func (x *Dismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[65]
+	mi := &file_custody_v1_event_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7886,7 +8059,7 @@ func (x *Dismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dismiss.ProtoReflect.Descriptor instead.
 func (*Dismiss) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{65}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Dismiss) GetEvent() []byte {
@@ -8213,10 +8386,17 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	" \x03(\v2\x1c.custody.v1.OriginCorrectionR\x06origin\"N\n" +
 	"\x10OriginCorrection\x12\x1c\n" +
 	"\tcomponent\x18\x01 \x01(\rR\tcomponent\x12\x1c\n" +
-	"\tcountries\x18\x02 \x03(\tR\tcountries\"`\n" +
+	"\tcountries\x18\x02 \x03(\tR\tcountries\"\x92\x01\n" +
 	"\x05Amend\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12.\n" +
-	"\x05goods\x18\x02 \x01(\v2\x18.custody.v1.ItemRegisterR\x05goods\"\xd8\x01\n" +
+	"\x05goods\x18\x02 \x01(\v2\x18.custody.v1.ItemRegisterR\x05goods\x120\n" +
+	"\brevision\x18\x03 \x01(\v2\x14.custody.v1.RevisionR\brevision\"\x98\x01\n" +
+	"\bRevision\x12,\n" +
+	"\x04kind\x18\x01 \x01(\x0e2\x18.custody.v1.RevisionKindR\x04kind\x12+\n" +
+	"\x06pieces\x18\x02 \x03(\v2\x13.custody.v1.ItemRefR\x06pieces\x121\n" +
+	"\adropped\x18\x03 \x03(\v2\x17.custody.v1.DroppedLineR\adropped\"!\n" +
+	"\vDroppedLine\x12\x12\n" +
+	"\x04line\x18\x01 \x01(\rR\x04line\"\xd8\x01\n" +
 	"\aSpecify\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12$\n" +
 	"\x04mass\x18\x02 \x01(\v2\x10.custody.v1.MassR\x04mass\x12-\n" +
@@ -8580,7 +8760,11 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\rCorrectReason\x12\x1e\n" +
 	"\x1aCORRECT_REASON_UNSPECIFIED\x10\x00\x12!\n" +
 	"\x1dCORRECT_REASON_INCORRECT_DATA\x10\x01\x12\"\n" +
-	"\x1eCORRECT_REASON_INCOMPLETE_DATA\x10\x02*\xa5\x01\n" +
+	"\x1eCORRECT_REASON_INCOMPLETE_DATA\x10\x02*`\n" +
+	"\fRevisionKind\x12\x1d\n" +
+	"\x19REVISION_KIND_UNSPECIFIED\x10\x00\x12\x19\n" +
+	"\x15REVISION_KIND_RESTATE\x10\x01\x12\x16\n" +
+	"\x12REVISION_KIND_UNDO\x10\x02*\xa5\x01\n" +
 	"\x04Mode\x12\x14\n" +
 	"\x10MODE_UNSPECIFIED\x10\x00\x12\r\n" +
 	"\tMODE_SALE\x10\x01\x12\r\n" +
@@ -8700,8 +8884,8 @@ func file_custody_v1_event_proto_rawDescGZIP() []byte {
 	return file_custody_v1_event_proto_rawDescData
 }
 
-var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 36)
-var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 37)
+var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
 var file_custody_v1_event_proto_goTypes = []any{
 	(PrivateField)(0),         // 0: custody.v1.PrivateField
 	(Role)(0),                 // 1: custody.v1.Role
@@ -8726,146 +8910,149 @@ var file_custody_v1_event_proto_goTypes = []any{
 	(VoidReason)(0),           // 20: custody.v1.VoidReason
 	(Process)(0),              // 21: custody.v1.Process
 	(CorrectReason)(0),        // 22: custody.v1.CorrectReason
-	(Mode)(0),                 // 23: custody.v1.Mode
-	(DeclineReason)(0),        // 24: custody.v1.DeclineReason
-	(OutsideReason)(0),        // 25: custody.v1.OutsideReason
-	(Identity)(0),             // 26: custody.v1.Identity
-	(DocumentKind)(0),         // 27: custody.v1.DocumentKind
-	(Claim)(0),                // 28: custody.v1.Claim
-	(AttestWithdrawReason)(0), // 29: custody.v1.AttestWithdrawReason
-	(ReviewOutcome)(0),        // 30: custody.v1.ReviewOutcome
-	(DisputeGround)(0),        // 31: custody.v1.DisputeGround
-	(RulingOutcome)(0),        // 32: custody.v1.RulingOutcome
-	(HoldAuthority)(0),        // 33: custody.v1.HoldAuthority
-	(IncidentKind)(0),         // 34: custody.v1.IncidentKind
-	(RecallGround)(0),         // 35: custody.v1.RecallGround
-	(*SignedEvent)(nil),       // 36: custody.v1.SignedEvent
-	(*Event)(nil),             // 37: custody.v1.Event
-	(*Group)(nil),             // 38: custody.v1.Group
-	(*Commitment)(nil),        // 39: custody.v1.Commitment
-	(*Opening)(nil),           // 40: custody.v1.Opening
-	(*PartyAdmit)(nil),        // 41: custody.v1.PartyAdmit
-	(*PartySponsor)(nil),      // 42: custody.v1.PartySponsor
-	(*PartySuspend)(nil),      // 43: custody.v1.PartySuspend
-	(*KeyAdd)(nil),            // 44: custody.v1.KeyAdd
-	(*KeyRevoke)(nil),         // 45: custody.v1.KeyRevoke
-	(*PolicyPropose)(nil),     // 46: custody.v1.PolicyPropose
-	(*NodeKeys)(nil),          // 47: custody.v1.NodeKeys
-	(*PolicyApprove)(nil),     // 48: custody.v1.PolicyApprove
-	(*Constituent)(nil),       // 49: custody.v1.Constituent
-	(*Treatments)(nil),        // 50: custody.v1.Treatments
-	(*Mass)(nil),              // 51: custody.v1.Mass
-	(*Portion)(nil),           // 52: custody.v1.Portion
-	(*OriginComponent)(nil),   // 53: custody.v1.OriginComponent
-	(*Description)(nil),       // 54: custody.v1.Description
-	(*OutsideId)(nil),         // 55: custody.v1.OutsideId
-	(*ItemRegister)(nil),      // 56: custody.v1.ItemRegister
-	(*BillLine)(nil),          // 57: custody.v1.BillLine
-	(*ItemRef)(nil),           // 58: custody.v1.ItemRef
-	(*ItemVoid)(nil),          // 59: custody.v1.ItemVoid
-	(*Transform)(nil),         // 60: custody.v1.Transform
-	(*LineRemoval)(nil),       // 61: custody.v1.LineRemoval
-	(*LineLoss)(nil),          // 62: custody.v1.LineLoss
-	(*Output)(nil),            // 63: custody.v1.Output
-	(*Allocation)(nil),        // 64: custody.v1.Allocation
-	(*Balance)(nil),           // 65: custody.v1.Balance
-	(*Filing)(nil),            // 66: custody.v1.Filing
-	(*Reweigh)(nil),           // 67: custody.v1.Reweigh
-	(*Correct)(nil),           // 68: custody.v1.Correct
-	(*OriginCorrection)(nil),  // 69: custody.v1.OriginCorrection
-	(*Amend)(nil),             // 70: custody.v1.Amend
-	(*Specify)(nil),           // 71: custody.v1.Specify
-	(*LineDetails)(nil),       // 72: custody.v1.LineDetails
-	(*Downgrade)(nil),         // 73: custody.v1.Downgrade
-	(*Repair)(nil),            // 74: custody.v1.Repair
-	(*Offer)(nil),             // 75: custody.v1.Offer
-	(*Accept)(nil),            // 76: custody.v1.Accept
-	(*Decline)(nil),           // 77: custody.v1.Decline
-	(*Withdraw)(nil),          // 78: custody.v1.Withdraw
-	(*Release)(nil),           // 79: custody.v1.Release
-	(*Reenter)(nil),           // 80: custody.v1.Reenter
-	(*Reclaim)(nil),           // 81: custody.v1.Reclaim
-	(*Share)(nil),             // 82: custody.v1.Share
-	(*TitlePart)(nil),         // 83: custody.v1.TitlePart
-	(*BorderCross)(nil),       // 84: custody.v1.BorderCross
-	(*Attest)(nil),            // 85: custody.v1.Attest
-	(*Past)(nil),              // 86: custody.v1.Past
-	(*PastOwner)(nil),         // 87: custody.v1.PastOwner
-	(*PastConcern)(nil),       // 88: custody.v1.PastConcern
-	(*ClaimMade)(nil),         // 89: custody.v1.ClaimMade
-	(*AttestWithdraw)(nil),    // 90: custody.v1.AttestWithdraw
-	(*AttestReview)(nil),      // 91: custody.v1.AttestReview
-	(*Dispute)(nil),           // 92: custody.v1.Dispute
-	(*Ruling)(nil),            // 93: custody.v1.Ruling
-	(*Hold)(nil),              // 94: custody.v1.Hold
-	(*HoldRelease)(nil),       // 95: custody.v1.HoldRelease
-	(*Incident)(nil),          // 96: custody.v1.Incident
-	(*Accredit)(nil),          // 97: custody.v1.Accredit
-	(*AccreditedKind)(nil),    // 98: custody.v1.AccreditedKind
-	(*AccreditRevoke)(nil),    // 99: custody.v1.AccreditRevoke
-	(*Recall)(nil),            // 100: custody.v1.Recall
-	(*Dismiss)(nil),           // 101: custody.v1.Dismiss
-	(*MembersPropose)(nil),    // 102: custody.v1.MembersPropose
-	(*ProposalWithdraw)(nil),  // 103: custody.v1.ProposalWithdraw
-	(*NodeEndpoint)(nil),      // 104: custody.v1.NodeEndpoint
-	(*GovernanceKeys)(nil),    // 105: custody.v1.GovernanceKeys
-	(*Vote)(nil),              // 106: custody.v1.Vote
-	(*PartyRecover)(nil),      // 107: custody.v1.PartyRecover
-	(*PartyObject)(nil),       // 108: custody.v1.PartyObject
+	(RevisionKind)(0),         // 23: custody.v1.RevisionKind
+	(Mode)(0),                 // 24: custody.v1.Mode
+	(DeclineReason)(0),        // 25: custody.v1.DeclineReason
+	(OutsideReason)(0),        // 26: custody.v1.OutsideReason
+	(Identity)(0),             // 27: custody.v1.Identity
+	(DocumentKind)(0),         // 28: custody.v1.DocumentKind
+	(Claim)(0),                // 29: custody.v1.Claim
+	(AttestWithdrawReason)(0), // 30: custody.v1.AttestWithdrawReason
+	(ReviewOutcome)(0),        // 31: custody.v1.ReviewOutcome
+	(DisputeGround)(0),        // 32: custody.v1.DisputeGround
+	(RulingOutcome)(0),        // 33: custody.v1.RulingOutcome
+	(HoldAuthority)(0),        // 34: custody.v1.HoldAuthority
+	(IncidentKind)(0),         // 35: custody.v1.IncidentKind
+	(RecallGround)(0),         // 36: custody.v1.RecallGround
+	(*SignedEvent)(nil),       // 37: custody.v1.SignedEvent
+	(*Event)(nil),             // 38: custody.v1.Event
+	(*Group)(nil),             // 39: custody.v1.Group
+	(*Commitment)(nil),        // 40: custody.v1.Commitment
+	(*Opening)(nil),           // 41: custody.v1.Opening
+	(*PartyAdmit)(nil),        // 42: custody.v1.PartyAdmit
+	(*PartySponsor)(nil),      // 43: custody.v1.PartySponsor
+	(*PartySuspend)(nil),      // 44: custody.v1.PartySuspend
+	(*KeyAdd)(nil),            // 45: custody.v1.KeyAdd
+	(*KeyRevoke)(nil),         // 46: custody.v1.KeyRevoke
+	(*PolicyPropose)(nil),     // 47: custody.v1.PolicyPropose
+	(*NodeKeys)(nil),          // 48: custody.v1.NodeKeys
+	(*PolicyApprove)(nil),     // 49: custody.v1.PolicyApprove
+	(*Constituent)(nil),       // 50: custody.v1.Constituent
+	(*Treatments)(nil),        // 51: custody.v1.Treatments
+	(*Mass)(nil),              // 52: custody.v1.Mass
+	(*Portion)(nil),           // 53: custody.v1.Portion
+	(*OriginComponent)(nil),   // 54: custody.v1.OriginComponent
+	(*Description)(nil),       // 55: custody.v1.Description
+	(*OutsideId)(nil),         // 56: custody.v1.OutsideId
+	(*ItemRegister)(nil),      // 57: custody.v1.ItemRegister
+	(*BillLine)(nil),          // 58: custody.v1.BillLine
+	(*ItemRef)(nil),           // 59: custody.v1.ItemRef
+	(*ItemVoid)(nil),          // 60: custody.v1.ItemVoid
+	(*Transform)(nil),         // 61: custody.v1.Transform
+	(*LineRemoval)(nil),       // 62: custody.v1.LineRemoval
+	(*LineLoss)(nil),          // 63: custody.v1.LineLoss
+	(*Output)(nil),            // 64: custody.v1.Output
+	(*Allocation)(nil),        // 65: custody.v1.Allocation
+	(*Balance)(nil),           // 66: custody.v1.Balance
+	(*Filing)(nil),            // 67: custody.v1.Filing
+	(*Reweigh)(nil),           // 68: custody.v1.Reweigh
+	(*Correct)(nil),           // 69: custody.v1.Correct
+	(*OriginCorrection)(nil),  // 70: custody.v1.OriginCorrection
+	(*Amend)(nil),             // 71: custody.v1.Amend
+	(*Revision)(nil),          // 72: custody.v1.Revision
+	(*DroppedLine)(nil),       // 73: custody.v1.DroppedLine
+	(*Specify)(nil),           // 74: custody.v1.Specify
+	(*LineDetails)(nil),       // 75: custody.v1.LineDetails
+	(*Downgrade)(nil),         // 76: custody.v1.Downgrade
+	(*Repair)(nil),            // 77: custody.v1.Repair
+	(*Offer)(nil),             // 78: custody.v1.Offer
+	(*Accept)(nil),            // 79: custody.v1.Accept
+	(*Decline)(nil),           // 80: custody.v1.Decline
+	(*Withdraw)(nil),          // 81: custody.v1.Withdraw
+	(*Release)(nil),           // 82: custody.v1.Release
+	(*Reenter)(nil),           // 83: custody.v1.Reenter
+	(*Reclaim)(nil),           // 84: custody.v1.Reclaim
+	(*Share)(nil),             // 85: custody.v1.Share
+	(*TitlePart)(nil),         // 86: custody.v1.TitlePart
+	(*BorderCross)(nil),       // 87: custody.v1.BorderCross
+	(*Attest)(nil),            // 88: custody.v1.Attest
+	(*Past)(nil),              // 89: custody.v1.Past
+	(*PastOwner)(nil),         // 90: custody.v1.PastOwner
+	(*PastConcern)(nil),       // 91: custody.v1.PastConcern
+	(*ClaimMade)(nil),         // 92: custody.v1.ClaimMade
+	(*AttestWithdraw)(nil),    // 93: custody.v1.AttestWithdraw
+	(*AttestReview)(nil),      // 94: custody.v1.AttestReview
+	(*Dispute)(nil),           // 95: custody.v1.Dispute
+	(*Ruling)(nil),            // 96: custody.v1.Ruling
+	(*Hold)(nil),              // 97: custody.v1.Hold
+	(*HoldRelease)(nil),       // 98: custody.v1.HoldRelease
+	(*Incident)(nil),          // 99: custody.v1.Incident
+	(*Accredit)(nil),          // 100: custody.v1.Accredit
+	(*AccreditedKind)(nil),    // 101: custody.v1.AccreditedKind
+	(*AccreditRevoke)(nil),    // 102: custody.v1.AccreditRevoke
+	(*Recall)(nil),            // 103: custody.v1.Recall
+	(*Dismiss)(nil),           // 104: custody.v1.Dismiss
+	(*MembersPropose)(nil),    // 105: custody.v1.MembersPropose
+	(*ProposalWithdraw)(nil),  // 106: custody.v1.ProposalWithdraw
+	(*NodeEndpoint)(nil),      // 107: custody.v1.NodeEndpoint
+	(*GovernanceKeys)(nil),    // 108: custody.v1.GovernanceKeys
+	(*Vote)(nil),              // 109: custody.v1.Vote
+	(*PartyRecover)(nil),      // 110: custody.v1.PartyRecover
+	(*PartyObject)(nil),       // 111: custody.v1.PartyObject
 }
 var file_custody_v1_event_proto_depIdxs = []int32{
-	38,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
-	39,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
-	41,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
-	42,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
-	43,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
-	44,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
-	45,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
-	46,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
-	48,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
-	102, // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
-	103, // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
-	104, // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
-	105, // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
-	106, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
-	107, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
-	108, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
-	56,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
-	59,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
-	60,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
-	67,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
-	68,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
-	70,  // 21: custody.v1.Event.amend:type_name -> custody.v1.Amend
-	75,  // 22: custody.v1.Event.offer:type_name -> custody.v1.Offer
-	76,  // 23: custody.v1.Event.accept:type_name -> custody.v1.Accept
-	77,  // 24: custody.v1.Event.decline:type_name -> custody.v1.Decline
-	78,  // 25: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
-	79,  // 26: custody.v1.Event.release:type_name -> custody.v1.Release
-	80,  // 27: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
-	81,  // 28: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
-	82,  // 29: custody.v1.Event.share:type_name -> custody.v1.Share
-	84,  // 30: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
-	71,  // 31: custody.v1.Event.specify:type_name -> custody.v1.Specify
-	73,  // 32: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
-	74,  // 33: custody.v1.Event.repair:type_name -> custody.v1.Repair
-	85,  // 34: custody.v1.Event.attest:type_name -> custody.v1.Attest
-	90,  // 35: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
-	92,  // 36: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
-	93,  // 37: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
-	94,  // 38: custody.v1.Event.hold:type_name -> custody.v1.Hold
-	95,  // 39: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
-	96,  // 40: custody.v1.Event.incident:type_name -> custody.v1.Incident
-	91,  // 41: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
-	97,  // 42: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
-	99,  // 43: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
-	100, // 44: custody.v1.Event.recall:type_name -> custody.v1.Recall
-	101, // 45: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
+	39,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
+	40,  // 1: custody.v1.Event.commitments:type_name -> custody.v1.Commitment
+	42,  // 2: custody.v1.Event.party_admit:type_name -> custody.v1.PartyAdmit
+	43,  // 3: custody.v1.Event.party_sponsor:type_name -> custody.v1.PartySponsor
+	44,  // 4: custody.v1.Event.party_suspend:type_name -> custody.v1.PartySuspend
+	45,  // 5: custody.v1.Event.key_add:type_name -> custody.v1.KeyAdd
+	46,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
+	47,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
+	49,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
+	105, // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
+	106, // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
+	107, // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
+	108, // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
+	109, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
+	110, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
+	111, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
+	57,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
+	60,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
+	61,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
+	68,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
+	69,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
+	71,  // 21: custody.v1.Event.amend:type_name -> custody.v1.Amend
+	78,  // 22: custody.v1.Event.offer:type_name -> custody.v1.Offer
+	79,  // 23: custody.v1.Event.accept:type_name -> custody.v1.Accept
+	80,  // 24: custody.v1.Event.decline:type_name -> custody.v1.Decline
+	81,  // 25: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
+	82,  // 26: custody.v1.Event.release:type_name -> custody.v1.Release
+	83,  // 27: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
+	84,  // 28: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
+	85,  // 29: custody.v1.Event.share:type_name -> custody.v1.Share
+	87,  // 30: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
+	74,  // 31: custody.v1.Event.specify:type_name -> custody.v1.Specify
+	76,  // 32: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
+	77,  // 33: custody.v1.Event.repair:type_name -> custody.v1.Repair
+	88,  // 34: custody.v1.Event.attest:type_name -> custody.v1.Attest
+	93,  // 35: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
+	95,  // 36: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
+	96,  // 37: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
+	97,  // 38: custody.v1.Event.hold:type_name -> custody.v1.Hold
+	98,  // 39: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
+	99,  // 40: custody.v1.Event.incident:type_name -> custody.v1.Incident
+	94,  // 41: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
+	100, // 42: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
+	102, // 43: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
+	103, // 44: custody.v1.Event.recall:type_name -> custody.v1.Recall
+	104, // 45: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
 	0,   // 46: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
 	0,   // 47: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
 	1,   // 48: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
 	2,   // 49: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
 	3,   // 50: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
-	47,  // 51: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
+	48,  // 51: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
 	9,   // 52: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
 	13,  // 53: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
 	12,  // 54: custody.v1.Mass.unit:type_name -> custody.v1.Unit
@@ -8878,121 +9065,125 @@ var file_custody_v1_event_proto_depIdxs = []int32{
 	4,   // 61: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
 	5,   // 62: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
 	6,   // 63: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
-	51,  // 64: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
-	54,  // 65: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
+	52,  // 64: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
+	55,  // 65: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
 	14,  // 66: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
-	53,  // 67: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
-	55,  // 68: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
+	54,  // 67: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
+	56,  // 68: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
 	11,  // 69: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
-	49,  // 70: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
+	50,  // 70: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
 	7,   // 71: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
-	50,  // 72: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
+	51,  // 72: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
 	10,  // 73: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
-	57,  // 74: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
+	58,  // 74: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
 	4,   // 75: custody.v1.BillLine.material:type_name -> custody.v1.Material
 	5,   // 76: custody.v1.BillLine.form:type_name -> custody.v1.Form
 	6,   // 77: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
-	51,  // 78: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
+	52,  // 78: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
 	11,  // 79: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
-	54,  // 80: custody.v1.BillLine.description:type_name -> custody.v1.Description
-	49,  // 81: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
+	55,  // 80: custody.v1.BillLine.description:type_name -> custody.v1.Description
+	50,  // 81: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
 	7,   // 82: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
-	50,  // 83: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
-	53,  // 84: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
+	51,  // 83: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
+	54,  // 84: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
 	9,   // 85: custody.v1.BillLine.metal:type_name -> custody.v1.Metal
-	58,  // 86: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
+	59,  // 86: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
 	20,  // 87: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
 	21,  // 88: custody.v1.Transform.process:type_name -> custody.v1.Process
-	58,  // 89: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
-	63,  // 90: custody.v1.Transform.outputs:type_name -> custody.v1.Output
-	65,  // 91: custody.v1.Transform.balances:type_name -> custody.v1.Balance
-	57,  // 92: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
-	58,  // 93: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
-	66,  // 94: custody.v1.Transform.filings:type_name -> custody.v1.Filing
-	50,  // 95: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
-	62,  // 96: custody.v1.Transform.line_loss:type_name -> custody.v1.LineLoss
-	61,  // 97: custody.v1.Transform.line_removal:type_name -> custody.v1.LineRemoval
+	59,  // 89: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
+	64,  // 90: custody.v1.Transform.outputs:type_name -> custody.v1.Output
+	66,  // 91: custody.v1.Transform.balances:type_name -> custody.v1.Balance
+	58,  // 92: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
+	59,  // 93: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
+	67,  // 94: custody.v1.Transform.filings:type_name -> custody.v1.Filing
+	51,  // 95: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
+	63,  // 96: custody.v1.Transform.line_loss:type_name -> custody.v1.LineLoss
+	62,  // 97: custody.v1.Transform.line_removal:type_name -> custody.v1.LineRemoval
 	4,   // 98: custody.v1.Output.material:type_name -> custody.v1.Material
 	5,   // 99: custody.v1.Output.form:type_name -> custody.v1.Form
 	6,   // 100: custody.v1.Output.nature:type_name -> custody.v1.Nature
-	51,  // 101: custody.v1.Output.mass:type_name -> custody.v1.Mass
+	52,  // 101: custody.v1.Output.mass:type_name -> custody.v1.Mass
 	11,  // 102: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
-	54,  // 103: custody.v1.Output.description:type_name -> custody.v1.Description
-	49,  // 104: custody.v1.Output.composition:type_name -> custody.v1.Constituent
+	55,  // 103: custody.v1.Output.description:type_name -> custody.v1.Description
+	50,  // 104: custody.v1.Output.composition:type_name -> custody.v1.Constituent
 	7,   // 105: custody.v1.Output.stage:type_name -> custody.v1.Stage
-	64,  // 106: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
-	55,  // 107: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
+	65,  // 106: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
+	56,  // 107: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
 	4,   // 108: custody.v1.Balance.material:type_name -> custody.v1.Material
 	9,   // 109: custody.v1.Balance.metal:type_name -> custody.v1.Metal
-	58,  // 110: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
-	58,  // 111: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
-	51,  // 112: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
-	58,  // 113: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
+	59,  // 110: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
+	59,  // 111: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
+	52,  // 112: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
+	59,  // 113: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
 	22,  // 114: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
-	54,  // 115: custody.v1.Correct.description:type_name -> custody.v1.Description
-	55,  // 116: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
-	69,  // 117: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
-	58,  // 118: custody.v1.Amend.item:type_name -> custody.v1.ItemRef
-	56,  // 119: custody.v1.Amend.goods:type_name -> custody.v1.ItemRegister
-	58,  // 120: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
-	51,  // 121: custody.v1.Specify.mass:type_name -> custody.v1.Mass
-	72,  // 122: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
-	57,  // 123: custody.v1.Specify.added:type_name -> custody.v1.BillLine
-	51,  // 124: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
-	6,   // 125: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
-	58,  // 126: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
-	58,  // 127: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
-	6,   // 128: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
-	50,  // 129: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
-	58,  // 130: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
-	58,  // 131: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
-	23,  // 132: custody.v1.Offer.mode:type_name -> custody.v1.Mode
-	52,  // 133: custody.v1.Offer.part:type_name -> custody.v1.Portion
-	58,  // 134: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
-	52,  // 135: custody.v1.Accept.received:type_name -> custody.v1.Portion
-	58,  // 136: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
-	24,  // 137: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
-	58,  // 138: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
-	58,  // 139: custody.v1.Release.item:type_name -> custody.v1.ItemRef
-	25,  // 140: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
-	58,  // 141: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
-	26,  // 142: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
-	51,  // 143: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
-	58,  // 144: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
-	58,  // 145: custody.v1.Share.item:type_name -> custody.v1.ItemRef
-	83,  // 146: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
-	58,  // 147: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
-	27,  // 148: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
-	89,  // 149: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
-	52,  // 150: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
-	52,  // 151: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
-	6,   // 152: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
-	50,  // 153: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
-	15,  // 154: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
-	86,  // 155: custody.v1.Attest.past:type_name -> custody.v1.Past
-	87,  // 156: custody.v1.Past.owners:type_name -> custody.v1.PastOwner
-	88,  // 157: custody.v1.Past.concerns:type_name -> custody.v1.PastConcern
-	1,   // 158: custody.v1.PastOwner.role:type_name -> custody.v1.Role
-	6,   // 159: custody.v1.PastConcern.nature:type_name -> custody.v1.Nature
-	50,  // 160: custody.v1.PastConcern.treatments:type_name -> custody.v1.Treatments
-	28,  // 161: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
-	16,  // 162: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
-	29,  // 163: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
-	30,  // 164: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
-	31,  // 165: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
-	55,  // 166: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
-	32,  // 167: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
-	33,  // 168: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
-	58,  // 169: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
-	34,  // 170: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
-	98,  // 171: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
-	27,  // 172: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
-	35,  // 173: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
-	174, // [174:174] is the sub-list for method output_type
-	174, // [174:174] is the sub-list for method input_type
-	174, // [174:174] is the sub-list for extension type_name
-	174, // [174:174] is the sub-list for extension extendee
-	0,   // [0:174] is the sub-list for field type_name
+	55,  // 115: custody.v1.Correct.description:type_name -> custody.v1.Description
+	56,  // 116: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
+	70,  // 117: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
+	59,  // 118: custody.v1.Amend.item:type_name -> custody.v1.ItemRef
+	57,  // 119: custody.v1.Amend.goods:type_name -> custody.v1.ItemRegister
+	72,  // 120: custody.v1.Amend.revision:type_name -> custody.v1.Revision
+	23,  // 121: custody.v1.Revision.kind:type_name -> custody.v1.RevisionKind
+	59,  // 122: custody.v1.Revision.pieces:type_name -> custody.v1.ItemRef
+	73,  // 123: custody.v1.Revision.dropped:type_name -> custody.v1.DroppedLine
+	59,  // 124: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
+	52,  // 125: custody.v1.Specify.mass:type_name -> custody.v1.Mass
+	75,  // 126: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
+	58,  // 127: custody.v1.Specify.added:type_name -> custody.v1.BillLine
+	52,  // 128: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
+	6,   // 129: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
+	59,  // 130: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
+	59,  // 131: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
+	6,   // 132: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
+	51,  // 133: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
+	59,  // 134: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
+	59,  // 135: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
+	24,  // 136: custody.v1.Offer.mode:type_name -> custody.v1.Mode
+	53,  // 137: custody.v1.Offer.part:type_name -> custody.v1.Portion
+	59,  // 138: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
+	53,  // 139: custody.v1.Accept.received:type_name -> custody.v1.Portion
+	59,  // 140: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
+	25,  // 141: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
+	59,  // 142: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
+	59,  // 143: custody.v1.Release.item:type_name -> custody.v1.ItemRef
+	26,  // 144: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
+	59,  // 145: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
+	27,  // 146: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
+	52,  // 147: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
+	59,  // 148: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
+	59,  // 149: custody.v1.Share.item:type_name -> custody.v1.ItemRef
+	86,  // 150: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
+	59,  // 151: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
+	28,  // 152: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
+	92,  // 153: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
+	53,  // 154: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
+	53,  // 155: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
+	6,   // 156: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
+	51,  // 157: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
+	15,  // 158: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
+	89,  // 159: custody.v1.Attest.past:type_name -> custody.v1.Past
+	90,  // 160: custody.v1.Past.owners:type_name -> custody.v1.PastOwner
+	91,  // 161: custody.v1.Past.concerns:type_name -> custody.v1.PastConcern
+	1,   // 162: custody.v1.PastOwner.role:type_name -> custody.v1.Role
+	6,   // 163: custody.v1.PastConcern.nature:type_name -> custody.v1.Nature
+	51,  // 164: custody.v1.PastConcern.treatments:type_name -> custody.v1.Treatments
+	29,  // 165: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
+	16,  // 166: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
+	30,  // 167: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
+	31,  // 168: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
+	32,  // 169: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
+	56,  // 170: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
+	33,  // 171: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
+	34,  // 172: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
+	59,  // 173: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
+	35,  // 174: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
+	101, // 175: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
+	28,  // 176: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
+	36,  // 177: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
+	178, // [178:178] is the sub-list for method output_type
+	178, // [178:178] is the sub-list for method input_type
+	178, // [178:178] is the sub-list for extension type_name
+	178, // [178:178] is the sub-list for extension extendee
+	0,   // [0:178] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_event_proto_init() }
@@ -9052,8 +9243,8 @@ func file_custody_v1_event_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_event_proto_rawDesc), len(file_custody_v1_event_proto_rawDesc)),
-			NumEnums:      36,
-			NumMessages:   66,
+			NumEnums:      37,
+			NumMessages:   68,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

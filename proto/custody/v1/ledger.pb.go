@@ -2184,6 +2184,10 @@ type ItemView struct {
 	Amendable bool `protobuf:"varint,26,opt,name=amendable,proto3" json:"amendable,omitempty"`
 	// The last ledger time at which a Reenter can say that the goods never left.
 	NeverLeftUntilMs uint64 `protobuf:"varint,27,opt,name=never_left_until_ms,json=neverLeftUntilMs,proto3" json:"never_left_until_ms,omitempty"`
+	// The last entry on the item is the caller's restatement, which it can still undo: see Revision.
+	Undoable bool `protobuf:"varint,32,opt,name=undoable,proto3" json:"undoable,omitempty"`
+	// How often the caller has restated the item. The rules permit 16 times.
+	Revisions uint32 `protobuf:"varint,33,opt,name=revisions,proto3" json:"revisions,omitempty"`
 	// The present description, outside_ids, hs_code, fineness_permyriad and three places, with all
 	// corrections. Use them in place of those in registration, output and the history.
 	Details *ItemRegister `protobuf:"bytes,28,opt,name=details,proto3" json:"details,omitempty"`
@@ -2413,6 +2417,20 @@ func (x *ItemView) GetAmendable() bool {
 func (x *ItemView) GetNeverLeftUntilMs() uint64 {
 	if x != nil {
 		return x.NeverLeftUntilMs
+	}
+	return 0
+}
+
+func (x *ItemView) GetUndoable() bool {
+	if x != nil {
+		return x.Undoable
+	}
+	return false
+}
+
+func (x *ItemView) GetRevisions() uint32 {
+	if x != nil {
+		return x.Revisions
 	}
 	return 0
 }
@@ -4679,7 +4697,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\x94\t\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xce\t\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4711,7 +4729,9 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\brecalled\x18\x18 \x01(\bR\brecalled\x12(\n" +
 	"\x04news\x18\x19 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\x12\x1c\n" +
 	"\tamendable\x18\x1a \x01(\bR\tamendable\x12-\n" +
-	"\x13never_left_until_ms\x18\x1b \x01(\x04R\x10neverLeftUntilMs\x122\n" +
+	"\x13never_left_until_ms\x18\x1b \x01(\x04R\x10neverLeftUntilMs\x12\x1a\n" +
+	"\bundoable\x18  \x01(\bR\bundoable\x12\x1c\n" +
+	"\trevisions\x18! \x01(\rR\trevisions\x122\n" +
 	"\adetails\x18\x1c \x01(\v2\x18.custody.v1.ItemRegisterR\adetails\x12\"\n" +
 	"\fconfidential\x18\x1d \x01(\bR\fconfidential\x12\x18\n" +
 	"\aportion\x18\x1e \x01(\bR\aportion\x126\n" +
