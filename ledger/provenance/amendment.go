@@ -23,21 +23,33 @@ func RecordOf(goods *custodyv1.ItemRegister) Record {
 	return Record{rules.Registered(ledger.ItemID{}, goods), ofRegistration(goods), descriptionsOf(goods.Bill)}
 }
 
-// Amendment is the record of an item before and after its registrant stated it anew (SPEC.md section 19.10).
+// lineDescription returns an empty description for a line without one.
+func (r Record) lineDescription(line int) *custodyv1.Description {
+	if line > len(r.Lines) || r.Lines[line-1] == nil {
+		return &custodyv1.Description{}
+	}
+	return r.Lines[line-1]
+}
+
+// Amendment is the record of an item before and after it was stated anew (SPEC.md, sections 19.10 and 19.12).
 type Amendment struct {
 	Event         *Event
 	Before, After Record
+
+	revised *revised // nil for a plain amendment
 }
 
-// Keeps reports whether a line of the bill, from 1, is unchanged, and so keeps its documents and dates.
-func (a *Amendment) Keeps(line int) bool {
+// Keeps reports whether a line of the old bill, from 1, is unchanged, and so keeps its documents and dates.
+func (a *Amendment) Keeps(line int) bool { return line > 0 && a.LeavesUnchanged(line) }
+
+// hasSameLine reports whether a line of the old bill equals a line of the new one.
+func (a *Amendment) hasSameLine(oldLine, newLine int) bool {
 	before, after := a.Before.Matter, a.After.Matter
-	if line < 1 || line > min(len(before.Bill), len(after.Bill)) || before.Count != after.Count {
+	if min(oldLine, newLine) < 1 || oldLine > len(before.Bill) || newLine > len(after.Bill) || before.Count != after.Count {
 		return false
 	}
-	none := &custodyv1.Description{}
-	return sameLine(before.Bill[line-1], after.Bill[line-1]) &&
-		proto.Equal(cmp.Or(a.Before.Lines[line-1], none), cmp.Or(a.After.Lines[line-1], none))
+	return sameLine(before.Bill[oldLine-1], after.Bill[newLine-1]) &&
+		proto.Equal(a.Before.lineDescription(oldLine), a.After.lineDescription(newLine))
 }
 
 // sameLine compares the matter of two lines, however it was weighed or counted.
@@ -47,13 +59,35 @@ func sameLine(a, b rules.Line) bool {
 		slices.Equal(a.Composition, b.Composition) && slices.Equal(a.Treatments, b.Treatments) && slices.Equal(a.Origin, b.Origin)
 }
 
-func (a *Amendment) keeps(p Part) bool { return a.Keeps(p.Line) || p.Unlisted && a.keepsUnlisted() }
-
-func (a *Amendment) keepsUnlisted() bool {
-	return a.Before.Matter.Incomplete && a.After.Matter.Incomplete && a.Before.Matter.Count == a.After.Matter.Count
+// keepsOld reports whether a part from before the amendment keeps its origin.
+func (a *Amendment) keepsOld(p Part) bool {
+	if p.Unlisted {
+		return a.keepsUnlisted()
+	}
+	return a.KeepsOriginOf(p.Line)
 }
 
-// Amendment returns what the event amended, or nil if it is no amendment.
+// keepsNew reports whether a part from after the amendment has kept its origin.
+func (a *Amendment) keepsNew(p Part) bool {
+	if p.Line == 0 {
+		return a.keepsOld(p)
+	}
+	old := a.lineBefore(p.Line)
+	return old > 0 && a.KeepsOriginOf(old)
+}
+
+func (a *Amendment) keepsUnlisted() bool {
+	before, after := a.Before.Matter, a.After.Matter
+	isAllOfPiece := len(before.Bill) == 0
+	mayGrow := before.Mass != 0 && (after.Mass == 0 || after.Mass > before.Mass)
+	if a.IsRevision() && isAllOfPiece && mayGrow {
+		return false
+	}
+	return before.Incomplete && after.Incomplete && before.Count == after.Count
+}
+
+// Amendment returns what the event amended, or nil if it is no amendment or an undo. The amended item is the first
+// that the event names; the others are the pieces around that item.
 func (e *Event) Amendment() *Amendment { return e.amendment }
 
 // AmendedAfter returns the item's first amendment after an entry, or nil.
@@ -69,7 +103,7 @@ func (i *Item) AmendedAfter(index uint64) *Amendment {
 // Lot is a registered item together with all that was split off it.
 type Lot struct {
 	Registered  *Item
-	Amendments  []*Amendment // of any of its items, by entry
+	Amendments  []*Amendment // of any of its items, by entry; see Amendment.SpeaksOfLot
 	Corrections []*Event     // the registrant's corrections and downgrades of items that it could amend, by entry
 }
 
@@ -81,12 +115,11 @@ func (i *Item) noteInLot(correction *Event) {
 
 // lotOf returns the lot of a new item, or nil if it was neither registered nor split off.
 func lotOf(item *Item) *Lot {
-	made, _ := item.MadeBy.Body.(*custodyv1.Transform)
-	switch {
-	case item.Begins():
+	if item.Begins() {
 		return &Lot{Registered: item}
-	case made == nil || made.Process == custodyv1.Process_PROCESS_SPLIT:
-		return item.MadeBy.Named[0].Lot
+	}
+	if whole := item.partedFrom(); whole != nil {
+		return whole.Lot
 	}
 	return nil
 }
@@ -94,10 +127,14 @@ func lotOf(item *Item) *Lot {
 // amend replaces the description of an item whose new matter is already entered.
 func (b *Builder) amend(event *Event, body *custodyv1.Amend) {
 	item := event.Named[0]
+	if event.IsUndo() {
+		item.undo(event)
+		return
+	}
 	before := item.current().from[0]
 	a := &Amendment{Event: event, Before: Record{before.matter, item.Described, before.descriptions}}
 	item.Amendments = append(item.Amendments, a)
-	item.Lot.Amendments = append(item.Lot.Amendments, a)
+	item.current().amendment = a
 	event.amendment = a
 	b.graph.lastSuperseding = event.Index
 
@@ -112,10 +149,17 @@ func (b *Builder) amend(event *Event, body *custodyv1.Amend) {
 		}
 	}
 	a.After = Record{item.Matter, item.Described, item.current().descriptions}
+	if body.Revision != nil {
+		a.revised = RevisionBetween(a.Before, a.After, body.Revision.Dropped).revised
+		a.revised.described = a.Before.Described
+		a.revised.hadOtherOwner = item.hadOwnerOtherThan(event.Party)
+	}
+	if a.SpeaksOfLot() {
+		item.Lot.Amendments = append(item.Lot.Amendments, a)
+	}
 
 	// The output of a split has no places of its own, so those that an amendment gives replace the lot's.
-	for up := item; !up.Begins(); {
-		up = up.MadeBy.Named[0]
+	for up := item.partedFrom(); up != nil; up = up.partedFrom() {
 		for n, place := range a.Before.places() {
 			if *a.After.places()[n] != "" {
 				*place = cmp.Or(*place, *up.places()[n])
@@ -131,7 +175,11 @@ func (d *Described) places() [3]*string {
 // carryAmended derives the components of an amended version. What is not kept begins anew.
 func (v *version) carryAmended(a *Amendment) {
 	before := v.from[0]
-	v.components = v.carry(0, v.matter, mixOf(nil))
+	var kept []Component
+	if a.KeepsOriginOf(0) {
+		kept = before.components
+	}
+	v.components = v.carry(0, v.matter, mixOf(kept))
 	for n, line := range v.matter.Bill {
 		v.lines = append(v.lines, v.carry(n+1, line, mixOf(before.bill(v.lineBefore(n+1)))))
 	}
@@ -141,12 +189,21 @@ func (v *version) carryAmended(a *Amendment) {
 		v.unlisted = v.carry(0, unlisted, mixOf(nil))
 	}
 
-	replaced := slices.DeleteFunc(before.parts(), a.keeps)
-	heirs := slices.DeleteFunc(v.parts(), a.keeps)
+	if a.IsRevision() {
+		v.noteRevised(a)
+	}
+
+	replaced := slices.DeleteFunc(before.parts(), a.keepsOld)
+	heirs := slices.DeleteFunc(v.parts(), a.keepsNew)
 	if len(replaced) > 0 && (len(heirs) == 0 || heirs[0].Unlisted) { // lines were only dropped
 		heirs = v.parts()
 	}
-	if !slices.EqualFunc(before.parts(), v.parts(), func(a, b Part) bool { return sameMaterial(a.Matter, b.Matter) }) {
+	if len(replaced) > 0 && len(heirs) == 0 { // only set items remain
+		v.unplaced = []badPast{a.badPast(before, replaced, nil)}
+		return
+	}
+	dropsLines := a.IsRevision() && len(a.revised.oldLines) < len(before.lines)
+	if dropsLines || !slices.EqualFunc(before.parts(), v.parts(), func(a, b Part) bool { return sameMaterial(a.Matter, b.Matter) }) {
 		a.badPast(before, replaced, heirs).passTo(heirs)
 		return
 	}
@@ -171,12 +228,17 @@ func (past badPast) passTo(heirs []Part) {
 		for n := range heir.Components {
 			c := &heir.Components[n]
 			c.support.superseded = past.support
-			c.Disputed = c.Disputed || past.Disputed
-			c.addAmendments(past.amendments.all()...)
-			for _, s := range past.alternatives.all() {
-				c.addAlternative(s)
-			}
+			c.takeDoubts(past)
 		}
+	}
+}
+
+// takeDoubts gives a component the disputes, amendments and other origins of a past.
+func (c *Component) takeDoubts(past badPast) {
+	c.Disputed = c.Disputed || past.Disputed
+	c.addAmendments(past.amendments.all()...)
+	for _, s := range past.alternatives.all() {
+		c.addAlternative(s)
 	}
 }
 
@@ -187,8 +249,7 @@ func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 			stillRecorded[c.Source] = true
 		}
 	}
-	past := Component{support: &support{amendment: a, replaced: replaced}}
-	past.addAmendments(a)
+	past := a.emptyPast(replaced)
 	for _, part := range replaced {
 		for _, old := range part.Components {
 			past.support.from = append(past.support.from, old.support)
@@ -205,10 +266,10 @@ func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 	if len(replaced) == 0 && len(heirs) > 0 { // an added line was in the piece all along
 		past.support.from = before.historyOfWhole()
 	}
-	return badPast{past}
+	return past
 }
 
-// historyOfWhole returns the versions of goods that were at most split, with the documents that name no line.
+// historyOfWhole returns the versions of a piece and of its lot, with the documents that name no line.
 func (v *version) historyOfWhole() (list []*support) {
 	for ; ; v = v.from[0] {
 		s := &support{at: v, source: &rules.Source{}}
@@ -231,7 +292,8 @@ func (c *Component) addAmendments(list ...*Amendment) {
 	}
 }
 
-// Former is a part as it was recorded until an amendment changed or dropped it.
+// Former is a part as it was recorded until an amendment changed or dropped it. If the amendment was undone, it is
+// the part as that amendment stated it.
 type Former struct {
 	Part
 	Amendment *Amendment

@@ -17,26 +17,84 @@ var ErrNoSubject = errors.New("provenance: no such goods at that entry")
 
 // AsOf returns an item with the matter, parts and owners that it had after an entry, and with all that is known of
 // that matter today. With portion, the entry is an offer of a part of the item, and the result is that part.
+// What is known today includes the later revisions by the same owner or seller, until the goods are worked on.
 // The result is a view: Graph.Item still returns the item as it is today.
 func (g *Graph) AsOf(id ledger.ItemID, index uint64, portion bool) (*Item, error) {
 	item := g.items[id]
 	if item == nil || item.MadeBy.Index > index {
 		return nil, fmt.Errorf("%w: item %s, entry %d", ErrNoSubject, id, index)
 	}
-	then := item.asOf(index)
+	horizon := index
+	if !portion {
+		horizon = item.revisionHorizon(index)
+	}
+	then := item.asOf(index, horizon)
 	if portion && !then.takeOffered(index) {
 		return nil, fmt.Errorf("%w: entry %d offers no part of item %s", ErrNoSubject, index, id)
 	}
-	for open := []*Item{then}; len(open) > 0; open = open[1:] {
+	then.addChildren(index, horizon)
+	return then, nil
+}
+
+// addChildren gives a view the views of all that is set in it.
+func (i *Item) addChildren(index, horizon uint64) {
+	for open := []*Item{i}; len(open) > 0; open = open[1:] {
 		piece := open[0]
 		for _, id := range piece.Matter.Children {
-			child := g.items[id].asOf(index)
+			child := i.graph.items[id].asOf(index, horizon)
 			child.Piece = piece
 			piece.Children = append(piece.Children, child)
 		}
 		open = append(open, piece.Children...)
 	}
-	return then, nil
+}
+
+// revisionHorizon returns the last entry whose revision shows in the view of an earlier entry. That is the earlier
+// entry itself if no revision does.
+func (i *Item) revisionHorizon(index uint64) uint64 {
+	horizon := index
+	for _, e := range i.EventsFrom(index + 1) {
+		if isRevision(e) && i.mayRevise(e.Party, index) {
+			horizon = e.Index
+			continue
+		}
+		changesMatter := i.versionAt(e.Index).event == e && !corrects(e)
+		if changesMatter || isRevision(e) {
+			break
+		}
+	}
+	return horizon
+}
+
+// mayRevise reports whether a party was the item's managing owner after an entry, or had sold it to an outside owner.
+func (i *Item) mayRevise(party ledger.PartyID, index uint64) bool {
+	for _, span := range slices.Backward(i.graph.Holders(i)) {
+		if span.From.Index <= index {
+			owner := span.Title[0].Owner
+			return owner.Is(party) || owner.Outside != nil && owner.Outside.ReleasedBy == party
+		}
+	}
+	return false
+}
+
+func isRevision(e *Event) bool { return e.amendment.IsRevision() || e.IsUndo() }
+
+// NextRevision returns the first revision after an entry of the item or of anything set in it, or nil.
+func (i *Item) NextRevision(index uint64) *Event {
+	for _, e := range i.EventsFrom(index + 1) {
+		if e.amendment.IsRevision() {
+			return e
+		}
+	}
+	return nil
+}
+
+// BeforeRevision returns a view of the item, like Graph.AsOf, from just before a result of NextRevision.
+func (i *Item) BeforeRevision(revision *Event) *Item {
+	index := revision.Index - 1
+	then := i.asOf(index, index)
+	then.addChildren(index, index)
+	return then
 }
 
 // End returns the first entry that is beyond the item's trade: math.MaxUint64, unless the item is from Graph.AsOf.
@@ -60,16 +118,17 @@ func (i *Item) lastEvent(index uint64) *Event {
 	return i.Events[len(i.Events)-len(i.EventsFrom(index+1))-1]
 }
 
-// asOf returns a view of the item without its children.
-func (i *Item) asOf(index uint64) *Item {
+// asOf returns a view of the item without its children. The view has the revisions up to the horizon.
+func (i *Item) asOf(index, horizon uint64) *Item {
 	then := *i
 	then.end = index + 1
 	then.Children = nil
 	if i.LastIndex > index {
-		then.rewind(index)
+		then.rewind(index, horizon)
 	}
 	kept := sort.Search(len(i.versions), func(n int) bool { return i.versions[n].event.Index > index })
-	for kept < len(i.versions) && corrects(i.versions[kept].event) {
+	shows := func(e *Event) bool { return corrects(e) || e.Index <= horizon }
+	for kept < len(i.versions) && shows(i.versions[kept].event) {
 		kept++
 	}
 	then.versions = slices.Clip(i.versions[:kept])
@@ -78,7 +137,7 @@ func (i *Item) asOf(index uint64) *Item {
 }
 
 // rewind restores the registers and the description of an earlier entry. Stops stay as they are today.
-func (i *Item) rewind(index uint64) {
+func (i *Item) rewind(index, horizon uint64) {
 	changed := i.lastEvent(index).Changes.Items
 	was := changed[slices.IndexFunc(changed, func(other rules.Item) bool { return other.ID == i.ID })]
 	was.Lost = i.Lost
@@ -91,7 +150,8 @@ func (i *Item) rewind(index uint64) {
 	i.Item = was
 	i.Piece = i.graph.items[was.Within]
 	i.Inputs = slices.DeleteFunc(slices.Clone(i.Inputs), func(in Link) bool { return in.By.Index > index })
-	if a := i.AmendedAfter(index); a != nil {
+	i.undone = i.undone[:sort.Search(len(i.undone), func(n int) bool { return i.undone[n].Event.Index > horizon })]
+	if a := i.AmendedAfter(horizon); a != nil {
 		i.replaced = i.replaced[:len(i.replaced)-len(i.Corrections)+len(a.Before.Corrections)]
 		i.Described = a.Before.Described
 		i.Amendments = i.Amendments[:slices.Index(i.Amendments, a)]

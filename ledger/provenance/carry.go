@@ -10,7 +10,7 @@ import (
 
 // carryAll derives the components of a version from those of what went into it.
 func (v *version) carryAll(cache *inflowCache) {
-	if a := v.event.amendment; a != nil {
+	if a := v.amendment; a != nil {
 		v.carryAmended(a)
 		return
 	}

@@ -51,10 +51,13 @@ func sameGrades(a, b *custodyv1.Description) bool {
 
 // regradedSince reports whether the grades differ from those at an entry.
 func (i *Item) regradedSince(index uint64) bool {
+	// A document can outlast a revision of the grades. The index 0 stands for no document.
+	revision := i.AmendedAfter(index)
+	isRevised := index > 0 && revision.IsRevision()
 	for _, c := range i.Corrected() {
-		if c.Event.Index > index {
+		if c.Event.Index > index && !(isRevised && revision.Event.Index < c.Event.Index) {
 			return !sameGrades(c.Before.Description, i.Description)
 		}
 	}
-	return false
+	return isRevised && !sameGrades(revision.Before.Description, i.Description)
 }

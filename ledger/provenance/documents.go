@@ -27,7 +27,7 @@ func (v *version) claim() {
 	for n := range v.claims {
 		c := &v.claims[n]
 		c.Claim = custodyv1.Claim(n)
-		if v.event.amendment != nil { // only contradictions outlast it
+		if v.amendment != nil && !v.keepsClaim(c.Claim) { // only contradictions outlast it
 			c.Disputed = v.from[0].claims[n].Disputed
 			c.said = v.from[0].claims[n].said
 		} else if v.carries(c.Claim) {
@@ -61,6 +61,12 @@ func (v *version) claim() {
 		}
 	}
 	v.contradict()
+}
+
+// keepsClaim reports whether a claim outlasts the amendment that made the version.
+func (v *version) keepsClaim(claim custodyv1.Claim) bool {
+	a := v.amendment
+	return v.carries(claim) && (a.LeavesUnchanged(0) || a.KeepsOriginOf(0) && !isMeasurement(claim))
 }
 
 func (c *Claim) grounded(v *version) *support {

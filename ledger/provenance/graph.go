@@ -81,7 +81,7 @@ type Item struct {
 	Voided   []Span       // outside the ledger by a release that was voided; they are not in Spans
 	Lot      *Lot         // nil unless it was registered, or only split off registered goods
 	Described
-	Amendments   []*Amendment   // of the item itself, by index
+	Amendments   []*Amendment   // of the item itself, by index, without those that were undone
 	Attestations []*Attestation // about it or a line of its bill, by index
 	// Contested tells that another live item claims one of the same outside ids. Of a
 	// bundle it is known for subjects with statements only.
@@ -96,6 +96,7 @@ type Item struct {
 	Claims   []Claim     // other than of origin and producer that a document raised, ascending
 
 	versions []*version
+	undone   []*Amendment
 	replaced []Described // as it was before each correction
 	upheld   []UpheldDispute
 	graph    *Graph
@@ -259,6 +260,10 @@ func (i *Item) Parts() []Part {
 		open = open[:len(open)-1]
 		if item.Matter.Form != custodyv1.Form_FORM_PIECE {
 			parts = append(parts, Part{Item: item, Matter: item.Matter, Components: item.Origin})
+			continue
+		}
+		if len(item.versions) > 0 && len(item.current().unplaced) > 0 {
+			parts = append(parts, item.partsWithPasts()...)
 			continue
 		}
 		parts = append(parts, item.Lines...)

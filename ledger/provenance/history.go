@@ -20,7 +20,8 @@ type History struct {
 	Path      []*Item        // the items that it went through, by first entry
 	Documents []*Attestation // by entry, including withdrawn ones but not those of strangers
 	Revisions []Revision     // by entry
-	// Amendments changed the part, or passed the past of another on to it. They are in no order.
+	// Amendments changed the part, or passed the past of another on to it. They are in no order, and some
+	// may have been undone.
 	Amendments []*Amendment
 	// Superseded are those of Documents that count only against the part, because it was amended since.
 	Superseded []*Attestation
@@ -72,6 +73,9 @@ func supportOf(parts ...Part) *support {
 	for _, p := range parts {
 		for _, c := range p.Components {
 			if c.support != nil {
+				for c.support.own != nil { // a set item did not go through the dropped lines of its piece
+					c.support = c.support.own
+				}
 				root.from = append(root.from, c.support)
 			}
 		}
@@ -95,11 +99,22 @@ func superseded(documents []*Attestation, parts ...Part) []*Attestation {
 
 // filedCurrent returns the documents that no amendment supersedes, by entry.
 func (g *support) filedCurrent() (list []*Attestation) {
-	g.walkCurrent(func(at *support) {
+	var isRevised bool
+	g.traverse(followUnrevised, func(at *support) {
+		isRevised = isRevised || at.originOnly
 		for _, f := range at.filed {
 			list = append(list, f.Attestation)
 		}
 	})
+	if isRevised {
+		g.walkCurrent(func(at *support) {
+			for _, f := range at.filed {
+				if outlastsRevision(f.Attest) {
+					list = append(list, f.Attestation)
+				}
+			}
+		})
+	}
 	return ordered(list)
 }
 

@@ -166,7 +166,7 @@ func (i *Item) takeLateDocuments(news LateNews) {
 		})
 		for _, a := range documents {
 			a.fate = freeze(news.Fate(a.Index))
-			a.followBack(lastIn(had, a.Index))
+			a.followBack(max(lastIn(had, a.Index), i.lastRevisedBy(party, a.Index))) // a seller may revise after the sale
 		}
 	}
 }
@@ -238,9 +238,15 @@ func (v *version) before(line int) (*version, int) {
 	}
 	previous := v.from[0]
 	switch {
-	case v.event.amendment == nil:
+	case v.amendment == nil:
 		return previous, v.lineBefore(line)
-	case v.event.amendment.Keeps(line):
+	case v.amendment.IsRevision():
+		old := v.amendment.lineBefore(line)
+		if isAdded := line > 0 && old == 0; isAdded || !sameMaterial(previous.goods(old), v.goods(line)) {
+			return nil, 0
+		}
+		return previous, old
+	case v.amendment.Keeps(line):
 	case line > 0 && len(previous.matter.Bill) != len(v.matter.Bill), !sameMaterial(previous.goods(line), v.goods(line)):
 		return nil, 0
 	}
@@ -249,7 +255,10 @@ func (v *version) before(line int) (*version, int) {
 
 // recordsMatter reports whether the event of a version may have put some of its matter on the ledger.
 func (v *version) recordsMatter() bool {
-	return len(v.from) == 0 || v.event.amendment != nil || len(v.matter.Bill) > len(v.from[0].matter.Bill) || v.hasAdditions()
+	if a := v.amendment; a != nil {
+		return !a.IsUndone() && !a.KeepsOriginOf(0)
+	}
+	return len(v.from) == 0 || len(v.matter.Bill) > len(v.from[0].matter.Bill) || v.hasAdditions()
 }
 
 // hasAdditions reports whether the version is the output of a melt to which metal without an id was added.
@@ -257,8 +266,8 @@ func (v *version) hasAdditions() bool { return v.flow == flowJoined && len(addit
 
 // records reports whether the event of a version put one of its parts on the ledger.
 func (v *version) records(p Part) bool {
-	if a := v.event.amendment; a != nil {
-		return !a.keeps(p)
+	if a := v.amendment; a != nil {
+		return !a.keepsNew(p)
 	}
 	return len(v.from) == 0 || v.lineBefore(p.Line) > len(v.from[0].matter.Bill)
 }
@@ -341,6 +350,7 @@ func (v *version) lotNewsOf(p Part) (list []*LotNews) {
 		recorded.add(c.Source)
 	}
 	recorded.sort()
+	p.Line = v.lineInLot(p.Line)
 	for _, n := range v.late.lots {
 		if !n.isAbout(p) {
 			continue

@@ -42,6 +42,10 @@ type support struct {
 	superseded *support
 	amendment  *Amendment
 	replaced   []Part
+	// originOnly means that only the documents below that outlast a revision still count.
+	originOnly bool
+	// own is the support of a set item's component without the past of its piece; see partsWithPasts.
+	own *support
 
 	// late is the late news that begins here, and sortedFrom leads to all of a mixed lot that this was sorted out of.
 	late       *lateHistory
@@ -69,7 +73,8 @@ func (g *support) walkCurrent(visit func(*support)) { g.traverse(followCurrent, 
 type reach uint8
 
 const (
-	followCurrent reach = iota
+	followUnrevised reach = iota // it stops at supports that are originOnly
+	followCurrent
 	followAmendments
 	followSortings
 )
@@ -85,6 +90,9 @@ func (g *support) traverse(how reach, visit func(*support)) {
 		open = open[:len(open)-1]
 		visit(at)
 		from := at.from
+		if how == followUnrevised && at.originOnly {
+			continue
+		}
 		if how >= followAmendments && at.superseded != nil {
 			from = append(slices.Clip(from), at.superseded)
 		}
@@ -140,6 +148,10 @@ func (g *Graph) weigh() {
 	var w inflowCache
 	for _, v := range g.versions {
 		v.carryAll(&w)
+		if v.undoes != nil {
+			v.noteUndone()
+		}
+		v.placePasts()
 		v.hearLateNews()
 		v.raise()
 		v.claim()

@@ -18,10 +18,14 @@ func removesWholeLine(r *custodyv1.LineRemoval) bool {
 	return r != nil && r.Count == 0 && r.Micrograms == 0
 }
 
-// lineBefore returns the number that a line of the bill had in the previous version; 0 if it is amended.
+// lineBefore returns the number that a line of the bill had in the previous version; 0 if an amendment
+// ended its origin.
 func (v *version) lineBefore(line int) int {
-	if a := v.event.amendment; a != nil && !a.Keeps(line) {
-		return 0
+	if a := v.amendment; a != nil {
+		if !a.keepsNew(Part{Line: line}) {
+			return 0
+		}
+		return a.lineBefore(line)
 	}
 	if r := removalOf(v.event); removesWholeLine(r) && line >= int(r.BillLine) {
 		return line + 1
@@ -48,7 +52,9 @@ func (v *version) describeLines() []*custodyv1.Description {
 	case *custodyv1.ItemRegister:
 		return descriptionsOf(body.Bill)
 	case *custodyv1.Amend:
-		return descriptionsOf(body.Goods.Bill)
+		if body.Goods != nil && v.item == v.event.Named[0] {
+			return descriptionsOf(body.Goods.Bill)
+		}
 	case *custodyv1.Specify:
 		return slices.Concat(before, descriptionsOf(body.Added))
 	case *custodyv1.Transform:
@@ -117,24 +123,36 @@ func (p Part) ListedBy() (event *Event) {
 }
 
 // Filed returns the documents on a line, or on its whole piece, since [Part.ListedBy]. For other parts it returns those
-// on the whole item since its last amendment. They are ordered by entry, and need not stand.
+// on the whole item since its last amendment. They are ordered by entry, and need not stand. A revision that keeps
+// the origin ends only the documents that measure the part.
 func (p Part) Filed() (list []*Attestation) {
 	if p.Line == 0 {
 		for _, a := range p.Item.Attestations {
-			if a.Attest.BillLine == 0 && a.Index >= p.Item.Amended {
+			if a.Attest.BillLine == 0 && !p.Item.hasEnded(a) {
 				list = append(list, a)
 			}
 		}
 		return list
 	}
+	var isRevised bool
 	for v, line := range p.lineVersions() {
 		for _, a := range v.attestations {
-			if a.Attest.BillLine == 0 || int(a.Attest.BillLine) == line {
+			isAboutLine := a.Attest.BillLine == 0 || int(a.Attest.BillLine) == line
+			if isAboutLine && !(isRevised && measures(a.Attest)) {
 				list = append(list, a)
 			}
 		}
+		isRevised = isRevised || v.amendment != nil && !v.amendment.Keeps(v.lineBefore(line))
 	}
 	return ordered(list)
+}
+
+// hasEnded reports whether a later amendment keeps a document on the whole item out of [Part.Filed].
+func (i *Item) hasEnded(document *Attestation) bool {
+	return slices.ContainsFunc(i.Amendments, func(a *Amendment) bool {
+		keeps := a.LeavesUnchanged(0) || a.KeepsOriginOf(0) && !measures(document.Attest)
+		return a.Event.Index > document.Index && !keeps
+	})
 }
 
 // reports returns the standing grading reports on exactly this part.

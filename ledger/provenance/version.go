@@ -16,6 +16,10 @@ type version struct {
 	line    int    // with flowLine: which line of the piece's bill it was, from 1
 	refiner string // the accredited name of the party that refined it
 
+	amendment *Amendment // that made it; nil for the pieces around an amended item
+	undoes    *version   // the version whose revision it takes back
+	unplaced  []badPast  // see placePasts
+
 	descriptions []*custodyv1.Description // of the lines of its bill
 	attestations []*Attestation           // about the item while it was so
 	outer        []*Attestation           // about a whole piece that it was set in
@@ -51,6 +55,10 @@ func newVersion(item *Item, matter rules.Matter, event *Event) *version {
 			v.flow = flowPart
 		case *custodyv1.Correct:
 			v.flow = flowCorrected
+		case *custodyv1.Amend:
+			if event.IsUndo() { // the goods continue from before the revision
+				v.from = item.current().from
+			}
 		}
 		return v
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -78,7 +79,16 @@ func (e entries) refine(f *Facts, position int) {
 		f.Shown = func(l Located) bool { return summary.Located(e.part, since, l.accepts) }
 	}
 	exact(f, 0, 0)
+	var keepsDates map[ledger.EventID]bool
+	var lastEnded uint64
+	if len(f.Former) > 0 {
+		keepsDates, lastEnded = e.revisedDates(position)
+	}
 	for i, was := range f.Former {
+		if keepsDates[was.Step.Event] {
+			exact(&f.Former[i].Facts, lastEnded, 0)
+			continue
+		}
 		amendment := e.subject.Graph().Event(was.Step.Event)
 		exact(&f.Former[i].Facts, amendment.RecordedAt, amendment.Index)
 		if e.part.Line == 0 {
@@ -95,6 +105,21 @@ func (e entries) refine(f *Facts, position int) {
 		f.Word = e.part.Components[position].Origin().Word()
 	}
 	f.Suppliers = e.suppliers
+}
+
+// revisedDates returns the revisions that leave the dates of a component in force, and the time of the last amendment
+// that does not.
+func (e entries) revisedDates(position int) (keepsDates map[ledger.EventID]bool, lastEnded uint64) {
+	keepsDates = map[ledger.EventID]bool{}
+	for _, old := range e.part.Components[position].Former() {
+		event := old.Amendment.Event
+		othersKeep, hasOthers := keepsDates[event.ID]
+		keepsDates[event.ID] = old.KeepsDates() && (othersKeep || !hasOthers)
+		if !old.KeepsDates() {
+			lastEnded = event.RecordedAt
+		}
+	}
+	return keepsDates, lastEnded
 }
 
 // addSteps says where in the record the component at a position and its reasons come from.

@@ -18,8 +18,12 @@ type Former struct {
 }
 
 // addFormer adds the records that amendments replaced. They share the route and the owners of f.
-func (f *Facts) addFormer(part summary.Part, o summary.Origin) {
+func (f *Facts) addFormer(part summary.Part, o summary.Origin, concerns summary.Concerns) {
+	isRevised := len(o.Former) > 0 && slices.ContainsFunc(concerns, func(c summary.Concern) bool { return c.RevisedMonth() != 0 })
 	for _, old := range o.Former {
+		if isRevised { // the reader may have added countries to the summary, such as those of a supplier's answer
+			old = old.WithCountries(part.Matter, o)
+		}
 		was := *f
 		was.setGoods(old.Matter, old.Origin, old.Stone, old.Tariff)
 		was.former = true

@@ -107,7 +107,7 @@ func minedIn(item *provenance.Item, c provenance.Component, countries []string) 
 
 // brings tells whether a registered item may have brought any of a component.
 func brings(item *provenance.Item, c provenance.Component) bool {
-	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(item.Lot.Amendments) > 0 {
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(item.Lot.Amendments)+len(item.Amendments) > 0 {
 		return true
 	}
 	for _, own := range item.Origin {

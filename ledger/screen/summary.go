@@ -212,7 +212,7 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 		f.EarlierHS = append(slices.Clip(f.EarlierHS), "") // it is also judged without a code
 	}
 	f.months = &past.Dates
-	f.addFormer(part, o)
+	f.addFormer(part, o, concerns)
 	return f
 }
 

@@ -29,6 +29,7 @@ func (a *assessment) addAmendments(part int, r record) {
 			switch {
 			case !slices.Contains(own, amendment):
 				a.addLotAmendment(part, r, s, amendment)
+			case amendment.IsRevision(): // see addRevisions
 			case r.Item.Matter.Form == custodyv1.Form_FORM_PIECE || slices.Contains(r.history.Amendments, amendment):
 				a.addAmendment(part, r, amendment)
 			}
@@ -90,19 +91,36 @@ func (r record) traits() traits {
 // addLotAmendment warns if a part still has values that an amendment replaced in another item of its lot.
 // The stage is the part's last in that lot.
 func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *provenance.Amendment) {
-	present := r.traits()
-	lot := s.Lot.Registered.Described
-	whole := provenance.Record{Matter: s.Matter}
+	changes := a.cache.changes.get(amendment, ChangesOf)
+	if amendment.LeavesUnchanged(0) { // as with a correction, the description is that of one item
+		changes = changes.filter(func(c Change) bool { return slices.Contains(keptFields, c.Field) })
+	}
+	whole := provenance.Record{Matter: point{s.Item, s.left}.matter()}
 	whole.Described, _ = s.DescribedBefore(s.left)
+	stale := append(staleChanges(changes, amendment, s.Lot, whole, r.traits(), r.Line > 0), a.evaded(r, s, amendment, changes)...)
+	if len(stale) > 0 {
+		changes = changes.filter(func(c Change) bool { return slices.Contains(stale, c) })
+		a.add(part, Concern{Code: LotAmended, Changes: changes}, amendment.Event)
+	}
+}
+
+// staleChanges returns those changes of an amendment whose old values a part of another item of the lot still has.
+func staleChanges(
+	changes Changes, amendment *provenance.Amendment, of *provenance.Lot, whole provenance.Record, present traits, isLine bool,
+) Changes {
+	lot := of.Registered.Described
+	if first := of.Registered.AmendedAfter(amendment.Event.Index); first.HadOtherOwner() {
+		lot = first.Before.Described // a buyer of the rest does not speak for the lot
+	}
 	whole.ProcessedIn = cmp.Or(whole.ProcessedIn, lot.ProcessedIn)
 	whole.CustomsOrigin = cmp.Or(whole.CustomsOrigin, lot.CustomsOrigin)
 	whole.ExportedFrom = cmp.Or(whole.ExportedFrom, lot.ExportedFrom)
-	stale := a.cache.changes.get(amendment, ChangesOf).filter(func(c Change) bool {
+	return changes.filter(func(c Change) bool {
 		switch {
-		case !isShared(c), c.Field == FieldHSCode, c.Field == FieldPartsList, c.Field == FieldWeight && r.Line == 0:
+		case !isShared(c), c.Field == FieldHSCode, c.Field == FieldPartsList, c.Field == FieldWeight && !isLine:
 			return false
 		case c.Field == FieldMaterial && (c.Was == "" || c.Now == ""):
-			sameBill := r.Line > 0 && len(s.Matter.Bill) == len(amendment.Before.Matter.Bill)
+			sameBill := isLine && len(whole.Matter.Bill) == len(amendment.Before.Matter.Bill)
 			return sameBill && (c.Was == "" || present.has(FieldMaterial, c.Was))
 		case c.Was == "" && (c.Field != FieldTreatments || c.Now == untreated): // a gap says nothing false
 			return false
@@ -111,7 +129,4 @@ func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *pro
 		}
 		return present.has(FieldMaterial, c.Of) && present.has(c.Field, c.Was)
 	})
-	if len(stale) > 0 {
-		a.add(part, Concern{Code: LotAmended, Changes: stale}, amendment.Event)
-	}
 }

@@ -31,12 +31,14 @@ func (cache *Cache) assess(item *provenance.Item, records []record) *assessment 
 		a.addWarnings(i+1, r)
 		a.addDocuments(i+1, r)
 		a.addAmendments(i+1, r)
+		a.addRevisions(i+1, r)
 		a.addNotes(i+1, r)
 		a.addMeltedStops(i+1, r)
 		for _, c := range r.late.concerns {
 			a.add(i+1, c, nil)
 		}
 	}
+	a.addPieceRevisions(item)
 	a.addAdvisories()
 	return a
 }

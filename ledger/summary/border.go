@@ -26,8 +26,16 @@ func (r record) avoidedKimberley(a *provenance.Amendment) (avoided bool) {
 		return ok && len(crossing.Certificate) == 0 && wasRough == (e.Index > a.Event.Index)
 	}
 	ofLot := map[ledger.ItemID]bool{}
+	item := a.Event.Named[0]
+	ofLot[item.ID] = true
+	if item.Lot == nil && !wasRough { // what worked goods were made of was rough too
+		for _, source := range provenance.Upstream(item) {
+			ofLot[source.ID] = true
+		}
+	}
 	for _, s := range r.allStages() {
-		if s.Lot == a.Event.Named[0].Lot || slices.ContainsFunc(s.Inputs, func(in provenance.Link) bool { return ofLot[in.Item.ID] }) {
+		isMember := ofLot[s.ID] || s.Lot != nil && s.Lot == item.Lot
+		if isMember || slices.ContainsFunc(s.Inputs, func(in provenance.Link) bool { return ofLot[in.Item.ID] }) {
 			ofLot[s.ID] = true
 			s.visit(func(_ *provenance.Item, events []*provenance.Event) {
 				avoided = avoided || slices.ContainsFunc(events, uncertified)

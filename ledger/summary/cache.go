@@ -26,6 +26,7 @@ type Cache struct {
 
 	lates   memo[provenance.Key, *lateHistory]
 	earlier memo[*provenance.Item, earlierRecord]
+	revised memo[revisedRecord, earlierRecord]
 	recalls memo[*provenance.Graph, openRecalls]
 	heirs   memo[*provenance.Item, map[ledger.ItemID]bool]
 	ways    memo[way, bool]

@@ -56,7 +56,7 @@ func (s stage) extendChains(list []Chain, title []rules.Share, h provenance.Hist
 	switch {
 	case len(list) == 0:
 		produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED &&
-			s.Matter.Form != custodyv1.Form_FORM_PIECE && s.Created.Form != custodyv1.Form_FORM_PIECE
+			!isPiece(point{s.Item, s.left}.matter()) && !isPiece(s.Created)
 		list = []Chain{{Gap: !produced, Acquired: []string{cmp.Or(name(s.Acquisition), Added)}}}
 	case isMelted(s.Item) || len(list) > chainsMax:
 		list = []Chain{pool(list)}

@@ -81,15 +81,20 @@ func Compare(present, amended *custodyv1.ItemRegister) Changes {
 	return ChangesOf(&provenance.Amendment{Before: provenance.RecordOf(present), After: provenance.RecordOf(amended)})
 }
 
-// ChangesOf is Compare for a recorded amendment.
+// ChangesOf is Compare for a recorded amendment, or for the result of provenance.PreviewRevision.
 func ChangesOf(a *provenance.Amendment) (list Changes) {
 	before, after := partTraits(a.Before), partTraits(a.After)
-	// Lines may have moved, so the most alike are paired first.
-	for _, alike := range []func(x, y traits) bool{
+	// A plain amendment may have moved lines, so the most alike are paired first.
+	passes := []func(x, y traits) bool{
 		func(x, y traits) bool { return len(x.changesTo(y)) == 0 },
 		func(x, y traits) bool { return x.get(FieldMaterial) == y.get(FieldMaterial) },
 		func(_, _ traits) bool { return true },
-	} {
+	}
+	if a.IsRevision() && isPiece(a.Before.Matter) && isPiece(a.After.Matter) {
+		list, before, after = followLines(a, before, after)
+		passes = nil
+	}
+	for _, alike := range passes {
 		var unpaired []traits
 		for _, old := range before {
 			at := slices.IndexFunc(after, func(t traits) bool { return alike(old, t) })
@@ -124,6 +129,18 @@ func ChangesOf(a *provenance.Amendment) (list Changes) {
 		}
 	}
 	return list
+}
+
+// followLines returns the changes of the lines that a revision continues, and the lines that it drops and adds.
+func followLines(revision *provenance.Amendment, before, after []traits) (list Changes, dropped, added []traits) {
+	for n, old := range before {
+		if line := revision.LineAfter(n + 1); line > 0 {
+			list = append(list, old.changesTo(after[line-1])...)
+		} else {
+			dropped = append(dropped, old)
+		}
+	}
+	return list, dropped, after[len(before)-len(dropped):]
 }
 
 func newChange(of string, field Field, was, now string) Change {

@@ -114,7 +114,7 @@ const (
 
 // The notes.
 const (
-	Amended         Code = "amended" // Changes, At
+	Amended         Code = "amended" // Changes; At, or the Ground ByOwner and Concern.RevisedMonth
 	SaleVoided      Code = "sale-voided"
 	AnswerWithdrawn Code = "answer-withdrawn" // Found
 	FindingCleared  Code = "finding-cleared"  // Found

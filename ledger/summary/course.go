@@ -64,11 +64,13 @@ func (cache *Cache) courseOf(part provenance.Part) *course {
 
 // isSelective reports whether the matter may have less than the whole past of the item's inputs.
 func (p point) isSelective() bool {
-	isPiece := p.item.Matter.Form == custodyv1.Form_FORM_PIECE
+	isAmended := slices.ContainsFunc(p.item.Amendments, func(a *provenance.Amendment) bool {
+		return !a.IsRevision() || a.Event.Index < p.left || p.left == p.item.End()
+	})
 	made, _ := p.item.MadeBy.Body.(*custodyv1.Transform)
 	sorted := made != nil && len(made.Outputs[p.item.Position].Allocation) > 0
 	_, wasLine := p.item.TakenFrom()
-	return !p.isInputs() && (isPiece || sorted || wasLine || len(p.item.Amendments) > 0)
+	return !p.isInputs() && (isPiece(p.matter()) || sorted || wasLine || isAmended)
 }
 
 // follow returns the course along the path of a part's history.
@@ -120,7 +122,7 @@ func (c *course) through(s stage, h provenance.History) *course {
 		c.refine(s.Item)
 	}
 	c.kimberley = c.kimberley || s.hasKimberley(h)
-	c.isEventful = len(s.Corrections) > 0 || s.Lot != nil && len(s.Lot.Amendments)+len(s.Lot.Corrections) > 0 ||
+	c.isEventful = len(s.Corrections)+len(s.Amendments) > 0 || s.Lot != nil && len(s.Lot.Amendments)+len(s.Lot.Corrections) > 0 ||
 		slices.ContainsFunc(s.EventsFrom(s.left), mayBeNews)
 	return c
 }

@@ -88,7 +88,16 @@ func (cache *Cache) crossingCode(item *provenance.Item) string {
 				if body.Nature != 0 {
 					code = ""
 				}
-			case *custodyv1.Amend, *custodyv1.Transform:
+			case *custodyv1.Amend:
+				a := e.Amendment()
+				switch {
+				case a == nil || a.IsUndone() || a.KeepsOriginOf(0) && a.Before.HSCode == a.After.HSCode:
+				case later && !slices.Contains(p.item.Amendments, a):
+					return code
+				default:
+					code = ""
+				}
+			case *custodyv1.Transform:
 				if later {
 					return code
 				}

@@ -42,7 +42,7 @@ type sighting struct {
 // inputs returns what locates the goods if their own documents do not. No document reaches across an amendment.
 func (s sighting) inputs() (list []sighting) {
 	_, wasLine := s.item.TakenFrom()
-	if !s.isInputs() && (wasLine || len(s.amendments()) > 0) {
+	if !s.isInputs() && (wasLine || s.lastAmended() > 0) {
 		return nil
 	}
 	for _, p := range s.point.inputs() {
@@ -51,17 +51,21 @@ func (s sighting) inputs() (list []sighting) {
 	return list
 }
 
-func (s sighting) amendments() []*provenance.Amendment {
-	return stage{Item: s.item, left: s.left}.amendments()
+// lastAmended returns the entry of the last amendment that ended the item's origin documents, or 0.
+func (s sighting) lastAmended() (index uint64) {
+	for _, a := range (stage{Item: s.item, left: s.left}).amendments() {
+		if !a.KeepsOriginOf(0) {
+			index = a.Event.Index
+		}
+	}
+	return index
 }
 
 func (s sighting) locations() []Location {
 	if s.isInputs() {
 		return nil
 	}
-	for _, a := range s.amendments() {
-		s.since = max(s.since, a.Event.Index)
-	}
+	s.since = max(s.since, s.lastAmended())
 	documents := slices.DeleteFunc(slices.Clone(s.documents()), func(d *provenance.Attestation) bool { return d.Attest.BillLine != 0 })
 	if line, ok := s.item.TakenFrom(); ok {
 		documents = append(documents, line.Filed()...)

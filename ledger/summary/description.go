@@ -51,7 +51,7 @@ func correctionsOf(item *provenance.Item, records []record) (list []Correction) 
 		}
 		var of string
 		if s.ID != item.ID {
-			of = cmp.Or(MaterialOf(s.Matter), "piece")
+			of = cmp.Or(MaterialOf(point{s.Item, s.left}.matter()), "piece")
 		}
 		for _, c := range s.Corrected() {
 			changes := describedTraits(c.Before).changesTo(describedTraits(c.After))

@@ -1,8 +1,12 @@
 package summary
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Former is what the record said of a component until an amendment. It has no total weight and no count.
@@ -13,7 +17,8 @@ type Former struct {
 	OnBill   bool         `json:"on_bill,omitempty"`
 	Unlisted bool         `json:"unlisted,omitempty"`
 	Tariff   Tariff       `json:"tariff,omitzero"`
-	// Dates has the month of the amendment, and the evidence filed since.
+	// Dates has the month of the amendment, and the evidence filed since. After a revision that kept the origin or
+	// was undone, it has all evidence, and the month of the last other amendment.
 	Dates Dates `json:"dates"`
 	// Partly means that the amended goods were since mixed with others.
 	Partly bool `json:"partly,omitempty"`
@@ -21,9 +26,27 @@ type Former struct {
 	Cause Cause `json:"-"`
 }
 
-func (r record) former(c provenance.Component) (list []Former) {
-	for _, old := range c.Former() {
+// former returns the replaced records of a component, whose origin of today is present.
+func (r record) former(c provenance.Component, present Origin) (list []Former) {
+	all := c.Former()
+	var begun uint64 // the last amendment that ended the part's dates
+	for _, old := range all {
+		if !old.KeepsDates() {
+			begun = old.Amendment.Event.RecordedAt
+		}
+	}
+	for _, old := range all {
+		if addsNothing(old) {
+			continue
+		}
 		m, event := old.Matter, old.Amendment.Event
+		month, since, code := MonthOf(event.RecordedAt), event.Index, old.Amendment.Before.HSCode
+		if old.KeepsDates() {
+			month, since = MonthOf(begun), 0
+		}
+		if old.Amendment.IsUndone() {
+			code = old.Amendment.After.HSCode
+		}
 		if old.Item.ID == r.Item.ID {
 			old.Item = r.Item // it may be a view
 		}
@@ -35,15 +58,62 @@ func (r record) former(c provenance.Component) (list []Former) {
 					Source: o.Source, Recorded: o.Recorded, Level: o.Level, Disputed: o.Disputed,
 					Alternatives: o.Alternatives, Earlier: o.Earlier,
 				},
-				Stone:    LargestStone(m, o.Micrograms).coarse(),
+				Stone:    r.formerStone(old, o.Micrograms),
 				OnBill:   old.Line > 0,
 				Unlisted: old.Unlisted,
-				Tariff:   tariffOf(old.Part, old.Amendment.Before.HSCode),
-				Dates:    r.dates(MonthOf(event.RecordedAt), event.Index),
+				Tariff:   tariffOf(old.Part, code),
+				Dates:    r.dates(month, since),
 				Partly:   old.Partly,
 				Cause:    causeOf(event),
 			})
 		}
 	}
+	if r.isRevised() {
+		for i := range list {
+			list[i] = list[i].WithCountries(r.Matter, present)
+		}
+	}
 	return list
+}
+
+// addsNothing reports whether screening judges a replaced part like the part that it became: the part has kept its
+// origin and the size of its stones.
+func addsNothing(old provenance.Former) bool {
+	if !old.KeepsDates() || old.Amendment.IsUndone() {
+		return false
+	}
+	became := editOf(old).became
+	return LargestStone(old.Matter, old.Matter.Mass).coarse() == LargestStone(*became, became.Mass).coarse()
+}
+
+// formerStone returns the size of the largest stone of a replaced component. After a revision, a signed summary has
+// the exact weight only of the reader's own single stone, since other weights could give away the size of a lot.
+func (r record) formerStone(old provenance.Former, micrograms uint64) Size {
+	const point, carat = 2_000, 200_000
+	size := LargestStone(old.Matter, micrograms)
+	isOwn := old.Item.ID == r.Item.ID && !r.Item.IsPortion() && (old.Line > 0 || old.Matter.Form == custodyv1.Form_FORM_SINGLE)
+	if r.cache.limited && old.Amendment.IsRevision() && !isOwn && size.Low > 0 {
+		size.Low = max(1, min(carat, size.Low-size.Low%point))
+		size.High = max(size.High, size.Low+1)
+	}
+	return size.coarse()
+}
+
+// WithCountries returns the replaced record with every country that was ever stated for the part as it is today.
+// Otherwise an owner could first revise a stone to below the size of a ban, and then give it the banned origin.
+func (f Former) WithCountries(part rules.Matter, present Origin) Former {
+	countries := present.Earlier.Countries
+	// The origin of a mount says nothing of a stone that was dropped from its bill, nor the reverse.
+	if isOtherLine := f.OnBill && isMetal(f.Matter) != isMetal(part); !isOtherLine {
+		countries = union(countries, strings.Fields(present.Countries)...)
+		for _, s := range append([]rules.Source{present.Source}, present.Alternatives...) {
+			isKnown := func(other rules.Source) bool { return other.Countries == s.Countries }
+			isForAll := s.Countries != "" && s.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+			if isForAll && !isKnown(f.Origin.Source) && !slices.ContainsFunc(f.Origin.Alternatives, isKnown) {
+				f.Origin.Alternatives = append(slices.Clip(f.Origin.Alternatives), rules.Source{Kind: s.Kind, Countries: s.Countries})
+			}
+		}
+	}
+	f.Origin.Earlier.Countries = union(f.Origin.Earlier.Countries, without(countries, strings.Fields(f.Origin.Countries)...)...)
+	return f
 }

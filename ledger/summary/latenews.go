@@ -270,7 +270,7 @@ func (news *lateNews) addLotFinding(r record, f lotFinding) {
 		{Code: OriginFound, Found: FindingOf(f.Origin)},
 		{Code: TreatmentFound, Found: Finding{Treatments: f.Treatments}},
 	} {
-		c, ok := r.against(c)
+		c, ok := r.despiteRevisions(func(r record) (Concern, bool) { return r.against(c) })
 		if !ok {
 			continue
 		}

@@ -27,7 +27,13 @@ func (a *assessment) addTodaysNews(part int, then *provenance.Item) {
 func (a *assessment) addLaterNews(part int, r record) {
 	for _, s := range r.stages {
 		for _, e := range s.EventsFrom(s.left) {
-			c, ok := r.laterNews(e)
+			if changes := r.laterRevision(e.Amendment()); len(changes) > 0 {
+				a.add(part, Concern{Code: LotAmended, Changes: changes}, e)
+			}
+			if !mayBeNews(e) {
+				continue
+			}
+			c, ok := r.despiteRevisions(func(r record) (Concern, bool) { return r.laterNews(e) })
 			if !ok {
 				continue
 			}
@@ -54,17 +60,23 @@ func (a *assessment) addLotCorrections(part int, r record) {
 			continue
 		}
 		for _, e := range s.Lot.Corrections {
-			c, _ := r.laterNews(e)
-			if _, downgrades := e.Body.(*custodyv1.Downgrade); downgrades { // such stones are split off because they differ
-				c.Scope = Related
-			} else {
-				c.Changes = c.Changes.filter(func(c Change) bool { return c.Field == FieldCountries && r.traits().has(c.Field, c.Was) })
-			}
-			if len(c.Changes) > 0 && !passed[e.Named[0].ID] {
+			c, ok := r.despiteRevisions(func(r record) (Concern, bool) { return r.lotCorrection(e) })
+			if ok && !passed[e.Named[0].ID] {
 				a.add(part, c, e)
 			}
 		}
 	}
+}
+
+// lotCorrection returns what the registrant's correction or downgrade of another item says against a part.
+func (r record) lotCorrection(e *provenance.Event) (Concern, bool) {
+	c, _ := r.laterNews(e)
+	if _, downgrades := e.Body.(*custodyv1.Downgrade); downgrades { // such stones are split off because they differ
+		c.Scope = Related
+	} else {
+		c.Changes = c.Changes.filter(func(c Change) bool { return c.Field == FieldCountries && r.traits().has(c.Field, c.Was) })
+	}
+	return c, len(c.Changes) > 0
 }
 
 // mayBeNews reports whether laterNews can find anything in an event.

@@ -84,6 +84,13 @@ func (s stage) eventMarks(item *provenance.Item, events []*provenance.Event, add
 	place(MarkExportedFrom, item.MadeBy, ever.ExportedFrom...)
 	place(MarkProcessedIn, item.MadeBy, ever.ProcessedIn...)
 	place(MarkCustomsOrigin, item.MadeBy, ever.CustomsOrigin...)
+	for _, a := range (point{item, s.left}).undone() {
+		for kind, country := range []string{a.After.ExportedFrom, a.After.ProcessedIn, a.After.CustomsOrigin} {
+			if country != "" {
+				add(Mark{Kind: MarkKind(kind), Country: country, Item: item, Event: a.Event, onlyAgainst: true})
+			}
+		}
+	}
 	for _, span := range item.Voided {
 		if slices.Contains(events, span.From) {
 			add(Mark{Kind: MarkVoided, Country: span.Custody.Outside.Country, Item: item, Event: span.From})

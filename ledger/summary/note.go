@@ -34,10 +34,10 @@ func (s stage) notes() []Concern {
 	switch made := s.MadeBy.Body.(type) {
 	case *custodyv1.ItemRegister:
 		if s.restated == nil {
-			a.addRegistration(0, s.Item, made, s.MadeBy)
+			a.addRegistration(s.Item, made.Acquisition, made, s.MadeBy)
 		} else {
 			e := s.restated.Event
-			a.addRegistration(0, e.Named[0], e.Body.(*custodyv1.Amend).Goods, e)
+			a.addRegistration(e.Named[0], made.Acquisition, e.Body.(*custodyv1.Amend).Goods, e)
 		}
 	case *custodyv1.Transform:
 		if lost := cutLoss(s.MadeBy, made); lost > cutLossMax {
@@ -80,19 +80,21 @@ func cutLoss(e *provenance.Event, body *custodyv1.Transform) uint64 {
 }
 
 // addRegistration notes mining countries that look like a slip.
-func (a *assessment) addRegistration(part int, item *provenance.Item, body *custodyv1.ItemRegister, stated *provenance.Event) {
+func (a *assessment) addRegistration(
+	item *provenance.Item, acquired custodyv1.Acquisition, body *custodyv1.ItemRegister, stated *provenance.Event,
+) {
 	for _, c := range body.Origin {
 		if !provenance.Cultivated(c.Kind) {
-			a.addUnusualCountries(part, body.Material, c.Metal, c.Countries, stated)
+			a.addUnusualCountries(0, body.Material, c.Metal, c.Countries, stated)
 		}
 	}
 	isIndependent := func(c provenance.Component) bool {
 		return c.Countries != body.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED || provenance.Cultivated(c.Kind)
 	}
 	// The customs origin of rough is its mining country.
-	expected := item.Lot.Registered.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
+	expected := acquired == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
 	if body.CustomsOrigin != "" && !expected && len(item.Origin) > 0 && !slices.ContainsFunc(item.Origin, isIndependent) {
-		a.add(part, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, stated)
+		a.add(0, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, stated)
 	}
 }
 

@@ -30,6 +30,7 @@ type earlierRecord struct {
 type earlierPart struct {
 	material     string
 	isMetal      bool
+	isRevised    bool // it has only what was said after a revision; see unrevised
 	origins      []earlierOrigin
 	predecessors []predecessor
 }
@@ -38,6 +39,7 @@ type earlierOrigin struct {
 	metal       custodyv1.Metal
 	isMain      bool
 	firm, slips provenance.Mentions
+	refinedBy   []string
 }
 
 func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
@@ -48,10 +50,14 @@ func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
 			a.addLaterNews(i+1, r)
 			a.addRefinerRecalls(i+1, r)
 			p := earlierPart{material: MaterialOf(r.Matter), isMetal: isMetal(r.Matter), predecessors: r.late.predecessors}
+			var refiners []string
+			for _, refining := range r.course.refinings {
+				refiners = append(refiners, refining.name)
+			}
 			mistaken := r.mistakenDocuments()
 			for n := range r.Origins {
 				o := r.origin(n, mistaken)
-				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, provenance.MentionsOf(o.Source).Union(o.AlsoNamed()), o.Slips})
+				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, provenance.MentionsOf(o.Source).Union(o.AlsoNamed()), o.Slips, refiners})
 			}
 			earlier.parts = append(earlier.parts, p)
 		}
@@ -69,18 +75,32 @@ func (c Concern) isFinding() bool {
 // inherit adds what passes to a part from its predecessors, and from theirs.
 func (r *record) inherit() {
 	seen := make(map[predecessor]bool, len(r.late.predecessors))
-	material := MaterialOf(r.Matter)
+	// A revision of the part's material ends nothing that the part has inherited.
+	goods := []rules.Matter{r.Matter}
+	if r.isRevised() {
+		for _, e := range r.edits() {
+			goods = append(goods, e.Matter)
+		}
+	}
 	for open := slices.Clone(r.late.predecessors); len(open) > 0; open = open[1:] {
 		p := open[0]
-		if p.Index = 0; seen[p] {
+		item := r.Item.Graph().Item(p.Item)
+		revision := item.NextRevision(p.Index)
+		p.Index = 0
+		if revision != nil {
+			p.Index = revision.Index
+		}
+		if seen[p] {
 			continue
 		}
 		seen[p] = true
-		earlier := r.cache.earlierRecord(r.Item.Graph().Item(p.Item))
+		earlier := r.cache.earlierRecord(item)
+		if revision != nil {
+			earlier = r.cache.revised.get(revisedRecord{item, revision}, r.cache.unrevised)
+		}
 		r.inheritConcerns(p, earlier.concerns, 0)
-		hasSame := slices.ContainsFunc(earlier.parts, func(old earlierPart) bool { return old.material == material })
 		for n, old := range earlier.parts {
-			if old.material != material && (hasSame || old.isMetal != isMetal(r.Matter)) {
+			if !slices.ContainsFunc(goods, func(m rules.Matter) bool { return earlier.passesTo(old, m) }) {
 				continue
 			}
 			r.inheritConcerns(p, earlier.concerns, n+1)
@@ -93,6 +113,14 @@ func (r *record) inherit() {
 			}
 		}
 	}
+}
+
+// passesTo reports whether a part of the record is the earlier record of some goods: it has their material or, if no
+// part has that, both are metal or neither is.
+func (e earlierRecord) passesTo(old earlierPart, goods rules.Matter) bool {
+	material := MaterialOf(goods)
+	isSame := func(p earlierPart) bool { return p.material == material && p.isRevised == old.isRevised }
+	return isSame(old) || old.isMetal == isMetal(goods) && !slices.ContainsFunc(e.parts, isSame)
 }
 
 // inheritConcerns adds the concerns of one earlier part or, for 0, of the earlier item.
@@ -108,7 +136,7 @@ func (r *record) inheritConcerns(p predecessor, concerns Concerns, part int) {
 		}
 		passes := true
 		if c.isFinding() {
-			c, passes = r.against(c)
+			c, passes = r.despiteRevisions(func(r record) (Concern, bool) { return r.against(c) })
 		}
 		if passes && p.sortedAway {
 			c.Rank = Warning

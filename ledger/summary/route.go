@@ -82,11 +82,18 @@ func (r *Route) addPlaces(s stage, item *provenance.Item) {
 	if len(d.Corrections) > 0 {
 		stated = slices.Concat(ever.ProcessedIn, ever.CustomsOrigin, ever.ExportedFrom)
 	}
-	if item == s.Item {
-		for _, a := range s.amendments() {
+	for _, a := range (point{item, s.left}).undone() {
+		undone := []string{a.After.ProcessedIn, a.After.CustomsOrigin, a.After.ExportedFrom}
+		stated = append(stated, without(undone, a.Before.ProcessedIn, a.Before.CustomsOrigin, a.Before.ExportedFrom)...)
+	}
+	for _, a := range (stage{Item: item, left: s.left}).amendments() {
+		if item == s.Item || a.IsRevision() {
 			stated = append(stated, a.Before.ProcessedIn, a.Before.CustomsOrigin, a.Before.ExportedFrom)
 		}
-		if a := s.restated; a != nil && a.Event.Named[0].ID != item.ID {
+	}
+	if item == s.Item {
+		// The places of worked goods do not replace those of what the goods were made of.
+		if a := s.restated; a != nil && a.Event.Named[0].ID != item.ID && a.Event.Named[0].Lot != nil {
 			d.ProcessedIn = cmp.Or(a.After.ProcessedIn, d.ProcessedIn)
 			d.CustomsOrigin = cmp.Or(a.After.CustomsOrigin, d.CustomsOrigin)
 			d.ExportedFrom = cmp.Or(a.After.ExportedFrom, d.ExportedFrom)

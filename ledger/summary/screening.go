@@ -98,7 +98,7 @@ func (r record) screening() Screening {
 			d, _ := p.item.DescribedBefore(p.left)
 			made, _ := p.item.MadeBy.Body.(*custodyv1.Transform)
 			placed := cmp.Or(d.ProcessedIn, d.CustomsOrigin, made.GetCountry()) != ""
-			s.PlacedLoose = s.PlacedLoose || placed && p.item.Matter.Form != custodyv1.Form_FORM_PIECE
+			s.PlacedLoose = s.PlacedLoose || placed && !isPiece(p.matter())
 		}
 		return s
 	})
@@ -117,6 +117,10 @@ func tariffOf(part provenance.Part, code string) Tariff {
 		return Tariff{}
 	}
 	ever := part.Item.Places()
+	for _, a := range part.Item.Undone() {
+		ever.HSCodes = union(ever.HSCodes, a.After.HSCode)
+		ever.Uncoded = ever.Uncoded || a.After.HSCode == ""
+	}
 	if ever.Uncoded {
 		ever.HSCodes = slices.Insert(ever.HSCodes, 0, "")
 	}

@@ -11,7 +11,11 @@ import (
 )
 
 // isSlip reports whether an amendment, correction or downgrade is the registrant's own, from before any sale or document.
+// A revision that was undone is a slip too.
 func (cache *Cache) isSlip(event *provenance.Event) bool {
+	if a := event.Amendment(); a.IsRevision() {
+		return a.IsUndone() || cache.exposures.get(event, exposure) == ""
+	}
 	return len(event.Changes.Items) == 1 && event.Changes.Items[0].Amendable && cache.exposures.get(event, exposure) == ""
 }
 
@@ -68,8 +72,8 @@ func (cache *Cache) onlyRestamps(event *provenance.Event, upgrades Changes) bool
 	return cache.LateNews && !slices.ContainsFunc(upgrades, isOther) && exposureBy(event, claimsMore) == ""
 }
 
-// exposure returns why others may have relied on a lot before its registrant's event on one of its items:
-// AfterSale, AfterDocument or AfterSplit. It returns "" if nobody can have.
+// exposure returns why others may have relied on a lot before an event on one of its items:
+// AfterSale, AfterDocument, AfterSplit or afterWork. It returns "" if nobody can have.
 func exposure(event *provenance.Event) string {
 	return exposureBy(event, func(*provenance.Attestation) bool { return true })
 }
@@ -82,6 +86,9 @@ func exposureBy(event *provenance.Event, counts func(*provenance.Attestation) bo
 	filedBefore := func(d *provenance.Attestation) bool {
 		retracted := isMistakenPaperwork(d) && d.Withdrawn.Index < event.Index
 		return d.Index < event.Index && !d.Unconfirmed && !retracted && counts(d)
+	}
+	if a := event.Amendment(); a.IsRevision() && !isAmendable(event) {
+		return exposureOfItem(a, filedBefore)
 	}
 	seen := map[*provenance.Item]bool{}
 	for open := []*provenance.Item{event.Named[0].Lot.Registered}; len(open) > 0; open = open[1:] {

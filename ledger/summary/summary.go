@@ -196,6 +196,10 @@ func (r record) summarize() Part {
 		Gaps:        r.course.gaps,
 		Screening:   r.screening(),
 	}
+	if r.gainedMatter() {
+		p.Chains = withGaps(p.Chains)
+		p.Screening.Gap = true
+	}
 	if isStone(r.Matter.Material) {
 		p.Grading = GradingWords(r.Part)
 	}
@@ -203,7 +207,7 @@ func (r record) summarize() Part {
 	for i, o := range r.Origins {
 		p.Origins[i] = r.origin(i, mistaken)
 		if len(r.history.Amendments) > 0 {
-			p.Origins[i].Former = r.former(o.Component)
+			p.Origins[i].Former = r.former(o.Component, p.Origins[i])
 		}
 	}
 	listed := make([]*provenance.Attestation, 0, len(r.history.Documents))

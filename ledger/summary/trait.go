@@ -52,12 +52,20 @@ func (t traits) changesTo(after traits) (list Changes) {
 
 func partTraits(r provenance.Record) (list []traits) {
 	if r.Matter.Form != custodyv1.Form_FORM_PIECE {
-		return []traits{traitsOf(r.Matter, r.Description, 0)}
+		return []traits{traitsOfPart(r, 0)}
 	}
-	for n, line := range r.Matter.Bill {
-		list = append(list, traitsOf(line, r.Lines[n], max(r.Matter.Count, 1)))
+	for n := range r.Matter.Bill {
+		list = append(list, traitsOfPart(r, n+1))
 	}
 	return list
+}
+
+// traitsOfPart returns the values of a line, from 1, or for 0 of loose goods.
+func traitsOfPart(r provenance.Record, line int) traits {
+	if line == 0 {
+		return traitsOf(r.Matter, r.Description, 0)
+	}
+	return traitsOf(r.Matter.Bill[line-1], r.Lines[line-1], max(r.Matter.Count, 1))
 }
 
 // traitsOf returns the values of a line of so many equal pieces or, for 0 pieces, of loose goods.

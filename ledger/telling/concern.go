@@ -173,7 +173,7 @@ var wordings = map[summary.Code]wording{
 	}},
 	summary.IssuerRevoked:   {label: "accreditation revoked", text: "the issuer of {document} lost its accreditation for cause"},
 	summary.NumberContested: {label: "number contested", text: "contested: another item has the same report number"},
-	summary.OriginCorrected: {label: "origin corrected", text: "the recorded origin was corrected[ on {day}][: it was {was}][, now {found}]"},
+	summary.OriginCorrected: {label: "origin corrected", text: "the recorded origin was corrected[ on {day}][ in {month}][: it was {was}][, now {found}]"},
 	summary.Downgraded:      {label: "downgraded", text: "downgraded by an owner[: {found}]"},
 	summary.Damaged:         {label: "damaged", text: "reported damaged"},
 	summary.OtherWarning:    {label: "other concern", text: "it has a concern of another kind"},
@@ -191,7 +191,9 @@ var wordings = map[summary.Code]wording{
 		summary.NoRecord:  "not checked: its documents and history[ since {day}]",
 	}},
 
-	summary.Amended:         {label: "amended", text: "the business that recorded it amended the record[ on {day}][: {changes}]"},
+	summary.Amended: {"amended", "the business that recorded it amended the record[ on {day}][: {changes}]", map[string]string{
+		summary.ByOwner: "an owner amended the record[ in {month}][: {changes}]",
+	}},
 	summary.SaleVoided:      {label: "sale voided", text: "a sale or handover was entered by mistake and voided; the seller says that the goods never left"},
 	summary.Sorted:          {label: "sorted", text: "it was sorted out of a lot of several origins, so its origin is the sorter's word"},
 	summary.AnswerWithdrawn: {label: "answer withdrawn", text: "a supplier's answer[ ({found})] was withdrawn as a mistake"},
@@ -243,6 +245,8 @@ func valueOf(c summary.Concern, name string) string {
 		return Finding(c.Was)
 	case name == "day" && c.At != 0:
 		return Day(c.At)
+	case name == "month" && c.RevisedMonth() != 0:
+		return Month(c.RevisedMonth())
 	case name == "count":
 		return strconv.FormatUint(c.Count, 10)
 	case name == "stones" && c.Count > 0:

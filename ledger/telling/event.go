@@ -19,6 +19,9 @@ func Event(e *provenance.Event) string {
 	case *custodyv1.ItemRegister:
 		return "registered: " + vocabulary.Word(body.Acquisition)
 	case *custodyv1.Amend:
+		if e.IsUndo() {
+			return "the last amendment was undone"
+		}
 		if a := e.Amendment(); a != nil {
 			return strings.TrimSuffix("amended: "+strings.Join(Amended(summary.ChangesOf(a)), "; "), ": ")
 		}

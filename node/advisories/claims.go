@@ -32,8 +32,7 @@ func (v *View) claimsOn(about topic) []claim {
 
 // last returns the index of an item's last fate of a kind, or 0. Rulings count only if they are about the claim.
 func (v *View) last(kind fateKind, c claim) (index uint64) {
-	fates := v.statuses.get(c.Goods, func(item ledger.ItemID) []fate { return all[fate](&v.tables, key(keyStatus, item[:]), 0) })
-	for _, f := range fates {
+	for _, f := range v.fatesOf(c.Goods) {
 		if f.Kind == kind && (kind != struck && kind != cleared || store.SameNumber(f.Number, c.Number)) {
 			index = f.Index
 		}
@@ -41,9 +40,19 @@ func (v *View) last(kind fateKind, c claim) (index uint64) {
 	return index
 }
 
-// stands reports whether a claim counts. Neither a correction nor voiding the item ends one.
+func (v *View) fatesOf(item ledger.ItemID) []fate {
+	return v.statuses.get(item, func(item ledger.ItemID) []fate { return all[fate](&v.tables, key(keyStatus, item[:]), 0) })
+}
+
+// stands reports whether a claim counts. Neither a correction nor voiding the item ends one, but an undo does.
 func (v *View) stands(c claim) bool {
-	return !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
+	isUndone := slices.ContainsFunc(v.fatesOf(c.Goods), func(f fate) bool { return f.Kind == undone && f.Index == c.Index })
+	return !isUndone && !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
+}
+
+// isRevised reports whether a revision made the claim.
+func (v *View) isRevised(c claim) bool {
+	return slices.ContainsFunc(v.revisionsOf(c.Goods), func(r revision) bool { return r.Index == c.Index && r.Kind != 0 })
 }
 
 // sameNumber also compares reports that their laboratories filed, which name no issuer.
@@ -89,6 +98,9 @@ func (v *View) claimNews(c claim) (found []news) {
 		}
 		if kin[other.Goods] || !repeats(other, c) || other.Index > since && other.Party != c.Party || !v.stands(other) {
 			continue
+		}
+		if other.Index > since && v.isRevised(other) && v.tradedIn(c, other.Goods) {
+			continue // a seller's revision does not reach an earlier trade-in
 		}
 		if len(issuers) > 0 && !v.replaces(c, other) && !shareParty(issuers, v.confirmers(other)) {
 			continue

@@ -78,12 +78,7 @@ func (v *View) standingInLot(head ledger.ItemID, f lotFiling, isFinding bool) (e
 		return 0, false
 	}
 	if !f.IsDocument {
-		revisions := v.revisionsOf(f.Item)
-		at := sort.Search(len(revisions), func(i int) bool { return revisions[i].Index > f.Index })
-		if at < len(revisions) && revisions[at].Removed == 0 { // goods that lost a line cannot be amended
-			ended = revisions[at].Index
-		}
-		return ended, true
+		return v.restatedAfter(f), true
 	}
 	d := v.reviewed(f.Index)
 	confirmed := d
@@ -107,6 +102,18 @@ func (v *View) standingInLot(head ledger.ItemID, f lotFiling, isFinding bool) (e
 		return d.withdrawal.Index, true
 	}
 	return 0, true
+}
+
+// restatedAfter returns the entry that took back what an amendment or a correction stated of a lot, or 0.
+func (v *View) restatedAfter(f lotFiling) uint64 {
+	revisions := v.revisionsOf(f.Item)
+	later := revisions[sort.Search(len(revisions), func(i int) bool { return revisions[i].Index > f.Index }):]
+	for _, r := range withoutUndone(later) { // this keeps the undo of the filing itself
+		if isPlain := r.Kind == 0 && r.Removed == 0; isPlain || r.OfLot {
+			return r.Index
+		}
+	}
+	return 0
 }
 
 // traded reports whether a member of a lot had changed owners before an entry: itself, in a piece, or before it was parted.

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // lineSet is a set of bill lines, which count from 1.
@@ -52,19 +53,81 @@ type revision struct {
 	Kept    lineSet // lines that are as before
 	Changed lineSet // earlier lines that were changed or dropped
 	Heirs   lineSet // lines that inherit from Changed
+
+	// Only the amendments of rules version 5 have the fields below. Their Kept has the earlier lines that keep their origin.
+	Kind    custodyv1.RevisionKind
+	Dropped []uint32 // ascending
+	Lines   uint32   // of the earlier bill
+	OfLot   bool     // the lot's maker made it on goods that never had another owner
+	Stated  uint64   // the entry that stated the bill before it
 }
 
 func (r *revision) fields(c *codec) {
 	numbers(c, &r.Index)
 	numbers(c, &r.Removed)
 	c.fixed(r.Kept[:], r.Changed[:], r.Heirs[:])
+	// Other records end here, as released nodes wrote them.
+	if c.reading && len(c.b) == 0 || !c.reading && r.Kind == 0 {
+		return
+	}
+	numbers(c, &r.Kind)
+	list(c, &r.Dropped, func(line *uint32) { numbers(c, line) })
+	numbers(c, &r.Lines)
+	c.flags(&r.OfLot)
+	numbers(c, &r.Stated)
+}
+
+func (r revision) isUndo() bool { return r.Kind == custodyv1.RevisionKind_REVISION_KIND_UNDO }
+
+// oldNumber returns the number that a line would have if the revision had taken no line off the bill.
+func (r revision) oldNumber(line uint32) uint32 {
+	if r.Removed != 0 && line >= r.Removed {
+		return line + 1
+	}
+	for _, dropped := range r.Dropped {
+		if line >= dropped {
+			line++
+		}
+	}
+	return line
+}
+
+// after returns the lines that some lines became by a restatement, with all lines that it added.
+func (r revision) after(lines lineSet) (later lineSet) {
+	for line := uint32(1); line <= ledger.BillLinesMax; line++ {
+		if old := r.oldNumber(line); old > r.Lines || lines.has(old) {
+			later = later.union(oneLine(line))
+		}
+	}
+	return later
+}
+
+// withoutUndone returns revisions without the undos, and without the restatements that those took back.
+func withoutUndone(revisions []revision) (standing []revision) {
+	for _, r := range revisions {
+		if r.isUndo() && len(standing) > 0 {
+			standing = standing[:len(standing)-1]
+		} else {
+			standing = append(standing, r)
+		}
+	}
+	return standing
 }
 
 // before returns the earlier lines that some lines come from.
 func (r revision) before(lines lineSet) (earlier lineSet) {
 	if r.Removed == 0 {
+		renumbered := lines
+		if len(r.Dropped) > 0 {
+			renumbered = lineSet{}
+			for line := uint32(1); r.oldNumber(line) <= r.Lines; line++ {
+				if lines.has(line) {
+					renumbered = renumbered.union(oneLine(r.oldNumber(line)))
+				}
+			}
+		}
 		for i := range earlier {
-			earlier[i] = lines[i] & r.Kept[i]
+			earlier[i] = renumbered[i] & r.Kept[i]
 		}
 		if lines.overlaps(r.Heirs) {
 			earlier = earlier.union(r.Changed)
@@ -82,7 +145,7 @@ func (r revision) before(lines lineSet) (earlier lineSet) {
 // rewinder follows lines of an item back through its revisions.
 type rewinder struct {
 	lines     lineSet
-	revisions []revision // not yet undone
+	revisions []revision // not yet passed
 }
 
 // rewind begins at lines as they were numbered after an entry.
@@ -98,7 +161,7 @@ func (v *View) revisionsOf(item ledger.ItemID) []revision {
 	})
 }
 
-// revisedAfter reports whether a revision after an entry is still to be undone.
+// revisedAfter reports whether a revision after an entry is still to be passed.
 func (r *rewinder) revisedAfter(index uint64) bool {
 	return len(r.revisions) > 0 && r.revisions[len(r.revisions)-1].Index > index
 }
@@ -107,6 +170,13 @@ func (r *rewinder) revisedAfter(index uint64) bool {
 func (r *rewinder) to(index uint64) lineSet {
 	for r.revisedAfter(index) {
 		last := len(r.revisions) - 1
+		if r.revisions[last].isUndo() && last > 0 { // it cancels the restatement before it
+			if undone := r.revisions[last-1]; undone.Index <= index {
+				return undone.after(r.lines)
+			}
+			r.revisions = r.revisions[:last-1]
+			continue
+		}
 		r.lines = r.revisions[last].before(r.lines)
 		r.revisions = r.revisions[:last]
 	}

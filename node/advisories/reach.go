@@ -18,6 +18,9 @@ func (s *step) noteReach() {
 	case *custodyv1.AccreditRevoke:
 		decides = body.ForCause
 	case *custodyv1.Amend, *custodyv1.Correct, *custodyv1.Downgrade:
+		if revisionOf(s.Event) != nil {
+			return // see revise
+		}
 		lot := s.lotOf(s.Changes.Items[0].ID)
 		s.fail(s.Set(key(keyCorrection, lot[:], s.Index), nil))
 	}

@@ -192,6 +192,7 @@ const (
 	voided
 	struck  // a ruling: the number is not the item's
 	cleared // a ruling: it is
+	undone  // its Index is that of the restatement
 )
 
 // fate is something that later befell a document or an item.

@@ -17,6 +17,10 @@ func (s *statement) fields(c *codec) { numbers(c, &s.Index) }
 
 // amend records the new producers, and which lines inherit from which.
 func (s *step) amend(body *custodyv1.Amend) {
+	if body.Revision != nil {
+		s.revise(body.Revision)
+		return
+	}
 	item := s.Event.Items[0].Item
 	before, _ := s.Before.Matter(item)
 	after := s.matter(item)
@@ -37,6 +41,9 @@ func (s *step) amend(body *custodyv1.Amend) {
 			r.Heirs = r.Heirs.union(line)
 		}
 	}
+	if len(before.Bill) == 0 && s.Changes.Items[0].Revisions != nil {
+		r.Changed = allLines // as in restatement
+	}
 	if r.Heirs == (lineSet{}) {
 		r.Heirs = allLines
 	}
@@ -47,10 +54,7 @@ func (s *step) amend(body *custodyv1.Amend) {
 
 // statedBill returns the bill of amendable goods as it was last stated. Unlike the state, it has descriptions.
 func (s *step) statedBill(item ledger.ItemID) []*custodyv1.BillLine {
-	lot, _ := s.Before.Item(s.birth(item).Parcel)
-	last := statement{lot.Registered}
-	s.get(key(keyStatement, item[:]), &last)
-	event, err := s.Earlier(last.Index)
+	event, err := s.Earlier(s.lastStated(item))
 	if err != nil {
 		s.fail(err)
 		return nil
@@ -60,6 +64,14 @@ func (s *step) statedBill(item ledger.ItemID) []*custodyv1.BillLine {
 	}
 	registration, _ := event.Body.(*custodyv1.ItemRegister)
 	return registration.GetBill()
+}
+
+// lastStated returns the entry that last stated the bill of amendable goods.
+func (s *step) lastStated(item ledger.ItemID) uint64 {
+	lot, _ := s.Before.Item(s.birth(item).Parcel)
+	last := statement{lot.Registered}
+	s.get(key(keyStatement, item[:]), &last)
+	return last.Index
 }
 
 // inheritStatement passes the amendment of a lot on to the outputs of its split.

@@ -193,6 +193,9 @@ func numberTopic(id rules.OutsideID) topic { return topicOf("number", []byte(sto
 
 // claimNumbers records the outside ids that the event gives to items.
 func (s *step) claimNumbers() {
+	if revisionOf(s.Event).GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO {
+		return // the restored claims never ended
+	}
 	for _, c := range s.Changes.Claims {
 		if c.Stands {
 			claim := s.newClaim(c.Item, s.matter(c.Item))

@@ -32,20 +32,9 @@ func (s *step) lineInLot(piece ledger.ItemID, line uint32) (_ uint32, ok bool) {
 	if line == 0 {
 		return 0, true
 	}
-	for _, r := range slices.Backward(s.removals(piece)) {
-		if line >= r.Removed {
-			line++
-		}
-	}
+	line = s.linesInLot(piece, s.Index).of(line)
 	var added statement
 	return line, !s.get(lateKey(lateAdded, piece[:]), &added) || uint64(line) < added.Index
-}
-
-// removals returns those of whole lines of a piece before the event.
-func (s *step) removals(piece ledger.ItemID) []revision {
-	return slices.DeleteFunc(all[revision](&s.tables, key(keyRevision, piece[:]), 0), func(r revision) bool {
-		return r.Removed == 0 || r.Index == s.Index
-	})
 }
 
 // noteTrade records that an item changes owners, or is sold as a part of another.
@@ -183,7 +172,7 @@ func (s *step) speaksOfLot(d *document, goods []rules.Matter) bool {
 	if d.Line == 0 {
 		return len(goods[0].Children) == 0 && s.raw(lateKey(lateAdded, piece[:])) == nil
 	}
-	return d.Counts || len(s.removals(piece)) == 0
+	return d.Counts || len(s.linesInLot(piece, s.Index)) == 0
 }
 
 // namedIn returns the countries and names of a document, with those of its past.
@@ -228,7 +217,7 @@ func foundIn(body *custodyv1.Attest, goods []rules.Matter, findings []finding) (
 
 // restate records the countries and names that a member of a lot has after an amendment or a correction by the maker.
 // Each amendment ends what the one before stated, so unchanged parts count too.
-func (s *step) restate(m lotMember) {
+func (s *step) restate(m lotMember, lines renumbering) {
 	whole := s.matter(m.item)
 	var all provenance.Mentions
 	for line, part := range append([]rules.Matter{whole}, whole.Bill...) {
@@ -239,7 +228,7 @@ func (s *step) restate(m lotMember) {
 			}
 		}
 		if named := provenance.MentionsOf(sources...); !isEmpty(named) {
-			s.state(m, part, uint32(line), lotStatement{Named: named})
+			s.state(m, part, lines.of(uint32(line)), lotStatement{Named: named})
 			all = all.Union(named)
 		}
 	}
@@ -252,7 +241,9 @@ func (s *step) restate(m lotMember) {
 func (s *step) noteLateNews() {
 	switch body := s.Event.Body.(type) {
 	case *custodyv1.Amend:
-		s.noteCorrection(true)
+		if body.Revision == nil {
+			s.noteCorrection(true)
+		}
 	case *custodyv1.Downgrade:
 		s.noteCorrection(false)
 	case *custodyv1.Correct:
@@ -294,7 +285,7 @@ func (s *step) noteCorrection(restates bool) {
 		}
 		if !whole && s.Event.Party == m.maker {
 			if s.announce(m.Lot, 0); restates {
-				s.restate(m)
+				s.restate(m, s.linesInLot(m.item, s.Index))
 			}
 		}
 	}

@@ -1,0 +1,181 @@
+package summary
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+)
+
+// This file keeps a revision from ending the warnings that other goods raise, and from reaching goods that it is not
+// about (SPEC.md, section 22.11).
+
+// despiteRevisions returns what some news says against the part or else against a record that a revision of the part
+// replaced. So a revision ends a warning only by adopting what the warning says.
+func (r record) despiteRevisions(news func(record) (Concern, bool)) (Concern, bool) {
+	if c, ok := news(r); ok || !r.isRevised() {
+		return c, ok
+	}
+	edits := r.edits()
+	for n, e := range edits {
+		earlier := r
+		earlier.Matter = e.Matter
+		c, ok := news(earlier)
+		if !ok || !e.Amendment.IsRevision() {
+			continue
+		}
+		c.Changes = c.Changes.filter(func(change Change) bool {
+			adopts := func(later edit) bool { return later.after.adopts(change) }
+			return !r.traits().adopts(change) && !slices.ContainsFunc(edits[n:], adopts)
+		})
+		isOtherMaterial := MaterialOf(e.Matter) != MaterialOf(r.Matter)
+		if len(c.Changes) > 0 || c.Code == TreatmentFound && isOtherMaterial {
+			return c, true
+		}
+	}
+	return Concern{}, false
+}
+
+// adopts reports whether a part has the new value of a change.
+func (t traits) adopts(c Change) bool {
+	if c.Field == FieldTreatments {
+		return len(without(strings.Fields(c.Now), strings.Fields(t.get(c.Field))...)) == 0
+	}
+	return t != nil && t.has(c.Field, c.Now)
+}
+
+// evaded returns the changes of a lot's amendment that were stale until a later owner's revision of the part, which
+// did not adopt them.
+func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, changes Changes) (stale Changes) {
+	for _, stage := range r.stages {
+		for _, revision := range stage.amendments() {
+			if !revision.IsRevision() || revision.SpeaksOfLot() || revision.Event.Index < amendment.Event.Index {
+				continue
+			}
+			for _, part := range partTraits(revision.Before) {
+				stale = append(stale, staleChanges(changes, amendment, s.Lot, revision.Before, part, isPiece(revision.Before.Matter))...)
+			}
+			made := a.cache.changes.get(revision, ChangesOf)
+			stale = stale.filter(func(c Change) bool {
+				return !slices.ContainsFunc(made, func(own Change) bool { return own.Field == c.Field && own.Now == c.Now })
+			})
+		}
+	}
+	return stale
+}
+
+// laterRevision returns what a revision of the part's own item says against a view that does not show the revision.
+// Like a later correction or downgrade, it tells only of the nature, treatments and countries, and of lower fineness.
+func (r record) laterRevision(revision *provenance.Amendment) Changes {
+	if !revision.IsRevision() || revision.IsUndone() || revision.SpeaksOfLot() {
+		return nil
+	}
+	if revision.Event.Named[0].ID != r.Item.ID || r.Item.IsPortion() || slices.Contains(r.Item.Amendments, revision) {
+		return nil
+	}
+	present := r.traits()
+	return r.cache.changes.get(revision, ChangesOf).filter(func(c Change) bool {
+		isNews := slices.Contains([]Field{FieldMaterial, FieldNature, FieldTreatments, FieldCountries, FieldFineness}, c.Field)
+		wasStated := c.Was != "" || c.Field == FieldTreatments
+		return isNews && wasStated && !c.Upgrade && present.has(FieldMaterial, c.Of) && present.has(c.Field, c.Was)
+	})
+}
+
+// matter returns the item's matter of today, or that before its first revision after the part's matter left it.
+func (p point) matter() rules.Matter {
+	if p.left != p.item.End() {
+		if later := p.item.AmendedAfter(p.left); later.IsRevision() {
+			return later.Before.Matter
+		}
+	}
+	return p.item.Matter
+}
+
+// undone returns the item's undone revisions from before the matter left it.
+func (p point) undone() []*provenance.Amendment {
+	all := p.item.Undone()
+	if p.left == p.item.End() {
+		return all
+	}
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].Event.Index > p.left })]
+}
+
+// revisedRecord is an earlier record, with its first revision after a later record was tied to it.
+type revisedRecord struct {
+	item     *provenance.Item
+	revision *provenance.Event
+}
+
+// unrevised returns an earlier record from before a revision, with what documents have said of the goods since.
+// A seller can revise goods that somebody else has registered as a trade-in, and has no say in that record.
+func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
+	view := key.item.BeforeRevision(key.revision)
+	then, today := cache.earlierRecord(view), cache.earlierRecord(key.item)
+	all := earlierRecord{parts: slices.Clone(then.parts)}
+
+	// Today's parts add only the names that later documents state.
+	for n, r := range cache.readOwn(key.item) {
+		var stated provenance.Mentions
+		for _, d := range r.history.Documents {
+			if d.Index > key.revision.Index {
+				stated = provenance.UnionOf(stated, d.Mentions(), provenance.MentionsOf(provenance.Stated(d.Attest)))
+			}
+		}
+		part := earlierPart{material: today.parts[n].material, isMetal: today.parts[n].isMetal, isRevised: true}
+		for _, o := range today.parts[n].origins {
+			part.origins = append(part.origins, earlierOrigin{metal: o.metal, isMain: o.isMain, firm: o.firm.Without(o.firm.Without(stated))})
+		}
+		all.parts = append(all.parts, part)
+	}
+
+	// Both have today's stops, of which some may rest on a name or a number that only a revision gave.
+	numbered := assessment{item: view, records: cache.readOwn(view)}
+	passes := func(c Concern) bool {
+		switch {
+		case c.Past || c.Via != "":
+			return true
+		case c.Code == Recalled && c.Detail != "item" && c.Detail != "document":
+			return all.names(c.Detail)
+		case c.Code == StolenNumber:
+			return !isNewNumber(key, c.Detail) || numbered.hasNumber(c.Detail)
+		}
+		return true
+	}
+	all.concerns = then.concerns.Filter(passes)
+	for _, c := range today.concerns.Filter(passes) {
+		if slices.ContainsFunc(then.concerns, func(known Concern) bool { return known.covers(c) }) {
+			continue
+		}
+		if c.Part > 0 {
+			c.Part += len(then.parts)
+		}
+		all.concerns = append(all.concerns, c)
+	}
+	return all
+}
+
+// names reports whether a record has a producer or a refiner under any spelling.
+func (e earlierRecord) names(producer string) bool {
+	wanted := advisory.ProducerKeys(producer)
+	for _, part := range e.parts {
+		for _, o := range part.origins {
+			for _, name := range slices.Concat(o.firm.Producers, o.firm.Refiners, o.slips.Producers, o.slips.Refiners, o.refinedBy) {
+				if keys := advisory.ProducerKeys(name); keys[0] == wanted[0] || keys[1] == wanted[1] {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// isNewNumber reports whether the revision of a record, or a later one, gives the number in an advisory's detail.
+func isNewNumber(key revisedRecord, detail string) bool {
+	isMeant := func(id provenance.OutsideID) bool { return strings.TrimSpace(id.Issuer+" "+id.Number) == detail }
+	return slices.ContainsFunc(key.item.EventsFrom(key.revision.Index), func(e *provenance.Event) bool {
+		return e.Amendment() != nil && slices.ContainsFunc(e.Amendment().After.OutsideIDs, isMeant)
+	})
+}

@@ -1,0 +1,343 @@
+package summaries
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	grown = custodyv1.Nature_NATURE_LAB_GROWN
+	point = pt.Carat / 100
+)
+
+func newRevisionWorld(t testing.TB) *lateWorld {
+	w := newLateWorld(t)
+	w.ActivateVersion5()
+	return w
+}
+
+// bought has the seller register goods and sell them to the buyer.
+func (w *lateWorld) bought(goods *custodyv1.ItemRegister) ledger.ItemID {
+	id := w.Make(w.seller, goods)[0]
+	w.Pass(id, w.seller, w.buyer, sale)
+	return id
+}
+
+func (w *lateWorld) revise(by *pt.Party, id ledger.ItemID, goods *custodyv1.ItemRegister, dropped ...uint32) {
+	w.Helper()
+	w.Do(by, w.Revision(id, goods, dropped...))
+}
+
+// set makes a piece of an item and some lines.
+func (w *lateWorld) set(by *pt.Party, id ledger.ItemID, lines ...*custodyv1.BillLine) ledger.ItemID {
+	body := w.Change(custodyv1.Process_PROCESS_ASSEMBLE, []ledger.ItemID{id}, &custodyv1.Output{Form: custodyv1.Form_FORM_PIECE})
+	body.Additions = lines
+	return w.Make(by, body)[0]
+}
+
+// latest returns a node's summary of version 2, which must be that of the whole log.
+func (w *lateWorld) latest(subject signed.Subject) (s *summary.Summary) {
+	w.Helper()
+	w.read(func(source Source, whole *provenance.Graph) {
+		_, s, _ = bothVersions(w.TB.(*testing.T), source, whole, subject)
+	})
+	return s
+}
+
+func (w *lateWorld) today(id ledger.ItemID) *summary.Summary { return w.latest(w.now(id)) }
+
+func (w *lateWorld) equal(what string, got, want any) {
+	w.Helper()
+	if text(got) != text(want) {
+		w.Errorf("%s:\n got %s\nwant %s", what, text(got), text(want))
+	}
+}
+
+func minedStone(micrograms uint64, country string) *custodyv1.ItemRegister {
+	return pt.Diamond(natural, pt.Mined(micrograms, country))
+}
+
+func grownStone(micrograms uint64) *custodyv1.ItemRegister {
+	return pt.Diamond(grown, pt.Unknown(micrograms))
+}
+
+func goldLine(micrograms uint64, fineness uint32, origin ...*custodyv1.OriginComponent) *custodyv1.BillLine {
+	line := pt.GoldLine(micrograms, origin...)
+	line.FinenessPermyriad = fineness
+	return line
+}
+
+func withReport(goods *custodyv1.ItemRegister, number string) *custodyv1.ItemRegister {
+	goods.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "GIA", Number: number}}
+	return goods
+}
+
+// withoutScreening returns a summary without what only screening reads.
+func withoutScreening(s *summary.Summary) *summary.Summary {
+	rest := *s
+	rest.Parts = slices.Clone(s.Parts)
+	for i := range rest.Parts {
+		p := &rest.Parts[i]
+		p.Screening = summary.Screening{Dates: p.Screening.Dates, Gap: p.Screening.Gap}
+		p.Route.Replaced = nil
+		p.Origins = slices.Clone(p.Origins)
+		for n := range p.Origins {
+			o := &p.Origins[n]
+			o.Earlier, o.Slips, o.Former, o.Alternatives = o.AlsoNamed(), provenance.Mentions{}, nil, nil
+		}
+	}
+	return &rest
+}
+
+var russianHalfCarat = screen.Rule{MinedIn: []string{"RU"}, SizeFrom: 50 * point}
+
+// revisionCases check SPEC.md, sections 19.12 and 22.11. They are also the source of the vectors of revisions.
+var revisionCases = []struct {
+	name string
+	play func(w *lateWorld)
+}{
+	{"0.60 ct to 0.49 ct and then Russia", func(w *lateWorld) {
+		stone := w.bought(minedStone(60*point, "BW"))
+		w.revise(w.buyer, stone, minedStone(49*point, "BW"))
+		w.wantVerdict(w.summarize(w.now(stone)), russianHalfCarat, screen.Clear)
+		w.revise(w.buyer, stone, minedStone(49*point, "RU"))
+		w.wantVerdict(w.summarize(w.now(stone)), russianHalfCarat, screen.Flagged)
+		g := w.Graph()
+		w.equal("verdict on the entries", screenerOf(russianHalfCarat).Item(g, g.Item(stone), 0).Verdict, screen.Flagged)
+	}},
+	{"0.60 ct to 0.49 ct and then a late answer of Russia", func(w *lateWorld) {
+		stone := w.bought(pt.Diamond(natural, pt.Unknown(60*point)))
+		w.revise(w.buyer, stone, pt.Diamond(natural, pt.Unknown(49*point)))
+		w.answer(w.seller, stone, "RU")
+		w.equal("verdict", screenerOf(russianHalfCarat).Summary(stone, w.today(stone), w.Now, 0).Verdict, screen.Flagged)
+	}},
+	{"rough to polished across a border", func(w *lateWorld) {
+		lots := []ledger.ItemID{w.parcel("BW"), w.parcel("BW")}
+		merged := w.Make(w.seller, w.Change(custodyv1.Process_PROCESS_MERGE, lots, pt.RoughOutput(100*pt.Carat)))[0]
+		polished := pt.Rough(pt.Mined(100*pt.Carat, "BW"))
+		polished.Stage = custodyv1.Stage_STAGE_POLISHED
+		w.revise(w.seller, merged, polished)
+		w.Do(w.seller, &custodyv1.BorderCross{Item: w.Ref(merged), From: "BE", To: "US"})
+		w.revise(w.seller, merged, pt.Rough(pt.Mined(100*pt.Carat, "BW")))
+		atBorder := w.today(merged).Concerns.Adverse().Filter(func(c summary.Concern) bool { return c.Ground == summary.AtBorder })
+		w.equal("warnings of the crossing", len(atBorder), 2)
+	}},
+	{"grown to unknown to natural", func(w *lateWorld) {
+		ring := w.Make(w.seller, pt.Piece(pt.DiamondLine(pt.Carat, grown)))[0]
+		w.revise(w.seller, ring, pt.Piece(pt.DiamondLine(pt.Carat, 0)))
+		w.Pass(ring, w.seller, w.buyer, sale)
+		w.revise(w.buyer, ring, pt.Piece(pt.DiamondLine(pt.Carat, natural)))
+		s := w.today(ring)
+		w.want(s, "warning upgraded", "note amended", "note amended")
+		w.equal("earlier nature", s.Concerns[0].Changes[0].Was, "lab-grown")
+	}},
+	{"grown to unknown, and natural is filled in", func(w *lateWorld) {
+		ring := w.bought(pt.Piece(pt.DiamondLine(pt.Carat, grown)))
+		w.revise(w.buyer, ring, pt.Piece(pt.DiamondLine(pt.Carat, 0)))
+		w.Do(w.buyer, &custodyv1.Specify{Item: w.Ref(ring), Lines: []*custodyv1.LineDetails{{Line: 1, Nature: natural}}})
+		w.want(w.today(ring), "warning upgraded", "note amended")
+	}},
+	{"a dropped line with a recall", func(w *lateWorld) {
+		recalled := pt.MinedLine(pt.Carat, "RU")
+		recalled.Origin[0].Producer = "Dropped Mining"
+		ring := w.bought(pt.Piece(recalled, pt.MinedLine(2*pt.Carat, "BW"), pt.GoldLine(pt.Gram)))
+		w.revise(w.buyer, ring, pt.Piece(pt.MinedLine(2*pt.Carat, "BW"), pt.GoldLine(pt.Gram)), 1)
+		w.Recall(&custodyv1.Recall{Producer: "Dropped Mining"})
+		s := w.today(ring)
+		w.want(s, "stop recalled", "note amended")
+		w.equal("changes", s.Concerns[1].Changes, summary.Changes{{Of: "diamond", Field: summary.FieldMaterial, Was: "diamond"}})
+		stone := w.Make(w.buyer, w.Removal(ring, 1, true))[0]
+		w.want(w.today(stone), "stop recalled", "note amended")
+	}},
+	{"the last line is dropped, and only a set stone remains", func(w *lateWorld) {
+		recalled := pt.MinedLine(pt.Carat, "RU")
+		recalled.Origin[0].Producer = "Last Mining"
+		ring := w.Make(w.seller, pt.Piece(recalled))[0]
+		w.rework([]ledger.ItemID{ring, w.stone(w.seller, "CA", "")})
+		w.Recall(&custodyv1.Recall{Producer: "Last Mining"})
+		w.revise(w.seller, ring, pt.Piece(), 1)
+		w.revise(w.seller, ring, pt.Piece())
+		w.equal("rank", w.today(ring).Concerns.Rank(), summary.Stop)
+		w.wantVerdict(w.summarize(w.now(ring)), russianHalfCarat, screen.Flagged)
+	}},
+	{"a buyer warns no other goods of the lot", func(w *lateWorld) {
+		lot, part := w.sold("BW")
+		_, sibling := w.sellPart(lot, w.shop, 10*pt.Carat)
+		w.Pass(lot, w.seller, w.rival, sale)
+		before := w.today(sibling)
+		w.revise(w.buyer, part, pt.Rough(pt.Mined(10*pt.Carat, "RU")))
+		w.revise(w.rival, lot, pt.Piece(pt.MinedLine(pt.Carat, "RU")))
+		w.equal("sibling", w.today(sibling), before)
+		w.want(w.today(part), "warning origin-corrected", "note amended")
+	}},
+	{"the registrant warns them until they adopt the change", func(w *lateWorld) {
+		lot, part := w.sold("BW")
+		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "RU")))
+		w.want(w.today(part), "warning lot-amended")
+		w.Do(w.seller, w.Undo(lot))
+		w.want(w.today(part))
+		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "RU")))
+		w.revise(w.buyer, part, pt.Rough(pt.Unknown(10*pt.Carat)))
+		w.want(w.today(part), "warning lot-amended", "note amended")
+		w.revise(w.buyer, part, pt.Rough(pt.Mined(10*pt.Carat, "RU")))
+		w.want(w.today(part), "warning origin-corrected", "note amended", "note amended")
+	}},
+	{"a seller's revision reaches only later trade-ins", func(w *lateWorld) {
+		sold := w.stone(w.seller, "BW", "")
+		w.Do(w.seller, w.Sale(sold, "US"))
+		early := w.stone(w.shop, "CA", "", sold)
+		before := w.today(early)
+		goods := minedStone(2*pt.Carat, "RU")
+		goods.Origin[0].Producer = "Spite Mining"
+		w.revise(w.seller, sold, goods)
+		w.Recall(&custodyv1.Recall{Producer: "Spite Mining"})
+		w.equal("earlier trade-in", w.today(early), before)
+		w.want(w.today(w.stone(w.rival, "CA", "", sold)), "stop recalled")
+		w.Do(w.lab, pt.Screening(sold, "S1", 1))
+		w.want(w.today(early), "warning nature-found")
+	}},
+	{"a printed link shows the seller's revision", func(w *lateWorld) {
+		stone := w.bought(minedStone(pt.Carat, "BW"))
+		ring := w.set(w.buyer, stone, pt.GoldLine(4*pt.Gram))
+		printed := w.now(ring)
+		w.Do(w.buyer, w.Sale(ring, "US"))
+		w.revise(w.buyer, ring, pt.Piece(goldLine(4*pt.Gram, 5850)))
+		w.revise(w.buyer, stone, grownStone(90*point))
+		link, today := w.latest(printed), w.today(ring)
+		w.want(today, "warning downgraded", "note amended", "note amended")
+		w.equal("concerns", link.Concerns, today.Concerns)
+		w.equal("weight", link.Matter.Mass, 4*pt.Gram+90*point)
+		w.equal("gold", link.Parts[0].Matter, today.Parts[0].Matter)
+		w.equal("month", today.Concerns[1].RevisedMonth(), summary.MonthOf(w.Now))
+		w.equal("day", today.Concerns[1].At, 0)
+	}},
+	{"a link of an earlier owner only warns", func(w *lateWorld) {
+		stone := w.stone(w.seller, "BW", "")
+		printed := w.now(stone)
+		w.Pass(stone, w.seller, w.buyer, sale)
+		w.revise(w.buyer, stone, grownStone(pt.Carat))
+		w.want(w.latest(printed), "warning lot-amended")
+		w.equal("weight", w.latest(printed).Matter.Mass, 2*pt.Carat)
+	}},
+	{"an undo restores all but screening", func(w *lateWorld) {
+		w.stone(w.rival, "CA", "7770002")
+		stone := w.bought(withReport(minedStone(pt.Carat, "BW"), "7770001"))
+		w.report(w.buyer, stone, "7770001")
+		w.Do(w.buyer, w.ProducerRecord(stone, 0, "BW"))
+		w.locate(w.buyer, stone, "BE")
+		ring := w.set(w.buyer, stone, pt.GoldLine(4*pt.Gram))
+		before := w.today(ring)
+		typo := withReport(minedStone(10*pt.Carat, "RU"), "7770002")
+		typo.ExportedFrom = "AE"
+		w.revise(w.buyer, stone, typo)
+		w.want(w.today(ring), "warning document-reused", "warning origin-corrected", "warning upgraded", "note amended")
+		between := w.now(ring)
+		w.Do(w.buyer, w.Undo(stone))
+		after := w.today(ring)
+		w.equal("summary", withoutScreening(after), withoutScreening(before))
+		w.equal("link from in between", w.latest(between), after)
+		w.equal("place", after.Parts[1].Screening.ExportedFrom, summary.Place{Countries: []string{"AE"}})
+		w.wantVerdict(w.summarize(w.now(ring)), russianHalfCarat, screen.Flagged)
+	}},
+	{"a lower weight keeps only the origin, and a higher one nothing", func(w *lateWorld) {
+		goods := minedStone(pt.Carat, "BW")
+		goods.Acquisition = custodyv1.Acquisition_ACQUISITION_PRODUCED
+		stone := w.bought(goods)
+		w.Do(w.buyer, w.ProducerRecord(stone, 0, "BW"))
+		w.report(w.buyer, stone, "7770003")
+		evidence := func() []any {
+			p := w.today(stone).Parts[0]
+			return []any{p.Origins[0].Level, len(p.Documents), len(p.Numbers), p.Chains[0].Gap}
+		}
+		w.revise(w.buyer, stone, minedStone(90*point, "BW"))
+		w.equal("lighter", evidence(), []any{custodyv1.Evidence_EVIDENCE_DOCUMENTED, 1, 0, false})
+		w.revise(w.buyer, stone, minedStone(91*point, "BW"))
+		w.equal("heavier", evidence(), []any{custodyv1.Evidence_EVIDENCE_STATED, 0, 0, true})
+	}},
+	{"a late answer follows its line, and only warns an amended one", func(w *lateWorld) {
+		ring := w.bought(pt.Piece(pt.DiamondLine(point, natural), pt.GoldLine(4*pt.Gram), pt.DiamondLine(pt.Carat, natural)))
+		w.revise(w.buyer, ring, pt.Piece(goldLine(4*pt.Gram, 5850), pt.DiamondLine(2*pt.Carat, natural), pt.GoldLine(pt.Gram)), 1)
+		w.Do(w.seller, w.Declaration(ring, 2, "PE"))
+		w.Do(w.seller, w.Declaration(ring, 3, "RU"))
+		parts := w.today(ring).Parts
+		w.equal("gold", parts[0].Origins[0].Countries, "PE")
+		w.equal("stone is unknown", parts[1].Origins[0].Unknown(), true)
+		w.equal("late countries of the stone", parts[1].LateCountries(), []string{"RU"})
+	}},
+	{"a seller answers for the lines as it revised them", func(w *lateWorld) {
+		ring := w.Make(w.seller, pt.Piece(pt.DiamondLine(point, natural), pt.GoldLine(4*pt.Gram)))[0]
+		w.Do(w.seller, w.Sale(ring, "US"))
+		w.revise(w.seller, ring, pt.Piece(pt.GoldLine(5*pt.Gram)), 1)
+		w.Do(w.seller, w.Declaration(ring, 1, "PE"))
+		w.equal("gold", w.today(ring).Parts[0].Origins[0].Countries, "PE")
+	}},
+	{"news of a lot follows dropped lines", func(w *lateWorld) {
+		sold, kept := w.rings(pt.DiamondLine(2*point, natural), pt.DiamondLine(2*pt.Carat, natural))
+		w.revise(w.seller, kept, pt.Piece(pt.DiamondLine(pt.Carat, natural)), 1)
+		w.Do(w.seller, w.Declaration(kept, 1, "RU"))
+		parts := w.today(sold).Parts
+		w.equal("late countries", [][]string{parts[0].LateCountries(), parts[1].LateCountries()}, [][]string{nil, {"RU"}})
+	}},
+	{"a typo in untouched stock costs a note", func(w *lateWorld) {
+		half := w.halve(w.parcel("RU"))[0]
+		w.revise(w.seller, half, minedStone(30*pt.Carat, "BW"))
+		s := w.today(half)
+		w.want(s, "note amended")
+		w.equal("gap", s.Parts[0].Chains[0].Gap, false)
+		w.equal("also named", s.Parts[0].Origins[0].AlsoNamed(), provenance.Mentions{})
+
+		lent := w.stone(w.seller, "BW", "")
+		w.Pass(lent, w.seller, w.buyer, custodyv1.Mode_MODE_MEMO)
+		w.revise(w.seller, lent, grownStone(3*pt.Carat))
+		w.want(w.today(lent), "note amended")
+	}},
+	{"grades and treatments cost what a correction and a downgrade do", func(w *lateWorld) {
+		goods := minedStone(pt.Carat, "BW")
+		goods.Description = &custodyv1.Description{Colour: "K"}
+		stone := w.Make(w.seller, goods)[0]
+		w.report(w.seller, stone, "7770004")
+		goods.Description.Colour = "D"
+		w.revise(w.seller, stone, goods)
+		goods.Treatments = &custodyv1.Treatments{List: 2020, Codes: []string{"F"}}
+		w.revise(w.seller, stone, goods)
+		s := w.today(stone)
+		w.want(s, "warning downgraded", "note upgraded", "note amended", "note amended")
+		w.equal("documents", len(s.Parts[0].Documents), 1)
+		w.equal("regraded", s.Parts[0].Grading.Regraded, true)
+	}},
+	{"a buyer learns no size or number of the lot", func(w *lateWorld) {
+		parcel := func(micrograms uint64, count uint32) *custodyv1.ItemRegister {
+			goods := minedStone(micrograms, "BW")
+			goods.Form, goods.Count = custodyv1.Form_FORM_COUNTED_PARCEL, count
+			return goods
+		}
+		lot := w.Make(w.rival, withReport(minedStone(7_654_000, "BW"), "7770005"))[0]
+		w.Pass(lot, w.rival, w.seller, sale)
+		w.revise(w.seller, lot, parcel(9_876_000, 137))
+		w.revise(w.seller, lot, parcel(9_988_000, 131))
+		w.Offer(lot, w.seller, w.buyer, sale, &custodyv1.Portion{Micrograms: pt.Carat, Count: 2}, false)
+		offered := w.now(lot)
+		offered.Portion = true
+		numbers := strings.FieldsFunc(text(w.latest(offered)), func(r rune) bool { return r < '0' || r > '9' })
+		for _, secret := range []int{7770005, 7_654_000, 9_876_000, 9_988_000, 137, 131, 9_876_000 / 137, 9_876_000/137 + 1, 9_988_000 / 131} {
+			w.equal(fmt.Sprint("the summary has ", secret), slices.Contains(numbers, fmt.Sprint(secret)), false)
+		}
+	}},
+}
+
+func TestRevisions(t *testing.T) {
+	t.Parallel()
+	for _, c := range revisionCases {
+		t.Run(c.name, func(t *testing.T) { c.play(newRevisionWorld(t)) })
+	}
+}
