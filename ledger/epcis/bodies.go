@@ -27,7 +27,11 @@ func (c *change) convert() {
 	case *custodyv1.Correct:
 		c.correct(body)
 	case *custodyv1.Amend:
-		c.amend(body)
+		if body.Revision != nil {
+			c.revise(body)
+		} else {
+			c.amend(body)
+		}
 	case *custodyv1.Offer:
 		c.offer(body)
 	case *custodyv1.Accept:

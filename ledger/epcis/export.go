@@ -244,6 +244,7 @@ type exporter struct {
 	commissioned map[ledger.ItemID]commissioned
 	attested     map[ledger.EventID]*Event
 	released     map[ledger.ItemID]*Event // the last release, of items that have a voided one
+	undoable     map[ledger.ItemID]undoable
 }
 
 type commissioned struct {
@@ -255,7 +256,7 @@ func newExporter(g *provenance.Graph) *exporter {
 	return &exporter{
 		graph: g, items: map[ledger.ItemID]rules.Item{}, matters: map[ledger.ItemID]rules.Matter{},
 		commissioned: map[ledger.ItemID]commissioned{}, attested: map[ledger.EventID]*Event{},
-		released: map[ledger.ItemID]*Event{},
+		released: map[ledger.ItemID]*Event{}, undoable: map[ledger.ItemID]undoable{},
 	}
 }
 

@@ -53,6 +53,7 @@ const (
 	whenPartsBill  = "parts without numbers become items"
 	whenEnds       = "nothing else comes out"
 	whenMade       = "the item was made of others"
+	whenRevised    = "the goods were worked on, or another member has had them"
 	whenDivided    = "the lot was divided"
 	whenOffLine    = "stones taken off a line become an item"
 	whenNeverLeft  = "the goods never left"
@@ -102,6 +103,7 @@ var Mappings = []Mapping{
 	{"Correct", whenMade, objectEvent, observe, "other", ""},
 	{"Amend", "", objectEvent, add, "commissioning", "active"}, // and the error declaration
 	{"Amend", whenDivided, objectEvent, observe, "other", ""},
+	{"Amend", whenRevised, objectEvent, observe, "other", ""},
 
 	{"Offer", whenGone, objectEvent, observe, "shipping", "in_transit"},
 	{"Offer", whenHere, transactionEvent, add, "staging_outbound", ""},

@@ -28,7 +28,7 @@ func laterDocument(t *testing.T) *Document {
 
 func TestLaterRulesAreValid(t *testing.T) {
 	s := schema(t)
-	documents := []*Document{laterDocument(t)}
+	documents := []*Document{laterDocument(t), revisedDocument(t)}
 	for seed := range uint64(3) {
 		h := pt.NewHistoryVersion4(t, seed)
 		h.Steps(120)

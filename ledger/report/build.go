@@ -456,7 +456,7 @@ func (b *builder) begins() []Begin {
 	for _, i := range b.upstream {
 		if i.Begins() {
 			what := telling.Goods(i.Created)
-			if len(i.Lot.Amendments) > 0 {
+			if len(i.Lot.Amendments)+len(i.Amendments) > 0 {
 				what += " (as first registered)"
 			}
 			list = append(list, Begin{

@@ -100,7 +100,7 @@ type Book struct {
 	period Period
 
 	held      map[ledger.ItemID]goods
-	away      map[ledger.ItemID]amounts // released by the party, as they went
+	away      map[ledger.ItemID]amounts // released by the party, as they went or were since revised
 	accounts  map[Substance]*Account
 	produced  map[Substance]uint64   // since the genesis
 	amendable map[ledger.ItemID]bool // the produced goods that the party may still amend
@@ -132,6 +132,7 @@ func (b *Book) Apply(a provenance.Applied, matters Matters) {
 	delta, came := b.change(a, matters)
 	b.explain(a, delta)
 	b.followProduced(a)
+	b.followAway(a, matters)
 	b.papers.apply(b, a, matters, came)
 }
 
@@ -145,6 +146,19 @@ func (b *Book) followProduced(a provenance.Applied) {
 			b.amendable[item.ID] = true
 		} else {
 			delete(b.amendable, item.ID)
+		}
+	}
+}
+
+// followAway takes over a revision of goods that are outside, so that their return shows no difference on the scales.
+func (b *Book) followAway(a provenance.Applied, matters Matters) {
+	if _, amends := a.Event.Body.(*custodyv1.Amend); !amends {
+		return
+	}
+	for _, item := range a.Changes.Items {
+		if _, isAway := b.away[item.ID]; isAway {
+			b.away[item.ID] = amounts{}
+			content(b.away[item.ID], item.ID, matters)
 		}
 	}
 }

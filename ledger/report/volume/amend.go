@@ -4,7 +4,9 @@ import (
 	"maps"
 	"math/bits"
 	"slices"
+	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,6 +29,49 @@ func (c *Counter) begin(m rules.Matter, by registration) {
 func (c *Counter) amend(m rules.Matter) {
 	old := c.amendable[m.Item]
 	c.settle(m.Item, true)
+	c.subtract(old)
+	c.begin(m, old.by)
+}
+
+// revise counts a restatement under rules version 5, or its undo.
+func (c *Counter) revise(a provenance.Applied, body *custodyv1.Amend) {
+	id := ledger.ItemID(body.Item.Item)
+	item := a.Changes.Items[slices.IndexFunc(a.Changes.Items, func(i rules.Item) bool { return i.ID == id })]
+	m := a.Changes.Matters[slices.IndexFunc(a.Changes.Matters, func(m rules.Matter) bool { return m.Item == id })]
+	present, isAmendable := c.amendable[id]
+	isUndo := body.Revision.Kind == custodyv1.RevisionKind_REVISION_KIND_UNDO
+	switch {
+	case isAmendable && isUndo:
+		c.amend(m)
+		restored := c.undoable[id] // after a split or a reweighing, the matter does not give the share
+		c.amendable[id] = restored
+		c.open[id] = registered{restored.by.party, maps.Clone(restored.cells)}
+	case isAmendable:
+		c.undoable[id] = present
+		c.amend(m)
+	case isUndo:
+		c.subtract(c.undoable[id])
+	default:
+		by := registration{party: a.Event.Party, year: time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()}
+		gained := gainedCells(by, item.Revisions.Before.Matter, m)
+		c.undoable[id] = share{by, gained}
+		c.count(registered{by.party, gained})
+	}
+}
+
+// gainedCells returns by how much goods have grown in each cell.
+func gainedCells(by registration, before, after rules.Matter) map[Cell]uint64 {
+	cells := cellsOf(by, append([]rules.Matter{after}, after.Bill...))
+	for cell, mass := range cellsOf(by, append([]rules.Matter{before}, before.Bill...)) {
+		if cells[cell] -= min(cells[cell], mass); cells[cell] == 0 {
+			delete(cells, cell)
+		}
+	}
+	return cells
+}
+
+// subtract takes a share that was counted out of its cells.
+func (c *Counter) subtract(old share) {
 	for cell, mass := range old.cells {
 		s := c.cells[cell]
 		if s == nil {
@@ -41,7 +86,6 @@ func (c *Counter) amend(m rules.Matter) {
 			delete(c.cells, cell)
 		}
 	}
-	c.begin(m, old.by)
 }
 
 // divide passes the share of a lot on to its parts: by their own origins if those were counted, else in proportion.

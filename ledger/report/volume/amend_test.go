@@ -24,3 +24,17 @@ func TestAmendedGoodsCountAsAmended(t *testing.T) {
 		t.Errorf("carats of each party: %v, want %v", got, want)
 	}
 }
+
+func TestRevisionsCountWhatTheyAdd(t *testing.T) {
+	w := pt.NewVersion5(t)
+	for range PartiesMin {
+		w.Revised()
+	}
+	c := NewCounter()
+	for _, a := range w.Applied {
+		c.Apply(a)
+	}
+	if rows := c.Table(nil).Rows; len(rows) != 1 || rows[0].Countries != "BW" || rows[0].Micrograms != PartiesMin*2*pt.Carat {
+		t.Errorf("rows %+v, want 2 ct from Botswana for each ring", rows)
+	}
+}

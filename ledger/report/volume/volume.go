@@ -12,7 +12,8 @@
 // again should publish whole years.
 //
 // A part of a piece counts once its mass is known, in the year of the piece's registration.
-// Amended goods count as amended, in that year too.
+// Amended goods count as amended, in that year too. Once goods were worked on or another member has had them, their
+// registration stays as it was. What a revision adds to a cell then counts like bought goods that its party registers.
 //
 // A finding is printed whatever the size of its cells: it says that more was registered
 // than was mined, and neither how much nor by whom.
@@ -79,13 +80,15 @@ type Counter struct {
 	// unweighed has the registered pieces whose parts may still be weighed or listed.
 	unweighed map[ledger.ItemID]registration
 	amendable map[ledger.ItemID]share
+	// undoable has the share that a revision replaced or, for goods that are not amendable, the share that it added.
+	undoable map[ledger.ItemID]share
 }
 
 // NewCounter starts empty.
 func NewCounter() *Counter {
 	return &Counter{
 		cells: map[Cell]*sum{}, open: map[ledger.ItemID]registered{}, unweighed: map[ledger.ItemID]registration{},
-		amendable: map[ledger.ItemID]share{},
+		amendable: map[ledger.ItemID]share{}, undoable: map[ledger.ItemID]share{},
 	}
 }
 
@@ -100,6 +103,10 @@ func (c *Counter) Apply(a provenance.Applied) {
 		}
 		return
 	case *custodyv1.Amend:
+		if body.Revision != nil {
+			c.revise(a, body)
+			return
+		}
 		c.amend(a.Changes.Matters[0])
 	case *custodyv1.Transform, *custodyv1.Accept:
 		c.divide(a)
@@ -119,6 +126,7 @@ func (c *Counter) Apply(a provenance.Applied) {
 		}
 	}
 	for _, item := range a.Changes.Items {
+		delete(c.undoable, item.ID)
 		c.settle(item.ID, item.Offered || item.Status != rules.Live || item.Set())
 		if !item.Amendable || item.Status != rules.Live {
 			delete(c.amendable, item.ID)
