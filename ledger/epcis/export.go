@@ -32,11 +32,11 @@ func OfSummarized(g *provenance.Graph, known summary.Known, items ...*provenance
 	for _, item := range items {
 		name += ":" + item.ID.String()
 	}
-	var summaries []*object
+	var subjects []subject
 	recalls := map[ledger.EventID]bool{} // that count, even if they came after the goods left the recalled parcel
 	for _, item := range items {
 		s := known.Of(item)
-		summaries = append(summaries, summaryObject(item.ID, s))
+		subjects = append(subjects, subject{item: item.ID, summary: s})
 		for _, c := range s.Concerns.Adverse() {
 			if c.Code == summary.Recalled {
 				recalls[c.Cause.Event] = true
@@ -45,7 +45,7 @@ func OfSummarized(g *provenance.Graph, known summary.Known, items ...*provenance
 	}
 	inLineage := upstream(items)
 	d := newDocument(g, name, func(e *provenance.Event) bool { return recalls[e.ID] || inLineage(e) })
-	d.summaries = summaries
+	d.subjects = subjects
 	return d
 }
 

@@ -28,7 +28,7 @@ type Document struct {
 	Ledger        *object // extension: which ledger, read where
 	Vocabularies  []vocabularyList
 	Events        iter.Seq[*Event]
-	summaries     []*object // extension: of the items that were asked for
+	subjects      []subject // extension: their summaries
 	eventsWritten int
 }
 
@@ -214,8 +214,8 @@ func (d *Document) Encode(w io.Writer) error {
 	out.text(",\n  \"id\": ").json(d.ID)
 	out.text(",\n  \"type\": \"EPCISDocument\",\n  \"schemaVersion\": \"2.0\",\n  \"creationDate\": ").json(d.CreationDate)
 	out.text(",\n  \"" + prefix + "source\": ").json(d.Ledger)
-	if len(d.summaries) > 0 {
-		out.text(",\n  \"" + prefix + "summaries\": ").json(d.summaries)
+	if len(d.subjects) > 0 {
+		out.text(",\n  \"" + prefix + "summaries\": ").json(d.summaries())
 	}
 	if len(d.Vocabularies) > 0 {
 		out.text(",\n  \"epcisHeader\": {\"epcisMasterData\": {\"vocabularyList\": ").json(d.Vocabularies).text("}}")

@@ -9,8 +9,22 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
+// subject is an item that a document was asked for.
+type subject struct {
+	item        ledger.ItemID
+	summary     *summary.Summary
+	corrections []*object // see AddCorrection
+}
+
+func (d *Document) summaries() (all []*object) {
+	for _, s := range d.subjects {
+		all = append(all, summaryObject(s.item, s.summary, s.corrections))
+	}
+	return all
+}
+
 // summaryObject returns the concerns, treatments and route of an item. Much of that is in no event of the item.
-func summaryObject(id ledger.ItemID, s *summary.Summary) *object {
+func summaryObject(id ledger.ItemID, s *summary.Summary, corrections []*object) *object {
 	concerns := []*object{}
 	for _, c := range telling.Concerns(s.Concerns.Public()) {
 		o := &object{}
@@ -34,7 +48,7 @@ func summaryObject(id ledger.ItemID, s *summary.Summary) *object {
 	}
 	o := &object{}
 	o.add("item", itemURI(id))
-	o.add("concerns", concerns)
+	o.add("concerns", append(concerns, corrections...))
 	var texts []string
 	if s.EndsAtSale {
 		texts = append(texts, telling.EndsAtSale)

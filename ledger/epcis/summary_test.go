@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestRingHasTheAdvisoriesOfItsRough(t *testing.T) {
@@ -42,5 +43,47 @@ func TestRingHasTheAdvisoriesOfItsRough(t *testing.T) {
 	}
 	if err := json.Unmarshal(text, &got); err != nil || fmt.Sprint(got.Summaries) != "[{[{recalled stop} {stolen-number stop}]}]" {
 		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+func TestCorrectionIsBesideUnchangedEvents(t *testing.T) {
+	w := pt.NewVersion3(t)
+	ring, _ := w.Ring()
+	stone := w.Matter(ring).Children[0]
+	_, proved := w.Bundle(ring, stone)
+	_, lists := w.Advise(proved, ring)
+	g, err := provenance.OfBundleAdvised(proved, lists, ring)
+	if err != nil {
+		t.Fatal(err)
+	}
+	type export struct {
+		EPCISBody json.RawMessage
+		Summaries []struct{ Concerns summary.Concerns }
+	}
+	document := OfItems(g, g.Item(ring), g.Item(stone))
+	read := func() (e export) {
+		text := encoded(t, document)
+		if faults := strict(text); len(faults) > 0 {
+			t.Fatal(faults)
+		}
+		if err := json.Unmarshal(bytes.ReplaceAll(text, []byte(`"custody:`), []byte(`"`)), &e); err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+
+	before := read()
+	change := summary.Change{Of: "gold", Field: summary.FieldFineness, Was: "7500", Now: "5850"}
+	document.AddCorrection(ring, summary.Concern{Code: summary.CorrectedInBook, Changes: summary.Changes{change}}, "Made up.")
+	after := read()
+
+	if len(after.EPCISBody) == 0 || !bytes.Equal(before.EPCISBody, after.EPCISBody) {
+		t.Error("the events have changed")
+	}
+	if got := after.Summaries[0].Concerns.Filter(summary.Concern.Corrects); len(got) != 1 || got[0].Changes[0] != change {
+		t.Errorf("the ring has the corrections %+v, want %+v", got, change)
+	}
+	if after.Summaries[1].Concerns.Has(summary.CorrectedInBook) {
+		t.Error("the stone has the ring's correction")
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -26,7 +27,8 @@ func EPCIS(a *cli.App) *cobra.Command {
 which GS1 software reads.
 
 Of an item: everything upstream of it too, from a bundle that is fetched and verified,
-or with --bundle from a file, without any node.
+or with --bundle from a file, without any node. The events follow the record. What your
+book corrects, such as a karat, is a concern in custody:summaries.
 
 With --range the entries from A up to but not including B. What an entry changes is
 known only from those before it, so the whole log is read from entry 0 and audited
@@ -89,6 +91,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 			return fmt.Errorf("--range %s: the ledger has %d entries, so B is at most %d; choose a smaller one", flags.entries, g.Size, g.Size)
 		}
 		document, size = epcis.OfRange(g, from, to), g.Size
+		a.WarnOfAllCorrections()
 	} else {
 		g, err := cli.ItemGraph(a, cmd, args, flags.bundle)
 		if err != nil {
@@ -109,6 +112,12 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 			}
 		}
 		document, size = epcis.OfSummarized(g, p.Summaries(), g.Subjects...), g.Size
+		for _, item := range g.Subjects {
+			for _, found := range a.BookCorrections(item.ID) {
+				correction := found.Concern.Concern
+				document.AddCorrection(item.ID, correction, declaration.CorrectionText("seller", p.Summaries().Of(item), correction))
+			}
+		}
 	}
 	if flags.out == "" {
 		w := bufio.NewWriter(a.Out)

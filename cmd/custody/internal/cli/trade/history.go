@@ -76,6 +76,7 @@ no entry from before the offer to you. The last line says what is missing.`,
 				a.Warn(fmt.Errorf("a recall could not be checked: %w", nowErr))
 			}
 			h.Recalled = now.GetItem().GetRecalled()
+			a.WarnOfCorrections(item)
 			return a.Print(h)
 		}),
 	}

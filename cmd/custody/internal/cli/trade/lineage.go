@@ -7,6 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -32,7 +35,7 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			}
 			p, _ := printoutOf(a, cmd, nil, g)
 			if svg != "" {
-				if err := keyfile.StreamNew(svg, 0o644, p.Lineage(g.Subjects[0]).SVG); err != nil {
+				if err := keyfile.StreamNew(svg, 0o644, drawingOf(p, g.Subjects[0]).SVG); err != nil {
 					return err
 				}
 			}
@@ -48,6 +51,17 @@ what it was made of; it is taken from a bundle that is verified first.`,
 	cmd.Flags().StringVar(&svg, "svg", "", "`file` to write a drawing to; it must not exist yet")
 	cmd.Flags().BoolVar(&all, "all", false, fmt.Sprintf("show every item, not the first %d only", treeLines))
 	return cmd
+}
+
+// drawingOf returns a lineage for a file. Its figures follow the record, so its notice has the book's corrections.
+func drawingOf(p *papers.Printout, item *provenance.Item) *report.Lineage {
+	lineage := p.Lineage(item)
+	for _, flag := range p.Since {
+		if flag.Code == report.FlagCorrected && flag.Item == item.ID.String() {
+			lineage.Notice = words.Join(" ", lineage.Notice, flag.Text)
+		}
+	}
+	return lineage
 }
 
 // treeLines is the number of items that a lineage shows in a terminal.

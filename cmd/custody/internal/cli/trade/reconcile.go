@@ -50,6 +50,9 @@ Exit code 5: there are findings.`,
 			if err != nil {
 				return err
 			}
+			if ofOwnBooks := len(args) == 0; ofOwnBooks {
+				a.WarnOfAllCorrections()
+			}
 			if err := a.Print(r); err != nil {
 				return err
 			}

@@ -24,7 +24,8 @@ var update = flag.Bool("update", false, "rewrite the files in testdata/golden")
 func TestGoldenOutputs(t *testing.T) {
 	suitetest.NeedLong(t)
 	firstDay := time.Now().YearDay()
-	p := newPlayer(newWorldOf(t, true))
+	w := newWorldOf(t, true)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect})
 	for _, section := range strings.Split(read("testdata", "shop.txt"), "\n== ")[1:] {
 		name, script, _ := strings.Cut(section, "\n")
 		got := "# Made-up data, recorded by TestGoldenOutputs.\n"
@@ -48,15 +49,17 @@ func TestGoldenOutputs(t *testing.T) {
 // player runs the lines of a script. The head of testdata/shop.txt describes their syntax.
 type player struct {
 	*company  // the one that runs the next line
+	t         *testing.T
 	companies map[string]*company
 	itemIDs   map[string]string // by the owner's stock number
 	apis      map[*company]func(path string) string
 }
 
-func newPlayer(w *world) *player {
+func newPlayer(t *testing.T, companies map[string]*company) *player {
 	return &player{
-		company:   w.owner,
-		companies: map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect},
+		t:         t,
+		company:   companies["owner"],
+		companies: companies,
 		itemIDs:   map[string]string{},
 		apis:      map[*company]func(string) string{},
 	}
@@ -154,7 +157,7 @@ func (p *player) expand(arg, outFolder string) string {
 			return p.companies[name].dealer.Party().String()
 		default:
 			if p.itemIDs[name] == "" {
-				p.itemIDs[name] = decode[struct{ Item string }](p.owner.json("show", name)).Item
+				p.itemIDs[name] = decode[struct{ Item string }](p.companies["owner"].json("show", name)).Item
 			}
 			return p.itemIDs[name]
 		}

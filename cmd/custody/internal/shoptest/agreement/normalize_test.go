@@ -125,7 +125,7 @@ func fileText(path string) string {
 		return visibleText(read(path), "body")
 	case ".xlsx":
 		return workbookText(path)
-	case ".csv", ".json", ".txt":
+	case ".csv", ".json", ".svg", ".txt":
 		return read(path)
 	}
 	return ""
