@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -120,9 +121,18 @@ var takesArticle = regexp.MustCompile(`^United |^Netherlands|^Philippines|Republ
 
 // inSentence is Country with the article that some take: the United States.
 func inSentence(code string) string {
+	if known, ok := namesInSentence.Load(code); ok {
+		return known.(string)
+	}
 	name := Country(code)
 	if takesArticle.MatchString(name) {
-		return "the " + name
+		name = "the " + name
+	}
+	if ledger.IsCountry(code) { // other text could fill the cache
+		namesInSentence.Store(strings.Clone(code), name)
 	}
 	return name
 }
+
+// namesInSentence caches the results of inSentence, by code.
+var namesInSentence sync.Map

@@ -74,7 +74,16 @@ func Country(code string) string {
 
 // phrase joins the words that are not empty.
 func phrase(words ...string) string {
-	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
+	text := make([]byte, 0, 128)
+	for _, word := range words {
+		for field := range strings.FieldsSeq(word) {
+			if len(text) > 0 {
+				text = append(text, ' ')
+			}
+			text = append(text, field...)
+		}
+	}
+	return string(text)
 }
 
 // joinCommas joins the texts that are not empty.

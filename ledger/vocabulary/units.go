@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -176,6 +177,28 @@ func Decimal(micrograms uint64, unit custodyv1.Unit) string {
 	if micrograms == 0 || micrograms > ledger.MassMicrogramsMax {
 		return ""
 	}
+	// A microgram is a whole number of millionths of a gram and of a carat, so these two units need no search.
+	switch unit {
+	case custodyv1.Unit_UNIT_GRAM:
+		return fromMillionths(micrograms)
+	case custodyv1.Unit_UNIT_CARAT:
+		return fromMillionths(5 * micrograms)
+	}
+	return searchDecimal(micrograms, unit)
+}
+
+// fromMillionths writes a number without trailing zeros.
+func fromMillionths(digits uint64) string {
+	places := 6
+	for places > 0 && digits%10 == 0 {
+		digits /= 10
+		places--
+	}
+	return point(digits, places)
+}
+
+// searchDecimal is Decimal for any unit. It adds decimal places until the number reads back as the same mass.
+func searchDecimal(micrograms uint64, unit custodyv1.Unit) string {
 	row, ok := unitOf(unit)
 	if !ok {
 		return ""
@@ -219,9 +242,12 @@ func Rounded(micrograms uint64, unit custodyv1.Unit, places int) string {
 }
 
 func point(digits uint64, places int) string {
-	s := fmt.Sprintf("%0*d", places+1, digits)
+	s := strconv.FormatUint(digits, 10)
 	if places == 0 {
 		return s
+	}
+	if len(s) <= places {
+		return "0." + strings.Repeat("0", places-len(s)) + s
 	}
 	return s[:len(s)-places] + "." + s[len(s)-places:]
 }

@@ -230,3 +230,15 @@ func FuzzMicrograms(f *testing.F) {
 		same(t, declared, custodyv1.Unit(unit))
 	})
 }
+
+func TestGramsAndCaratsEqualTheSearch(t *testing.T) {
+	for _, unit := range []custodyv1.Unit{custodyv1.Unit_UNIT_GRAM, custodyv1.Unit_UNIT_CARAT} {
+		for n := uint64(1); n <= 2000; n++ {
+			for _, mass := range []uint64{n, n * 100, n * 100_000, n * 999_983, ledger.MassMicrogramsMax + 1 - n} {
+				if got, want := Decimal(mass, unit), searchDecimal(mass, unit); got != want {
+					t.Fatalf("%d µg in %v: got %q, want %q", mass, unit, got, want)
+				}
+			}
+		}
+	}
+}

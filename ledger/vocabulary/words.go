@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
@@ -23,14 +24,30 @@ func Word(value protoreflect.Enum) string {
 }
 
 func wordOf(value protoreflect.EnumValueDescriptor) string {
-	return cmp.Or(words[value.Name()], spaced(Name(value)))
+	return spellingOf(value).word
 }
 
 // Name is how a value is typed in a flag: NATURE_LAB_GROWN is lab-grown.
 func Name(value protoreflect.EnumValueDescriptor) string {
+	return spellingOf(value).name
+}
+
+// spelling has the results of Name and Word for one value.
+type spelling struct{ name, word string }
+
+// spellings caches each spelling by the value's descriptor. A large document asks for the same few a million times.
+var spellings sync.Map
+
+func spellingOf(value protoreflect.EnumValueDescriptor) spelling {
+	if known, ok := spellings.Load(value); ok {
+		return known.(spelling)
+	}
 	zero := value.Parent().(protoreflect.EnumDescriptor).Values().ByNumber(0)
 	name := strings.TrimPrefix(string(value.Name()), strings.TrimSuffix(string(zero.Name()), "UNSPECIFIED"))
-	return strings.ReplaceAll(strings.ToLower(name), "_", "-")
+	name = strings.ReplaceAll(strings.ToLower(name), "_", "-")
+	s := spelling{name: name, word: cmp.Or(words[value.Name()], spaced(name))}
+	spellings.Store(value, s)
+	return s
 }
 
 // Enum is a choice of the ledger's protocol.
