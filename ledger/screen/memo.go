@@ -28,6 +28,7 @@ type memoKey struct {
 	material          custodyv1.Material
 	metal             custodyv1.Metal
 	species, supplier string
+	country           string // the first of the origin
 	stone             Range
 }
 
@@ -40,13 +41,18 @@ type judgment struct {
 	ruled, covered bool
 }
 
+// judgment takes the facts over.
 func (s *Screener) judgment(f *Facts, placedLoose bool) judgment {
 	if s.memo == nil || !f.anonymous { // entries make the facts of each item differ
 		return *s.judgeAnew(f, placedLoose)
 	}
+	f.Stone = s.sizeClass(f.Stone)
 	key := memoKey{material: f.Material, metal: f.Metal, species: f.Species, stone: f.Stone}
 	if len(f.Suppliers) > 0 {
 		key.supplier = f.Suppliers[0]
+	}
+	if len(f.Countries) > 0 {
+		key.country = f.Countries[0]
 	}
 	s.memo.mu.Lock()
 	defer s.memo.mu.Unlock()
@@ -61,6 +67,22 @@ func (s *Screener) judgment(f *Facts, placedLoose bool) judgment {
 	own := *j
 	own.reasons = slices.Clone(j.reasons)
 	return own
+}
+
+// sizeClass returns one size for all stones that the rules treat alike: the highest limit of a rule that they reach.
+// A range that spans a limit stays as it is, since a reason then quotes it.
+func (s *Screener) sizeClass(stone Range) Range {
+	var reached uint64
+	for i := range s.policy.Rules {
+		limit := s.policy.Rules[i].SizeFrom
+		if (stone.Low >= limit) != (stone.High >= limit) {
+			return stone
+		}
+		if stone.Low >= limit {
+			reached = max(reached, limit)
+		}
+	}
+	return Range{reached, reached}
 }
 
 func (s *Screener) judgeAnew(f *Facts, placedLoose bool) *judgment {

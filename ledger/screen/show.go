@@ -176,7 +176,7 @@ func (r *Report) MatchedNames() (names []string) {
 }
 
 func components(r Result) []ReportComponent {
-	list := []ReportComponent{}
+	list := make([]ReportComponent, 0, len(r.Components))
 	for _, c := range r.Components {
 		rc := ReportComponent{
 			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Material: c.Material, Unknown: c.Unknown,

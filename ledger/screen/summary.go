@@ -79,6 +79,7 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 		Item: item, AsOf: when, Concerns: goods.Concerns, Notices: telling.Sentences(goods.Concerns.Notes()),
 		Route: goods.Route(), Treatments: telling.Treatments(goods), LacksLateNews: goods.LacksLateNews(),
 	}
+	result.Components = slices.Grow(result.Components, len(goods.Parts))
 	for n, part := range goods.Parts {
 		if text := onceStated(part); text != "" && !slices.Contains(result.Notices, text) {
 			result.Notices = append(result.Notices, text)
@@ -211,7 +212,7 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	if f.miscoded = part.ContradictsTariff(f.HSCode); f.miscoded {
 		f.EarlierHS = append(slices.Clip(f.EarlierHS), "") // it is also judged without a code
 	}
-	f.months = &past.Dates
+	f.months = new(past.Dates)
 	f.addFormer(part, o)
 	return f
 }
