@@ -1,6 +1,8 @@
 package bundle
 
 import (
+	"slices"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -28,6 +30,23 @@ var statementKeys = sign.NewVerifier(sign.PreparedKeysDefault)
 // verified: under the policy in force and the trust that was given to Verify.
 func (r *Report) CheckQuorum(payloadType string, payload []byte, signatures []Signature) error {
 	return quorum{r.Policy, r.policyFile, statementKeys.Verify}.check("its signatures", payloadType, Statement{Payload: payload, Signatures: signatures})
+}
+
+// AllHaveQuorum reports whether CheckQuorum accepts every statement. It verifies their signatures in a batch, which
+// is faster for many. If it returns false, CheckQuorum tells which statement fails and why.
+func (r *Report) AllHaveQuorum(payloadType string, statements []Statement) bool {
+	batch := statementKeys.NewBatch()
+	defer batch.Release()
+	addToBatch := func(key sign.PublicKey, message []byte, signature sign.Signature) error {
+		batch.Add(key, message, signature)
+		return nil
+	}
+	q := quorum{r.Policy, r.policyFile, addToBatch}
+	hasWrongSigners := slices.ContainsFunc(statements, func(s Statement) bool {
+		return q.check("its signatures", payloadType, s) != nil
+	})
+	signaturesHold, _ := batch.Verify()
+	return signaturesHold && !hasWrongSigners
 }
 
 // check demands the signatures of as many associations as the policy asks for, each once, in the order of the policy.

@@ -36,7 +36,11 @@ func EncodeFile(members []byte, summaries []*Summary) ([]byte, error) {
 }
 
 func join(magic string, members []byte, statements []bundle.Statement) ([]byte, error) {
-	b := cryptobyte.NewBuilder([]byte(magic))
+	size := len(magic) + 4 + len(members) + 4
+	for _, s := range statements {
+		size += 4 + len(s.Payload) + 1 + len(s.Signatures)*(1+len(bundle.Signature{}.Bytes))
+	}
+	b := cryptobyte.NewBuilder(append(make([]byte, 0, size), magic...))
 	b.AddUint32(uint32(len(members)))
 	b.AddBytes(members)
 	b.AddUint32(uint32(len(statements)))
@@ -122,8 +126,13 @@ func VerifyWith(file []byte, verify func(members []byte) (*bundle.Report, error)
 	if len(r.Members.Items) > 0 {
 		return nil, fmt.Errorf("%w: its proof of the members has goods", ErrFormat)
 	}
+	// The signatures are checked one by one only if their batch fails, so that the error names the summary.
+	check := Check
+	if r.Members.AllHaveQuorum(PayloadType, statements) {
+		check = checkPayload
+	}
 	for i, statement := range statements {
-		s, err := Check(statement, r.Members)
+		s, err := check(statement, r.Members)
 		if err != nil {
 			return nil, fmt.Errorf("summary %d: %w", i+1, err)
 		}
@@ -140,6 +149,11 @@ func Check(statement bundle.Statement, members *bundle.Report) (*Summary, error)
 	if err := members.CheckQuorum(PayloadType, statement.Payload, statement.Signatures); err != nil {
 		return nil, err
 	}
+	return checkPayload(statement, members)
+}
+
+// checkPayload is Check for a statement whose signatures were verified.
+func checkPayload(statement bundle.Statement, members *bundle.Report) (*Summary, error) {
 	s, err := Parse(statement.Payload)
 	switch head := members.Checkpoint; {
 	case err != nil:

@@ -147,3 +147,28 @@ func FuzzSummary(f *testing.F) {
 		}
 	})
 }
+
+func TestBatchOfSignaturesEqualsSingleChecks(t *testing.T) {
+	trust, files := readVectors(t)
+	good, err := Verify(files[0].File, trust)
+	if err != nil {
+		t.Fatal(err)
+	}
+	payload, signatures := good.Summaries[0].Payload, good.Summaries[0].Signatures
+	valid := bundle.Statement{Payload: payload, Signatures: signatures}
+	damaged := slices.Clone(signatures)
+	damaged[len(damaged)-1].Bytes[40] ^= 1
+	for name, s := range map[string]bundle.Statement{
+		"valid":         valid,
+		"other payload": {Payload: payload[1:], Signatures: signatures},
+		"damaged":       {Payload: payload, Signatures: damaged},
+		"one signer":    {Payload: payload, Signatures: signatures[:1]},
+		"repeated":      {Payload: payload, Signatures: slices.Repeat(signatures, 2)},
+		"unsigned":      {Payload: payload},
+	} {
+		want := good.Members.CheckQuorum(PayloadType, s.Payload, s.Signatures) == nil
+		if got := good.Members.AllHaveQuorum(PayloadType, []bundle.Statement{valid, s, valid}); got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}
