@@ -3,12 +3,14 @@
 package look
 
 import (
+	"bytes"
 	_ "embed"
 	"html/template"
 	"io"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -59,11 +61,16 @@ func New(style string) *template.Template {
 
 // Render writes a page whole or not at all.
 func Render(w io.Writer, t *template.Template, name string, data any) error {
-	var page strings.Builder
+	var page bytes.Buffer
 	if err := t.ExecuteTemplate(&page, name, data); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, Plain(page.String()))
+	text := page.Bytes()
+	// A page can have many megabytes, so it is copied only if Plain would change it.
+	if !utf8.Valid(text) || bytes.ContainsFunc(text, isDirectionMark) {
+		text = []byte(Plain(page.String()))
+	}
+	_, err := w.Write(text)
 	return err
 }
 
@@ -71,11 +78,15 @@ func Render(w io.Writer, t *template.Template, name string, data any) error {
 // such as a price. Arabic and Hebrew run from right to left without them.
 func Plain(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r) {
+		if isDirectionMark(r) {
 			return -1
 		}
 		return r
 	}, text)
+}
+
+func isDirectionMark(r rune) bool {
+	return r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r)
 }
 
 // basesOf returns the bases that a legend of rows has to explain, the strongest first.

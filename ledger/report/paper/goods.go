@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -23,7 +24,7 @@ type goods struct {
 
 // part is a part of an item of a form.
 type part struct {
-	summary.Part
+	*summary.Part
 	about      Point
 	wasDiamond bool                   // before an amendment
 	components []provenance.Component // nil without the entries
@@ -42,13 +43,13 @@ func (d *Document) addGoods(item Goods) {
 	}
 	d.parts = slices.Grow(d.parts, len(s.Parts))
 	for i := range s.Parts {
-		p := part{Part: s.Parts[i], wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
+		p := part{Part: &s.Parts[i], wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
 		p.about = Point{Item: id, Subject: d.itemName(item.ID), Concern: summary.Concern{Part: i + 1}}
 		if i < len(entries) {
 			p.about.Subject = d.name(entries[i])
 			p.components = entries[i].Components
 		} else if len(s.Parts) > 1 {
-			p.about.Subject += fmt.Sprint(", part ", i+1)
+			p.about.Subject += ", part " + strconv.Itoa(i+1)
 		}
 		d.parts = append(d.parts, p)
 		subjects = append(subjects, p.about.Subject)
@@ -84,7 +85,7 @@ func (d *Document) lines(wanted func(rules.Matter) bool) (total uint64) {
 			d.raise(NatureUnknown, p.about)
 		}
 		line := d.line(p)
-		line.What += telling.NatureMark(p.Part)
+		line.What += telling.NatureMark(*p.Part)
 		d.Lines = append(d.Lines, line)
 		total = provenance.Sum(total, p.Matter.Mass)
 		unweighed = unweighed || p.Matter.Mass == 0
@@ -147,7 +148,7 @@ func (d *Document) line(p part) Line {
 	l.Mass = telling.GoodsWeight(m.Mass, m.Material)
 	l.Origin = d.origin(p.Origins)
 	if d.details.InWords {
-		l.What = telling.PartNameOf(p.Part)
+		l.What = telling.PartNameOf(*p.Part)
 		l.Mass = d.weight(m.Mass)
 	}
 	return l

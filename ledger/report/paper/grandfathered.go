@@ -25,7 +25,7 @@ func (d *Document) oldStock() {
 		if !naturalDiamond(p.Matter) {
 			continue
 		}
-		for _, o := range originsOf(p.Part) {
+		for _, o := range originsOf(*p.Part) {
 			if !grandfathered(o) {
 				d.raise(NotGrandfathered, p.about)
 			} else if o.Disputed {

@@ -15,7 +15,7 @@ import (
 func (d *Document) notRussian() {
 	d.diamondLines()
 	for _, p := range d.parts {
-		for _, o := range originsOf(p.Part) {
+		for _, o := range originsOf(*p.Part) {
 			d.checkOrigin(p, o)
 		}
 	}
