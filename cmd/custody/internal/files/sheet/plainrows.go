@@ -43,44 +43,64 @@ func (t Table) copyWithRows(archive *zip.Writer, sheet *zip.File) error {
 	w := bufio.NewWriterSize(member, 64<<10)
 	w.Write(empty[:end])
 	n := 1
+	var text []byte // of one row
 	for row := range t.rows() {
 		n++
 		number := strconv.Itoa(n)
-		w.WriteString(`<row r="` + number + `">`)
+		text = append(text[:0], `<row r="`+number+`">`...)
 		for i, cell := range row {
-			t.Columns[i].writeCell(w, letters[i], number, cell)
+			if cell != "" {
+				text = t.Columns[i].appendCell(text, letters[i], number, cell)
+			}
 		}
-		w.WriteString(`</row>`)
+		text = append(text, `</row>`...)
+		w.Write(text)
 	}
 	w.Write(empty[end:])
 	return w.Flush()
 }
 
-func (c Column) writeCell(w *bufio.Writer, letters, row, cell string) {
-	if cell == "" {
-		return
-	}
-	w.WriteString(`<c r="`)
-	w.WriteString(letters)
-	w.WriteString(row)
+// appendCell appends the XML of a cell that is not empty.
+func (c Column) appendCell(out []byte, letters, row, cell string) []byte {
+	out = append(out, `<c r="`...)
+	out = append(out, letters...)
+	out = append(out, row...)
 	if value, ok := c.number(cell); ok {
-		w.WriteString(`"><v>` + strconv.FormatFloat(value, 'f', -1, 64) + `</v></c>`)
-		return
+		out = append(out, `"><v>`...)
+		out = strconv.AppendFloat(out, value, 'f', -1, 64)
+		return append(out, `</v></c>`...)
 	}
-	w.WriteString(`" t="inlineStr"><is><t`)
-	if strings.Trim(cell, " \t\r\n") != cell {
-		w.WriteString(` xml:space="preserve"`)
+	out = append(out, `" t="inlineStr"><is><t`...)
+	if isXMLSpace(cell[0]) || isXMLSpace(cell[len(cell)-1]) {
+		out = append(out, ` xml:space="preserve"`...)
 	}
-	w.WriteString(">")
-	if strings.ContainsFunc(cell, mayNeedEscape) {
+	out = append(out, '>')
+	if mayNeedEscape(cell) {
 		var escaped strings.Builder
 		_ = xml.EscapeText(&escaped, []byte(cell)) // a Builder does not fail
 		cell = strings.ReplaceAll(escaped.String(), "&#xA;", "\n")
 	}
-	w.WriteString(cell)
-	w.WriteString(`</t></is></c>`)
+	out = append(out, cell...)
+	return append(out, `</t></is></c>`...)
 }
 
-func mayNeedEscape(r rune) bool {
-	return r < ' ' && r != '\n' || r == '"' || r == '&' || r == '\'' || r == '<' || r == '>' || r >= utf8.RuneError
+func isXMLSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
+
+// mayNeedEscape is false only of text that stands in XML as it is.
+func mayNeedEscape(text string) bool {
+	for i := range len(text) {
+		if suspectBytes[text[i]] {
+			return true
+		}
+	}
+	return !utf8.ValidString(text)
 }
+
+// suspectBytes marks markup, control characters, and the first byte of U+FFFE and U+FFFF, which XML forbids.
+var suspectBytes = func() [256]bool {
+	suspect := [256]bool{'"': true, '&': true, '\'': true, '<': true, '>': true, 0xEF: true}
+	for c := range ' ' {
+		suspect[c] = c != '\n'
+	}
+	return suspect
+}()

@@ -19,7 +19,7 @@ type Table struct {
 	Name    string
 	Columns []Column
 	Rows    [][]string
-	// Stream, if set, stands for Rows, which would take too much memory. It runs twice.
+	// Stream, if set, stands for Rows, which would take too much memory. It runs twice, and may reuse a row's slice.
 	Stream iter.Seq[[]string]
 }
 
