@@ -401,9 +401,9 @@ func (s *Service) addOwnWord(
 	if err != nil {
 		return nil, err
 	}
-	bought := map[string]book.Trade{}
+	bought := make(map[ledger.ItemID]book.Trade, len(trades))
 	for _, t := range slices.Backward(trades) { // the first purchase is the one before the registration
-		bought[t.Item.String()] = t
+		bought[t.Item] = t
 	}
 	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
 	contacts := map[string]string{}
@@ -432,7 +432,7 @@ func (s *Service) addOwnWord(
 			return nil, err
 		}
 		finder.reset(rows)
-		if err := finder.addTo(ctx, own, b.Summaries(), describe); err != nil {
+		if err := finder.addTo(ctx, own, b, describe); err != nil {
 			return nil, err
 		}
 		if err := finder.addMembers(ctx, own, b, describe); err != nil {
@@ -443,7 +443,8 @@ func (s *Service) addOwnWord(
 			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(declaredName(builder.Item(row)))}
 		}
 		for _, lot := range lots {
-			if t := bought[lot]; t.Name != "" && !t.WithMember() {
+			id, _ := ledger.ParseItemID(lot) // a summary names no lot, and no purchase has the zero id
+			if t := bought[id]; t.Name != "" && !t.WithMember() {
 				own.Purchases[lot] = describe(t)
 			}
 		}

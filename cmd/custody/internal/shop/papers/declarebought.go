@@ -11,8 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -20,21 +18,22 @@ import (
 type purchaseFinder struct {
 	views
 	splits      book.Splits
-	bought      map[string]book.Trade // by item
+	bought      map[ledger.ItemID]book.Trade
 	withMembers bool
 	sources     sync.Map // of func() []ledger.ItemID, by item
 }
 
 // addTo fills in own.Bought.
 func (f *purchaseFinder) addTo(
-	ctx context.Context, own *declaration.Declarant, all []*signed.Summary, describe func(book.Trade) declaration.Purchase,
+	ctx context.Context, own *declaration.Declarant, b *declaration.Batch, describe func(book.Trade) declaration.Purchase,
 ) error {
-	if len(all) == 0 || len(f.bought) == 0 {
+	if b.HasBundle() || len(f.bought) == 0 {
 		return nil
 	}
+	all := b.Heads()
 	found := make([][][]book.Trade, len(all))
 	err := meter.Each(ctx, "Looking up your suppliers", len(all), func(ctx context.Context, i int) (err error) {
-		found[i], err = f.ofParts(ctx, all[i].WithBody())
+		found[i], err = f.ofParts(ctx, all[i])
 		return err
 	})
 	if own.Bought == nil {
@@ -65,10 +64,10 @@ func (f *purchaseFinder) addMembers(
 	}
 	for _, s := range b.Computed() {
 		lots := f.lotsOf(ctx, s.Item, false)
-		if len(lots) == 0 || !f.bought[lots[0].String()].WithMember() {
+		if len(lots) == 0 || !f.bought[lots[0]].WithMember() {
 			continue
 		}
-		t := f.bought[lots[0].String()]
+		t := f.bought[lots[0]]
 		view, err := f.get(ctx, s.Item)
 		if err != nil {
 			return err
@@ -89,27 +88,26 @@ func (f *purchaseFinder) addMembers(
 }
 
 // ofParts returns nil if the piece has other parts today than in its summary.
-func (f *purchaseFinder) ofParts(ctx context.Context, s *signed.Summary) ([][]book.Trade, error) {
+func (f *purchaseFinder) ofParts(ctx context.Context, s declaration.Head) ([][]book.Trade, error) {
 	whole, err := f.tree(ctx, s.Item, 0)
-	if split, ok := f.splits[s.Item]; ok && err == nil && whole.View == nil && s.Body.Matter.Form == custodyv1.Form_FORM_PIECE {
+	if split, ok := f.splits[s.Item]; ok && err == nil && whole.View == nil && s.Matter.Form == custodyv1.Form_FORM_PIECE {
 		whole, err = f.tree(ctx, split.From, 0) // only their buyer sees pieces that were sold out of a lot
 	}
 	if err != nil || s.Portion {
 		return nil, err
 	}
 	places := whole.Places()
-	if !slices.EqualFunc(places, s.Body.Parts, func(at records.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line }) {
+	if !slices.EqualFunc(places, s.Parts, func(at records.PartPlace, p declaration.PartHead) bool { return int(at.Line) == p.Line }) {
 		return nil, nil
 	}
 	found := make([][]book.Trade, len(places))
 	for n, at := range places {
-		part := s.Body.Parts[n]
-		fromOutside := slices.ContainsFunc(part.Chains, func(c summary.Chain) bool { return c.Gap || len(c.Earlier.Owners) > 0 })
-		if !fromOutside && !f.withMembers {
+		part := s.Parts[n]
+		if !part.FromOutside && !f.withMembers {
 			continue
 		}
 		lots := f.lotsOf(ctx, at.Item, part.Derived)
-		if t := f.bought[s.Item.String()]; len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
+		if t := f.bought[s.Item]; len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
 			lots = []ledger.ItemID{s.Item} // it came set in the piece
 		}
 		for _, lot := range lots {
@@ -118,7 +116,7 @@ func (f *purchaseFinder) ofParts(ctx context.Context, s *signed.Summary) ([][]bo
 				return nil, err
 			}
 			isOtherPiece := view.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE && at.Line == 0 && len(lots) > 1
-			if t := f.bought[lot.String()]; f.isSupplier(t, view) && !isOtherPiece {
+			if t := f.bought[lot]; f.isSupplier(t, view) && !isOtherPiece {
 				found[n] = append(found[n], t)
 			}
 		}
@@ -141,7 +139,7 @@ func registeredFromSupplier(core *dealer.Core, lot *custodyv1.ItemView) bool {
 
 // lotsOf returns the purchased items that an item is, was split off or was made of.
 func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived bool) []ledger.ItemID {
-	isBought := func(id ledger.ItemID) bool { return f.bought[id.String()].Purchase }
+	isBought := func(id ledger.ItemID) bool { return f.bought[id].Purchase }
 	for _, split := range f.splits.Of(item) {
 		if !isBought(item) {
 			item = split.From

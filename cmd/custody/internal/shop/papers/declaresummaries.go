@@ -44,6 +44,7 @@ func (s *Service) fetchSummarized(
 		return nil, nil, err
 	}
 	found := map[ledger.ItemID]*signed.Summary{}
+	extractor := declaration.NewExtractor()
 	var unfit []proof.Omission
 	var checkSigning sync.Once
 	var unsigned error
@@ -62,10 +63,10 @@ func (s *Service) fetchSummarized(
 		}
 		if why != nil {
 			unfit = append(unfit, proof.Omission{Item: r.Item, Err: why})
-		} else {
-			found[r.Item] = r.Signed.WithoutBody()
+			return nil
 		}
-		return nil
+		found[r.Item] = r.Signed.WithoutBody()
+		return extractor.Add(r.Signed)
 	}
 	omitted, err := s.readChosen(ctx, chosen, goods, keep)
 	if err != nil {
@@ -85,7 +86,7 @@ func (s *Service) fetchSummarized(
 			own.NotOwned[id.String()] = true
 		}
 	}
-	batches, err := batchesOf(members, membersReport, list)
+	batches, err := batchesOf(extractor, members, membersReport, list)
 	return batches, append(omitted, unfit...), err
 }
 
@@ -125,7 +126,10 @@ func (s *Service) readChosen(
 	return s.core.Records.ReadSummaries(ctx, records.SummaryQuery{Goods: whole, Found: keep})
 }
 
-func batchesOf(members []byte, proved *bundle.Report, list []*signed.Summary) (batches []*declaration.Batch, _ error) {
+// batchesOf divides the extracted summaries into the files of an archive.
+func batchesOf(
+	extractor *declaration.Extractor, members []byte, proved *bundle.Report, list []*signed.Summary,
+) (batches []*declaration.Batch, _ error) {
 	slices.SortFunc(list, func(a, b *signed.Summary) int { return bytes.Compare(a.Item[:], b.Item[:]) })
 	for len(list) > 0 {
 		n := 0
@@ -143,7 +147,7 @@ func batchesOf(members []byte, proved *bundle.Report, list []*signed.Summary) (b
 		for i, s := range statements {
 			list[i].Payload = s.Payload // keep one copy
 		}
-		b, err := declaration.ExtractSummaries(file, &signed.Report{Members: proved, Summaries: list[:n]})
+		b, err := extractor.Batch(file, &signed.Report{Members: proved, Summaries: list[:n]})
 		if err != nil {
 			return nil, err
 		}

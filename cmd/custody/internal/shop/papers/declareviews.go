@@ -2,7 +2,6 @@ package papers
 
 import (
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -23,24 +22,21 @@ type views struct {
 // loadStanding reads from the book where many items are and who has them, and returns each one once. It leaves out
 // their descriptions, which take most of the memory.
 func (v *views) loadStanding(ids []ledger.ItemID) (goods []book.Copy, _ error) {
-	seen := map[ledger.ItemID]bool{}
-	for some := range slices.Chunk(ids, summariesPerFile) {
-		rows, err := v.core.Book.RowsByID(some)
-		if err != nil {
-			return nil, err
+	standings, err := v.core.Book.Standings(ids)
+	if err != nil {
+		return nil, err
+	}
+	seen := make(map[ledger.ItemID]bool, len(ids))
+	for _, id := range ids {
+		if seen[id] {
+			continue
 		}
-		for _, id := range some {
-			c := book.Copy{ID: id}
-			if row := rows[id]; row != nil && row.View != nil {
-				c.Place, c.View = row.Place, row.View
-				c.View.Registration, c.View.Matter = nil, nil
-				v.known.Store(id, c.View)
-			}
-			if !seen[id] {
-				seen[id] = true
-				goods = append(goods, c)
-			}
+		seen[id] = true
+		standing, inBook := standings[id]
+		if inBook {
+			v.known.Store(id, standing.View)
 		}
+		goods = append(goods, book.Copy{ID: id, Place: standing.Place, View: standing.View})
 	}
 	return goods, nil
 }

@@ -145,8 +145,12 @@ func (item *Item) addOwnWord(own Declarant) {
 		item.addGap("other-owner", "The last recorded owner is not the declarant.")
 	}
 	var owners []string
-	for _, m := range item.Materials {
+	for n, m := range item.Materials {
 		m.WhoSays = m.sayer(own.Party)
+		if n > 0 && m.sharesOwnersWith(item.Materials[n-1]) {
+			m.owners = owners
+			continue
+		}
 		for _, chain := range m.Chains {
 			for i := range chain {
 				chain[i].Own = own.about(chain[i])
@@ -157,6 +161,12 @@ func (item *Item) addOwnWord(own Declarant) {
 		}
 		m.owners = owners
 	}
+}
+
+// sharesOwnersWith reports whether two materials have equal purchases, and the very same chains from a chainCache.
+func (m *Material) sharesOwnersWith(other *Material) bool {
+	sharesChains := len(m.Chains) > 0 && len(m.Chains) == len(other.Chains) && &m.Chains[0] == &other.Chains[0]
+	return sharesChains && m.MoreLots == other.MoreLots && slices.Equal(m.Bought, other.Bought)
 }
 
 // about returns the declarant's word on a step. It knows the suppliers only of what it registered.
@@ -180,10 +190,15 @@ func (p Purchase) inOneLine() Purchase {
 }
 
 func (item *Item) addPurchases(byPart map[int][]Purchase) {
+	var said, bought []Purchase // of the previous material, which mostly was bought with this one
 	for _, m := range item.Materials {
-		for _, p := range byPart[m.part] {
-			m.Bought = append(m.Bought, p.inOneLine())
+		if !slices.Equal(said, byPart[m.part]) {
+			said, bought = byPart[m.part], nil
+			for _, p := range said {
+				bought = append(bought, p.inOneLine())
+			}
 		}
+		m.Bought = bought
 		part := item.goods.Parts[m.part]
 		severalLots := len(m.Bought) > 1 || len(part.Chains) != 1 || len(part.Chains[0].Pooled) > 0
 		m.mixed = severalLots && slices.ContainsFunc(item.Materials, func(other *Material) bool {

@@ -2,7 +2,9 @@ package declaration
 
 import (
 	"cmp"
+	"html/template"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -17,6 +19,8 @@ type goodsRow struct {
 	Marks     []mark
 	OwnMass   Mass
 	NoOrigins bool // a long table says so once for all parts
+
+	fragments fragments // shared by all rows
 }
 
 // partRow is a part of each item of a line, with its origins.
@@ -61,8 +65,12 @@ func (f *filing) addGoods() {
 		}
 	}
 	unit := f.lines[0].matter.Material
+	shared := fragments{}
 	for _, l := range f.lines {
-		f.Goods = append(f.Goods, goodsRow{l, l.partRows(f.Long()), marks[l.first], l.ownMass(), f.Long() && l.lacksOrigins()})
+		f.Goods = append(f.Goods, goodsRow{
+			Line: l, Parts: l.partRows(f.Long()), Marks: marks[l.first], OwnMass: l.ownMass(),
+			NoOrigins: f.Long() && l.lacksOrigins(), fragments: shared,
+		})
 		if !telling.IsStone(l.matter.Material) {
 			unit = custodyv1.Material_MATERIAL_METAL
 		}
@@ -107,6 +115,29 @@ func (r goodsRow) Description() string {
 		return "pieces of jewelry"
 	}
 	return "piece of jewelry"
+}
+
+// PartsHTML returns the parts with their origins. Templates have escaped all of its text.
+func (r goodsRow) PartsHTML() (template.HTML, error) {
+	type heading struct{ Name, Treatments string }
+	var html strings.Builder
+	for i, part := range r.Parts {
+		if i > 0 {
+			html.WriteString(" · ")
+		}
+		if err := r.fragments.write(&html, "part", heading{part.Name, part.Treatments}); err != nil {
+			return "", err
+		}
+		if r.NoOrigins {
+			continue
+		}
+		for _, origin := range part.Origins {
+			if err := r.fragments.write(&html, "part-origin", origin); err != nil {
+				return "", err
+			}
+		}
+	}
+	return template.HTML(html.String()), nil
 }
 
 // Each reports whether the parts are those of each of several items.

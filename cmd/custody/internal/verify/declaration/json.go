@@ -9,7 +9,11 @@ import (
 	"unicode/utf8"
 )
 
-const jsonDepthMax = 32
+const (
+	jsonDepthMax = 32
+	// smallObjectNamesMax bounds a set of names that is reused for the next object. A larger set is slow to clear.
+	smallObjectNamesMax = 8
+)
 
 // isJSONName reports whether a name is in lower case, or an id.
 func isJSONName(name []byte) bool {
@@ -32,16 +36,15 @@ func decodeJSON(text []byte, into any) error {
 			if depth++; depth > jsonDepthMax {
 				return errors.New("it is nested too deeply")
 			}
-			names[depth] = map[string]bool{}
+			if names[depth] == nil || len(names[depth]) > smallObjectNamesMax {
+				names[depth] = map[string]bool{}
+			}
+			clear(names[depth])
 		case '}', ']':
 			depth--
 		case '"':
 			start := at + 1
-			for at++; text[at] != '"'; at++ {
-				if text[at] == '\\' {
-					at++
-				}
-			}
+			at = closingQuote(text, at)
 			last = text[start:at]
 		case ':':
 			if !isJSONName(last) || names[depth][string(last)] {
@@ -55,4 +58,16 @@ func decodeJSON(text []byte, into any) error {
 		}
 	}
 	return json.Unmarshal(text, into)
+}
+
+// closingQuote returns the index of the quote that ends a string in valid JSON.
+func closingQuote(text []byte, opening int) int {
+	at := opening + 1
+	for text[at] != '"' {
+		if text[at] == '\\' {
+			at++
+		}
+		at++
+	}
+	return at
 }

@@ -104,13 +104,16 @@ func weighAlike(a, b uint64) bool {
 
 func newLine(item *Item) *Line {
 	s := item.goods
-	var parts, terse []string
-	for _, p := range s.Parts {
-		name := partName(s, p) + telling.NatureMark(p)
-		if parts = append(parts, name); p.Matter.Mass == 0 {
-			name = unweighedName(s, p) + telling.NatureMark(p)
+	parts, terse := make([]string, len(s.Parts)), make([]string, len(s.Parts))
+	for _, m := range item.Materials { // every part has at least one
+		parts[m.part] = m.Part
+	}
+	for n, p := range s.Parts {
+		parts[n] += telling.NatureMark(p)
+		terse[n] = parts[n]
+		if p.Matter.Mass == 0 {
+			terse[n] = unweighedName(s, p) + telling.NatureMark(p)
 		}
-		terse = append(terse, name)
 	}
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE {
 		parts = append(parts, telling.NumbersOf(s.Numbers)...)

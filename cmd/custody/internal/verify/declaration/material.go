@@ -26,15 +26,18 @@ func (item *Item) addMaterials(s *summary.Summary) {
 			item.Materials = append(item.Materials, blank)
 			continue
 		}
-		for _, o := range part.Origins {
-			m := *blank
-			m.Particulars = new(*blank.Particulars)
+		for i, o := range part.Origins {
+			m := blank
+			if i < len(part.Origins)-1 { // the next origin needs the blank line too
+				m = new(*blank)
+				m.Particulars = new(*blank.Particulars)
+			}
 			m.addOrigin(o, otherNature(s, n, o))
 			if telling.MayBePlatingOf(s, part) {
 				m.Material = telling.PossiblyPlating
 				m.Code += "/plating"
 			}
-			item.Materials = append(item.Materials, &m)
+			item.Materials = append(item.Materials, m)
 		}
 	}
 }

@@ -17,9 +17,11 @@ func goodsName(i *summary.Summary) string {
 	if i.Matter.Form != custodyv1.Form_FORM_PIECE {
 		return name
 	}
-	if stones := telling.StonesOf(i); len(stones) > 0 {
-		stone := telling.PartNameOf(stones[0])
-		name = strings.Replace(name, stone, stone+inAll(i, stones[0].Matter), 1)
+	if i.Matter.Count > 1 {
+		if stones := telling.StonesOf(i); len(stones) > 0 {
+			stone := telling.PartNameOf(stones[0])
+			name = strings.Replace(name, stone, stone+inAll(i, stones[0].Matter), 1)
+		}
 	}
 	if i.Matter.Mass > 0 {
 		name += "; gross weight " + telling.Tag{Scale: true}.Weight(i.Matter.Mass, custodyv1.Material_MATERIAL_METAL, 1) + inAll(i, i.Matter)

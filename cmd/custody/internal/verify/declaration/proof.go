@@ -130,6 +130,15 @@ func (p *Proof) writeArchive(w io.Writer) error {
 		return err
 	}
 	archive := zip.NewWriter(w)
+	// The members are long and repetitive, and the default compressor spends much time on them for little gain.
+	compressor, err := flate.NewWriter(nil, 2)
+	if err != nil {
+		return err
+	}
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		compressor.Reset(w) // the archive writes one member at a time
+		return compressor, nil
+	})
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)})
 	}
@@ -152,8 +161,6 @@ func (p *Proof) writeArchive(w io.Writer) error {
 			return err
 		}
 	}
-	// The JSON is long and repetitive, and the default level spends much time on it for little gain.
-	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
 	member, err := create(JSONFile)
 	if err == nil && p.Signature != nil && p.Signature.json != nil {
 		_, err = member.Write(p.Signature.json)

@@ -43,8 +43,10 @@ func diamondsOf(known *summary.Summary, kind paper.Kind) (diamonds Mass) {
 }
 
 func (item *Item) addStatements(known *summary.Summary, to Destination) error {
-	kinds := everyKind(known)
-	if to != "" {
+	var kinds []paper.Kind
+	if to == "" {
+		kinds = everyKind(known)
+	} else {
 		kinds = paper.KindsFor(string(to), known, item.Own.HSCode)
 	}
 	if item.exemptions = nil; to.IsCustoms() && len(kinds) == 0 {

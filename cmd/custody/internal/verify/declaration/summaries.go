@@ -1,9 +1,12 @@
 package declaration
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -17,29 +20,78 @@ import (
 
 // ExtractSummaries returns the lines of all summaries of a verified file.
 func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
-	members := proved.Members
-	b := &Batch{summaries: file, ledger: members.Ledger, ledgerName: members.Genesis.Name, size: math.MaxUint64, time: math.MaxUint64}
-	b.rulesVersion = members.Governance.RulesVersion()
-	chains, particulars, gaps := chainCache{}, pool[*Particulars]{}, pool[[]Cause]{}
-	b.heads = make([]Head, 0, len(proved.Summaries))
+	e := NewExtractor()
 	for _, s := range proved.Summaries {
-		s = s.WithBody()
-		item, err := newItem(s.Item, s.Body)
-		if err != nil {
+		if err := e.Add(s.WithBody()); err != nil {
 			return nil, err
 		}
-		item.addSigned(s, chains)
-		item.addGaps()
-		var kinds string
-		for _, m := range item.Materials {
-			m.Particulars = particulars.share(m.Code+m.Text+m.Producer+m.Refiner, m.Particulars)
-			kinds += m.Code
+	}
+	return e.Batch(file, proved)
+}
+
+// Extractor is ExtractSummaries for summaries that arrive before their files are made. Add each summary while it is
+// still decoded, and then call Batch for each file. It is not safe for concurrent use.
+type Extractor struct {
+	added map[ledger.ItemID]extracted
+
+	// These let the items share equal values.
+	chains      chainCache
+	particulars pool[*Particulars]
+	gaps        pool[[]Cause]
+}
+
+type extracted struct {
+	item *Item
+	head Head
+}
+
+// NewExtractor returns an Extractor without summaries.
+func NewExtractor() *Extractor {
+	return &Extractor{
+		added:       map[ledger.ItemID]extracted{},
+		chains:      chainCache{byJSON: map[string]*chainSteps{}},
+		particulars: pool[*Particulars]{},
+		gaps:        pool[[]Cause]{},
+	}
+}
+
+// Add computes the lines of a verified summary. It does not keep the summary's body.
+func (e *Extractor) Add(s *signed.Summary) error {
+	item, err := newItem(s.Item, s.Body)
+	if err != nil {
+		return err
+	}
+	item.addSigned(s, &e.chains)
+	item.addGaps()
+	var kinds string
+	for _, m := range item.Materials {
+		m.Particulars = e.particulars.share(m.Code+m.Text+m.Producer+m.Refiner, m.Particulars)
+		kinds += m.Code + m.Kind
+	}
+	item.gaps = e.gaps.share(kinds, slices.Clip(item.gaps)) // so that adding a gap copies them
+	item.goods = nil                                        // see Item.summary
+	e.added[s.Item] = extracted{item, headOf(s)}
+	return nil
+}
+
+// Batch hands over the lines of a file's summaries, which need no bodies. Each of them must have been added.
+func (e *Extractor) Batch(file []byte, proved *signed.Report) (*Batch, error) {
+	members := proved.Members
+	b := &Batch{
+		summaries: file, ledger: members.Ledger, ledgerName: members.Genesis.Name,
+		rulesVersion: members.Governance.RulesVersion(), size: math.MaxUint64, time: math.MaxUint64,
+		heads: make([]Head, 0, len(proved.Summaries)),
+	}
+	for _, s := range proved.Summaries {
+		found, ok := e.added[s.Item]
+		if !ok || !bytes.Equal(found.item.signed.Payload, s.Payload) {
+			return nil, fmt.Errorf("the summary of item %s was not extracted", s.Item)
 		}
-		item.gaps = gaps.share(kinds, slices.Clip(item.gaps)) // so that adding a gap copies them
-		b.items = append(b.items, item)
-		b.signed = append(b.signed, item.signed)
-		b.heads = append(b.heads, headOf(s))
-		item.goods = nil // see Item.summary
+		delete(e.added, s.Item)
+		found.item.signed.Payload = s.Payload // the file's copy, so that no second one stays in memory
+		b.items = append(b.items, found.item)
+		b.signed = append(b.signed, found.item.signed)
+		b.heads = append(b.heads, found.head)
 		b.size = min(b.size, s.Size)
 		b.time = min(b.time, max(s.At, signedAt(members)))
 	}
@@ -73,15 +125,19 @@ func (b *Batch) Summaries() (all []*signed.Summary) {
 	return all
 }
 
-// Computed returns the summaries that follow from the batch's bundle. Nobody signed them.
-func (b *Batch) Computed() (all []*signed.Summary) {
+// Computed returns the heads of the summaries that follow from the batch's bundle. Nobody signed them.
+func (b *Batch) Computed() (all []Head) {
 	for _, item := range b.items {
 		if item.signed == nil {
-			all = append(all, &signed.Summary{Head: signed.Head{Subject: signed.Subject{Item: item.id}}, Body: item.goods})
+			computed := &signed.Summary{Head: signed.Head{Subject: signed.Subject{Item: item.id}}, Body: item.goods}
+			all = append(all, headOf(computed))
 		}
 	}
 	return all
 }
+
+// HasBundle reports whether the lines rest on a bundle, and not on signed summaries alone.
+func (b *Batch) HasBundle() bool { return b.file != nil }
 
 // Goods returns the summary that the item's lines were computed from. Only a signed one has a cut-off.
 func (item *Item) Goods() (signed.Subject, *summary.Summary) {
@@ -109,6 +165,14 @@ type Head struct {
 	Owner          summary.Owner
 	MadeIn, HSCode string
 	Imported       bool // they or their parts have crossed a border
+	Parts          []PartHead
+}
+
+// PartHead has the facts of a summary.Part that lead to its purchase.
+type PartHead struct {
+	Line        int
+	Derived     bool
+	FromOutside bool // some of it had owners before its record began
 }
 
 func headOf(s *signed.Summary) Head {
@@ -116,7 +180,12 @@ func headOf(s *signed.Summary) Head {
 		return Head{}
 	}
 	b := s.Body
-	return Head{s.Subject, b.Matter, b.Owner, b.MadeIn, b.HSCode, len(b.Route().ImportedTo) > 0}
+	beginsOutside := func(c summary.Chain) bool { return c.Gap || len(c.Earlier.Owners) > 0 }
+	parts := make([]PartHead, len(b.Parts))
+	for i, p := range b.Parts {
+		parts[i] = PartHead{Line: p.Line, Derived: p.Derived, FromOutside: slices.ContainsFunc(p.Chains, beginsOutside)}
+	}
+	return Head{s.Subject, b.Matter, b.Owner, b.MadeIn, b.HSCode, len(b.Route().ImportedTo) > 0, parts}
 }
 
 // Heads returns one for each item; the zero Head for an item without a signed summary.
@@ -141,7 +210,7 @@ func (d *Declaration) LacksLateNews() bool {
 }
 
 // addSigned takes the place of addEntries.
-func (item *Item) addSigned(s *signed.Summary, chains chainCache) {
+func (item *Item) addSigned(s *signed.Summary, chains *chainCache) {
 	item.signed = s.WithoutBody()
 	item.summarized = true
 	item.Portion = s.Portion
@@ -174,23 +243,37 @@ func isSet(s *summary.Summary) bool {
 }
 
 // chainCache lets materials with equal owners share their steps.
-type chainCache map[string]struct {
+type chainCache struct {
+	byJSON map[string]*chainSteps
+	latest *chainSteps // the parts of a piece mostly have the same owners, and then need no key
+}
+
+type chainSteps struct {
+	of     []summary.Chain
 	chains [][]Step
 	first  []Step
 }
 
-func (c chainCache) steps(of []summary.Chain) (chains [][]Step, first []Step) {
-	key, _ := json.Marshal(of) // they have only strings and flags
-	known, ok := c[string(key)]
-	if !ok {
-		for _, chain := range of {
-			steps := stepsOf(chain)
-			known.chains = append(known.chains, steps)
-			known.first = append(known.first, steps[0])
-		}
-		c[string(key)] = known
+func (c *chainCache) steps(of []summary.Chain) (chains [][]Step, first []Step) {
+	if c.latest == nil || !reflect.DeepEqual(c.latest.of, of) {
+		c.latest = c.lookUp(of)
 	}
-	return known.chains, known.first
+	return c.latest.chains, c.latest.first
+}
+
+func (c *chainCache) lookUp(of []summary.Chain) *chainSteps {
+	key, _ := json.Marshal(of) // they have only strings and flags
+	if known := c.byJSON[string(key)]; known != nil {
+		return known
+	}
+	added := &chainSteps{of: of}
+	for _, chain := range of {
+		steps := stepsOf(chain)
+		added.chains = append(added.chains, steps)
+		added.first = append(added.first, steps[0])
+	}
+	c.byJSON[string(key)] = added
+	return added
 }
 
 // stepsOf returns what was before the record, and then the owners.

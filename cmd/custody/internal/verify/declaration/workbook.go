@@ -127,6 +127,7 @@ func (d *Declaration) materialsTable() sheet.Table {
 }
 
 func (d *Declaration) materialRows(yield func([]string) bool) {
+	var row []string
 	for _, item := range d.Items {
 		var adverse []string
 		for _, c := range withoutMirrored(item.Concerns) {
@@ -139,11 +140,12 @@ func (d *Declaration) materialRows(yield func([]string) bool) {
 		}
 		for _, m := range item.Materials {
 			number, unit := amount(m.Mass, m.unit)
-			if !yield([]string{
+			row = append(row[:0],
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.OriginText(), m.countryCodes(),
 				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.owners, "\n"), item.ID,
 				telling.TreatmentWords(m.Treatments), item.route, strings.Join(adverse, "\n"),
-			}) {
+			)
+			if !yield(row) {
 				return
 			}
 		}
