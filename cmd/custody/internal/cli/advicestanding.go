@@ -7,11 +7,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 var standingAdvice = advice{
 	dealer.KeysToBeReplaced:   "If that is wrong, run 'custody party object' now.",
+	registry.CorrectionsKept:  "'custody correct --kept' does that; with --dry-run it only lists them.",
 	unrecorded.OriginsMisread: "'custody correct --misread' corrects them; with --dry-run it only lists them.",
 	business.EntriesLost:      "'custody book lost --record' records them again.",
 	syncing.KeyRevived:        "Run 'custody book lost --record' now.",

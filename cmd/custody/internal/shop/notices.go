@@ -24,7 +24,8 @@ func (s *Service) Warnings(ctx context.Context) ([]business.Warning, error) {
 			return nil, err
 		}
 	}
-	ofFeatures, featuresErr := collect(s.Recovery.LossWarnings, s.Retail.QueueWarnings, s.Received.Warnings)
+	ofFeatures, featuresErr := collect(s.Recovery.LossWarnings, s.Retail.QueueWarnings, s.Received.Warnings,
+		s.Registry.KeptWarnings)
 	all, err := s.core.Warnings(ctx, members, ofFeatures)
 	if err != nil {
 		return all, err

@@ -193,8 +193,10 @@ func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
 	}
 	view.Matter = client.MatterView(i.Matter)
 	goods := book.GoodsOf(view)
-	for _, e := range i.Events {
+	for _, e := range book.Standing(i.Item.ID, i.Events, func(e bundle.Event) *ledger.Event { return e.Event }) {
 		book.Correct(goods, e.Event)
+	}
+	for _, e := range i.Events {
 		p.History = append(p.History, format.NewLine(client.Entry{
 			Entry: &ledger.Entry{Index: e.Index, RecordedAt: e.RecordedAt}, Bytes: e.Entry, Leaf: merkle.LeafHash(e.Entry), Event: e.Event,
 		}))

@@ -22,9 +22,10 @@ func Correct(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
-		Long: `Fix a mistake: --values lists what is recorded, and --set gives the right values. The
-mildest entries that make the record true are chosen for you; --dry-run shows what follows.
-Where no entry can lower a karat, as after sizing or a sale, your book keeps the correction.
+		Long: `Fix a mistake: --values lists what is recorded, and --set gives the right values.
+--dry-run shows what follows. From rules version 5 on, this works after bench work, a memo or
+a sale too, and 'custody undo --fix ITEM' takes it back. Under older rules, your book keeps
+a lower karat that no entry can record; after the vote, --kept puts it on the record.
 
 Loose goods and each part of a piece have material, weight, count, nature, stage, treatments,
 origin, mine, producer, refiner, refiner-id, shape, colour, clarity, cut, length, width,
@@ -48,7 +49,7 @@ stay listed until you withdraw the offer, or it is accepted.`,
 		Example: "  custody correct R-1 --set '1.material=gold 14k' --lot\n" +
 			"  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if misread.given {
+			if misread.given || misread.kept {
 				return misread.run(a, &action, args)
 			}
 			if fix.given() {

@@ -10,24 +10,29 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
 
-// misreadFlags are those of 'custody correct --misread', which alone takes any number of items.
-type misreadFlags struct{ given, right bool }
+// misreadFlags are those of 'custody correct --misread', which takes any number of items, and of
+// 'custody correct --kept', which takes none.
+type misreadFlags struct{ given, right, kept bool }
 
 func (f *misreadFlags) add(cmd *cobra.Command) {
 	var others []string
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) { others = append(others, flag.Name) })
 	cmd.Flags().BoolVar(&f.given, "misread", false, "take off the mining countries that an earlier version misread in a list: of all items, or of those named")
 	cmd.Flags().BoolVar(&f.right, "right", false, "with --misread and items: their recorded origin is true, so keep it")
+	cmd.Flags().BoolVar(&f.kept, "kept", false, "put the corrections that only your book has on the record")
+	cmd.MarkFlagsMutuallyExclusive("misread", "kept")
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case f.right && (!f.given || len(args) == 0):
 			return cli.Usage(cmd, "--right goes with --misread and the items whose origin is true")
-		case !f.given:
+		case f.kept && len(args) > 0:
+			return cli.Usage(cmd, "--kept takes no item; it lists them all before you sign")
+		case !f.given && !f.kept:
 			return cli.Arguments("ITEM")(cmd, args)
 		}
 		for _, name := range others {
 			if cmd.Flags().Changed(name) {
-				return cli.Usage(cmd, "--%s does not go with --misread; make two corrections", name)
+				return cli.Usage(cmd, "--%s does not go with --misread or --kept; make two corrections", name)
 			}
 		}
 		return nil
@@ -36,6 +41,9 @@ func (f *misreadFlags) add(cmd *cobra.Command) {
 
 func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
 	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
+		if f.kept {
+			return s.Registry.PlanKept(a.Context())
+		}
 		request := registry.Misread{Right: f.right}
 		for _, item := range items {
 			t, err := a.Target(item)

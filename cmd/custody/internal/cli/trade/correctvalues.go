@@ -30,10 +30,11 @@ func (f *fixFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.list, "values", false, "list the present values, by the names that --set takes")
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "`NAME=VALUE`: the right value, or none if it is unknown; may be repeated")
 	cmd.Flags().BoolVar(&f.Lot, "lot", false, "with --set: also fix your other unsold items of the same lot")
+	cmd.Flags().BoolVar(&f.Sold, "sold", false, "with --set: also fix the items of the same lot that you sold to customers")
 	cmd.Flags().BoolVar(&f.NewID, "new-id", false, "with --set: void the item and register it anew, if the rules have no other way")
 }
 
-func (f *fixFlags) given() bool { return f.list || f.set != nil || f.Lot || f.NewID }
+func (f *fixFlags) given() bool { return f.list || f.set != nil || f.Lot || f.Sold || f.NewID }
 
 func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item string) error {
 	for _, name := range append([]string{"nature", "treatments", "line"}, correctionFlags...) {

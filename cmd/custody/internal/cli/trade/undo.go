@@ -18,7 +18,7 @@ import (
 )
 
 type undoFlags struct {
-	sale, bench             string
+	sale, bench, fix        string
 	limit                   uint16
 	answers, neverLeft, yes bool
 }
@@ -30,8 +30,8 @@ func Undo(a *cli.App) *cobra.Command {
 		Use:   "undo [ACTION]",
 		Short: "List your recent actions, or reverse one",
 		Long: `List recent imports, suppliers' answers, sales, order files, bulk edits, bench tasks
-and corrections in your book. Give the id of one to reverse it with new entries and restore your book.
-A correction that was signed is not listed; correct the value again instead.
+and fixes. Give the id of one to reverse it with new entries and restore your book.
+A fix that was signed under rules version 4 or older is not listed; fix the value again instead.
 
 You see what will happen first. Each line that cannot be undone is named, with the
 reason; the others are done, and the exit code is 1. If an undo is interrupted, run
@@ -39,14 +39,16 @@ it again.`,
 		Example: "  custody undo\n  custody undo k3xw7qa2 --dry-run\n  custody undo --sale R-1\n  custody undo --bench R-1",
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			switch {
-			case len(args) > 0 && (f.sale+f.bench != "" || f.answers):
-				return cli.Usage(cmd, "name an action, or say --sale, --bench or --answers, but not both")
+			case len(args) > 0 && (f.sale+f.bench+f.fix != "" || f.answers):
+				return cli.Usage(cmd, "name an action, or say --sale, --bench, --fix or --answers, but not both")
 			case len(args) > 0:
 				return f.reverse(a, s, args[0])
 			case f.sale != "":
 				return f.voidSale(a, s)
 			case f.bench != "":
 				return f.undoWork(a, s)
+			case f.fix != "":
+				return f.undoFix(a, s)
 			case f.yes || f.neverLeft:
 				return cli.Usage(cmd, "no action is named; 'custody undo' lists their ids")
 			case f.answers:
@@ -60,12 +62,13 @@ it again.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.sale, "sale", "", "void the last sale of this `item`, with its payments")
 	flags.StringVar(&f.bench, "bench", "", "undo the last bench task on this `item`")
+	flags.StringVar(&f.fix, "fix", "", "undo the last fix of this `item`, and of the items that were fixed with it")
 	flags.BoolVar(&f.neverLeft, "never-left", false, "state that the goods of a sale never left the shop")
 	flags.BoolVar(&f.answers, "answers", false, "list all suppliers' answers")
 	flags.Uint16Var(&f.limit, "limit", undo.RecentMax, "list this `number` of actions")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask; a sale still needs --never-left")
 	a.DryRunFlag(cmd)
-	cmd.MarkFlagsMutuallyExclusive("sale", "bench", "answers")
+	cmd.MarkFlagsMutuallyExclusive("sale", "bench", "fix", "answers")
 	return cli.Everyday(cmd)
 }
 
@@ -89,6 +92,18 @@ func (f undoFlags) undoWork(a *cli.App, s *shop.Service) error {
 	last, err := s.Undo.LastWork(t.Item)
 	if last == nil || err != nil {
 		return cmp.Or[error](err, fault.New(undo.UnknownAction, "bench", "your book has no bench task on %.40q to undo; 'custody undo' lists all actions", f.bench))
+	}
+	return f.reverse(a, s, last.ID)
+}
+
+func (f undoFlags) undoFix(a *cli.App, s *shop.Service) error {
+	t, err := a.Target(f.fix)
+	if err != nil {
+		return err
+	}
+	last, err := s.Undo.LastFix(t.Item)
+	if err != nil {
+		return err
 	}
 	return f.reverse(a, s, last.ID)
 }

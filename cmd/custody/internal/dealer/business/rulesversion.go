@@ -104,3 +104,9 @@ func (s *Business) OnVersion3(ctx context.Context) (bool, error) {
 
 // UnknownValuesText names what older rules cannot record of a piece.
 const UnknownValuesText = "leaving out a weight, fineness or nature"
+
+// OnVersion5 reports whether rules version 5 or a later one is in force, so that an owner can restate any goods.
+func (s *Business) OnVersion5(ctx context.Context) (bool, error) {
+	version, err := s.rulesInForce(ctx, ledger.RulesVersion5)
+	return version >= ledger.RulesVersion5, err
+}

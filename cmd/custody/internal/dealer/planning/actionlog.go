@@ -58,6 +58,10 @@ func (p *Plan) verb() (book.Verb, book.ActionKind) {
 		if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
 			return book.Filed, book.AnswerAction
 		}
+	case *custodyv1.Amend:
+		if body.Revision != nil && !wire.IsUndo(body) {
+			return book.Restated, book.RestateAction
+		}
 	case *custodyv1.Reenter:
 		return book.TookBack, ""
 	case *custodyv1.Transform:
@@ -156,6 +160,8 @@ func isLogged(verb book.Verb, kind book.ActionKind, p *Plan, plans []*Plan) bool
 	switch verb {
 	case "":
 		return false
+	case book.Restated:
+		return kind == book.RestateAction
 	case book.TookBack:
 		return kind == book.OrdersAction
 	case book.Worked:

@@ -55,6 +55,8 @@ func (c chain) resolve(item ledger.ItemID) ledger.ItemID {
 // refsOf returns the items that a body advances.
 func refsOf(body proto.Message) []*custodyv1.ItemRef {
 	switch body := body.(type) {
+	case *custodyv1.Amend:
+		return append([]*custodyv1.ItemRef{body.Item}, body.Revision.GetPieces()...)
 	case interface{ GetItem() *custodyv1.ItemRef }:
 		return []*custodyv1.ItemRef{body.GetItem()}
 	case *custodyv1.Transform:

@@ -128,6 +128,8 @@ func (p *Plan) readRefs() []*custodyv1.ItemRef {
 	switch body := p.body.(type) {
 	case *custodyv1.Transform:
 		return transformRefs(body)
+	case *custodyv1.Amend:
+		return refsOf(body)
 	case interface{ GetItem() *custodyv1.ItemRef }:
 		return []*custodyv1.ItemRef{{Item: p.Item[:], Prev: p.item.View.Prev}}
 	}
@@ -158,6 +160,11 @@ func (p *Plan) Items() (items []ledger.ItemID) {
 	}
 	if downgrade, ok := p.body.(*custodyv1.Downgrade); ok && downgrade.Part != nil {
 		items = append(items, wire.ItemID(downgrade.Part.Item))
+	}
+	if amend, ok := p.body.(*custodyv1.Amend); ok {
+		for _, piece := range amend.Revision.GetPieces() {
+			items = append(items, wire.ItemID(piece.Item))
+		}
 	}
 	if transform, ok := p.body.(*custodyv1.Transform); ok {
 		for _, ref := range transformRefs(transform)[1:] {

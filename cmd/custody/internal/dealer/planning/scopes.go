@@ -22,7 +22,8 @@ func (p *Plan) Scopes() (needed ledger.Scopes) {
 
 func scopesOf(body proto.Message) (needed ledger.Scopes) {
 	switch body := body.(type) {
-	case *custodyv1.ItemRegister, *custodyv1.ItemVoid, *custodyv1.Correct, *custodyv1.Specify, *custodyv1.Downgrade:
+	case *custodyv1.ItemRegister, *custodyv1.ItemVoid, *custodyv1.Correct, *custodyv1.Specify, *custodyv1.Downgrade,
+		*custodyv1.Amend:
 		return ledger.ScopeRegister
 	case *custodyv1.Transform, *custodyv1.Reweigh:
 		return ledger.ScopeTransform

@@ -18,6 +18,7 @@ type figureFinder struct {
 	heirs   map[ledger.ItemID][]ledger.ItemID   // by source
 	splits  book.Splits
 	numbers book.LineNumbers
+	fixes   map[ledger.ItemID][]recordedFix // see recordedFixes
 }
 
 // Figures returns the book's corrections of the finenesses and weights in an item. The result is shared.
@@ -26,7 +27,7 @@ func (s *Finder) Figures(item ledger.ItemID) []book.Figure {
 	return found.Figures[item]
 }
 
-// addFigures adds the figures of the items in summaries. It fills in f.splits and f.numbers itself.
+// addFigures adds the figures of the items in summaries. It fills in f.splits, f.numbers and f.fixes itself.
 func (s *Finder) addFigures(to corrections, f figureFinder, summaries map[ledger.ItemID]*records.Summary) error {
 	var err error
 	f.splits, err = s.Book.Splits()
@@ -34,6 +35,11 @@ func (s *Finder) addFigures(to corrections, f figureFinder, summaries map[ledger
 		return err
 	}
 	f.numbers, err = s.Book.LineNumbers()
+	if err != nil {
+		return err
+	}
+
+	f.fixes, err = s.recordedFixes(f.splits)
 	if err != nil {
 		return err
 	}
@@ -83,7 +89,8 @@ func (f figureFinder) correctionsOf(
 	byField := map[summary.Field][]sourcedFigure{}
 	for _, source := range sources {
 		for _, c := range f.kept[source] {
-			if IsFigure(c.Change) && c.Of == summary.MaterialOf(m) && f.mayBeFrom(at, source, c.Line) {
+			isOfPart := IsFigure(c.Change) && c.Of == summary.MaterialOf(m) && f.mayBeFrom(at, source, c.Line)
+			if isOfPart && !isRecorded(f.fixes[at.Item], source, c) {
 				byField[c.Field] = append(byField[c.Field], sourcedFigure{Correction: c, source: source})
 			}
 		}

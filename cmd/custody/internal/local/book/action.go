@@ -31,6 +31,7 @@ const (
 	AssemblyAction ActionKind = "assembly"
 	BenchAction    ActionKind = "bench"
 	FixAction      ActionKind = "correction" // in the book
+	RestateAction  ActionKind = "fix"        // on the ledger
 )
 
 // Action is one thing that a person did, however many requests it took. The book has it from its first step on.
@@ -51,6 +52,7 @@ type Verb string
 const (
 	Registered Verb = "registered"
 	Corrected  Verb = "corrected" // description or weight, on the ledger
+	Restated   Verb = "restated"  // by a revision, which has an undo
 	Filed      Verb = "filed"
 	Sold       Verb = "sold"
 	Released   Verb = "released" // to a non-member, without a sale

@@ -52,3 +52,7 @@ func (b *Book) Corrections() (map[ledger.ItemID][]Correction, error) {
 	}
 	return all, err
 }
+
+// CorrectionsRecorded is a note by item: the size of the ledger just before a fix put the book's corrections into the
+// item's record. Earlier corrections no longer apply to that item.
+const CorrectionsRecorded Kind = "corrections recorded"

@@ -18,7 +18,11 @@ const partsChanged Kind = "parts changed"
 func (t *Tx) OutdateGemNames(item ledger.ItemID, history []client.Entry) {
 	for _, entry := range slices.Backward(history) {
 		switch body := entry.Event.Body.(type) {
-		case *custodyv1.Amend, *custodyv1.Downgrade:
+		case *custodyv1.Downgrade:
+		case *custodyv1.Amend:
+			if body.Revision != nil { // the fix itself drops the names if it changes a gem, so that others survive it
+				continue
+			}
 		case *custodyv1.Transform:
 			if body.LineRemoval == nil || len(body.Inputs) == 0 || !bytes.Equal(body.Inputs[0].Item, item[:]) {
 				continue

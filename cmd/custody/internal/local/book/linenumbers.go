@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -32,8 +33,16 @@ func (r RemovedLines) Stable(line uint32) uint32 {
 
 // CopyLineNumbers notes what a piece's history did to its lines. With reset, it also clears removals that the ledger lost.
 func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset bool) {
+	// An undo may have brought a dropped line back.
+	reset = reset || slices.ContainsFunc(history, func(entry client.Entry) bool { return wire.IsUndo(entry.Event.Body) })
 	var removed RemovedLines
-	for _, entry := range history {
+	for _, entry := range StandingEntries(piece, history) {
+		if amend, ok := entry.Event.Body.(*custodyv1.Amend); ok {
+			for _, dropped := range slices.Backward(amend.Revision.GetDropped()) {
+				removed = append(removed, removed.Stable(dropped.Line))
+				slices.Sort(removed)
+			}
+		}
 		body, ok := entry.Event.Body.(*custodyv1.Transform)
 		if !ok || len(body.Inputs) == 0 || !bytes.Equal(body.Inputs[0].Item, piece[:]) {
 			continue

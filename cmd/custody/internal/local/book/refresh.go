@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -173,7 +174,9 @@ func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemVie
 			break
 		}
 		history = append(history, entry)
-		if view.Details == nil {
+	}
+	if view.Details == nil {
+		for _, entry := range StandingEntries(wire.ItemID(view.Item), history) {
 			Correct(goods, entry.Event)
 		}
 	}
@@ -181,6 +184,7 @@ func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemVie
 }
 
 // Correct applies an event to the description, numbers and places of goods, if it is a correction or an amendment.
+// The event must be one of the StandingEntries.
 func Correct(goods *custodyv1.ItemRegister, event *ledger.Event) {
 	switch body := event.Body.(type) {
 	case *custodyv1.Correct:

@@ -177,7 +177,7 @@ func (s *Service) kimberleyNumbers(
 		if err != nil {
 			return nil, err
 		}
-		for _, e := range history {
+		for _, e := range book.StandingEntries(lot.From, history) {
 			switch body := e.Event.Body.(type) {
 			case *custodyv1.Attest:
 				if body.Kind == kimberley && e.Index < lot.Entry {

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -111,7 +112,7 @@ func (s *Service) documentsOn(ctx context.Context, item ledger.ItemID) ([]*custo
 	if f.View.Confidential {
 		return filed, nil
 	}
-	for _, entry := range f.History {
+	for _, entry := range book.StandingEntries(item, f.History) {
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Attest:
 			filed = append(filed, &custodyv1.DocumentView{EventId: entry.Event.ID[:], Document: body})

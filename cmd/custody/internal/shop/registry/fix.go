@@ -40,14 +40,17 @@ const (
 type Fix struct {
 	Values typedgoods.Values // those that were wrong; see stocklist.Edit
 	Lot    bool              // also fix the unsold items that were split off the same goods
+	Sold   bool              // also fix those that customers and other non-members have bought; it needs rules version 5
 	NewID  bool              // the item may be voided and registered anew, if the rules have no other way
 	// RecordOnly refuses what only the book could keep.
 	RecordOnly bool
 }
 
-// PlanFix plans the mildest events that give an item the wanted values: fill-in, downgrade and correction, else an
-// amendment, else a new registration. All of them are recorded, or none. Where none can lower a fineness, the book
-// keeps the correction. It syncs first.
+// PlanFix plans the events that give an item the wanted values. All of them are recorded, or none. It syncs first.
+//
+// From rules version 5 on, it fills in unknown values, and otherwise restates the item. Under older rules it picks the
+// mildest events: fill-in, downgrade and correction, else an amendment, else a new registration. Where none of those
+// can lower a fineness, the book keeps the correction.
 func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning.Batch, error) {
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
@@ -55,6 +58,11 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning
 	r, err := s.readRecord(ctx, t)
 	if err != nil {
 		return nil, err
+	}
+	if f.Sold {
+		if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "fixing the sold pieces of a lot"); err != nil {
+			return nil, err
+		}
 	}
 	lot, err := s.LotOf(t.Item)
 	if err != nil {
@@ -65,7 +73,14 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning
 		return nil, err
 	}
 	others, warnings, err := s.fixLot(ctx, r, f, lot)
-	fixed := append([]*record{r}, others...)
+	if err != nil {
+		return nil, err
+	}
+	return s.fixBatch(ctx, append([]*record{r}, others...), warnings)
+}
+
+// fixBatch makes one action of the planned fixes of some items.
+func (s *Service) fixBatch(ctx context.Context, fixed []*record, warnings []business.Warning) (*planning.Batch, error) {
 	var plans []*planning.Plan
 	var notes []book.Note
 	var kept []business.Warning
@@ -73,7 +88,7 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning
 		plans, notes, kept = append(plans, r.plans...), append(notes, r.kept...), append(kept, r.keptWarnings...)
 		warnings = append(warnings, s.tellHolders(r.Goods)...)
 	}
-	b, err := planning.Several(plans, err)
+	b, err := planning.Several(plans, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -105,6 +120,9 @@ type itemFix struct {
 
 // fixItem returns no plans if the book keeps the whole fix.
 func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*planning.Plan, err error) {
+	if r.revises {
+		return s.revise(ctx, r, f.Values, lot)
+	}
 	if !s.mayFix(r.Goods.Raw().View) {
 		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Goods.Title(), r.Goods.Status())
 	}

@@ -18,6 +18,11 @@ type Fixable struct {
 	// Limit says why only some values can change, and what to do about the others. It is empty if all can.
 	Limit string
 
+	// Hint says where to fix the items that are set in a piece, unless Limit does.
+	Hint string
+	// Revises says that rules version 5 is in force.
+	Revises bool
+
 	names map[string]bool
 }
 
@@ -30,16 +35,19 @@ func (s *Service) Fixable(ctx context.Context, t stock.Target, addedLines int) (
 	if err != nil {
 		return nil, err
 	}
-	f := &Fixable{Values: typedgoods.ValuesOf(r.told()), names: map[string]bool{}}
+	f := &Fixable{Values: typedgoods.ValuesOf(r.told()), Revises: r.revises, names: map[string]bool{}}
+	if r.revises {
+		f.Hint = s.setItemsHint(r)
+		if err := s.checkRevisable(r); err != nil {
+			f.Limit = err.Error() + "."
+		}
+		return f, nil
+	}
 	if err := s.checkRestatable(r); fault.CodeOf(err) == NotFixable {
 		f.Limit = err.Error() + "."
 	}
-	var parts []string
-	for _, part := range r.Record().Parts {
-		parts = append(parts, s.core.ItemName(part.ID))
-	}
-	if parts != nil && f.Limit != "" {
-		f.Limit += " For " + words.Some(parts, labelsMax, "or") + ", which it is made of, search for that number and fix it there."
+	if f.Limit != "" {
+		f.Limit = words.Join(" ", f.Limit, s.setItemsHint(r))
 	}
 	allow := func(can bool, prefix string, names ...string) {
 		for _, name := range names {
@@ -67,4 +75,15 @@ func (s *Service) Fixable(ctx context.Context, t stock.Target, addedLines int) (
 		allow(isOwn && g.BillIncomplete, typedgoods.LinePrefix(len(g.Bill)+i+1), typedgoods.MatterNames...)
 	}
 	return f, nil
+}
+
+func (s *Service) setItemsHint(r *record) string {
+	var parts []string
+	for _, part := range r.Record().Parts {
+		parts = append(parts, s.core.ItemName(part.ID))
+	}
+	if parts == nil {
+		return ""
+	}
+	return "For " + words.Some(parts, labelsMax, "or") + ", which it is made of, search for that number and fix it there."
 }

@@ -39,8 +39,11 @@ func materialName(line int) string {
 	return typedgoods.LinePrefix(line) + "material"
 }
 
-// told returns the goods with the finenesses that the book corrects.
+// told returns the goods with those of the book's corrections that a fix can change. Their lines are the record's.
 func (r *record) told() *custodyv1.ItemRegister {
+	if r.revises {
+		return r.corrected(slices.DeleteFunc(r.ownFigures(), isAbsent))
+	}
 	others := func(f book.Figure) bool { return f.Field != summary.FieldFineness }
 	return unrecorded.WithFigures(r.goods, r.Item, slices.DeleteFunc(slices.Clone(r.Goods.Figures), others))
 }

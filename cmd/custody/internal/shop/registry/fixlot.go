@@ -28,6 +28,8 @@ import (
 type Lot struct {
 	Unsold []*stock.Item // without the item itself
 	Sold   []book.Trade
+	// WithCustomers are the other sold items whose record the business can fix under rules version 5.
+	WithCustomers []*stock.Item
 }
 
 // LotOf returns the lot of an item. It asks no node.
@@ -45,6 +47,9 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 	slices.SortFunc(lines, stock.ByNumber)
 	sales, err := s.core.Lineage.Trades(book.Sales)
 	return &Lot{
+		WithCustomers: slices.DeleteFunc(slices.Clone(lines), func(l *stock.Item) bool {
+			return l.ID == item || !s.core.IsCustomers(l.Raw().View)
+		}),
 		Unsold: slices.DeleteFunc(lines, func(l *stock.Item) bool {
 			return l.ID == item || l.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.Raw().View)
 		}),
@@ -61,17 +66,28 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 	if len(f.Values) == 0 {
 		return nil, nil, nil
 	}
-	for _, l := range lot.Unsold {
+	siblings := lot.Unsold
+	if f.Sold {
+		siblings = slices.Concat(siblings, lot.WithCustomers)
+	}
+	for _, l := range siblings {
 		other, err := s.readRecord(ctx, stock.Target{Item: l.ID})
 		if err != nil {
 			return nil, nil, err
 		}
 		more, err := s.fixSibling(ctx, r, other, f, lot)
+		if more != nil && other.sharesPieceWith(append([]*record{r}, fixed...)) {
+			err = errors.New("another part of the same piece is fixed first, so fix it by itself afterward")
+		}
+		isAskedFor := f.Lot
+		if r.revises && s.core.SoldToCustomer(other.outermost()) {
+			isAskedFor = f.Sold
+		}
 		switch {
 		case records.IsUnavailable(err):
 			return nil, nil, err
 		case fault.CodeOf(err) == NothingToFix, err == nil && more == nil && other.kept == nil:
-		case err == nil && f.Lot:
+		case err == nil && isAskedFor:
 			other.plans = more
 			fixed = append(fixed, other)
 		default:
@@ -103,6 +119,10 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
 		case hasValues(sold.Goods.ItemRegister, right, f.Values):
 			continue
+		case r.revises && s.core.IsCustomers(sold.Raw().View):
+			if !f.Sold {
+				advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
+			}
 		case s.core.IsCustomers(sold.Raw().View) && lowersFineness(summary.Compare(r.goods, wanted)):
 			advice = " To correct its papers too, make the same fix on " + what + ", which is among your sales."
 		case mayDowngrade && s.core.IsCustomers(sold.Raw().View) && isDowngrade(sold.Raw().Goods, f.Values):
@@ -201,6 +221,7 @@ func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, l
 		return nil, nil
 	case !isLike(wrong):
 		return nil, errors.New("its record has other values, so check it by itself")
+	case other.revises: // revise has its own checks
 	case records.Blocked(other.Goods.Raw().View, records.Altering) != "", len(other.Goods.Raw().View.Within) > 0:
 		return nil, errors.New("it is set in a piece or blocked, so fix it by itself")
 	}

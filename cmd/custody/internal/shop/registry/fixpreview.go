@@ -98,7 +98,18 @@ func describeFixes(fixed []*record) (question, done string) {
 	if !slices.ContainsFunc(fixed, func(r *record) bool { return !r.harmless }) {
 		question += " This shows in the history, and adds no warning."
 	}
-	return question, done
+	return words.Join(" ", question, undoText(fixed)), done
+}
+
+// undoText says whether fixes under rules version 5 can be undone.
+func undoText(fixed []*record) string {
+	switch isFinal := func(r *record) bool { return r.plans != nil && !r.undoable }; {
+	case !fixed[0].revises:
+		return ""
+	case slices.ContainsFunc(fixed, isFinal):
+		return "Filling in unknown values cannot be undone, but you can fix them again."
+	}
+	return "You can undo this until the goods move, change or get a document."
 }
 
 // joinWarnings makes one warning of those that itemFix.warn gave to several items.
@@ -142,15 +153,20 @@ func (x *itemFix) lapsing(keeps func(line int) bool) (lost []string) {
 			if isAnswer(d) && x.refiled[x.Goods.RawSummary().Places[i].Line] {
 				continue
 			}
-			lost = append(lost, words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer),
-				words.After("for the ", summary.MaterialOf(part.Matter))))
+			lost = append(lost, documentName(d, part))
 		}
 	}
 	return slices.Compact(lost)
 }
 
-func (x *itemFix) warnOfDocuments(keeps func(line int) bool) {
-	if lost := x.lapsing(keeps); len(lost) > 0 {
+func documentName(d summary.Document, of summary.Part) string {
+	return words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer), words.After("for the ", summary.MaterialOf(of.Matter)))
+}
+
+func (x *itemFix) warnOfDocuments(keeps func(line int) bool) { x.warnOfLost(x.lapsing(keeps)) }
+
+func (x *itemFix) warnOfLost(lost []string) {
+	if len(lost) > 0 {
 		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
 	}
 	if len(x.Goods.RawSummary().Concerns.Filter(records.IsChecked).Adverse()) > 0 {

@@ -30,12 +30,16 @@ type record struct {
 	inherited     *custodyv1.ItemRegister // only the places of the goods that it was split off
 	sealed        bool
 
+	revises bool                  // rules version 5 is in force
+	pieces  []*custodyv1.ItemView // around the item, the innermost first; only if revises is set
+
 	// These are set once its fix is planned.
 	plans          []*planning.Plan
 	kept           []book.Note // corrections that only the book has
 	keptWarnings   []business.Warning
 	change, result string
 	harmless       bool // buyers get no warning
+	undoable       bool
 }
 
 // Values returns the present values of an item, for a Fix.
@@ -56,12 +60,20 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 	if t.Prev != (ledger.EventID{}) && !bytes.Equal(t.Prev[:], v.Prev) {
 		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Goods.Title() + " has changed since it was shown"}
 	}
-	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
+	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
+	if r.revises, err = s.core.OnVersion5(ctx); err != nil {
 		return nil, err
 	}
-	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
+	if r.revises {
+		if r.pieces, err = s.piecesAround(ctx, v); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.checkGoods(ctx, r); err != nil {
+		return nil, err
+	}
 	g := r.public
-	for _, entry := range p.Record().History {
+	for _, entry := range book.StandingEntries(p.Item, p.Record().History) {
 		if v.Details == nil {
 			book.Correct(g, entry.Event)
 		}
@@ -85,6 +97,23 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 	r.inherited, err = s.inheritedPlaces(ctx, p.Goods)
 	fillPlaces(r.goods, r.inherited)
 	return r, err
+}
+
+// checkGoods gives the plan of a record today's summary and concerns.
+func (s *Service) checkGoods(ctx context.Context, r *record) error {
+	if r.pieces == nil || !s.speaksFor(r.outermost()) {
+		return s.core.Planner.CheckGoods(ctx, r.Plan)
+	}
+	// The book follows only the summary of the whole piece.
+	verified, err := s.core.Records.FreshSummary(ctx, nil, r.Item)
+	if err != nil {
+		return err
+	}
+	if err := s.core.Stock.AddRecord(r.Goods, verified); err != nil {
+		return err
+	}
+	s.core.Planner.WarnOfConcerns(r.Plan, r.Goods)
+	return nil
 }
 
 func described(g *custodyv1.ItemRegister) string {
@@ -124,6 +153,10 @@ func fillPlaces(g, from *custodyv1.ItemRegister) {
 }
 
 func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {
+	if r.revises {
+		edited, _, err := typedgoods.Restate(goods, changes, r.setMasses())
+		return edited, err
+	}
 	return typedgoods.Edit(goods, changes, len(r.Goods.Raw().View.Matter.GetChildren()) > 0)
 }
 

@@ -67,6 +67,9 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 	}
 	slices.SortFunc(lines, stock.ByNumber)
 	x := &misreadPlan{Service: s, sales: sales}
+	if x.revises, err = s.core.OnVersion5(ctx); err != nil {
+		return nil, err
+	}
 	for _, l := range lines {
 		found := misread[l.ID]
 		switch {
@@ -88,7 +91,9 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 
 type misreadPlan struct {
 	*Service
-	sales []book.Trade
+	sales   []book.Trade
+	revises bool // rules version 5 is in force
+	fixed   []*record
 
 	plans                 []*planning.Plan
 	notes                 []book.Note
@@ -145,7 +150,7 @@ func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []stock
 		return "", nil
 	case l.State == stock.Sent:
 		text = "withdraw your offer to " + x.core.PartyName(l.With)
-	case l.State == stock.Out:
+	case l.State == stock.Out && !x.revises:
 		text = "get it back (it is " + l.Status() + ")"
 	case l.State == stock.InStock && records.Blocked(l.Raw().View, records.Altering) != "":
 		text = "wait until its hold or dispute has ended"
@@ -175,12 +180,16 @@ func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
 
 // amend returns nil if the ledger does not let the business change the item.
 func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklist.Misreading) ([]*planning.Plan, error) {
-	if l.State != stock.InStock && len(l.Raw().View.GetWithin()) == 0 || !x.core.Owns(l.Raw().View) {
+	isAtHand := l.State == stock.InStock || len(l.Raw().View.GetWithin()) > 0
+	if !x.revises && (!isAtHand || !x.core.Owns(l.Raw().View)) {
 		return nil, nil
 	}
 	r, err := x.readRecord(ctx, stock.Target{Item: l.ID})
 	if err != nil {
 		return nil, err
+	}
+	if r.sharesPieceWith(x.fixed) {
+		return nil, nil
 	}
 	fix := Fix{Values: typedgoods.Values{}}
 	for _, m := range found {
@@ -206,6 +215,7 @@ func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklis
 		refusal != nil && refusal.Code != planning.GoodsNotChecked && !records.IsUnavailable(err) || fault.CodeOf(err) == account.OldRules {
 		return nil, nil
 	}
+	x.fixed = append(x.fixed, r)
 	for _, p := range plans { // the rest only repeats that the origin is misread
 		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool { return w.Code != LastingWarning && w.Code != DocumentsLapse })
 		p.Concerns = slices.DeleteFunc(p.Concerns, func(c stock.ItemConcern) bool { return c.Code == summary.OriginMisread })

@@ -169,8 +169,10 @@ func (s *Service) signCorrection(ctx context.Context, c *Change, one correction)
 		steps[0].Before = one.before
 	}
 	for _, result := range done.Results {
-		if result.Item != item {
-			steps = append(steps, book.Step{Verb: book.Corrected, Item: result.Item})
+				if result.Item == item {
+			steps[0].Event = result.Receipt.Event
+		} else {
+			steps = append(steps, book.Step{Verb: book.Corrected, Item: result.Item, Event: result.Receipt.Event})
 		}
 	}
 	return steps, nil

@@ -79,6 +79,7 @@ var kindNames = map[book.ActionKind]string{
 	book.ImportAction: "Import", book.AnswerAction: "Supplier's answer", book.SaleAction: "Sale",
 	book.OrdersAction: "Order file", book.EditAction: "Supplier and invoice", book.AssemblyAction: "Assembly",
 	book.ReleaseAction: "Sent to a non-member", book.BenchAction: "Bench work", book.FixAction: "Correction in your book",
+	book.RestateAction: "Fix of a mistake",
 }
 
 // describe sets the action's text and number of items.

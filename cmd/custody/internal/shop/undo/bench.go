@@ -72,6 +72,9 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 		kept = "give it its earlier weight"
 		l.Caveat = "No entry can say that the work was not done, so your book keeps the weight. Papers give it as your word; " +
 			"links and QR codes still show the record."
+		if r.core.Client.Members().RulesVersion() >= ledger.RulesVersion5 {
+			l.Caveat = "Your book keeps the weight at first. Your inbox then offers to put it on the record, and says which documents that costs."
+		}
 	}
 	if w.Weighed {
 		l.Caveat = words.Join(" ", l.Caveat, "The weight that you gave stays; if it is wrong, weigh the piece again.")

@@ -2,17 +2,26 @@ package undo
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // correctBack plans the fix that gives an item the values that it had before a list corrected them.
 func (r *planner) correctBack(ctx context.Context, l *Line) error {
+	if l.step.Event != (ledger.EventID{}) {
+		// A true undo also gives the documents back. Older rules have none, and filling in has none either.
+		if err := r.undoRestatement(ctx, l); fault.CodeOf(err) != UsedSince {
+			return err
+		}
+	}
 	if l.step.Before == nil {
 		return fault.New(NoReversal, "", "the list changed its description or weight on the ledger; import the right list, or correct the item")
 	}
@@ -46,4 +55,32 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 		}
 	}
 	return p.Obstacle
+}
+
+// undoRestatement plans the undo of a fix under rules version 5.
+func (r *planner) undoRestatement(ctx context.Context, l *Line) error {
+	p, err := r.registry.PlanUndo(ctx, l.Item, l.step.Event)
+	if errors.Is(err, registry.ErrChangedSinceFix) {
+		return fault.New(UsedSince, "", "%w", err)
+	}
+	if err != nil || p == nil {
+		return err
+	}
+	l.will("restore its earlier record", p)
+	l.Caveat = "Papers leave the fix out, but screening still counts any country or name that it gave."
+	return nil
+}
+
+// LastFix returns the action of the last fix that restated an item. That action may be undone already, so that a repeat
+// never reaches an earlier fix.
+func (s *Service) LastFix(item ledger.ItemID) (*Action, error) {
+	heads, err := s.book.ActionsOn(book.RestateAction, item)
+	if err != nil {
+		return nil, err
+	}
+	if len(heads) == 0 {
+		return nil, fault.New(UnknownAction, "", "your book has no fix of %s that can be undone; fix the value again instead",
+			s.core.ItemName(item))
+	}
+	return s.load(heads[0])
 }

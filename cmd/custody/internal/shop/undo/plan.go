@@ -138,6 +138,8 @@ func (r *planner) planLine(ctx context.Context, l *Line, changed bool) (err erro
 		if err := r.reverseWork(ctx, l); err != nil {
 			return err
 		}
+	case book.Restated:
+		err = r.undoRestatement(ctx, l)
 	case book.Corrected:
 		err = r.correctBack(ctx, l)
 	case book.Registered, book.Filed, book.Sold, book.Released, book.Assembled:

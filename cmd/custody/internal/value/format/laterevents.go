@@ -17,7 +17,7 @@ import (
 func (word wording) later(body any) string {
 	switch b := body.(type) {
 	case *custodyv1.Amend:
-		return "amended it to " + Goods(b.Goods) + words.After("; origin ", origins(b.Goods.GetMaterial(), b.Goods.GetOrigin()).exact)
+		return amended(b)
 	case *custodyv1.Specify:
 		return "filled in " + Specified(b)
 	case *custodyv1.Downgrade:
@@ -46,6 +46,18 @@ func (word wording) later(body any) string {
 		return fmt.Sprintf("lifted the recall or warning of event %x", b.Event)
 	}
 	return word.members(body)
+}
+
+func amended(b *custodyv1.Amend) string {
+	what := "it"
+	if len(b.Revision.GetPieces()) > 0 { // the history of a piece has the event too
+		what = subject(b.Item.GetItem(), 0)
+	}
+	if b.Goods == nil {
+		return "undid the last amendment of " + what
+	}
+	origin := origins(b.Goods.GetMaterial(), b.Goods.GetOrigin()).exact
+	return "amended " + what + " to " + Goods(b.Goods) + words.After("; origin ", origin)
 }
 
 func removal(b *custodyv1.Transform) string {

@@ -22,7 +22,21 @@ import (
 // dropped. hasItems says that items are set in the piece, so that its bill does not give its weight.
 // An error names its value. The ledger's rules are left to the caller.
 func Edit(present *custodyv1.ItemRegister, changes Values, hasItems bool) (*custodyv1.ItemRegister, error) {
-	e := &editor{left: changes.Against(ValuesOf(present))}
+	return (&editor{keepsGross: hasItems}).apply(present, changes)
+}
+
+// Restate is Edit for a revision of rules version 5. The lines keep their order, and the result says which were
+// dropped. setItems has the mass of each item that is set in the piece, or nil where that mass is unknown.
+func Restate(
+	present *custodyv1.ItemRegister, changes Values, setItems []*custodyv1.Mass,
+) (*custodyv1.ItemRegister, []*custodyv1.DroppedLine, error) {
+	e := &editor{keepsOrder: true, setItems: setItems}
+	goods, err := e.apply(present, changes)
+	return goods, e.dropped, err
+}
+
+func (e *editor) apply(present *custodyv1.ItemRegister, changes Values) (*custodyv1.ItemRegister, error) {
+	e.left = changes.Against(ValuesOf(present))
 	g := proto.CloneOf(present)
 	for i, place := range Places(g) {
 		e.read(PlaceNames[i], func(text string) (err error) {
@@ -43,7 +57,7 @@ func Edit(present *custodyv1.ItemRegister, changes Values, hasItems bool) (*cust
 		g.Description = nil
 	}
 	if g.Form == custodyv1.Form_FORM_PIECE {
-		e.piece(g, hasItems)
+		e.piece(g)
 	} else {
 		e.loose(g)
 	}
@@ -69,9 +83,14 @@ func (v Values) Against(present Values) Values {
 
 // editor applies each changed value once, and keeps the first error.
 type editor struct {
-	left   Values
-	prefix string // of the current line
-	err    error
+	keepsGross bool              // the weight of a piece is not compared with its lines
+	keepsOrder bool              // no line moves into the gap of a dropped line
+	setItems   []*custodyv1.Mass // see Restate
+
+	dropped []*custodyv1.DroppedLine
+	left    Values
+	prefix  string // of the current line
+	err     error
 }
 
 // read calls set if a value has changed, and reports whether it has.
@@ -125,7 +144,7 @@ func (e *editor) loose(g *custodyv1.ItemRegister) {
 	g.EqualPieces = g.EqualPieces && g.Form == parcel && g.Mass.GetMicrograms()%uint64(max(g.Count, 1)) == 0
 }
 
-func (e *editor) piece(g *custodyv1.ItemRegister, hasItems bool) {
+func (e *editor) piece(g *custodyv1.ItemRegister) {
 	before := max(g.Count, 1)
 	e.read("count", func(text string) error {
 		count, err := strconv.ParseUint(text, 10, 32)
@@ -146,7 +165,7 @@ func (e *editor) piece(g *custodyv1.ItemRegister, hasItems bool) {
 	})
 	weighed := e.weight(&g.Mass, pieces)
 	metals := e.bill(g, before)
-	if e.err == nil && !hasItems {
+	if e.err == nil && !e.keepsGross {
 		e.settleGross(g, weighed, metals)
 	}
 }
@@ -163,6 +182,7 @@ func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []
 		switch {
 		case g.Bill[i] != nil && named && material == "":
 			g.Bill[i] = nil
+			e.dropped = append(e.dropped, &custodyv1.DroppedLine{Line: uint32(i + 1)})
 			maps.DeleteFunc(e.left, func(name, _ string) bool { return strings.HasPrefix(name, e.prefix) })
 		case g.Bill[i] != nil || material != "":
 			g.Bill[i] = cmp.Or(g.Bill[i], &custodyv1.BillLine{Form: custodyv1.Form_FORM_BULK})
@@ -173,7 +193,11 @@ func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []
 		}
 	}
 	e.prefix = ""
-	// A line keeps its documents only at its position, so the last line fills a gap.
+	if e.keepsOrder {
+		g.Bill = slices.DeleteFunc(g.Bill, func(line *custodyv1.BillLine) bool { return line == nil })
+		return metals
+	}
+	// Under rules version 4, a line keeps its documents only at its position, so the last line fills a gap.
 	for i := len(g.Bill) - 1; i >= 0; i-- {
 		if last := len(g.Bill) - 1; g.Bill[i] == nil {
 			g.Bill[i] = g.Bill[last]
@@ -186,11 +210,15 @@ func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []
 // settleGross makes the weight of a piece agree with its lines. A typed weight goes to the only metal, as in an import.
 func (e *editor) settleGross(g *custodyv1.ItemRegister, typed bool, metals []*custodyv1.BillLine) {
 	gross := g.Mass.GetMicrograms()
+	parts := slices.Clone(g.Bill)
+	for _, mass := range e.setItems {
+		parts = append(parts, &custodyv1.BillLine{Mass: mass})
+	}
 	var known uint64
-	for _, l := range g.Bill {
+	for _, l := range parts {
 		known += l.Mass.GetMicrograms()
 	}
-	switch sum := BillMass(g.Bill); {
+	switch sum := BillMass(parts); {
 	case sum == nil || g.BillIncomplete:
 		if !typed && (known > gross || known == gross && sum == nil) {
 			g.Mass = nil

@@ -84,3 +84,9 @@ func SpeciesOnly(d *custodyv1.Description) *custodyv1.Description {
 	}
 	return &custodyv1.Description{Species: d.Species}
 }
+
+// IsUndo reports whether the body of an event takes back a restatement. Such an amendment has no goods.
+func IsUndo(body any) bool {
+	amend, _ := body.(*custodyv1.Amend)
+	return amend.GetRevision().GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO
+}

@@ -25,6 +25,7 @@ func (s *server) addRoutes(api huma.API) {
 
 	get(s, api, route{"listItems", "/items", "List the stock", reads, read}, listItems)
 	get(s, api, route{"getItem", "/items/{id}", "Read an item with its materials, origins and concerns", reads, read}, getItem)
+	get(s, api, route{"getItemValues", "/items/{id}/values", "Read the values that a correction can change", reports, read}, getValues)
 	get(s, api, route{"listOrigins", "/origins", "List what a web shop may say of each product", reports, read}, listOrigins)
 	get(s, api, route{"listGaps", "/gaps", "List the materials of unknown origin", reports, read}, listGaps)
 	get(s, api, route{"listShipments", "/shipments", "List invoices, memos and returns, the latest first", reads, read}, listShipments)
@@ -37,6 +38,8 @@ func (s *server) addRoutes(api huma.API) {
 
 	post(s, api, route{"registerItem", "/items", "Register goods", writes, write}, registerItem)
 	post(s, api, route{"importList", "/imports", "Register a stock list", jobs, writePrices}, once(importList))
+	post(s, api, route{"correct", "/corrections", "Fix a mistake in the record of an item", jobs, write}, correct)
+	post(s, api, route{"undoCorrection", "/corrections/undo", "Take back the last correction of an item", jobs, write}, once(undoCorrection))
 	post(s, api, route{"transform", "/transformations", "Cut, split, merge, melt, assemble or rework goods", writes, write}, transform)
 	post(s, api, route{"fileDocument", "/documents", "Record a document about an item", jobs, write}, fileDocument)
 	post(s, api, route{"recordAnswer", "/answers", "Record what a supplier says of origins", jobs, writePrices}, once(recordAnswer))

@@ -27,6 +27,8 @@ import (
 var correctionForms = []*form{
 	{Name: "fix", Title: "Fix a mistake", Button: "Continue", run: fixMistake, fit: fitFix, scope: itemSeen,
 		Note: "Change what is wrong, and empty what you do not know. You see what follows before anything is signed."},
+	{Name: "record-kept", Title: "Put your corrections on the record", Button: "Show them", run: recordKept,
+		Note: "So far only your book has these corrections. You see each item before anything is signed."},
 	{Name: "misread", Title: "Correct misread origins", Button: "Show them", run: settleMisread,
 		Note: "An earlier version took mining countries from words that do not state them. You see each item before anything is signed."},
 	{Name: "misread-item", Title: "Check the origin", Button: "Continue", run: settleMisread, scope: anItem,
@@ -77,7 +79,7 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
-	f.Note = cmp.Or(fixable.Limit, f.Note)
+	f.Note = cmp.Or(fixable.Limit, words.Join(" ", f.Note, fixable.Hint))
 	f.URLEncoded = true
 	offered := onlyFields(fixFields(f.Line), fixable.Has)
 	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
@@ -98,6 +100,10 @@ func fitFix(v *visit, f *filled) error {
 		f.Fields = append(f.Fields, site.Field{
 			Name: "lot", Label: "Also fix the rest of the lot: " + words.Some(labels, 8, "and"), Choices: []string{"true", "false"}, Wide: true,
 		})
+	}
+	if len(lot.WithCustomers) > 0 && len(offered) > 0 && fixable.Revises {
+		label := "Also fix the pieces of this lot that you sold: " + words.Some(stock.Labels(lot.WithCustomers), 8, "and")
+		f.Fields = append(f.Fields, site.Field{Name: "sold", Label: label, Choices: []string{"false", "true"}, Wide: true})
 	}
 	if v.R.Method != http.MethodGet {
 		return nil
@@ -206,7 +212,7 @@ func fixMistake(t *task) error {
 	if err != nil {
 		return site.ErrNoPage
 	}
-	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", NewID: true}
+	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", Sold: t.Values["sold"] == "true", NewID: true}
 	for _, field := range fixFields(t.Line) {
 		value := t.Values[field.Name]
 		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
@@ -218,24 +224,10 @@ func fixMistake(t *task) error {
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
-	var toDo []string
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Key:  t.requestKey(),
-		Plan: func() (*planning.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) },
-		Decide: func(b *planning.Batch) error {
-			for _, w := range b.Warnings {
-				if w.Code == registry.TellBuyer || w.Code == registry.LotNotFixed || w.Code == registry.NewID {
-					toDo = append(toDo, w.Message)
-				}
-			}
-			return t.confirm(b.Action.Question, b.Warnings...)
-		},
-	})
+	done, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) })
 	if err != nil {
 		return err
 	}
-	t.Text = done.Text
-	t.Notices = append(t.Notices, toDo...)
 	if slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == registry.NewID }) {
 		t.item = done.Results[1].Item
 	}
@@ -247,24 +239,41 @@ func settleMisread(t *task) error {
 	if t.form.scope != noItem {
 		request.Items = []ledger.ItemID{t.Line.ID}
 	}
+	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) })
+	return err
+}
+
+func recordKept(t *task) error {
+	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanKept(t.Ctx) })
+	return err
+}
+
+// leftToDo has the codes of the warnings that the result of a fix repeats, because the person has to act on them.
+var leftToDo = []fault.Code{
+	registry.TellBuyer, registry.LotNotFixed, registry.NewID, registry.OriginUnsure, registry.OriginWaits, registry.CorrectionWaits,
+}
+
+// fix has the person confirm a batch of corrections, and records it.
+func (t *task) fix(plan func() (*planning.Batch, error)) (outbox.Outcome, error) {
 	var toDo []string
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Key:  t.requestKey(),
-		Plan: func() (*planning.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) },
+		Plan: plan,
 		Decide: func(b *planning.Batch) error {
 			for _, w := range b.Warnings {
-				if w.Code == registry.TellBuyer || w.Code == registry.OriginUnsure || w.Code == registry.OriginWaits {
+				if slices.Contains(leftToDo, w.Code) {
 					toDo = append(toDo, w.Message)
 				}
 			}
 			return t.confirm(b.Action.Question, b.Warnings...)
 		},
 	})
-	if err == nil {
-		t.Text = done.Text
-		t.Notices = append(t.Notices, toDo...)
+	if err != nil {
+		return done, err
 	}
-	return err
+	t.Text = done.Text
+	t.Notices = append(t.Notices, toDo...)
+	return done, nil
 }
 
 func planReweigh(t *task, item stock.Target) (*planning.Plan, error) {

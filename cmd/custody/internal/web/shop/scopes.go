@@ -19,7 +19,7 @@ import (
 
 // formsByScope lists the forms that cannot be signed without a scope.
 var formsByScope = map[ledger.Scopes]string{
-	ledger.ScopeRegister: "add import void fix take-back come-back set-outside",
+	ledger.ScopeRegister: "add import void fix record-kept take-back come-back set-outside",
 	ledger.ScopeReceive:  "receive decline answer-shipment repair take-back come-back set-outside",
 	ledger.ScopeHandOver: "sell record-sale to-vendor to-refiner memo send credit return to-setter border shipment-border missing found hand-back",
 

@@ -1,0 +1,324 @@
+package registry
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// This file has fixes under rules version 5, where an owner restates its goods whatever they have been through.
+
+// piecesAround asks for the pieces that an item is set in, the innermost first. It stops at a piece that the node does
+// not show, which is then not the business's.
+func (s *Service) piecesAround(ctx context.Context, view *custodyv1.ItemView) (pieces []*custodyv1.ItemView, _ error) {
+	for len(view.Within) > 0 && len(pieces) < ledger.NestingMax {
+		piece, err := s.core.Client.GetItem(ctx, wire.ItemID(view.Within), client.Linearizable)
+		if wire.RefusedFor(err, client.ReasonNotFound) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		view = piece.Item
+		pieces = append(pieces, view)
+	}
+	return pieces, nil
+}
+
+// outermost returns the view whose holder and owner count: that of the outermost piece, or else the item's own.
+func (r *record) outermost() *custodyv1.ItemView {
+	if len(r.pieces) > 0 {
+		return r.pieces[len(r.pieces)-1]
+	}
+	return r.Goods.Raw().View
+}
+
+// setMasses returns the masses of the items that are set in a piece, with nil for an unknown mass.
+func (r *record) setMasses() []*custodyv1.Mass {
+	masses := make([]*custodyv1.Mass, len(r.Goods.Raw().View.GetMatter().GetChildren()))
+	for i, part := range r.Record().Parts {
+		if part.Goods.GetMass().GetMicrograms() > 0 {
+			masses[i] = part.Goods.Mass
+		}
+	}
+	return masses
+}
+
+func (r *record) revision(kind custodyv1.RevisionKind) *custodyv1.Revision {
+	revision := &custodyv1.Revision{Kind: kind}
+	for _, piece := range r.pieces {
+		revision.Pieces = append(revision.Pieces, &custodyv1.ItemRef{Item: piece.Item, Prev: piece.Prev})
+	}
+	return revision
+}
+
+// speaksFor reports whether the business may revise goods that are not set in anything: it is their managing owner, or
+// has sold them to somebody outside the ledger.
+func (s *Service) speaksFor(view *custodyv1.ItemView) bool {
+	isWhole := view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(view.Within) == 0
+	return isWhole && (s.core.IsMe(view.GetTitle().GetManagingOwner().GetParty()) || s.core.SoldToCustomer(view))
+}
+
+// waitsFor says, by the ledger's reason, what must happen before blocked goods can be revised.
+var waitsFor = map[ledger.Reason]string{
+	ledger.ItemStolen:   "is reported stolen; report it found first",
+	ledger.ItemLost:     "is reported lost; report it found first",
+	ledger.ItemHeld:     "is on hold; wait until the hold is released",
+	ledger.ItemDisputed: "is in dispute; wait until the dispute has ended",
+}
+
+// checkRevisable says why the ledger would refuse a restatement of an item, or its undo.
+func (s *Service) checkRevisable(r *record) error {
+	item, outermost := r.Goods, r.outermost()
+	switch {
+	case outermost.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+		return fault.New(NotFixable, "", "%s was used up; fix the goods that were made of it", item.Title())
+	case item.State != stock.Gone && s.core.Owns(outermost) && !s.speaksFor(outermost):
+		return fault.New(NotFixable, "", "%s has several owners; ask its managing owner to fix it", item.Title())
+	case !s.speaksFor(outermost):
+		return fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", item.Title(), item.Status())
+	}
+	for _, view := range append([]*custodyv1.ItemView{item.Raw().View}, r.pieces...) {
+		loose := &custodyv1.ItemView{Stolen: view.Stolen, Lost: view.Lost, Holds: view.Holds, Disputes: view.Disputes}
+		if reason := records.Blocked(loose, records.Altering); reason != "" {
+			return fault.New(NotFixable, "", "%s %s", s.core.ItemName(wire.ItemID(view.Item)), waitsFor[reason])
+		}
+	}
+	for _, offer := range outermost.OpenOffers {
+		if hasLapsed := offer.Expired && !offer.GoodsLeft; hasLapsed {
+			continue
+		}
+		name := s.core.ItemName(wire.ItemID(outermost.Item))
+		if s.core.IsMe(offer.From) {
+			return fault.New(NotFixable, "", "%s is on offer to %s; withdraw the offer, fix the goods, and send them again",
+				name, s.core.PartyName(wire.PartyID(offer.To)))
+		}
+		return fault.New(NotFixable, "", "%s was sent and is not accepted yet; fix it once it has arrived", name)
+	}
+	return nil
+}
+
+// revise is fixItem under rules version 5. It also records the corrections that the book has kept of the item.
+func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values, lot *Lot) ([]*planning.Plan, error) {
+	if err := s.checkRevisable(r); err != nil {
+		return nil, err
+	}
+
+	// The book's own correction is about to end, so it is no reason to hesitate.
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Concern != nil && w.Concern.Corrects() })
+
+	// Work out the goods as they should be.
+	values, endsKept := r.withKeptValues(typed)
+	wanted, dropped, err := typedgoods.Restate(r.goods, values, r.setMasses())
+	if invalid, ok := errors.AsType[*fault.Error](err); ok && r.Goods.HasSetItems() {
+		return nil, fault.New(invalid.Code, invalid.Field, "%w. %s", invalid.Err, s.setItemsHint(r))
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.FitRules(ctx, wanted); err != nil {
+		return nil, err
+	}
+	present, err := r.edit(r.public, nil)
+	if err != nil {
+		return nil, err
+	}
+	x := &itemFix{record: r, wanted: wanted}
+	if x.signed, err = r.toSign(wanted); err != nil {
+		return nil, err
+	}
+	if sameGoods(present, x.signed) {
+		if endsKept {
+			s.withdrawKept(r)
+			return nil, nil
+		}
+		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Goods.Label)
+	}
+	x.changes = summary.ChangesOf(provenance.PreviewRevision(r.goods, wanted, dropped))
+	x.describe()
+	if err := s.prepare(ctx, x); err != nil {
+		return nil, err
+	}
+
+	// Filling in what was unknown leaves every document in force, so it goes first.
+	if body := s.onlyFillsIn(x, present); body != nil && dropped == nil && !endsKept {
+		return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+	}
+	if err := s.restate(ctx, x, dropped, lot); err != nil {
+		return nil, err
+	}
+	if endsKept {
+		x.Change().Notes = append(x.Change().Notes, s.recordedNote(r))
+	}
+	x.dropNamesOfNewGems(values)
+	return []*planning.Plan{r.Plan}, s.restoreNotesOnUndo(r.Plan)
+}
+
+// onlyFillsIn returns the event that fills in unknown values of a piece, if that is the whole fix.
+func (s *Service) onlyFillsIn(x *itemFix, present *custodyv1.ItemRegister) *custodyv1.Specify {
+	isOwnPiece := present.Form == custodyv1.Form_FORM_PIECE && x.pieces == nil && s.core.Owns(x.outermost())
+	if !isOwnPiece || len(x.signed.Bill) < len(present.Bill) || present.Count != x.signed.Count {
+		return nil
+	}
+	filled := proto.CloneOf(present)
+	body := fillIn(filled, x.signed)
+	if proto.Size(body) == 0 || !sameGoods(filled, x.signed) {
+		return nil
+	}
+	body.Item = x.Ref()
+	return body
+}
+
+// restate makes the plan of a fix a restatement, and warns of what that costs.
+func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.DroppedLine, lot *Lot) error {
+	view := x.Goods.Raw().View
+	switch {
+	case view.Revisions >= ledger.RevisionsMax:
+		return fault.New(NotFixable, "", "you have fixed %s %d times, which is the limit; add a document with the right values",
+			x.Goods.Title(), view.Revisions)
+	case x.Goods.HasSetItems() && x.wanted.Count != x.goods.Count:
+		return fault.New(fault.Invalid, "count", "%s was made of items from your stock, so it stays one piece", x.Goods.Label)
+	case !x.Goods.RawSummary().Current: // only the summary has the grades of lines
+		return fault.New(planning.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", x.Goods.Title())
+	}
+	if err := checkWanted(x.withoutSetItems()); err != nil {
+		return err
+	}
+	revision := x.revision(custodyv1.RevisionKind_REVISION_KIND_RESTATE)
+	revision.Dropped = dropped
+	x.SetBody(&custodyv1.Amend{Item: x.Ref(), Goods: x.signed, Revision: revision})
+	x.undoable = true
+
+	x.warnOfLapsing(provenance.PreviewRevision(x.public, x.signed, dropped))
+	x.warnOfRestatement(lot)
+	x.warnIfPublished()
+	if view.Amendable { // only then does the fix reach the rest of the lot
+		return s.whoIsTold(ctx, x)
+	}
+	return nil
+}
+
+// withoutSetItems returns the wanted goods in a form that can be checked like a registration, which has no set items.
+func (x *itemFix) withoutSetItems() *custodyv1.ItemRegister {
+	if !x.Goods.HasSetItems() {
+		return x.wanted
+	}
+	goods := proto.CloneOf(x.wanted)
+	goods.BillIncomplete = true
+	goods.HsCode = ""
+	return goods
+}
+
+// warnOfLapsing names the documents that a restatement takes from the item's own parts.
+func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
+	var lost, narrowed []string
+	recorded := x.Goods.RawSummary()
+	for i, part := range recorded.Parts {
+		line := int(recorded.Places[i].Line)
+		if recorded.Places[i].Item != x.Item || preview.LeavesUnchanged(line) {
+			continue
+		}
+		for _, d := range part.Documents {
+			switch {
+			case !preview.KeepsOriginOf(line):
+				lost = words.AppendOnce(lost, documentName(d, part))
+			case !isAnswer(d):
+				narrowed = words.AppendOnce(narrowed, documentName(d, part))
+			}
+		}
+	}
+	x.warnOfLost(lost)
+	if narrowed != nil {
+		x.warn(DocumentsLapse, "these count only for the origin from now on: "+telling.List(narrowed, "and"))
+	}
+}
+
+// warnOfRestatement says whether buyers will see a warning about the fix.
+func (x *itemFix) warnOfRestatement(lot *Lot) {
+	var marked summary.Changes
+	for _, c := range x.changes {
+		replacesCountry := c.Field == summary.FieldCountries && c.Was != "" && c.Now != ""
+		if c.Upgrade || replacesCountry || c.Field == summary.FieldNature || c.Field == summary.FieldTreatments {
+			marked = append(marked, c)
+		}
+	}
+	x.warnIfLasting(lot, strings.Join(inTradeWords(marked), "; "))
+}
+
+// dropNamesOfNewGems has the book forget the shop's names of gems if the fix adds a gem that the ledger calls "other".
+// That gem would otherwise take the name of an earlier one.
+func (x *itemFix) dropNamesOfNewGems(values typedgoods.Values) {
+	if format.GemNamesIn(x.Goods.Details) == nil {
+		return
+	}
+	for name, value := range values.Against(typedgoods.ValuesOf(x.goods)) {
+		if stones := parse.Stones(value); strings.HasSuffix(name, "material") && len(stones) > 0 {
+			if isOther := cmp.Or(stones[0].Species, "other") == "other"; isOther && stones[0].Material == custodyv1.Material_MATERIAL_GEM {
+				x.Change().Label.Details = map[string]string{format.GemNamesKey: ""}
+			}
+		}
+	}
+}
+
+// restoreNotesOnUndo has an undo of the plan give each of its notes the value that the book has now.
+func (s *Service) restoreNotesOnUndo(p *planning.Plan) error {
+	notes := p.Change().Notes
+	p.Change().Notes = nil
+	for _, note := range notes {
+		before, err := s.book.Note(note.Kind, note.Subject)
+		if err != nil {
+			return err
+		}
+		p.NoteUntilUndone(note, before)
+	}
+	return nil
+}
+
+// ErrChangedSinceFix is returned by PlanUndo once anything else was recorded about the item or its piece.
+var ErrChangedSinceFix = errors.New("the goods were moved, changed or given a document since this fix; fix the value again instead")
+
+// PlanUndo plans to take back the restatement of an item. The plan is nil if the ledger has that undo already.
+func (s *Service) PlanUndo(ctx context.Context, item ledger.ItemID, restatement ledger.EventID) (*planning.Plan, error) {
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range p.Record().History {
+		if wire.IsUndo(entry.Event.Body) && entry.Event.Items[0].Prev == restatement {
+			return nil, nil
+		}
+	}
+	view := p.Goods.Raw().View
+	if !view.Undoable || !bytes.Equal(view.Prev, restatement[:]) {
+		return nil, ErrChangedSinceFix
+	}
+	r := &record{Plan: p}
+	if r.pieces, err = s.piecesAround(ctx, view); err != nil {
+		return nil, err
+	}
+	p.Say("Undo the fix of", "Undid the fix of")
+	p.SetBody(&custodyv1.Amend{Item: p.Ref(), Revision: r.revision(custodyv1.RevisionKind_REVISION_KIND_UNDO)})
+	return p, nil
+}

@@ -1,0 +1,88 @@
+package api
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+)
+
+// ItemValues is what a correction can change of an item.
+type ItemValues struct {
+	Values map[string]string `json:"values" doc:"By name. A part of a piece has its number first, as in 2.nature. An empty value is unknown."`
+}
+
+func getValues(c *call, in *itemPath) (ItemValues, error) {
+	item, err := c.item(in.ID)
+	if err != nil {
+		return ItemValues{}, err
+	}
+	values, err := c.shop.Registry.Values(c.ctx, stock.Target{Item: item})
+	return ItemValues{values}, err
+}
+
+// CorrectionRequest says what an item really is.
+type CorrectionRequest struct {
+	Envelope
+	Item   string            `json:"item" maxLength:"200" doc:"An id or stock number."`
+	Values map[string]string `json:"values" minProperties:"1" maxProperties:"1000" doc:"The right values, named as in /items/{id}/values. The next number adds a part, and an empty material drops one."`
+	Lot    bool              `json:"lot,omitempty" doc:"Also fix the other unsold items of the same lot."`
+	Sold   bool              `json:"sold,omitempty" doc:"Also fix the items of the same lot that were sold to customers."`
+}
+
+func correct(c *call, in CorrectionRequest) (Result, error) {
+	return c.execute(func() (*planning.Batch, error) {
+		item, err := c.item(in.Item)
+		if err != nil {
+			return nil, err
+		}
+		fix := registry.Fix{Values: in.Values, Lot: in.Lot, Sold: in.Sold}
+		return c.shop.Registry.PlanFix(c.ctx, stock.Target{Item: item}, fix)
+	})
+}
+
+// UndoRequest takes back the last correction of an item, and of the items that were corrected with it.
+type UndoRequest struct {
+	Envelope
+	Item string `json:"item" maxLength:"200" doc:"An id or stock number."`
+}
+
+// UndoResult says which records were restored.
+type UndoResult struct {
+	Outcome
+	Items   []string `json:"items" doc:"The ids of the items that have their earlier record again."`
+	Changed []string `json:"changed,omitempty" doc:"Other items of the correction, which have moved or changed since, and keep it."`
+}
+
+func undoCorrection(c *call, in UndoRequest) (UndoResult, error) {
+	result := UndoResult{Items: []string{}}
+	item, err := c.item(in.Item)
+	if err != nil {
+		return result, err
+	}
+	last, err := c.shop.Undo.LastFix(item)
+	if err != nil {
+		return result, err
+	}
+	reversal, err := c.shop.Undo.Plan(c.ctx, last.ID)
+	if err != nil {
+		return result, err
+	}
+	for _, line := range reversal.Lines {
+		if line.Item == item && line.Outcome == undo.Stays {
+			return result, fault.New(line.Code, "item", "%s", line.Text)
+		}
+	}
+	if err := c.shop.Undo.Commit(c.ctx, reversal, false); err != nil {
+		return result, err
+	}
+	for _, line := range reversal.Lines {
+		if line.Outcome == undo.Stays {
+			result.Changed = append(result.Changed, line.Item.String())
+		} else {
+			result.Items = append(result.Items, line.Item.String())
+		}
+	}
+	return result, nil
+}
