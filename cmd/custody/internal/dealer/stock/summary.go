@@ -32,8 +32,8 @@ type Summary struct {
 	stated *summary.Summary
 }
 
-// newSummary applies those of some concerns that correct or contradict the record. It does not change its arguments.
-func newSummary(recorded *records.Summary, concerns summary.Concerns) *Summary {
+// NewSummary applies those of some concerns that correct or contradict the record. It does not change its arguments.
+func NewSummary(recorded *records.Summary, concerns summary.Concerns) *Summary {
 	s := &Summary{
 		Corrections: concerns.Filter(summary.Concern.Corrects),
 		Places:      recorded.Places,
@@ -57,7 +57,7 @@ func (s *Service) SummaryOf(id ledger.ItemID, verified *summary.Summary) (*Summa
 	if err != nil {
 		return nil, err
 	}
-	return newSummary(&records.Summary{Summary: verified}, concerns), nil
+	return NewSummary(&records.Summary{Summary: verified}, concerns), nil
 }
 
 // KnowsBetter reports whether the book corrects or contradicts an item's record, so that a link would mislead.
@@ -80,7 +80,7 @@ func (s *Service) againstRecord(id ledger.ItemID) (summary.Concerns, error) {
 
 // VerifiedSummary applies the book to a verified record of the item, even if that record is newer than the item.
 func (item *Item) VerifiedSummary(verified *proof.Summarized) *Summary {
-	return newSummary(&records.Summary{Summary: verified.Summary}, item.Concerns)
+	return NewSummary(&records.Summary{Summary: verified.Summary}, item.Concerns)
 }
 
 // Describe gives items that are not brief their Summary, and adds its notes to their Concerns. It asks no node.
@@ -121,7 +121,7 @@ func (s *Service) LastSummaries(items []*Item) (map[ledger.ItemID]*Summary, erro
 	}
 	all := make(map[ledger.ItemID]*Summary, len(items))
 	for _, item := range items {
-		all[item.ID] = newSummary(recorded[item.ID], item.Concerns)
+		all[item.ID] = NewSummary(recorded[item.ID], item.Concerns)
 	}
 	return all, nil
 }
@@ -129,7 +129,7 @@ func (s *Service) LastSummaries(items []*Item) (map[ledger.ItemID]*Summary, erro
 func (item *Item) setSummary(recorded *records.Summary) {
 	item.recorded = recorded
 	item.Concerns = item.Concerns.With(recorded.Concerns.Notes()...)
-	item.Summary = newSummary(recorded, item.Concerns)
+	item.Summary = NewSummary(recorded, item.Concerns)
 	if recorded.Current || len(item.Route.Countries()) == 0 {
 		item.Route = recorded.Route()
 	}

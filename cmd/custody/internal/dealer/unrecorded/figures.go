@@ -204,8 +204,10 @@ func WithFigures(g *custodyv1.ItemRegister, item ledger.ItemID, figures []book.F
 		case f.Line == 0:
 			if m, ok := corrected(telling.MatterOf(g), f.Change); ok {
 				g.Composition = composition(m)
-				g.Mass.Micrograms = m.Mass
 				g.FinenessPermyriad = 0
+				if g.Mass != nil {
+					g.Mass.Micrograms = m.Mass
+				}
 			}
 		case f.Field == summary.FieldWeight && f.Now == "":
 			absent = append(absent, g.Bill[f.Line-1])

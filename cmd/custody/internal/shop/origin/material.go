@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -211,15 +210,13 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 }
 
 // add appends the materials of an item.
-func (l *materialLister) add(all []*Material, line *book.Row, found *records.Summary) []*Material {
+func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.Summary) []*Material {
 	label := l.core.RowLabel(line)
 	order := stock.NumberKey(line)
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
-	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
+	concerns := recorded.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
-	unrecorded.ApplyCorrections(found.Summary, concerns.Filter(func(c summary.Concern) bool {
-		return c.Code == summary.CorrectedInBook && !unrecorded.IsFigure(c.Changes[0])
-	}))
+	found := stock.NewSummary(recorded, concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.CorrectedInBook }))
 	for i, part := range found.Parts {
 		place := found.Places[i]
 		m := &Material{

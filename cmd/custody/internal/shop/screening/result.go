@@ -69,7 +69,8 @@ type ScreenedItem struct {
 	Offered string `json:"offered,omitempty"`
 	*screen.Report
 
-	position int // among the chosen items, omitted ones included
+	position    int  // among the chosen items, omitted ones included
+	isCorrected bool // the book has another karat or weight than the screened record
 }
 
 // IfLoose returns the caveat on the verdict of a piece whose stones would have a worse one by themselves.
@@ -87,7 +88,7 @@ func (i ScreenedItem) Origin() (origins []string) {
 		if c.Unknown {
 			origin = ": origin " + c.OriginText()
 		}
-		if i.Offered != "" { // What has the weight of the whole parcel
+		if i.Offered != "" || i.isCorrected { // What has the recorded weight of the whole item
 			origins = words.AppendOnce(origins, c.Material+origin)
 		} else {
 			origins = append(origins, c.What+origin)

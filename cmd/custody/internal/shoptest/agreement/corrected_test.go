@@ -64,9 +64,10 @@ var correctedOutputs = []struct {
 		"page stock", "page sales", "page purchases", "page item/{R-1}", "page item/{R-2}",
 	}},
 	{"owner", omitsWrong, []string{
-		"inbox", "inbox -o json", "gaps", "shipment list -o json",
+		"inbox", "inbox -o json", "gaps", "gaps -o json", "shipment list -o json",
+		`ask "Example Castings" --to sales@example.org --out {out}`,
 		"paper transfer R-2", "paper warranty R-2", "paper us-jewelry R-1",
-		"api shipments", "page suppliers",
+		"api gaps", "api shipments", "page suppliers",
 	}},
 	{"owner", saysSo, []string{
 		"epcis R-1", "epcis R-2 --out {out}.json",
@@ -82,6 +83,7 @@ var correctedOutputs = []struct {
 		"inbox", "inbox -o json", "list", "list -o json",
 		"list --csv",
 		"show {R-3}", "show {R-3} -o json", "show {R-4}", "show {R-4} -o json",
+		"shipment show I-1", "shipment show I-1 -o json",
 		"shipment print M-1 --out {out}.html", "paper tags {R-3} --html {out}.html",
 		"page stock", "page item/{R-3}", "page item/{R-4}",
 	}},
