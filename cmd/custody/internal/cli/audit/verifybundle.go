@@ -193,7 +193,7 @@ func newProvenItem(b *bundle.Report, i bundle.Item) (provenItem, error) {
 	}
 	view.Matter = client.MatterView(i.Matter)
 	goods := book.GoodsOf(view)
-	for _, e := range book.Standing(i.Item.ID, i.Events, func(e bundle.Event) *ledger.Event { return e.Event }) {
+	for _, e := range book.StandingEvents(i.Item.ID, i.Events, func(e bundle.Event) *ledger.Event { return e.Event }) {
 		book.Correct(goods, e.Event)
 	}
 	for _, e := range i.Events {

@@ -13,11 +13,11 @@ import (
 // StandingEntries returns the history of an item without the revisions that say nothing about it today: those of an
 // item that is set in it, and each undo together with the restatement that it took back.
 func StandingEntries(item ledger.ItemID, history []client.Entry) []client.Entry {
-	return Standing(item, history, func(entry client.Entry) *ledger.Event { return entry.Event })
+	return StandingEvents(item, history, func(entry client.Entry) *ledger.Event { return entry.Event })
 }
 
-// Standing is StandingEntries for any type that holds an event.
-func Standing[T any](item ledger.ItemID, history []T, eventOf func(T) *ledger.Event) []T {
+// StandingEvents is StandingEntries for any type that holds an event.
+func StandingEvents[T any](item ledger.ItemID, history []T, eventOf func(T) *ledger.Event) []T {
 	standing := make([]T, 0, len(history))
 	for _, entry := range history {
 		amend, _ := eventOf(entry).Body.(*custodyv1.Amend)
