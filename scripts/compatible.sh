@@ -35,8 +35,8 @@ git archive "${releases[-1]}" go.mod go.sum consensus ledger node proto | tar -x
 
 # A new RPC adds a method to the generated interfaces. Servers embed the Unimplemented type, so it breaks none.
 added_rpc='^- [A-Za-z]+Service(Client|Server)\.[A-Za-z]+: added$'
-# The newest rules version grows with each release.
-newest_rules='^- RulesVersionNewest: value changed'
+# The newest rules version and its store format grow with each release.
+newest_rules='^- (RulesVersionNewest|FormatNewest): value changed'
 packages=$(cd "$work" && "$go" list ./proto/... ./ledger/... ./node/client ./node/keyfile | grep -Ev 'test$|/internal/')
 status=0
 for package in $packages; do

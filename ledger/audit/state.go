@@ -79,11 +79,13 @@ type marks struct {
 	disputes []rules.Dispute
 	holds    []rules.Hold
 	amended  uint64
+
+	revisions *rules.Revisions
 }
 
 func (m marks) none() bool {
 	return len(m.title) == 0 && len(m.terms) == 0 && m.within == ledger.ItemID{} && !m.lost && !m.stolen && !m.damaged &&
-		len(m.disputes) == 0 && len(m.holds) == 0 && m.amended == 0
+		len(m.disputes) == 0 && len(m.holds) == 0 && m.amended == 0 && m.revisions == nil
 }
 
 // holderRow is a party, or somebody outside.
@@ -250,7 +252,7 @@ func (s *State) putItem(i rules.Item) {
 	}
 	m := marks{
 		terms: i.Terms, within: i.Within, lost: i.Lost, stolen: i.Stolen, damaged: i.Damaged,
-		disputes: i.Disputes, holds: i.Holds, amended: i.Amended,
+		disputes: i.Disputes, holds: i.Holds, amended: i.Amended, revisions: i.Revisions,
 	}
 	if len(i.Title) > 1 || i.Title[0].Parts != 1 {
 		m.title = i.Title
@@ -336,6 +338,7 @@ func (s *State) Item(id ledger.ItemID) (rules.Item, bool) {
 		Amendable:  i.amendable,
 		Amended:    m.amended,
 		ReleasedAt: i.releasedAt,
+		Revisions:  m.revisions,
 	}, true
 }
 

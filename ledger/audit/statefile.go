@@ -73,6 +73,10 @@ const version3Magic = "custody-audit-state/v6\n"
 // amendable u8 | amended u64 | released at u64.
 const version4Magic = "custody-audit-state/v7\n"
 
+// version5Magic begins the state of a ledger under rules version 5. Each item is as under version4Magic, and is
+// followed by its revisions; see stateWriter.revisions.
+const version5Magic = "custody-audit-state/v8\n"
+
 // ErrStateFile is wrapped by every error about the bytes of a state file.
 var ErrStateFile = errors.New("not a valid audit state file")
 
@@ -81,7 +85,8 @@ func (s *State) Save(to io.Writer) error {
 	sum := sha256.New()
 	w := stateWriter{to: bufio.NewWriterSize(io.MultiWriter(to, sum), 1<<16)}
 	w.council = s.policy.Council != nil
-	w.version4 = s.magic() == version4Magic
+	w.version5 = s.magic() == version5Magic
+	w.version4 = s.magic() == version4Magic || w.version5
 	w.text(s.magic())
 	w.blob(s.file)
 	w.uint64(s.head.Size)
@@ -141,15 +146,18 @@ func (s *State) magic() string {
 		return councilMagic
 	case ledger.RulesVersion3:
 		return version3Magic
+	case ledger.RulesVersion4:
+		return version4Magic
 	}
-	return version4Magic
+	return version5Magic
 }
 
 type stateWriter struct {
 	to       *bufio.Writer // keeps the first error
 	buf      [8]byte
 	council  bool // the file begins with councilMagic or a later one
-	version4 bool
+	version4 bool // or a later version
+	version5 bool
 }
 
 func (w *stateWriter) bytes(b []byte) { w.to.Write(b) }
@@ -261,17 +269,24 @@ func (w *stateWriter) item(s *State, row uint32) {
 		w.uint64(s.indexOf(h.Event))
 		w.uint32(int(h.Authority))
 	}
-	w.uint8(uint8(len(s.claims[row])))
-	for _, id := range s.claims[row] {
-		w.uint32(int(id.Kind))
-		w.short(id.Issuer)
-		w.short(id.Number)
-	}
+	w.claims(s.claims[row])
 	w.blob([]byte(i.matter))
 	if w.version4 {
 		w.flag(i.amendable)
 		w.uint64(m.amended)
 		w.uint64(i.releasedAt)
+	}
+	if w.version5 {
+		w.revisions(s, m.revisions)
+	}
+}
+
+func (w *stateWriter) claims(ids []rules.OutsideID) {
+	w.uint8(uint8(len(ids)))
+	for _, id := range ids {
+		w.uint32(int(id.Kind))
+		w.short(id.Issuer)
+		w.short(id.Number)
 	}
 }
 
@@ -350,7 +365,8 @@ type stateReader struct {
 	err      error
 	buf      [128]byte
 	council  bool // the file begins with councilMagic or a later one
-	version4 bool
+	version4 bool // or a later version
+	version5 bool
 }
 
 func (r *stateReader) fail(format string, args ...any) {
@@ -452,7 +468,8 @@ func (r *stateReader) each(count uint64, read func()) {
 
 func (r *stateReader) state() *State {
 	magic := string(r.take(len(stateMagic)))
-	r.version4 = magic == version4Magic
+	r.version5 = magic == version5Magic
+	r.version4 = magic == version4Magic || r.version5
 	if r.council = magic == councilMagic || magic == version3Magic || r.version4; magic != stateMagic && !r.council {
 		r.fail("it does not begin with %q; another version of the program may have written it", stateMagic)
 		return nil
@@ -568,15 +585,15 @@ func (r *stateReader) item(s *State) {
 	r.each(uint64(r.uint8()), func() {
 		m.holds = append(m.holds, rules.Hold{Event: r.eventID(s), Authority: custodyv1.HoldAuthority(r.enum())})
 	})
-	var claims []rules.OutsideID
-	r.each(uint64(r.uint8()), func() {
-		claims = append(claims, rules.OutsideID{Kind: custodyv1.OutsideIdKind(r.enum()), Issuer: r.short(), Number: r.short()})
-	})
+	claims := r.claims()
 	i.matter = packed(r.blob(math.MaxUint32))
 	if r.version4 {
 		i.amendable = r.flag()
 		m.amended = r.index(s)
 		i.releasedAt = r.uint64()
+	}
+	if r.version5 {
+		m.revisions = r.revisions(s, i.id)
 	}
 	if i.status < rules.Live || i.status > rules.Destroyed {
 		r.fail("an item has status %d", i.status)
@@ -604,6 +621,13 @@ func (r *stateReader) item(s *State) {
 	if len(claims) > 0 {
 		s.claims[row] = claims
 	}
+}
+
+func (r *stateReader) claims() (ids []rules.OutsideID) {
+	r.each(uint64(r.uint8()), func() {
+		ids = append(ids, rules.OutsideID{Kind: custodyv1.OutsideIdKind(r.enum()), Issuer: r.short(), Number: r.short()})
+	})
+	return ids
 }
 
 // partyID reads the row of a party.

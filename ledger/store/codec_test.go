@@ -133,6 +133,21 @@ func drawItem(t *rapid.T) rules.Item {
 	return i
 }
 
+func drawRevisedItem(t *rapid.T) rules.Item {
+	i := drawItem(t)
+	i.Revisions = &rules.Revisions{By: i.Registrant, Count: rapid.Uint32Range(1, ledger.RevisionsMax).Draw(t, "count")}
+	if !rapid.Bool().Draw(t, "undoable") {
+		return i
+	}
+	before := &rules.Replaced{Matter: drawMatter(t, true), Claims: drawOutsideIDs(t), Amended: i.Registered}
+	before.Matter.Item = i.ID
+	for n := range rapid.IntRange(0, ledger.NestingMax).Draw(t, "pieces") {
+		before.Pieces = append(before.Pieces, rules.Gross{Mass: rapid.Uint64().Draw(t, "gross"), Basis: custodyv1.MassBasis(n % 3)})
+	}
+	i.Revisions.Before = before
+	return i
+}
+
 func drawPortion(t *rapid.T) rules.Portion {
 	if rapid.Bool().Draw(t, "none") {
 		return rules.Portion{}
@@ -296,6 +311,8 @@ func TestCodecs(t *testing.T) {
 		roundTrip(t, i, encodeItem, func(b []byte) (rules.Item, error) { return decodeItem(i.ID, b) })
 		i.SetLeeway(rules.Leeway{Amendable: i.Lost, ReleasedAt: i.Born})
 		i.Amended = i.LastIndex
+		roundTrip(t, i, encodeItem4, func(b []byte) (rules.Item, error) { return decodeItem(i.ID, b) })
+		i = drawRevisedItem(t)
 		roundTrip(t, i, encodeItem4, func(b []byte) (rules.Item, error) { return decodeItem(i.ID, b) })
 		m, a, q := drawMatter(t, true), drawAttestation(t), drawPaper(t)
 		roundTrip(t, m, encodeMatter, func(b []byte) (rules.Matter, error) { return decodeMatter(m.Item, b) })
@@ -486,6 +503,7 @@ func FuzzItem(f *testing.F) {
 		return decodeItem(ledger.ItemID{}, b)
 	}
 	seeds := append(examples(f, drawItem, encodeItem), examples(f, drawItem, encodeItem4)...)
+	seeds = append(seeds, examples(f, drawRevisedItem, encodeItem4)...)
 	fuzzValue(f, seeds, decode, func(i rules.Item) ([]byte, error) { return encode(i) })
 }
 

@@ -39,11 +39,27 @@ func newDerivedState(table *pending, log Log, items int) *derivedState {
 	decodeClaims := func(_ ledger.ItemID, b []byte) ([]rules.OutsideID, error) { return decodeOutsideIDs(b) }
 	s.parties.init(s, 0, partyKey, encodeParty, decodeParty)
 	s.keys.init(s, 0, keyKey, encodeKey, decodeKey)
-	s.items.init(s, items, itemKey, encodeItem, decodeItem)
+	s.items.init(s, items, itemKey, encodeDerivedItem, decodeItem)
 	s.matters.init(s, items, matterKey, encodeMatter, decodeMatter)
 	s.attestations.init(s, 0, attestationKey, encodeAttestation, decodeAttestation)
 	s.claims.init(s, 0, outsideIDsKey, encodeOutsideIDs, decodeClaims)
 	return s
+}
+
+// encodeDerivedItem is like encodeItem, but keeps the revisions, without which the rules could not replay an undo.
+// It leaves out the values that derivedState.Item makes up, so that the feed and the log give the same bytes.
+func encodeDerivedItem(i rules.Item) ([]byte, error) {
+	if i.Revisions == nil {
+		return encodeItem(i)
+	}
+	i.SetLeeway(rules.Leeway{})
+	i.Amended = 0
+	if i.Revisions.Before != nil {
+		before := *i.Revisions.Before
+		before.Amended = 0
+		i.Revisions = &rules.Revisions{By: i.Revisions.By, Count: i.Revisions.Count, Before: &before}
+	}
+	return encodeItem4(i)
 }
 
 func (s *derivedState) fail(err error) { s.err = cmp.Or(s.err, err) }

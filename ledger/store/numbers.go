@@ -107,6 +107,12 @@ func (s *Snapshot) numbers(item rules.Item) ([]itemNumber, error) {
 			found = append(found, m.itemNumber)
 		}
 	}
+	// An undo restores numbers without naming them, and undone numbers may have crowded out their mentions.
+	for _, id := range current {
+		if item.Revisions != nil && firstUse(found, id) == ledger.NoLink {
+			found = append(found, itemNumber{id, item.LastIndex})
+		}
+	}
 	return found, nil
 }
 
@@ -115,7 +121,9 @@ func idsGiven(event *ledger.Event, item ledger.ItemID) []*custodyv1.OutsideId {
 	case *custodyv1.ItemRegister:
 		return body.OutsideIds
 	case *custodyv1.Amend:
-		return body.Goods.OutsideIds
+		if event.Items[0].Item == item { // and not a piece around the amended item
+			return body.Goods.GetOutsideIds()
+		}
 	case *custodyv1.Correct:
 		return body.OutsideIds
 	case *custodyv1.Transform:

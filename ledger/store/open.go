@@ -30,10 +30,11 @@ const formatCouncil = 8
 const (
 	formatRules3 = 9
 	formatRules4 = 10
+	formatRules5 = 11
 )
 
 // FormatNewest is the format of a ledger under the newest rules.
-const FormatNewest = formatRules4
+const FormatNewest = formatRules5
 
 // formatOf returns the format of a ledger under a rules version.
 func formatOf(rulesVersion uint32) uint32 {
@@ -44,8 +45,10 @@ func formatOf(rulesVersion uint32) uint32 {
 		return formatCouncil
 	case ledger.RulesVersion3:
 		return formatRules3
+	case ledger.RulesVersion4:
+		return formatRules4
 	}
-	return formatRules4
+	return formatRules5
 }
 
 // Create founds a ledger in a folder that is empty or does not exist; it is on
@@ -283,8 +286,8 @@ func (r reading) format() (uint32, error) {
 		return 0, corrupt(nil, "the format version has %d bytes", len(b))
 	}
 	version := binary.BigEndian.Uint32(b)
-	if version < formatVersion || version > formatRules4 {
-		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatRules4)
+	if version < formatVersion || version > FormatNewest {
+		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, FormatNewest)
 	}
 	return version, nil
 }

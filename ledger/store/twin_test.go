@@ -371,6 +371,11 @@ func absent(t tb, snapshot *store.Snapshot) {
 
 // normalItem writes empty lists as nil, the form in which the store gives them.
 func normalItem(i rules.Item) rules.Item {
+	if r := i.Revisions; r != nil && r.Before != nil {
+		before := *r.Before
+		before.Matter = normalMatter(before.Matter)
+		i.Revisions = &rules.Revisions{By: r.By, Count: r.Count, Before: &before}
+	}
 	if len(i.Offers) == 0 {
 		i.Offers = nil
 	}

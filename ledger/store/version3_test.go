@@ -29,6 +29,11 @@ func TestReadersAgreeOnVersion4(t *testing.T) {
 	readersAgree(t, storetest.NewTradeOnVersion4(picks(4)), play.Version4, "Amend", "Reenter", "Transform")
 }
 
+func TestReadersAgreeOnVersion5(t *testing.T) {
+	suitetest.NeedLong(t)
+	readersAgree(t, storetest.NewTradeOnVersion5(picks(5)), play.Version5, "Amend")
+}
+
 func readersAgree(t *testing.T, trade *storetest.Trade, mix play.Mix, bodies ...string) {
 	sequential(t)
 	opts := storetest.NewCrashable().Options()

@@ -17,7 +17,7 @@ import (
 
 // NodeFormats are the formats of a node's own files. They are spelled out so that custody
 // need not link the node; a test of package node keeps them true.
-const NodeFormats = "custody-data/v1, custody-backup/v1, store 7 to 10"
+const NodeFormats = "custody-data/v1, custody-backup/v1, store 7 to 11"
 
 // Set by the linker in a release. Other builds have what the go command recorded.
 var release, commit string

@@ -61,6 +61,11 @@ func NewTradeOnVersion4(pick func(n int) int) *Trade {
 	return tradeOn(ledgertest.New(nil, 2, ledgertest.Loopback, ledgertest.OnVersion4), pick)
 }
 
+// NewTradeOnVersion5 is the same for rules version 5.
+func NewTradeOnVersion5(pick func(n int) int) *Trade {
+	return tradeOn(ledgertest.New(nil, 2, ledgertest.Loopback, ledgertest.OnVersion5), pick)
+}
+
 func tradeOn(l *ledgertest.Ledger, pick func(n int) int) *Trade {
 	t := &Trade{Genesis: l.Genesis, File: l.File, Twin: NewTwin(l.Genesis, l.File), Now: Start, pick: pick, founded: l}
 	for i, a := range l.Founders {
