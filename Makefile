@@ -170,8 +170,8 @@ bench-growth: build ## fill a ledger with 10 million entries and measure what gr
 fuzz: ## run every fuzz test for FUZZTIME, by default 10s
 	@GO=$(GO) FUZZTIME=$(FUZZTIME) scripts/fuzz.sh
 
-histories: ## compare N random histories (100000) of the trade, N of governance and N across the rules versions with the naive model
-	$(GO) test -count 1 -timeout 6h -run 'Histories$$' -v ./ledger/play -first $(shell date +%s)000000 -mixed $(or $(N),100000) -crossing $(or $(N),100000) -histories $(or $(N),100000) $(ARGS)
+histories: ## compare N random histories (100000) of the trade, N of governance, N across the rules versions and N of revisions with the naive model
+	$(GO) test -count 1 -timeout 6h -run 'Histories$$' -v ./ledger/play -first $(shell date +%s)000000 -mixed $(or $(N),100000) -crossing $(or $(N),100000) -revisions $(or $(N),100000) -histories $(or $(N),100000) $(ARGS)
 
 clean: ## remove what was built
 	rm -rf bin

@@ -29,7 +29,7 @@ func (l *Ledger) Force(e ledger.Entry) {
 // appends an event that this one cannot read.
 func (l *Ledger) Outgrow() {
 	l.t.Helper()
-	l.ActivateVersion4()
+	l.ActivateVersion5()
 	l.Force(ledger.Entry{Kind: ledger.KindActivation, Resolution: l.AdoptRules(ledger.RulesVersionNewest + 1).Encode()})
 	l.Force(ledger.Entry{Kind: ledger.KindGovernance, Signed: ledger.SignedEvent{Event: l.Unique(32), Signatures: [][]byte{make([]byte, sign.SignatureSize)}}})
 }

@@ -80,6 +80,18 @@ func OnVersion4(g *ledger.Genesis) {
 	g.RulesVersion = ledger.RulesVersion4
 }
 
+// OnVersion5 is like OnVersion3, for rules version 5.
+func OnVersion5(g *ledger.Genesis) {
+	OnVersion3(g)
+	g.RulesVersion = ledger.RulesVersion5
+}
+
+// ConfidentialOnVersion5 is like OnVersion5, with confidential trade.
+func ConfidentialOnVersion5(g *ledger.Genesis) {
+	OnVersion5(g)
+	g.Format = ledger.GenesisFormat3
+}
+
 // Confidential is like OnVersion4, with confidential trade.
 func Confidential(g *ledger.Genesis) {
 	OnVersion4(g)

@@ -79,6 +79,15 @@ func (l *Ledger) ActivateVersion4() {
 	}
 }
 
+// ActivateVersion5 is like ActivateVersion3, for rules version 5.
+func (l *Ledger) ActivateVersion5() {
+	l.t.Helper()
+	l.ActivateVersion4()
+	if l.Policy().RulesVersion() == ledger.RulesVersion4 {
+		l.Want("", l.Resolve(l.AdoptRules(ledger.RulesVersion5)))
+	}
+}
+
 // AdoptRules has the founders that still vote carry a proposal for a rules version, and
 // returns the resolution that activates it.
 func (l *Ledger) AdoptRules(version uint32) ledger.Resolution {

@@ -49,12 +49,12 @@ func TestActivation(t *testing.T) {
 
 func TestUnknownRulesNameTheirRelease(t *testing.T) {
 	l, a, b, _ := activated(t)
-	l.ActivateVersion4()
-	motion := ledgertest.Activation(5)
+	l.ActivateVersion5()
+	motion := ledgertest.Activation(6)
 	l.Want(ledger.ResolutionInvalid, l.Resolve(l.Vote(motion)))
 	l.Carry(l.Do(a, &propose{Rules: motion.GetActivate()}), b)
 	got := l.Resolve(l.Vote(motion))
-	if l.Want(ledger.RulesUnknown, got); !strings.Contains(got.Message, "v5.0.0") {
+	if l.Want(ledger.RulesUnknown, got); !strings.Contains(got.Message, "v6.0.0") {
 		t.Error(got)
 	}
 }
@@ -98,7 +98,7 @@ func TestFoundedOnVersion3(t *testing.T) {
 	if got := l.Policy().RulesVersion(); got != ledger.RulesVersion3 {
 		t.Errorf("rules version %d after a recovery, want 3", got)
 	}
-	l.ActivateVersion4()
+	l.ActivateVersion5()
 	l.Want(ledger.RulesUnknown, l.Resolve(l.AdoptRules(ledger.RulesVersionNewest+1)))
 }
 

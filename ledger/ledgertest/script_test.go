@@ -47,8 +47,8 @@ type script struct {
 	page    strings.Builder
 }
 
-func runScript(t *testing.T, text string, edits ...func(*ledger.Genesis)) *script {
-	s := &script{Ledger: ledgertest.New(t, 3, edits...), t: t, macros: map[string]string{}, keys: map[string]sign.PrivateKey{}, ids: map[string][]byte{}, names: map[[20]byte]string{}}
+func runScript(t *testing.T, text string, l *ledgertest.Ledger) *script {
+	s := &script{Ledger: l, t: t, macros: map[string]string{}, keys: map[string]sign.PrivateKey{}, ids: map[string][]byte{}, names: map[[20]byte]string{}}
 	for _, a := range s.Founders {
 		s.keys[a.Name[:1]] = a.Key
 	}

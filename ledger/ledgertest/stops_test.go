@@ -198,5 +198,5 @@ func TestStoppedEventsAreValid(t *testing.T) {
 			lines = slices.Insert(lines, len(lines)-1, "wait +1d+1")
 		}
 	}
-	runScript(t, strings.Join(lines, "\n"), ledgertest.OnVersion4)
+	runScript(t, strings.Join(lines, "\n"), ledgertest.New(t, 3, ledgertest.OnVersion4))
 }

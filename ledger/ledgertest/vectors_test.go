@@ -69,15 +69,22 @@ func TestVectors(t *testing.T) {
 	foundings := map[string][]func(*ledger.Genesis){
 		"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4},
 		"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential},
+		"version5": {ledgertest.OnVersion4}, "selfkept": {ledgertest.OnVersion3, selfKept},
 	}
 	scripts := map[string]string{"stops": stopsScript(t)}
-	for _, name := range []string{"rules", "goods", "members", "version3", "version4", "checks", "confidential", "format3"} {
+	for _, name := range []string{
+		"rules", "goods", "members", "version3", "version4", "version5", "checks", "confidential", "format3", "selfkept",
+	} {
 		scripts[name] = string(must(os.ReadFile("testdata/" + name + ".txt")))
 	}
 	for name, text := range scripts {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := runScript(t, text, foundings[name]...)
+			associations := 3
+			if name == "selfkept" {
+				associations = 1
+			}
+			s := runScript(t, text, ledgertest.New(t, associations, foundings[name]...))
 			var file []byte
 			for _, v := range s.vectors {
 				file = append(append(file, must(json.Marshal(v))...), '\n')

@@ -25,6 +25,10 @@ func (w *World) amend() *plan {
 		return nil
 	}
 	by := w.ownerOrAnybody(t)
+	return &plan{by: by, body: &custodyv1.Amend{Item: w.ref(t.ID), Goods: w.amendedGoods(t, by)}, want: Unsure}
+}
+
+func (w *World) amendedGoods(t thing, by *Actor) *custodyv1.ItemRegister {
 	goods := w.registration(t)
 	switch {
 	case goods == nil || w.chance(30):
@@ -39,7 +43,7 @@ func (w *World) amend() *plan {
 	goods.Acquisition = 0
 	goods.Reference = nil
 	goods.EarlierItem = nil
-	return &plan{by: by, body: &custodyv1.Amend{Item: w.ref(t.ID), Goods: goods}, want: Unsure}
+	return goods
 }
 
 // registration returns a copy of the item's registration, or nil if another event made it.

@@ -16,6 +16,8 @@ import (
 
 var crossingHistories = flag.Int("crossing", 2500, "how many random histories across all rules versions are compared with the naive model")
 
+var revisionHistories = flag.Int("revisions", 300, "how many random histories of rules version 5 are compared with the naive model")
+
 var crossingOutcomes = map[string]string{
 	"ItemRegister":   "recorded UNKNOWN_FIELD MISSING_FIELD INVALID_FIELD MASS_MISMATCH UNWEIGHED NATURE_MISMATCH COMPOSITION_INVALID FINENESS_INVALID MATERIAL_MISMATCH",
 	"Specify":        "recorded UNKNOWN_EVENT_TYPE NOT_OWNER FORM_INVALID ALREADY_KNOWN MASS_MISMATCH COUNT_INVALID NOT_PART NATURE_MISMATCH FINENESS_INVALID NON_CANONICAL",
@@ -42,6 +44,33 @@ func TestCrossingHistories(t *testing.T) {
 		count = min(count, 100)
 	}
 	search(t, count, play.Version4, (*mixed).cross, crossingOutcomes)
+}
+
+var revisionOutcomes = map[string]string{
+	"Restatement": "recorded UNKNOWN_FIELD NOT_OWNER OFFER_OPEN SET_IN_PIECE ITEM_STOLEN ITEM_HELD ITEM_DISPUTED " +
+		"ITEM_CONSUMED FORM_INVALID MASS_MISMATCH NOT_PART NON_CANONICAL MISSING_FIELD",
+	"Undo": "recorded BUILT_ON INVALID_FIELD NOT_OWNER",
+}
+
+// The rules and the naive model agree on restatements and undos, also of goods from before version 5.
+func TestRevisionHistories(t *testing.T) {
+	search(t, suitetest.Size(100, *revisionHistories), play.Version5, (*mixed).revise, revisionOutcomes)
+}
+
+func (h *mixed) revise() {
+	h.reachVersion2()
+	h.reachVersion(3)
+	h.reachVersion(4)
+	underVersion4 := h.IntN(20)
+	for step := 0; step < 100 && h.err == nil; step++ {
+		if step == underVersion4 {
+			h.reachVersion(5)
+		}
+		h.trade()
+		for _, m := range h.world.Ledger.Matters {
+			h.equal("unsound piece", soundPiece(h.world.Ledger, m), nil)
+		}
+	}
 }
 
 func (h *mixed) cross() {

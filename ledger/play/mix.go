@@ -21,6 +21,7 @@ type Mix struct {
 	Jewelry   int // rules version 3: unweighed pieces, filling in, downgrades, repairs, later documents
 	Issuers   int // rules version 3: accreditations, reviews, recalls
 	Fixes     int // rules version 4: amendments, voided sales, stones off a line, and all else that it adds
+	Revisions int // rules version 5: restatements by any owner, and their undos
 	Mistakes  int // percent
 
 	GroupSize int
@@ -43,6 +44,14 @@ var Version4 = Mix{
 	Register: 10, Sales: 5, Lending: 3, Parts: 5, Outside: 5, Splits: 5, Merges: 2, Cuts: 1, Melts: 1, Pieces: 6, Scales: 4, Papers: 5, Incidents: 4,
 	Wild: 3, Jewelry: 10, Issuers: 3, Fixes: 12, Mistakes: 6,
 }
+
+// Version5 is Version4 with revisions, and with more pieces for them to reach into.
+var Version5 = func() Mix {
+	mix := Version4
+	mix.Pieces = 12
+	mix.Revisions = 30
+	return mix
+}()
 
 // Plain is a mix of what most of the trade does most of the time.
 var Plain = Mix{Register: 30, Sales: 60, Lending: 10}
@@ -135,6 +144,8 @@ func init() {
 		{"register cultivated goods", func(m Mix) int { return m.Fixes / 4 }, (*World).registerCultivated},
 		{"refine scrap", func(m Mix) int { return m.Fixes / 4 }, (*World).refineScrap},
 		{"declare a past", func(m Mix) int { return m.Fixes / 2 }, (*World).declarePast},
+		{"restate", func(m Mix) int { return m.Revisions }, (*World).restate},
+		{"undo a restatement", func(m Mix) int { return m.Revisions / 2 }, (*World).undoRestatement},
 	}
 	mistakes = wrongs()
 }

@@ -199,12 +199,23 @@ func (h *mixed) submit(signed ledger.SignedEvent) bool {
 	}
 	s, submission := h.sequencer(), ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: e}}}
 	outcome, _ := s.Append(submission, h.now)
-	if !h.verdict(reflect.TypeOf(e.Body).Elem().Name(), outcome.Rejection, h.twin.judge(submission, h.now)) {
+	if !h.verdict(actionOf(e), outcome.Rejection, h.twin.judge(submission, h.now)) {
 		return false
 	}
 	h.world.Ledger.Record(e.ID, h.twin.size)
 	h.record(s)
 	return true
+}
+
+// actionOf names an event in the lists of outcomes.
+func actionOf(e *ledger.Event) string {
+	switch amend, _ := e.Body.(*custodyv1.Amend); amend.GetRevision().GetKind() {
+	case custodyv1.RevisionKind_REVISION_KIND_RESTATE:
+		return "Restatement"
+	case custodyv1.RevisionKind_REVISION_KIND_UNDO:
+		return "Undo"
+	}
+	return reflect.TypeOf(e.Body).Elem().Name()
 }
 
 // record keeps one entry, and compares what it changed.

@@ -106,6 +106,8 @@ type twinItem struct {
 
 	amendable     bool
 	voidableUntil uint64
+	restatements  []twinRestatement
+	lastNamed     ledger.EventID // the last event that names the item, even without advancing it
 }
 
 type twinDispute struct {
@@ -178,6 +180,9 @@ func (t *twin) judge(s ledger.Submission, now uint64) ledger.Reason {
 	}
 	for _, c := range s {
 		t.events = append(t.events, c.ID)
+		for _, id := range c.Names() {
+			t.items[id].lastNamed = c.ID
+		}
 	}
 	return ""
 }

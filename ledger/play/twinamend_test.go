@@ -12,6 +12,9 @@ import (
 // The naive model of rules version 4.
 
 func (t *twin) amend(b *custodyv1.Amend) ledger.Reason {
+	if b.Revision != nil {
+		return t.revise(b)
+	}
 	m, reason := t.stated(b.Goods)
 	if reason = cmp.Or(when(t.who.takesNoGoods(), ledger.TakesNoGoods), reason); reason != "" {
 		return reason

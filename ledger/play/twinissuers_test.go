@@ -23,7 +23,8 @@ var onceRequired = map[protoreflect.Name]protoreflect.FieldNumber{"ItemRegister"
 // newFields returns the reason for which an earlier version's table refuses the event.
 func (t *twin) newFields() ledger.Reason {
 	if t.version >= 4 {
-		return ""
+		amend, _ := t.e.Body.(*custodyv1.Amend)
+		return when(t.version < 5 && amend.GetRevision() != nil, ledger.UnknownField)
 	}
 	if t.version < 3 && slices.ContainsFunc(t.e.Commitments, func(c ledger.Commitment) bool { return c.Field > 8 }) {
 		return ledger.InvalidField

@@ -390,7 +390,7 @@ func (m *twinMatter) addLines(lines []*custodyv1.BillLine) ledger.Reason {
 }
 
 // stated checks the goods of a registration or an amendment, and returns their matter.
-func (t *twin) stated(b *custodyv1.ItemRegister) (*twinMatter, ledger.Reason) {
+func (t *twin) stated(b *custodyv1.ItemRegister, set ...ledger.ItemID) (*twinMatter, ledger.Reason) {
 	if reason := check(b); reason != "" {
 		return nil, reason
 	}
@@ -404,7 +404,8 @@ func (t *twin) stated(b *custodyv1.ItemRegister) (*twinMatter, ledger.Reason) {
 	}
 	m := matterOf(b)
 	if b.Form == custodyv1.Form_FORM_PIECE {
-		if m.incomplete = b.BillIncomplete; len(b.Bill) == 0 && !m.incomplete {
+		m.children = set
+		if m.incomplete = b.BillIncomplete; len(b.Bill)+len(set) == 0 && !m.incomplete {
 			return nil, ledger.MissingField
 		}
 		if reason := cmp.Or(m.addLines(b.Bill), t.gross(m, ledger.MassMismatch)); reason != "" {

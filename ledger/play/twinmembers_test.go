@@ -451,7 +451,7 @@ func (t *twin) activate(b *custodyv1.RulesRelease, r ledger.Resolution) ledger.R
 	case b.Version != t.version+1:
 		return ledger.ResolutionInvalid
 	case b.Version > 2:
-		reason := cmp.Or(when(len(r.Votes) > 0 || !proto.Equal(b, t.nextRules), ledger.ResolutionInvalid), when(b.Version > 4, ledger.RulesUnknown))
+		reason := cmp.Or(when(len(r.Votes) > 0 || !proto.Equal(b, t.nextRules), ledger.ResolutionInvalid), when(b.Version > 5, ledger.RulesUnknown))
 		if reason == "" {
 			t.version, t.nextRules = b.Version, nil
 			t.end(func(p *twinProposal) bool { return p.Rules != nil })

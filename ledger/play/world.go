@@ -254,6 +254,8 @@ func refsOf(body proto.Message) []*custodyv1.ItemRef {
 			refs = append(refs, f.Item)
 		}
 		return refs
+	case *custodyv1.Amend:
+		return append([]*custodyv1.ItemRef{b.Item}, b.Revision.GetPieces()...)
 	case *custodyv1.Downgrade:
 		return slices.DeleteFunc([]*custodyv1.ItemRef{b.Item, b.Part}, func(r *custodyv1.ItemRef) bool { return r == nil })
 	case interface{ GetItem() *custodyv1.ItemRef }:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -47,15 +48,16 @@ func (s *Sequencer) Resolve(genesis *ledger.Genesis, resolution []byte, root mer
 // version 1 cannot record that vote; later versions by a proposal.
 func (j *judge) activate(genesis *ledger.Genesis, id ledger.LedgerID, r ledger.Resolution, next Release) *ledger.Rejection {
 	state := j.state.Policy()
+	isAdopted := state.Council != nil && (state.Council.NextRules == next || needsNoProposal(genesis, state.InForce, next))
 	switch {
 	case next.Version != state.RulesVersion()+1:
 		return ledger.Reject(ledger.ResolutionInvalid, "it activates rules version %d, and version %d is in force", next.Version, state.RulesVersion())
-	case state.Council != nil && (state.Council.NextRules != next || len(r.Votes) > 0):
+	case state.Council != nil && (!isAdopted || len(r.Votes) > 0):
 		return ledger.Reject(ledger.ResolutionInvalid, "rules version %d of release %s needs an adopted proposal, and no other votes", next.Version, next.Name)
 	case next.Version > ledger.RulesVersionNewest:
 		return ledger.Reject(ledger.RulesUnknown, "from entry %d on the ledger follows rules version %d; install release %s or later", j.index, next.Version, next.Name)
 	case state.Council != nil:
-		j.activateProposed(state.At(j.now))
+		j.activateProposed(state.At(j.now), next)
 		return nil
 	case state.Adopted != nil:
 		return ledger.Reject(ledger.PolicyPending, "the policy that entry %d adopted is not in force yet; activate after its handover", state.AdoptedAt)
@@ -69,11 +71,17 @@ func (j *judge) activate(genesis *ledger.Genesis, id ledger.LedgerID, r ledger.R
 	return nil
 }
 
+// needsNoProposal reports whether a shop on its own activates rules version 5 or a later one. Such a shop discarded
+// its governance key at the founding, so it cannot vote, and nobody else depends on its rules.
+func needsNoProposal(genesis *ledger.Genesis, policy ledger.Policy, next Release) bool {
+	return next.Version >= ledger.RulesVersion5 && selfkept.Is(genesis.Name) && len(policy.Associations) == 1
+}
+
 // activateProposed brings the rules of an enacted proposal into force. Open proposals that
 // name rules end, because they name this version.
-func (j *judge) activateProposed(state PolicyState) {
+func (j *judge) activateProposed(state PolicyState, next Release) {
 	c := state.Council
-	c.Rules, c.NextRules = c.NextRules, Release{}
+	c.Rules, c.NextRules = next, Release{}
 	c.Open = without(c.Open, func(p Proposal) bool { return p.Actions.Rules.Version > 0 })
 	j.putCouncil(state)
 }
