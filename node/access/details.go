@@ -36,11 +36,9 @@ func detailsOf(r *custodyv1.ItemRegister) *custodyv1.ItemRegister {
 	}
 }
 
-// corrected returns new details if an event changes them, and otherwise the same pointer.
+// corrected returns new details if a correction or a ruling changes them, and otherwise the same pointer.
 func corrected(d *custodyv1.ItemRegister, event *ledger.Event) *custodyv1.ItemRegister {
 	switch body := event.Body.(type) {
-	case *custodyv1.Amend:
-		d = detailsOf(body.Goods)
 	case *custodyv1.Correct:
 		d = detailsOf(d)
 		d.Description = cmp.Or(body.Description, d.Description)

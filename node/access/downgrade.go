@@ -12,8 +12,8 @@ import (
 const afterSaleMax = 512
 
 // sellerHistory returns the entry up to which the seller of a piece sees its history: the sale or, so that
-// certificates are right, its last downgrade since. It never passes an entry in which the seller had no part, since
-// that would tell where the customer took the piece. last is the seller's last event on it.
+// certificates are right, its last downgrade or revision since. It never passes an entry in which the seller had no
+// part, since that would tell where the customer took the piece. last is the seller's last event on it.
 func sellerHistory(l Ledger, piece rules.Item, last uint64) (uint64, error) {
 	sale := piece.Owner().Outside
 	ends, read := []uint64{sale.Since}, 0
@@ -27,7 +27,7 @@ func sellerHistory(l Ledger, piece rules.Item, last uint64) (uint64, error) {
 			_, reworked := event.Body.(*custodyv1.Transform)
 			if read++; read > afterSaleMax || reworked || !slices.Contains(event.Parties(), sale.ReleasedBy) {
 				last = min(last, index-1)
-			} else if _, ok := event.Body.(*custodyv1.Downgrade); ok && open[0] == piece.ID {
+			} else if putsRight(event) && open[0] == piece.ID {
 				ends = append(ends, index)
 			}
 			return index < last, nil
@@ -41,25 +41,67 @@ func sellerHistory(l Ledger, piece rules.Item, last uint64) (uint64, error) {
 	return slices.Max(slices.DeleteFunc(ends, func(end uint64) bool { return end > max(last, sale.Since) })), nil
 }
 
+// putsRight reports whether an event is of a kind by which a seller corrects sold goods.
+func putsRight(event *ledger.Event) bool {
+	switch event.Body.(type) {
+	case *custodyv1.Downgrade, *custodyv1.Amend:
+		return true
+	}
+	return false
+}
+
+func isUndo(body *custodyv1.Amend) bool {
+	return body.Revision.GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO
+}
+
+// revisedSince reports whether the seller revised a sold piece, or an item in it, after the end of a history that
+// includes the sale. The history of an earlier owner ends before the sale, so that owner learns nothing.
+func revisedSince(l Ledger, piece rules.Item, end uint64) (bool, error) {
+	sale := piece.Owner().Outside
+	if sale == nil || end < sale.Since {
+		return false, nil
+	}
+	// Going backward, an undo is directly followed by its restatement, and the two cancel out.
+	undone := false
+	restated, err := advancedSince(l, piece, end, func(event *ledger.Event) bool {
+		body, ok := event.Body.(*custodyv1.Amend)
+		if !ok {
+			return false
+		}
+		stands := !undone && !isUndo(body)
+		undone = isUndo(body)
+		return stands
+	})
+	return restated || undone, err
+}
+
 // downgradedSince reports whether the seller downgraded a sold piece after an entry.
 func downgradedSince(l Ledger, piece rules.Item, since uint64) (bool, error) {
 	sale := piece.Owner().Outside
 	if sale == nil {
 		return false, nil
 	}
+	return advancedSince(l, piece, max(since, sale.Since), func(event *ledger.Event) bool {
+		_, ok := event.Body.(*custodyv1.Downgrade)
+		return ok
+	})
+}
+
+// advancedSince reports whether a matching event advanced a piece after an entry. It tries the newest event first.
+func advancedSince(l Ledger, piece rules.Item, since uint64, matches func(*ledger.Event) bool) (bool, error) {
 	for id := piece.Last; ; {
 		index, ok := l.EventIndex(id)
-		if !ok || index <= max(since, sale.Since) {
+		if !ok || index <= since {
 			return false, nil
 		}
 		_, _, event, err := l.Event(index)
 		if err != nil {
 			return false, err
 		}
-		_, downgrade := event.Body.(*custodyv1.Downgrade)
+		found := matches(event)
 		at := slices.IndexFunc(event.Items, func(ref ledger.ItemRef) bool { return ref.Item == piece.ID })
-		if downgrade || at < 0 {
-			return downgrade, nil
+		if found || at < 0 {
+			return found, nil
 		}
 		id = event.Items[at].Prev
 	}

@@ -39,8 +39,8 @@ func (l played) ItemEntries(item ledger.ItemID, from uint64, use func(uint64, []
 }
 
 func TestPastAgreesWithTheRules(t *testing.T) {
-	cast, _ := ledgertest.New(t, 2, ledgertest.OnVersion4).Cast(1)
-	w := play.New(cast, play.Options{Seed: 1, Mix: play.Version4, StepMs: 1000})
+	cast, _ := ledgertest.New(t, 2, ledgertest.OnVersion5).Cast(1)
+	w := play.New(cast, play.Options{Seed: 1, Mix: play.Version5, StepMs: 1000})
 	var l played
 	var states []rules.Item
 	for range 1500 {

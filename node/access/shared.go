@@ -30,7 +30,7 @@ type Shared struct {
 // the piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
 // had one of their numbers first, and "claimed-first" if only later claims contest them. A dispute that associations
 // upheld after the caller's history ends, and that still counts, adds its ground: "upheld-title". Likewise, the
-// seller's downgrade of a sold piece adds "downgraded".
+// seller's downgrade of a sold piece adds "downgraded". Its revision adds "amended", but only for the seller itself.
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
 // time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
@@ -38,7 +38,15 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 	if sight.History == 0 {
 		return nil, nil
 	}
-	return alertsOf(snapshot, item, sight)
+	alerts, err := alertsOf(snapshot, item, sight)
+	if err != nil {
+		return nil, err
+	}
+	revised, err := revisedSince(snapshot, Outermost(snapshot, item), sight.History)
+	if revised {
+		alerts = slices.Insert(alerts, 0, "amended")
+	}
+	return alerts, err
 }
 
 // News is Alerts for a caller with a login. Whoever has the goods or is offered them gets them too, with every

@@ -81,7 +81,16 @@ func (t *timeline) add(index uint64, event *ledger.Event, place int, source Stag
 		}
 	case *custodyv1.Attest:
 		t.documents = append(t.documents, index)
-	case *custodyv1.Amend, *custodyv1.Reweigh:
+	case *custodyv1.Amend:
+		changed = true
+		switch {
+		case place > 0: // a piece around the amended item keeps its own details
+		case isUndo(body): // the last stage is that of the undone restatement
+			s.Details = t.at(s.Since - 1).Details
+		default:
+			s.Details = detailsOf(body.Goods)
+		}
+	case *custodyv1.Reweigh:
 		changed = true
 	case *custodyv1.Transform:
 		if body.Process == custodyv1.Process_PROCESS_ASSEMBLE && place != rules.Made {

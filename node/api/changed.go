@@ -50,8 +50,15 @@ func (s *ledgerService) changedBy(snapshot *store.Snapshot, c caller, e rawEntry
 		return nil, err
 	}
 	named := event.Touches()
+	var numbers []rules.OutsideID
 	for _, id := range claimedBy(event) {
-		claims, err := snapshot.OutsideClaims(rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}, ledger.ItemID{}, claimsShown)
+		numbers = append(numbers, rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
+	}
+	if amend, _ := event.Body.(*custodyv1.Amend); amend.GetRevision().GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO {
+		numbers = snapshot.Claims(named[0]) // an undo claims the earlier numbers again, without naming them
+	}
+	for _, id := range numbers {
+		claims, err := snapshot.OutsideClaims(id, ledger.ItemID{}, claimsShown)
 		if err != nil {
 			return nil, err
 		}
@@ -104,7 +111,7 @@ func claimedBy(event *ledger.Event) (ids []*custodyv1.OutsideId) {
 	case *custodyv1.ItemRegister:
 		return body.OutsideIds
 	case *custodyv1.Amend:
-		return body.Goods.OutsideIds
+		return body.Goods.GetOutsideIds()
 	case *custodyv1.Correct:
 		return body.OutsideIds
 	case *custodyv1.Transform:

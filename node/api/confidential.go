@@ -86,7 +86,7 @@ func (v viewer) showsConfidential(past *access.Past, index uint64) (bool, error)
 	case owned:
 		return v.namesNoStranger(past, event, at)
 	case then.Custody.Is(v.party):
-		return v.showsToHolder(event)
+		return v.showsToHolder(index, event)
 	}
 	return false, nil
 }

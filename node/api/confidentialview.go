@@ -40,6 +40,9 @@ func (v viewer) conceal(view *custodyv1.ItemView, item seen) error {
 		view.RegisteredIndex = 0
 		view.RegisteredAtMs = 0
 	}
+	if err := v.concealRestatement(past, view, item.Item); err != nil {
+		return err
+	}
 	if offer, ok := access.OfferedPart(v.snapshot, v.party, item.Item); ok && item.until == 0 && offer.Index >= v.snapshot.ConfidentialFrom() {
 		part, fits := item.matter.Take(offer.Part)
 		if !fits {
@@ -54,6 +57,20 @@ func (v viewer) conceal(view *custodyv1.ItemView, item seen) error {
 		return past.Err()
 	}
 	return cmp.Or(v.concealParties(view), past.Err())
+}
+
+// concealRestatement removes the goods as another business restated them. Their maker may meet them again, and the
+// restated weight of a parcel would tell it how much that business has sold or has left.
+func (v viewer) concealRestatement(past *access.Past, view *custodyv1.ItemView, item rules.Item) error {
+	if item.Revisions == nil || item.Amended == 0 {
+		return nil
+	}
+	shown, err := v.showsConfidential(past, item.Amended)
+	if !shown {
+		view.Registration = nil
+		view.Output = nil
+	}
+	return err
 }
 
 // lastSeen returns the last entry after which the viewer still had its standing.

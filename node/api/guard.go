@@ -93,7 +93,7 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 				}
 				defer g.long.leave(c)
 			}
-			return g.safely(fullMethod, m, func() error { return handle(&guardedStream{ServerStream: inner, ctx: ctx}) })
+			return g.safely(fullMethod, m, func() error { return handle(&guardedStream{ServerStream: inner, guard: g, ctx: ctx}) })
 		},
 	}
 }
@@ -104,7 +104,7 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	if !listed || m.shows == 0 {
 		return caller{}, &fault{code: codes.PermissionDenied, reason: contract.ReasonMethodClosed, message: "the method is not offered here"}
 	}
-	if f := g.knowsRules(ctx); f != nil && !m.anyRules {
+	if f := g.knowsRules(ctx, m); f != nil {
 		return caller{}, f
 	}
 	if _, isCopy := g.reader.backend.(copied); isCopy && m.write {
@@ -205,6 +205,9 @@ func (g *guard) unary(impl any, m grpc.MethodDesc, stream *guardedStream) error 
 	if err != nil {
 		return err
 	}
+	if f := g.mayRead(ctx, answer); f != nil {
+		return f
+	}
 	// A single message never waits for its reader: the transport keeps it.
 	return stream.ServerStream.SendMsg(answer)
 }
@@ -281,6 +284,7 @@ func cutBy(ctx context.Context) *fault {
 // guardedStream is a call as its handler sees it.
 type guardedStream struct {
 	grpc.ServerStream
+	guard  *guard
 	ctx    context.Context
 	single bool // exactly one request, then the end
 
@@ -332,6 +336,9 @@ func (s *guardedStream) receiveOnly(m any) error {
 
 // SendMsg sends an answer; only one call at a time.
 func (s *guardedStream) SendMsg(m any) error {
+	if f := s.guard.mayRead(s.ctx, m); f != nil {
+		return f
+	}
 	s.sending.Reset(s.sendTime)
 	defer s.sending.Stop()
 	return s.ServerStream.SendMsg(m)

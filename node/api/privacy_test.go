@@ -67,7 +67,7 @@ func TestNobodySeesMore(t *testing.T) {
 	if total.seeds < 20 {
 		return
 	}
-	for _, kind := range []string{"Offer memo", "Offer return", "Transform assemble", "Transform rework", "Repair", "Reenter", "Attest"} {
+	for _, kind := range []string{"Offer memo", "Offer return", "Transform assemble", "Transform rework", "Repair", "Reenter", "Attest", "Amend"} {
 		if total.kinds[kind] == 0 {
 			t.Errorf("the search is blind: %q never succeeded", kind)
 		}
@@ -99,9 +99,9 @@ type privacyStory struct {
 func newPrivacyStory(t *testing.T, seed uint64, methods []readMethod, tally *privacyTally) *privacyStory {
 	s := &privacyStory{t: t, seed: seed, confidential: seed%3 != 0, methods: methods, tally: tally, sampler: rand.New(rand.NewPCG(seed, 's'))}
 	tally.seeds++
-	founding := ledgertest.OnVersion4
+	founding := ledgertest.OnVersion5
 	if s.confidential {
-		founding = ledgertest.Confidential
+		founding = ledgertest.ConfidentialOnVersion5
 	}
 	s.World = apitest.New(t, founding)
 	cast, admissions, err := play.NewCast(s.Genesis, s.Governance, seed, s.Backend.Time())

@@ -142,6 +142,9 @@ func (e *entitlement) updateOpen(events []recordedEvent, id ledger.ItemID, was, 
 		e.learnHistory(events, id, events[len(events)-1].index)
 	}
 	e.learnPartiesOf(piece)
+	if last := events[len(events)-1]; was.holds && isAmendment(last) && slices.Contains(last.Touches(), id) {
+		e.entries[last.index] = true
+	}
 	for _, event := range events {
 		// The proof of an item's state includes the entry that made the item.
 		provesState := slices.Contains(event.Outputs(), id) && e.knows(event.Parties())
@@ -170,10 +173,15 @@ func (e *entitlement) updateConfidential(event recordedEvent, id ledger.ItemID, 
 	switch {
 	case owned && !mayBeOfEarlierOwner, madeForParty:
 		e.learn(event)
-	case owned, was.holds && isPaper(event):
+	case owned, was.holds && (isPaper(event) || isAmendment(event)):
 		// The party may read the entry only if it names no stranger, so the entry makes no party known.
 		e.entries[event.index] = true
 	}
+}
+
+func isAmendment(event recordedEvent) bool {
+	_, ok := event.Body.(*custodyv1.Amend)
+	return ok
 }
 
 // isPaper reports whether an event files a document, or says what became of one.

@@ -47,6 +47,11 @@ func (r *randomTrade) next() (ledger.Submission, error) {
 		// Stones that are taken off a piece's bill become items, even after the piece was sold.
 		return r.cast.DraftOn(r.ledger, r.random.Uint64(), piece.ID, "remove stones"), nil
 	}
+	if len(r.ledger.Order) > 0 && r.nonce > quickSteps && r.chance(20) {
+		// Revisions begin once goods have moved. They reach set items too.
+		item := r.ledger.Order[r.random.IntN(len(r.ledger.Order))]
+		return r.cast.DraftOn(r.ledger, r.random.Uint64(), item, "undo a restatement", "restate"), nil
+	}
 	step := r.choose()
 	at := slices.IndexFunc(r.cast.Parties, func(a *play.Actor) bool { return a.ID == step.by })
 	if step.body == nil || at < 0 {

@@ -35,12 +35,14 @@ func (v viewer) shows(index uint64) (bool, error) {
 	if err != nil || v.takesPartIn(event) {
 		return err == nil, err
 	}
-	return v.showsToHolder(event)
+	return v.showsToHolder(index, event)
 }
 
 // showsToHolder reports whether a holder without title may see an event in which it had no part.
-func (v viewer) showsToHolder(event *ledger.Event) (bool, error) {
+func (v viewer) showsToHolder(index uint64, event *ledger.Event) (bool, error) {
 	switch body := event.Body.(type) {
+	case *custodyv1.Amend:
+		return v.showsRevision(index, event)
 	case *custodyv1.Attest:
 		return v.showsDocument(event.Party, body)
 	case *custodyv1.AttestWithdraw:
@@ -51,6 +53,16 @@ func (v viewer) showsToHolder(event *ledger.Event) (bool, error) {
 		return true, nil
 	}
 	return false, v.snapshot.Err()
+}
+
+// showsRevision reports whether the viewer held the goods when an owner that it knows revised them. Any other holder
+// sees the new values in the item's view, and not who stated them.
+func (v viewer) showsRevision(index uint64, event *ledger.Event) (bool, error) {
+	past := v.cache.Past(v.snapshot)
+	if !past.Piece(v.item, index).Custody.Is(v.party) {
+		return false, past.Err()
+	}
+	return v.knows(event.Party)
 }
 
 // showsFiling reports whether the viewer may see an attestation, and so what became of it.

@@ -282,12 +282,17 @@ func milliseconds(t time.Time) uint64 {
 // Amend states anew, in full, goods that the party registered; see ItemView.amendable. It needs rules version 4.
 // The acquisition, reference and earlier item of goods are ignored, so a changed registration can be passed.
 func (a *Author) Amend(item ledger.ItemRef, goods *custodyv1.ItemRegister, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	return a.sign(ledger.EventOf(&custodyv1.Amend{Item: itemRef(item), Goods: amendedGoods(goods)}), private)
+}
+
+// amendedGoods returns a copy of goods without the fields that only a registration has.
+func amendedGoods(goods *custodyv1.ItemRegister) *custodyv1.ItemRegister {
 	stated := &custodyv1.ItemRegister{}
 	proto.Merge(stated, goods)
 	stated.Acquisition = 0
 	stated.Reference = nil
 	stated.EarlierItem = nil
-	return a.sign(ledger.EventOf(&custodyv1.Amend{Item: itemRef(item), Goods: stated}), private)
+	return stated
 }
 
 // VoidRelease says that a release was a mistake and the goods never left; see ItemView.never_left_until_ms.

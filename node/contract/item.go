@@ -69,8 +69,12 @@ func MadeBy(view *custodyv1.ItemView, made *ledger.Event) error {
 	return nil
 }
 
-// AmendedBy replaces what MadeBy put into a view with what an amendment states.
+// AmendedBy replaces what MadeBy put into a view with what an amendment states. An undo states nothing, and leaves
+// the view as it is: pass the item's last amendment that was not undone.
 func AmendedBy(view *custodyv1.ItemView, amend *custodyv1.Amend) {
+	if amend.Goods == nil {
+		return
+	}
 	goods := proto.CloneOf(amend.Goods)
 	if first := view.Registration; first != nil {
 		goods.Acquisition = first.Acquisition

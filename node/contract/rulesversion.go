@@ -12,6 +12,7 @@ import (
 // RulesVersionHeader is the gRPC metadata key by which a caller names the newest rules
 // version that it knows; 1 if it names none. A ledger under newer rules answers RULES_UNKNOWN
 // with the release to install, since the caller would take its answers for forgeries.
+// Under version 5, a caller that names version 4 is refused only the answers that it could not read.
 const RulesVersionHeader = "custody-rules-version"
 
 // OmitOwnedHeader is the gRPC metadata key by which a caller of ListItems by holder lets the node leave out the items that

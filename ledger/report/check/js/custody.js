@@ -11,6 +11,7 @@ export const sellsOutside = release => release.reason === 'sold' || release.reas
 export function itemsOf({ type, body }) {
   if (type === 'transform') return [...body.inputs, ...body.removed, ...body.filings.map(filing => filing.item)];
   if (type === 'downgrade' && body.part) return [body.item, body.part];
+  if (type === 'amend' && body.revision) return [body.item, ...body.revision.pieces];
   if (!body.item) return [];
   return [typeof body.item === 'string' ? { item: body.item } : body.item];
 }
@@ -71,6 +72,18 @@ function demandMayOffer(item, party, offer) {
   if (movesCustody(offer)) demandHolder(item, party);
   if (movesTitle(offer)) demandOwner(item, party);
   demandFree(item, movesTitle(offer));
+}
+
+/** A revision names its item, and then the pieces around it. The title of the outermost piece counts. */
+function demandMayRevise({ party, body, named }) {
+  const outermost = named.at(-1);
+  if (!releasedBy(outermost.owners[0], party)) demandOwner(outermost, party);
+  demandFree(outermost, true);
+  demand(named.slice(1).every((piece, i) => named[i].within === piece), 'rules', 'its item was not set in the pieces that it names');
+  if (body.revision.kind !== 'undo') return;
+  const undone = named[0].events.at(-2);
+  const isOwnRestatement = undone.body.revision?.kind === 'restate' && undone.party === party && undone.named[0] === named[0];
+  demand(isOwnRestatement && named.every(item => item.events.at(-2) === undone), 'rules', 'it does not follow the restatement that it undoes');
 }
 
 function takeOut(piece, parts) {
@@ -168,7 +181,7 @@ const itemEffects = {
     else if (['lost', 'stolen', 'damaged'].includes(kind)) item[kind] = true;
   },
   specify: (item, { party }) => demandOwner(item, party),
-  amend: (item, { party }) => demandOwner(item, party),
+  amend: (item, event) => event.body.revision ? demandMayRevise(event) : demandOwner(item, event.party),
   downgrade: (item, { party }, { council }) => council.version >= 4 && releasedBy(item.owners[0], party) || demandOwner(item, party),
   repair(item, { party, body }) {
     demand(releasedBy(item.owners[0], party), 'rules', 'its signer had not sold the item');

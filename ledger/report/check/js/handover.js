@@ -5,8 +5,9 @@ import { keyId, parseResolution, partyId } from './format.js';
 import { demandSound, demandVoter, enact, endProposals, majority, nextPolicy } from './members.js';
 import { consistent } from './merkle.js';
 import { addKey, demandSigners, keysOfNode, setRecoveryKey, signedEvent } from './parties.js';
+import { isSelfKept } from './selfkept.js';
 
-export const NEWEST_RULES = 4;
+export const NEWEST_RULES = 5;
 
 /** What an entry of governance links to under version 2, so that none can be left out. */
 export const governanceLinks = ({ council, since }) => [council?.last ?? 0, since];
@@ -60,7 +61,8 @@ export async function activateRules(state, entry) {
   demand(version === (council?.version ?? 1) + 1, 'rules', 'these rules cannot come into force here');
   if (!council) return activateVersion2(state, entry, resolution);
   const adopted = council.nextRules?.version === version && council.nextRules.release === release;
-  demand(adopted && !resolution.votes.length, 'rules', 'these rules cannot come into force here');
+  const needsNoProposal = version >= 5 && isSelfKept(state.name) && state.policy.associations.length === 1;
+  demand((adopted || needsNoProposal) && !resolution.votes.length, 'rules', 'these rules cannot come into force here');
   if (version > NEWEST_RULES) {
     throw new Refusal('unable', `the ledger follows rules version ${version} from here; use the page of release ${release} or later`);
   }

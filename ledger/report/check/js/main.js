@@ -49,7 +49,8 @@ async function recordView(file, lists, token) {
   const useLists = async bytes => demand(await verifyLists(bytes, state), 'missing', 'it is for other goods');
   const refused = lists?.size && await contentOf(lists).then(useLists).then(() => null, error => error);
   const link = token && await verifyLink(token, state), since = link && result.dataset.alerts.split(' ');
-  if ([...state.events.values()].some(needsSummary)) return { elements: [summaryNeededView(link ? [link.item] : state.subjects, since)] };
+  const isOutdated = link && since.includes('amended'); // the seller revised the goods after the last entry of the bundle
+  if (isOutdated || [...state.events.values()].some(needsSummary)) return { elements: [summaryNeededView(link ? [link.item] : state.subjects, since)] };
   traceGoods(state);
   const items = link ? [link.item] : shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');

@@ -95,6 +95,7 @@ async function replay(state, entry) {
   demand(council || !isNew, 'missing', 'it needs rules that are not in force');
   const isVersion4 = needsSummary(event) || event.body.never_left || event.body.confidential;
   demand(council?.version >= 4 || !isVersion4, 'missing', 'it needs rules that are not in force');
+  demand(council?.version >= 5 || !event.body.revision, 'missing', 'it needs rules that are not in force');
   const links = [
     ...partiesOf(event).map(id => state.parties.get(id)?.lastIndex),
     ...itemsOf(event).map(({ item }) => state.items.get(item)?.events.at(-1).index),

@@ -330,6 +330,7 @@ export function concernText(concern) {
     ground: grounds[ground] ?? ground.replaceAll('_', '-'), detail, document: withArticle(word('DocumentKind', document) ?? 'document'),
     issuers: accredited(issuers), found: findingText(found), was: findingText(was), day: time && day(time),
     stones: count && `${count} ${count > 1 ? 'stones' : 'stone'}`, count: String(count ?? 0), label: known.label, changes: changesText(changes),
+    month: /^\d{4}-(0[1-9]|1[0-2])$/.test(detail) && day(Date.parse(detail)).replace(/^\d+\s/, ''),
   };
   const fill = (_, before = '', optional, after = '', name = optional) => values[name] ? before + values[name] + after : '';
   const chosen = !ground && !detail && cases?.bare || cases?.[ground] || cases?.[`:${detail}`] || text;
