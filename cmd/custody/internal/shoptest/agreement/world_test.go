@@ -47,7 +47,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// world is a ledger of one node, on rules version 4 and with closed reads.
+// world is a ledger of one node, with closed reads.
 type world struct {
 	t      *testing.T
 	net    *localnet.Net
@@ -73,10 +73,14 @@ type company struct {
 func newWorld(t *testing.T) *world { return newWorldOf(t, false) }
 
 func newWorldOf(t *testing.T, confidential bool) *world {
+	return newWorldOn(t, ledger.RulesVersion4, confidential)
+}
+
+func newWorldOn(t *testing.T, rulesVersion uint32, confidential bool) *world {
 	w := &world{t: t, confidential: confidential, heads: map[ledger.ItemID]ledger.EventID{}}
 	w.net = must(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-		ClosedReads: true, RulesVersion: ledger.RulesVersion4, Confidential: confidential,
+		ClosedReads: true, RulesVersion: rulesVersion, Confidential: confidential,
 	}))
 	t.Cleanup(w.net.Close)
 	w.client = must(w.net.NewClient(0))
