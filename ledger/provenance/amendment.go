@@ -237,6 +237,7 @@ func (past badPast) passTo(heirs []Part) {
 func (c *Component) takeDoubts(past badPast) {
 	c.Disputed = c.Disputed || past.Disputed
 	c.addAmendments(past.amendments.all()...)
+	c.takeLateDoubts(past.late)
 	for _, s := range past.alternatives.all() {
 		c.addAlternative(s)
 	}
@@ -255,6 +256,9 @@ func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 			past.support.from = append(past.support.from, old.support)
 			past.Disputed = past.Disputed || old.Disputed
 			past.addAmendments(old.amendments.all()...)
+			if a.IsRevision() {
+				past.takeLateDoubts(old.late)
+			}
 			for _, s := range old.alternatives.all() {
 				past.addAlternative(s)
 			}

@@ -262,13 +262,13 @@ func (i *Item) Parts() []Part {
 			parts = append(parts, Part{Item: item, Matter: item.Matter, Components: item.Origin})
 			continue
 		}
-		if len(item.versions) > 0 && len(item.current().unplaced) > 0 {
-			parts = append(parts, item.partsWithPasts()...)
-			continue
-		}
 		parts = append(parts, item.Lines...)
 		if item.Matter.Incomplete {
 			parts = append(parts, item.unlistedPart())
+		}
+		if len(item.versions) > 0 && len(item.current().lent) > 0 {
+			parts = append(parts, item.partsWithPasts()...)
+			continue
 		}
 		for _, child := range slices.Backward(item.Children) {
 			open = append(open, child)

@@ -1,6 +1,7 @@
 package provenance
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -150,13 +151,35 @@ func (c *Component) addPast(past badPast) {
 	c.takeDoubts(past)
 }
 
-// placePasts hands the pasts that belong to no particular part to all parts of the version. A piece that consists
-// only of set items has no such part, and keeps those pasts for [Item.Parts].
-func (v *version) placePasts() {
-	if len(v.from) > 0 && len(v.from[0].unplaced) > 0 {
-		v.unplaced = slices.Concat(v.from[0].unplaced, v.unplaced)
+// takeLateDoubts gives a component the dispute and the other origins of some late documents, which may be nil.
+// Otherwise a buyer could soften the verdict on a supplier's late answer by revising the goods.
+func (c *Component) takeLateDoubts(from *lateOrigin) {
+	if from == nil {
+		return
 	}
-	if len(v.unplaced) == 0 || len(v.parts()) == 0 {
+	late := *cmp.Or(c.late, &lateOrigin{reported: c.Reported})
+	late.disputed = late.disputed || from.disputed
+	for _, s := range from.alternatives {
+		if len(late.alternatives) < LateAlternativesMax && !slices.Contains(late.alternatives, s) {
+			late.alternatives = append(slices.Clip(late.alternatives), s)
+		}
+	}
+	c.late = &late
+}
+
+// placePasts hands the pasts that belong to no particular part to all parts of the version. A piece that consists
+// only of set items has no such part. It keeps those pasts until it has one, and lends them to its set items for good.
+func (v *version) placePasts() {
+	added := v.unplaced
+	if len(v.from) > 0 && len(v.from[0].lent) > 0 {
+		v.lent = v.from[0].lent
+		v.unplaced = slices.Concat(v.from[0].unplaced, added)
+	}
+	if len(v.unplaced) == 0 {
+		return
+	}
+	if len(v.parts()) == 0 {
+		v.lent = slices.Concat(v.lent, added)
 		return
 	}
 	for _, past := range v.unplaced {
@@ -165,7 +188,7 @@ func (v *version) placePasts() {
 	v.unplaced = nil
 }
 
-// partsWithPasts returns the parts of a piece that consists only of set items, with the past of its dropped lines.
+// partsWithPasts returns the parts of the items set in a piece, with the pasts that the piece lends them.
 func (i *Item) partsWithPasts() (parts []Part) {
 	for _, child := range i.Children {
 		parts = append(parts, child.Parts()...)
@@ -175,7 +198,7 @@ func (i *Item) partsWithPasts() (parts []Part) {
 		for k := range components {
 			c := &components[k]
 			c.support = &support{at: c.support.at, source: c.support.source, from: []*support{c.support}, own: c.support}
-			for _, past := range i.current().unplaced {
+			for _, past := range i.current().lent {
 				c.addPast(past)
 			}
 			c.support.link()
@@ -187,6 +210,45 @@ func (i *Item) partsWithPasts() (parts []Part) {
 
 // KeepsDates reports whether the dates and locations from before the amendment still count for the part.
 func (f Former) KeepsDates() bool { return f.Amendment.IsUndone() || f.Amendment.keepsOld(f.Part) }
+
+// AmendedLine names a part by its line before an amendment. The line 0 stands for all of the goods.
+type AmendedLine struct {
+	Amendment *Amendment
+	Line      int
+}
+
+// Continued returns the parts that this part continues, or was made of, across amendments. The other replaced parts
+// in its history only share their bad news with it.
+func (p Part) Continued() (list []AmendedLine) {
+	type place struct {
+		*version
+		line int // 0 for all of the goods
+	}
+	seen := map[place]bool{}
+	for open := []place{{p.version(), p.Line}}; len(open) > 0; open = open[1:] {
+		at := open[0]
+		if seen[at] {
+			continue
+		}
+		seen[at] = true
+		line := cmp.Or(at.version.line, at.lineBefore(at.line))
+		if a := at.amendment; a != nil {
+			line = a.lineBefore(at.line)
+			if !isPiece(a.Before.Matter) {
+				line = 0
+			} else if isAdded := at.line > 0 && line == 0; isAdded {
+				continue
+			}
+			list = append(list, AmendedLine{a, line})
+		}
+		for _, from := range at.from {
+			if line <= len(from.matter.Bill) {
+				open = append(open, place{from, line})
+			}
+		}
+	}
+	return list
+}
 
 // lineInLot returns the number that a line would have if no revision had dropped a line before it.
 func (v *version) lineInLot(line int) int {

@@ -19,6 +19,7 @@ type version struct {
 	amendment *Amendment // that made it; nil for the pieces around an amended item
 	undoes    *version   // the version whose revision it takes back
 	unplaced  []badPast  // see placePasts
+	lent      []badPast  // likewise
 
 	descriptions []*custodyv1.Description // of the lines of its bill
 	attestations []*Attestation           // about the item while it was so

@@ -97,10 +97,16 @@ func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *pro
 	}
 	whole := provenance.Record{Matter: point{s.Item, s.left}.matter()}
 	whole.Described, _ = s.DescribedBefore(s.left)
-	stale := append(staleChanges(changes, amendment, s.Lot, whole, r.traits(), r.Line > 0), a.evaded(r, s, amendment, changes)...)
+	stale := staleChanges(changes, amendment, s.Lot, whole, r.traits(), r.Line > 0)
+	if evaded := a.evaded(r, s, amendment, changes); len(evaded) > 0 {
+		isStale := map[Change]bool{}
+		for _, c := range append(evaded, stale...) {
+			isStale[c] = true
+		}
+		stale = changes.filter(func(c Change) bool { return isStale[c] })
+	}
 	if len(stale) > 0 {
-		changes = changes.filter(func(c Change) bool { return slices.Contains(stale, c) })
-		a.add(part, Concern{Code: LotAmended, Changes: changes}, amendment.Event)
+		a.add(part, Concern{Code: LotAmended, Changes: stale}, amendment.Event)
 	}
 }
 

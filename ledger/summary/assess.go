@@ -15,6 +15,8 @@ type assessment struct {
 	records []record
 	found   []Concern
 	cache   *Cache
+
+	hasValue memo[madeChange, bool] // some part has the new value
 }
 
 // assess collects the concerns of an item.

@@ -31,6 +31,9 @@ type Cache struct {
 	heirs   memo[*provenance.Item, map[ledger.ItemID]bool]
 	ways    memo[way, bool]
 	pooled  memo[*provenance.Event, bool]
+	edits   memo[provenance.AmendedLine, *edit]
+	stale   memo[[2]*provenance.Amendment, Changes] // of an amendment of the lot, before a revision
+
 	limited bool // the summaries are to be signed
 }
 

@@ -36,7 +36,7 @@ func (r record) former(c provenance.Component, present Origin) (list []Former) {
 		}
 	}
 	for _, old := range all {
-		if addsNothing(old) {
+		if r.cache.addsNothing(old) {
 			continue
 		}
 		m, event := old.Matter, old.Amendment.Event
@@ -78,11 +78,11 @@ func (r record) former(c provenance.Component, present Origin) (list []Former) {
 
 // addsNothing reports whether screening judges a replaced part like the part that it became: the part has kept its
 // origin and the size of its stones.
-func addsNothing(old provenance.Former) bool {
+func (cache *Cache) addsNothing(old provenance.Former) bool {
 	if !old.KeepsDates() || old.Amendment.IsUndone() {
 		return false
 	}
-	became := editOf(old).became
+	became := cache.editOf(old).became
 	return LargestStone(old.Matter, old.Matter.Mass).coarse() == LargestStone(*became, became.Mass).coarse()
 }
 
@@ -102,16 +102,18 @@ func (r record) formerStone(old provenance.Former, micrograms uint64) Size {
 // WithCountries returns the replaced record with every country that was ever stated for the part as it is today.
 // Otherwise an owner could first revise a stone to below the size of a ban, and then give it the banned origin.
 func (f Former) WithCountries(part rules.Matter, present Origin) Former {
-	countries := present.Earlier.Countries
+	countries := union(present.Earlier.Countries, strings.Fields(present.Countries)...)
+	sources := append([]rules.Source{present.Source}, present.Alternatives...)
 	// The origin of a mount says nothing of a stone that was dropped from its bill, nor the reverse.
-	if isOtherLine := f.OnBill && isMetal(f.Matter) != isMetal(part); !isOtherLine {
-		countries = union(countries, strings.Fields(present.Countries)...)
-		for _, s := range append([]rules.Source{present.Source}, present.Alternatives...) {
-			isKnown := func(other rules.Source) bool { return other.Countries == s.Countries }
-			isForAll := s.Countries != "" && s.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-			if isForAll && !isKnown(f.Origin.Source) && !slices.ContainsFunc(f.Origin.Alternatives, isKnown) {
-				f.Origin.Alternatives = append(slices.Clip(f.Origin.Alternatives), rules.Source{Kind: s.Kind, Countries: s.Countries})
-			}
+	if isOtherLine := f.OnBill && isMetal(f.Matter) != isMetal(part); isOtherLine {
+		countries = present.Earlier.Countries
+		sources = present.Alternatives
+	}
+	for _, s := range sources {
+		isKnown := func(other rules.Source) bool { return other.Countries == s.Countries }
+		isForAll := s.Countries != "" && s.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+		if isForAll && !isKnown(f.Origin.Source) && !slices.ContainsFunc(f.Origin.Alternatives, isKnown) {
+			f.Origin.Alternatives = append(slices.Clip(f.Origin.Alternatives), rules.Source{Kind: s.Kind, Countries: s.Countries})
 		}
 	}
 	f.Origin.Earlier.Countries = union(f.Origin.Earlier.Countries, without(countries, strings.Fields(f.Origin.Countries)...)...)

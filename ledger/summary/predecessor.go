@@ -76,12 +76,7 @@ func (c Concern) isFinding() bool {
 func (r *record) inherit() {
 	seen := make(map[predecessor]bool, len(r.late.predecessors))
 	// A revision of the part's material ends nothing that the part has inherited.
-	goods := []rules.Matter{r.Matter}
-	if r.isRevised() {
-		for _, e := range r.edits() {
-			goods = append(goods, e.Matter)
-		}
-	}
+	goods := append([]rules.Matter{r.Matter}, r.revised.earlier...)
 	for open := slices.Clone(r.late.predecessors); len(open) > 0; open = open[1:] {
 		p := open[0]
 		item := r.Item.Graph().Item(p.Item)

@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -67,15 +66,18 @@ func (a *assessment) addRevisions(part int, r record) {
 			a.add(part, Concern{Code: Upgraded, Ground: AtBorder, Detail: monthOfRevision(revision), Changes: changes}, revision.Event)
 		}
 	}
-	edits := r.edits()
-	for n, e := range edits {
-		for _, change := range e.changes() {
-			if change.Now == "" {
-				a.addRefill(part, r, change, edits[n:])
-			} else if e.Amendment.IsRevision() {
-				a.addRetraction(part, r, e.Amendment, change)
-			}
+
+	// Lines that were amended together share their history, so many edits may have the same change.
+	seen := map[madeChange]bool{}
+	for _, made := range r.madeChanges() {
+		if seen[made] {
+			continue
 		}
+		seen[made] = true
+		if made.isRefill {
+			a.addUpgrades(part, made.by, Changes{made.Change}.Upgrades())
+		}
+		a.addRetraction(part, r, made)
 	}
 }
 
@@ -112,7 +114,8 @@ func (a *assessment) addUpgrades(part int, amendment *provenance.Amendment, upgr
 }
 
 // addRetraction warns if an exposed amendment takes back a country, or does what a downgrade does.
-func (a *assessment) addRetraction(part int, r record, amendment *provenance.Amendment, change Change) {
+func (a *assessment) addRetraction(part int, r record, made madeChange) {
+	amendment, change := made.by, made.Change
 	was, now := strings.Fields(change.Was), strings.Fields(change.Now)
 	added := without(without(now, was...), untreated)
 	var c Concern
@@ -128,101 +131,22 @@ func (a *assessment) addRetraction(part int, r record, amendment *provenance.Ame
 	}
 	// Lines that were amended together share their history. The warning belongs to those that have the new value.
 	hasValue := func(other record) bool {
-		return slices.Contains(other.history.Amendments, amendment) && other.traits().has(change.Field, change.Now)
+		return slices.Contains(other.history.Amendments, amendment) && other.revised.traits.has(change.Field, change.Now)
 	}
-	isOfOtherPart := !hasValue(r) && slices.ContainsFunc(r.all, hasValue)
+	isOfOtherPart := !hasValue(r) && a.hasValue.get(made, func(madeChange) bool { return slices.ContainsFunc(r.all, hasValue) })
 	if !isOfOtherPart && a.cache.exposures.get(amendment.Event, exposure) != "" {
 		a.add(part, c, amendment.Event)
 	}
 }
 
-// addRefill compares a value that the first of some edits made unknown with the next value that the part was given.
-func (a *assessment) addRefill(part int, r record, blanked Change, edits []edit) {
-	by := edits[0].Amendment // it also answers for a value that a specify fills in
-	var value string
-	for _, e := range edits[1:] {
-		if e.Amendment == by || !e.before.has(FieldMaterial, blanked.Of) {
-			continue
-		}
-		if value = e.before.get(blanked.Field); value != "" {
-			break
-		}
-		if value = e.after.get(blanked.Field); value != "" {
-			by = e.Amendment
-			break
-		}
-	}
-	if present := r.traits(); value == "" && by.IsRevision() && present.has(FieldMaterial, blanked.Of) {
-		value = present.get(blanked.Field)
-	}
-	if value == "" || value == blanked.Was {
-		return
-	}
-	change := newChange(blanked.Of, blanked.Field, blanked.Was, value)
-	a.addUpgrades(part, by, Changes{change}.Upgrades())
-	a.addRetraction(part, r, by, change)
-}
-
-// edit is what an amendment did to one part.
-type edit struct {
-	provenance.Former
-	before, after traits        // after is nil if the part was dropped
-	became        *rules.Matter // likewise
-}
-
-func editOf(old provenance.Former) edit {
-	a := old.Amendment
-	e := edit{Former: old, before: traitsOfPart(a.Before, old.Line)}
-	switch line := a.LineAfter(old.Line); {
-	case line > 0:
-		e.after = traitsOfPart(a.After, line)
-		e.became = &a.After.Matter.Bill[line-1]
-	case !isPiece(a.After.Matter) && len(a.Before.Matter.Bill) <= 1:
-		e.after = traitsOfPart(a.After, 0)
-		e.became = &a.After.Matter
-	case old.Line == 0: // loose goods became a piece
-		for n, line := range slices.Backward(a.After.Matter.Bill) {
-			if MaterialOf(line) == MaterialOf(old.Matter) {
-				e.after = traitsOfPart(a.After, n+1)
-				e.became = &line
-			}
-		}
-	}
-	return e
-}
-
-func (e edit) changes() Changes {
-	if e.after == nil {
-		return nil
-	}
-	return e.before.changesTo(e.after)
-}
-
-// edits returns those of the amendments in the part's history that were not undone, by entry and line.
-func (r record) edits() (list []edit) {
-	var all []provenance.Former
-	for _, c := range r.Components {
-		all = append(all, c.Former()...)
-	}
-	compare := func(x, y provenance.Former) int {
-		return cmp.Or(cmp.Compare(x.Amendment.Event.Index, y.Amendment.Event.Index), x.Line-y.Line)
-	}
-	all = slices.DeleteFunc(all, func(f provenance.Former) bool { return f.Unlisted || f.Amendment.IsUndone() })
-	slices.SortFunc(all, compare)
-	for _, old := range slices.CompactFunc(all, func(x, y provenance.Former) bool { return compare(x, y) == 0 }) {
-		list = append(list, editOf(old))
-	}
-	return list
-}
-
 // isRevised reports whether the part's history has a revision, even an undone one.
 func (r record) isRevised() bool {
-	return slices.ContainsFunc(r.history.Amendments, (*provenance.Amendment).IsRevision)
+	return r.revised.traits != nil
 }
 
 // gainedMatter reports whether a revision gave the part matter that its earlier owners did not record.
 func (r record) gainedMatter() bool {
-	return r.isRevised() && slices.ContainsFunc(r.edits(), func(e edit) bool {
+	return slices.ContainsFunc(r.revised.edits, func(e *edit) bool {
 		switch {
 		case isAmendable(e.Amendment.Event) || e.KeepsDates():
 			return false

@@ -19,19 +19,17 @@ func (r record) despiteRevisions(news func(record) (Concern, bool)) (Concern, bo
 	if c, ok := news(r); ok || !r.isRevised() {
 		return c, ok
 	}
-	edits := r.edits()
-	for n, e := range edits {
+	for _, goods := range r.revised.earlier {
 		earlier := r
-		earlier.Matter = e.Matter
+		earlier.Matter = goods
 		c, ok := news(earlier)
-		if !ok || !e.Amendment.IsRevision() {
+		if !ok {
 			continue
 		}
 		c.Changes = c.Changes.filter(func(change Change) bool {
-			adopts := func(later edit) bool { return later.after.adopts(change) }
-			return !r.traits().adopts(change) && !slices.ContainsFunc(edits[n:], adopts)
+			return !slices.ContainsFunc(r.revised.stated, func(t traits) bool { return t.adopts(change) })
 		})
-		isOtherMaterial := MaterialOf(e.Matter) != MaterialOf(r.Matter)
+		isOtherMaterial := MaterialOf(goods) != MaterialOf(r.Matter)
 		if len(c.Changes) > 0 || c.Code == TreatmentFound && isOtherMaterial {
 			return c, true
 		}
@@ -55,16 +53,29 @@ func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, 
 			if !revision.IsRevision() || revision.SpeaksOfLot() || revision.Event.Index < amendment.Event.Index {
 				continue
 			}
-			for _, part := range partTraits(revision.Before) {
-				stale = append(stale, staleChanges(changes, amendment, s.Lot, revision.Before, part, isPiece(revision.Before.Matter))...)
-			}
+			stale = append(stale, a.cache.stale.get([...]*provenance.Amendment{amendment, revision}, func([2]*provenance.Amendment) Changes {
+				return staleBefore(revision, amendment, s.Lot, changes)
+			})...)
 			made := a.cache.changes.get(revision, ChangesOf)
-			stale = stale.filter(func(c Change) bool {
-				return !slices.ContainsFunc(made, func(own Change) bool { return own.Field == c.Field && own.Now == c.Now })
-			})
+			adopted := map[trait]bool{}
+			for _, c := range made {
+				adopted[trait{c.Field, c.Now}] = true
+			}
+			stale = stale.filter(func(c Change) bool { return !adopted[trait{c.Field, c.Now}] })
 		}
 	}
 	return stale
+}
+
+// staleBefore returns the changes of a lot's amendment that were stale for any part just before a revision.
+func staleBefore(revision, amendment *provenance.Amendment, lot *provenance.Lot, changes Changes) Changes {
+	isStale := map[Change]bool{}
+	for _, part := range partTraits(revision.Before) {
+		for _, c := range staleChanges(changes, amendment, lot, revision.Before, part, isPiece(revision.Before.Matter)) {
+			isStale[c] = true
+		}
+	}
+	return changes.filter(func(c Change) bool { return isStale[c] })
 }
 
 // laterRevision returns what a revision of the part's own item says against a view that does not show the revision.

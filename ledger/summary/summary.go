@@ -134,6 +134,7 @@ type record struct {
 	cache     *Cache
 	all       []record // of the item
 	late      lateNews
+	revised   revisedPart
 }
 
 func (cache *Cache) read(item *provenance.Item) []record {
@@ -168,8 +169,9 @@ func (cache *Cache) readOwn(item *provenance.Item) []record {
 			allStages: sync.OnceValue(func() []stage { return c.stages(func(c *course) []*course { return c.inputs }) }),
 		}
 	}
-	for i, r := range records {
-		records[i].late = r.readLateNews()
+	for i := range records {
+		records[i].revised = records[i].readRevisions()
+		records[i].late = records[i].readLateNews()
 	}
 	return records
 }

@@ -119,6 +119,7 @@ var revisionCases = []struct {
 		stone := w.bought(pt.Diamond(natural, pt.Unknown(60*point)))
 		w.revise(w.buyer, stone, pt.Diamond(natural, pt.Unknown(49*point)))
 		w.answer(w.seller, stone, "RU")
+		w.revise(w.buyer, stone, minedStone(49*point, "CA"))
 		w.equal("verdict", screenerOf(russianHalfCarat).Summary(stone, w.today(stone), w.Now, 0).Verdict, screen.Flagged)
 	}},
 	{"rough to polished across a border", func(w *lateWorld) {
@@ -146,6 +147,12 @@ var revisionCases = []struct {
 		w.revise(w.buyer, ring, pt.Piece(pt.DiamondLine(pt.Carat, 0)))
 		w.Do(w.buyer, &custodyv1.Specify{Item: w.Ref(ring), Lines: []*custodyv1.LineDetails{{Line: 1, Nature: natural}}})
 		w.want(w.today(ring), "warning upgraded", "note amended")
+	}},
+	{"another line's nature fills nothing in", func(w *lateWorld) {
+		ring := w.bought(pt.Piece(pt.DiamondLine(pt.Carat, grown), pt.DiamondLine(pt.Carat, natural)))
+		w.revise(w.buyer, ring, pt.Piece(pt.DiamondLine(pt.Carat, 0), pt.MinedLine(pt.Carat, "BW")))
+		w.revise(w.buyer, ring, pt.Piece(pt.MinedLine(pt.Carat, "BW")), 1)
+		w.want(w.today(ring), "note amended", "note amended")
 	}},
 	{"a dropped line with a recall", func(w *lateWorld) {
 		recalled := pt.MinedLine(pt.Carat, "RU")
@@ -339,5 +346,34 @@ func TestRevisions(t *testing.T) {
 	t.Parallel()
 	for _, c := range revisionCases {
 		t.Run(c.name, func(t *testing.T) { c.play(newRevisionWorld(t)) })
+	}
+}
+
+// BenchmarkCrowdedAmendments summarizes a piece whose lines were all replaced many times, in both ways.
+func BenchmarkCrowdedAmendments(b *testing.B) {
+	piece := func(round int) *custodyv1.ItemRegister {
+		goods := pt.Piece()
+		for line := range 48 {
+			choices := []*custodyv1.BillLine{pt.MinedLine(pt.Carat, ledger.Countries()[line+round]), pt.DiamondLine(pt.Carat, 0)}
+			goods.Bill = append(goods.Bill, choices[round%2])
+		}
+		return goods
+	}
+	for _, kind := range []string{"plain", "revisions"} {
+		b.Run(kind, func(b *testing.B) {
+			w := newRevisionWorld(b)
+			ring := w.Make(w.seller, piece(0))[0]
+			w.answer(w.seller, ring, "BW")
+			for round := range ledger.RevisionsMax {
+				body := w.Revision(ring, piece(round+1))
+				if kind == "plain" {
+					body.Revision = nil
+				}
+				w.Do(w.seller, body)
+			}
+			for b.Loop() {
+				summary.Disclose(w.Graph().Item(ring))
+			}
+		})
 	}
 }

@@ -233,7 +233,8 @@ func (h *revisionHistory) check(t *testing.T) {
 		}
 		if r.isUndone {
 			restored := at(r.index + 2).summaries[piece]
-			problems = slices.Concat(problems, lostInScreening(after.summaries[piece], restored), notRestored(before.summaries[piece], restored))
+			problems = slices.Concat(problems, notRestored(before.summaries[piece], restored),
+				lostInScreening(before.summaries[piece], restored), lostInScreening(asStated(after.summaries[piece]), restored))
 		}
 		if len(problems) > 0 {
 			t.Fatalf("entry %d, %s:\n%s", r.index, text(summary.ChangesOf(revision)), strings.Join(problems, "\n"))
@@ -268,7 +269,7 @@ func (h *revisionHistory) snapshot(source Source) snapshot {
 	cache := &summary.Cache{LateNews: true}
 	for _, item := range s.graph.Items {
 		if item.Status == rules.Live && !item.Set() {
-			s.summaries[item.ID] = cache.Disclose(must(s.graph.AsOf(item.ID, item.LastIndex, false)))
+			s.summaries[item.ID] = cache.Disclose(must(s.graph.AsOf(item.ID, source.Head.Size-1, false)))
 		}
 	}
 	return s
@@ -315,6 +316,16 @@ func screened(s *summary.Summary) (all provenance.Mentions) {
 	return all
 }
 
+// asStated returns a summary without the earlier records and other origins that its parts are judged with.
+// A revision pools those between lines, and its undo separates them again.
+func asStated(s *summary.Summary) *summary.Summary {
+	stated := withoutScreening(s)
+	for i, p := range s.Parts {
+		stated.Parts[i].Screening = p.Screening
+	}
+	return stated
+}
+
 func lostInScreening(before, after *summary.Summary) (problems []string) {
 	if lost := screened(before).Without(screened(after)); len(lost.Countries)+len(lost.Producers)+len(lost.Refiners) > 0 {
 		problems = append(problems, "screening lost "+text(lost))
@@ -323,7 +334,7 @@ func lostInScreening(before, after *summary.Summary) (problems []string) {
 		return screenerOf(russianHalfCarat).Summary(ledger.ItemID{}, s, pt.Start, 0)
 	}
 	if now := verdict(after); verdict(before).Verdict == screen.Flagged && now.Verdict != screen.Flagged && !now.NeedsEntries() {
-		problems = append(problems, "flagged goods became "+now.Verdict.String())
+		problems = append(problems, "flagged goods\n"+text(before)+"\nbecame "+now.Verdict.String()+"\n"+text(after))
 	}
 	return problems
 }
