@@ -34,6 +34,8 @@ type LotNews struct {
 	Head  *Item // set by the graph
 	// Since is the entry that first named them. Until is that which took the last of those back as a mistake, or 0.
 	Since, Until uint64
+	// Undone means that only revisions named them, which were all undone.
+	Undone bool
 
 	// The rest is zero unless a document finds against the record.
 	Document   custodyv1.DocumentKind

@@ -42,5 +42,20 @@ func (c Component) Slips(isSlip func(*Event) bool) Mentions {
 		}
 	}
 	firm.sort()
+	// A document on a whole piece may name the country of another line. That makes no undone value firm.
+	if slices.ContainsFunc(c.digest().amended, func(at *support) bool { return at.amendment.IsUndone() }) {
+		firm = firm.without(firm.without(c.everWithoutUndone()))
+	}
 	return c.digest().ever.without(firm)
+}
+
+// everWithoutUndone returns what was ever stated about the component, other than by a revision that was undone.
+func (c Component) everWithoutUndone() Mentions {
+	var standing []*support
+	c.support.walk(func(at *support) {
+		if at.at == nil || !at.at.amendment.IsUndone() {
+			standing = append(standing, at)
+		}
+	})
+	return c.support.at.item.graph.digest(standing).ever
 }

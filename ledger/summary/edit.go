@@ -55,7 +55,8 @@ func (r record) readRevisions() (p revisedPart) {
 		if e.isAmong(p.continued) {
 			p.stated = append(p.stated, e.after)
 		}
-		kind := [...]string{e.before.get(FieldMaterial), e.before.get(FieldNature), e.before.get(FieldTreatments), e.before.get(FieldCountries)}
+		was := e.before
+		kind := [...]string{was.get(FieldMaterial), was.get(FieldNature), was.get(FieldTreatments), was.get(FieldCountries)}
 		if !seen[kind] && len(p.earlier) < earlierGoodsMax {
 			seen[kind] = true
 			p.earlier = append(p.earlier, e.Matter)

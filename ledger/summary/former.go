@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
@@ -28,6 +29,7 @@ type Former struct {
 
 // former returns the replaced records of a component, whose origin of today is present.
 func (r record) former(c provenance.Component, present Origin) (list []Former) {
+	var distinct distinctFormers
 	all := c.Former()
 	var begun uint64 // the last amendment that ended the part's dates
 	for _, old := range all {
@@ -52,7 +54,7 @@ func (r record) former(c provenance.Component, present Origin) (list []Former) {
 		}
 		for _, component := range old.Components {
 			o := OriginOf(m, component.Origin())
-			list = append(list, Former{
+			f := Former{
 				Matter: rules.Matter{Material: m.Material, Form: m.Form, Nature: m.Nature, Stage: m.Stage, Species: m.Species},
 				Origin: Origin{
 					Source: o.Source, Recorded: o.Recorded, Level: o.Level, Disputed: o.Disputed,
@@ -65,15 +67,31 @@ func (r record) former(c provenance.Component, present Origin) (list []Former) {
 				Dates:    r.dates(month, since),
 				Partly:   old.Partly,
 				Cause:    causeOf(event),
-			})
-		}
-	}
-	if r.isRevised() {
-		for i := range list {
-			list[i] = list[i].WithCountries(r.Matter, present)
+			}
+			if r.isRevised() {
+				f = f.WithCountries(r.Matter, present)
+			}
+			list = append(list, f)
+			if r.cache.limited && distinct.fillsSummary(f) {
+				return list
+			}
 		}
 	}
 	return list
+}
+
+// distinctFormers are replaced records that differ in a signed summary.
+type distinctFormers []Former
+
+// fillsSummary adds a record, and reports whether further ones can no longer change a signed summary. Each record
+// that Part.limit keeps stands for at most two of these: itself, and one that lacks the names that were cut.
+func (list *distinctFormers) fillsSummary(f Former) bool {
+	f.Cause = Cause{}
+	f.Origin.conceal()
+	if !slices.ContainsFunc(*list, func(other Former) bool { return reflect.DeepEqual(other, f) }) {
+		*list = append(*list, f)
+	}
+	return len(*list) > 2*formerMax
 }
 
 // addsNothing reports whether screening judges a replaced part like the part that it became: the part has kept its

@@ -51,6 +51,7 @@ type saying struct {
 	goods        *provenance.Item // nil for goods that were sorted away
 	since, until uint64           // until is the entry that took it back as a mistake, or 0
 	party        ledger.PartyID   // that filed the document, or made the lot
+	isUndone     bool
 }
 
 // lateRecall is a recall of a name or a file that only late news ties to some goods.
@@ -108,7 +109,7 @@ func (h *lateHistory) sayings(documents []*provenance.Attestation, lots []*prove
 		if n.Document != 0 {
 			h.findings = append(h.findings, lotFinding{n, viaLot})
 		} else {
-			list = append(list, saying{n.Named, viaLot, n.Head, n.Since, n.Until, n.Head.MadeBy.Party})
+			list = append(list, saying{n.Named, viaLot, n.Head, n.Since, n.Until, n.Head.MadeBy.Party, n.Undone})
 		}
 	}
 	return list
@@ -171,10 +172,13 @@ func (news *lateNews) add(c Concern, via Via) {
 }
 
 // lateNames takes a mistake for a slip unless the goods were sold, or were somebody else's, while it stood.
+// An undone revision is always a slip.
 func (r record) lateNames(h *lateHistory, sales func() []uint64) lateNames {
 	names := lateNames{firm: []provenance.Mentions{h.firm}}
 	for _, s := range h.mistakes {
-		if at, _ := slices.BinarySearch(sales(), s.since); at < len(sales()) && sales()[at] <= s.until || r.wasOthers(s) {
+		at, _ := slices.BinarySearch(sales(), s.since)
+		wasSold := at < len(sales()) && sales()[at] <= s.until
+		if !s.isUndone && (wasSold || r.wasOthers(s)) {
 			names.firm = append(names.firm, s.named)
 		} else {
 			names.slips = append(names.slips, s.named)

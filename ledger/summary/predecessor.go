@@ -39,7 +39,6 @@ type earlierOrigin struct {
 	metal       custodyv1.Metal
 	isMain      bool
 	firm, slips provenance.Mentions
-	refinedBy   []string
 }
 
 func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
@@ -50,14 +49,10 @@ func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
 			a.addLaterNews(i+1, r)
 			a.addRefinerRecalls(i+1, r)
 			p := earlierPart{material: MaterialOf(r.Matter), isMetal: isMetal(r.Matter), predecessors: r.late.predecessors}
-			var refiners []string
-			for _, refining := range r.course.refinings {
-				refiners = append(refiners, refining.name)
-			}
 			mistaken := r.mistakenDocuments()
 			for n := range r.Origins {
 				o := r.origin(n, mistaken)
-				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, provenance.MentionsOf(o.Source).Union(o.AlsoNamed()), o.Slips, refiners})
+				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, provenance.MentionsOf(o.Source).Union(o.AlsoNamed()), o.Slips})
 			}
 			earlier.parts = append(earlier.parts, p)
 		}

@@ -53,7 +53,8 @@ func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, 
 			if !revision.IsRevision() || revision.SpeaksOfLot() || revision.Event.Index < amendment.Event.Index {
 				continue
 			}
-			stale = append(stale, a.cache.stale.get([...]*provenance.Amendment{amendment, revision}, func([2]*provenance.Amendment) Changes {
+			pair := [...]*provenance.Amendment{amendment, revision}
+			stale = append(stale, a.cache.stale.get(pair, func([2]*provenance.Amendment) Changes {
 				return staleBefore(revision, amendment, s.Lot, changes)
 			})...)
 			made := a.cache.changes.get(revision, ChangesOf)
@@ -126,6 +127,8 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 	view := key.item.BeforeRevision(key.revision)
 	then, today := cache.earlierRecord(view), cache.earlierRecord(key.item)
 	all := earlierRecord{parts: slices.Clone(then.parts)}
+	before := assessment{item: view, records: cache.readOwn(view)}
+	producers := producersOf(before.records)
 
 	// Today's parts add only the names that later documents state.
 	for n, r := range cache.readOwn(key.item) {
@@ -135,23 +138,24 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 				stated = provenance.UnionOf(stated, d.Mentions(), provenance.MentionsOf(provenance.Stated(d.Attest)))
 			}
 		}
+		producers = slices.Concat(producers, stated.Producers, stated.Refiners)
 		part := earlierPart{material: today.parts[n].material, isMetal: today.parts[n].isMetal, isRevised: true}
 		for _, o := range today.parts[n].origins {
-			part.origins = append(part.origins, earlierOrigin{metal: o.metal, isMain: o.isMain, firm: o.firm.Without(o.firm.Without(stated))})
+			unstated := o.firm.Without(stated)
+			part.origins = append(part.origins, earlierOrigin{metal: o.metal, isMain: o.isMain, firm: o.firm.Without(unstated)})
 		}
 		all.parts = append(all.parts, part)
 	}
 
 	// Both have today's stops, of which some may rest on a name or a number that only a revision gave.
-	numbered := assessment{item: view, records: cache.readOwn(view)}
 	passes := func(c Concern) bool {
 		switch {
 		case c.Past || c.Via != "":
 			return true
 		case c.Code == Recalled && c.Detail != "item" && c.Detail != "document":
-			return all.names(c.Detail)
+			return hasProducer(producers, c.Detail)
 		case c.Code == StolenNumber:
-			return !isNewNumber(key, c.Detail) || numbered.hasNumber(c.Detail)
+			return !isNewNumber(key, c.Detail) || before.hasNumber(c.Detail)
 		}
 		return true
 	}
@@ -168,19 +172,26 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 	return all
 }
 
-// names reports whether a record has a producer or a refiner under any spelling.
-func (e earlierRecord) names(producer string) bool {
-	wanted := advisory.ProducerKeys(producer)
-	for _, part := range e.parts {
-		for _, o := range part.origins {
-			for _, name := range slices.Concat(o.firm.Producers, o.firm.Refiners, o.slips.Producers, o.slips.Refiners, o.refinedBy) {
-				if keys := advisory.ProducerKeys(name); keys[0] == wanted[0] || keys[1] == wanted[1] {
-					return true
-				}
-			}
+// producersOf returns the producers and refiners in the own history of some parts, without those of late news.
+func producersOf(records []record) (names []string) {
+	for _, r := range records {
+		for _, o := range r.Origins {
+			names = slices.Concat(names, o.Ever.Producers, o.Ever.Refiners)
+		}
+		for _, refining := range r.course.refinings {
+			names = append(names, refining.name)
 		}
 	}
-	return false
+	return names
+}
+
+// hasProducer reports whether some names have a producer under any spelling.
+func hasProducer(names []string, producer string) bool {
+	wanted := advisory.ProducerKeys(producer)
+	return slices.ContainsFunc(names, func(name string) bool {
+		keys := advisory.ProducerKeys(name)
+		return keys[0] == wanted[0] || keys[1] == wanted[1]
+	})
 }
 
 // isNewNumber reports whether the revision of a record, or a later one, gives the number in an advisory's detail.

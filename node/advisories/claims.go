@@ -46,8 +46,12 @@ func (v *View) fatesOf(item ledger.ItemID) []fate {
 
 // stands reports whether a claim counts. Neither a correction nor voiding the item ends one, but an undo does.
 func (v *View) stands(c claim) bool {
-	isUndone := slices.ContainsFunc(v.fatesOf(c.Goods), func(f fate) bool { return f.Kind == undone && f.Index == c.Index })
-	return !isUndone && !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
+	return !v.isUndone(c.Goods, c.Index) && !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
+}
+
+// isUndone reports whether an entry is a restatement of an item that was undone.
+func (v *View) isUndone(item ledger.ItemID, index uint64) bool {
+	return slices.ContainsFunc(v.fatesOf(item), func(f fate) bool { return f.Kind == undone && f.Index == index })
 }
 
 // isRevised reports whether a revision made the claim.

@@ -60,6 +60,15 @@ func (v *View) weigh(head ledger.ItemID, about topic, n provenance.LotNews) (_ p
 		if !ok {
 			return true
 		}
+		// An undone revision counts only while no other filing does.
+		isUndone := !f.IsDocument && v.isUndone(f.Item, f.Index)
+		if isUndone && counts {
+			return true
+		}
+		if n.Undone {
+			n.Since, n.Until = 0, 0
+		}
+		n.Undone = isUndone
 		counts = true
 		n.Since = cmp.Or(n.Since, f.Index)
 		n.Until = max(n.Until, ended)

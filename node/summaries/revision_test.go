@@ -189,10 +189,11 @@ var revisionCases = []struct {
 	}},
 	{"the registrant warns them until they adopt the change", func(w *lateWorld) {
 		lot, part := w.sold("BW")
+		before := w.today(part)
 		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "RU")))
 		w.want(w.today(part), "warning lot-amended")
 		w.Do(w.seller, w.Undo(lot))
-		w.want(w.today(part))
+		w.equal("sibling after an undo", withoutScreening(w.today(part)), withoutScreening(before))
 		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "RU")))
 		w.revise(w.buyer, part, pt.Rough(pt.Unknown(10*pt.Carat)))
 		w.want(w.today(part), "warning lot-amended", "note amended")

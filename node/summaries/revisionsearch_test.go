@@ -232,8 +232,12 @@ func (h *revisionHistory) check(t *testing.T) {
 			problems = append(problems, reachedOthers(before, after, piece)...)
 		}
 		if r.isUndone {
-			restored := at(r.index + 2).summaries[piece]
-			problems = slices.Concat(problems, notRestored(before.summaries[piece], restored),
+			undone := at(r.index + 2)
+			for id, was := range before.summaries {
+				problems = append(problems, notRestored(was, undone.summaries[id])...)
+			}
+			restored := undone.summaries[piece]
+			problems = slices.Concat(problems,
 				lostInScreening(before.summaries[piece], restored), lostInScreening(asStated(after.summaries[piece]), restored))
 		}
 		if len(problems) > 0 {

@@ -70,8 +70,9 @@ func checkCases(t *testing.T, seen features) {
 			if s.Head.Root = report.Checkpoint.Root; strings.HasPrefix(name, "version 2") {
 				s.Head.Version = signed.Version2
 			}
+			hasAllGoods := s.Head.Version == signed.Version2 || name == "revisions"
 			for _, payload := range must(s.Payloads(t.Context(), subjectsOf(g))) {
-				if seen.add(payload) || s.Head.Version == signed.Version2 && isLastOfLeaf(g, payload) {
+				if seen.add(payload) || hasAllGoods && isLastOfLeaf(g, payload) || isBeforeRevision(g, payload) {
 					c.Payloads = append(c.Payloads, payload)
 				}
 			}
@@ -85,6 +86,12 @@ func checkCases(t *testing.T, seen features) {
 func isLastOfLeaf(g *provenance.Graph, payload []byte) bool {
 	s := must(signed.Parse(payload))
 	return s.Body.Status == rules.Live && !s.Portion && s.CutOff == g.Item(s.Item).LastIndex
+}
+
+// isBeforeRevision reports whether the goods of a summary were revised after its cut-off.
+func isBeforeRevision(g *provenance.Graph, payload []byte) bool {
+	s := must(signed.Parse(payload))
+	return g.Item(s.Item).NextRevision(s.CutOff) != nil
 }
 
 // features are the fields, enum values and concerns that summaries have.

@@ -29,6 +29,16 @@ var caseLedgers = map[string]func(*testing.T) *pt.World{
 		}
 		return w.World
 	},
+	"revisions":            playRevisions,
+	"version 2, revisions": playRevisions,
+}
+
+func playRevisions(t *testing.T) *pt.World {
+	w := newRevisionWorld(t)
+	for _, c := range revisionCases {
+		c.play(w)
+	}
+	return w.World
 }
 
 func played(play func(*world)) func(*testing.T) *pt.World {
