@@ -43,7 +43,7 @@ func newStage(t *testing.T) *stage {
 	slices.Reverse(members)
 	net, err := localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: members, ClosedReads: true,
-		RulesVersion: ledger.RulesVersion4,
+		RulesVersion: ledger.RulesVersion5,
 	})
 	must(t, err)
 	t.Cleanup(net.Close)
