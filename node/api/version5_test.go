@@ -132,6 +132,9 @@ func TestLinkFollowsRevisionsAfterSale(t *testing.T) {
 		}
 	}
 	shows("buyer", c.revise("buyer", restatedStone(), "stone", "ring"), "")
+	if view := c.viewOf("reader", "stone"); !view.Undoable || view.Revisions != 1 {
+		t.Errorf("a reader is not told what the seller can do: %v", view)
+	}
 	undo := c.revise("buyer", nil, "stone", "ring")
 	shows("buyer", undo, "")
 

@@ -219,13 +219,25 @@ func (v viewer) addLeeway(view *custodyv1.ItemView, id ledger.ItemID) {
 	}
 	seesAll := v.kind == access.Reader
 	view.Amendable = item.Amendable && (seesAll || item.Registrant == v.party)
-	view.Revisions = item.RevisionsBy(v.party)
-	if view.Revisions > 0 {
-		view.Undoable = item.UndoableBy(v.party, v.piecesAround(item))
+	if item.Revisions != nil {
+		party := v.party
+		if seesAll { // the caller may have no login, as in a shop on its own
+			party = reviserOf(access.Outermost(v.snapshot, item))
+		}
+		view.Revisions = item.RevisionsBy(party)
+		view.Undoable = item.UndoableBy(party, v.piecesAround(item))
 	}
 	if outside := item.Custody.Outside; outside != nil && (seesAll || outside.ReleasedBy == v.party) {
 		view.NeverLeftUntilMs = item.NeverLeftUntil()
 	}
+}
+
+// reviserOf returns the party that may revise goods: their managing owner, or else their seller to a non-member.
+func reviserOf(piece rules.Item) ledger.PartyID {
+	if buyer := piece.Owner().Outside; buyer != nil {
+		return buyer.ReleasedBy
+	}
+	return piece.Owner().Party
 }
 
 // seenPiece returns the outermost piece around an item, as the viewer sees it.
