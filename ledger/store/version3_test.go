@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"bytes"
+	"log/slog"
 	"reflect"
 	"slices"
 	"testing"
@@ -60,6 +61,8 @@ func readersAgree(t *testing.T, trade *storetest.Trade, mix play.Mix, bodies ...
 	defer closeStore(t, s)
 	compare(t, s, trade.Twin)
 
+	replayDerived(t, trade, s)
+
 	var file bytes.Buffer
 	if err := audited(t, trade, s).Save(&file); err != nil {
 		t.Fatal(err)
@@ -75,6 +78,18 @@ func readersAgree(t *testing.T, trade *storetest.Trade, mix play.Mix, bodies ...
 		}
 	}
 	compareBundles(t, trade)
+}
+
+// replayDerived rebuilds an index from the log in small steps, so that the rules judge most entries on stored state.
+func replayDerived(t *testing.T, trade *storetest.Trade, s *store.Store) {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
+	derived, err := store.OpenDerived("", 1, trade.Genesis, s.LedgerID(), snapshot, slog.New(slog.DiscardHandler))
+	succeed(t, err)
+	defer derived.Close()
+	for derived.Size() < snapshot.Size() {
+		succeed(t, derived.Follow(snapshot, min(derived.Size()+3, snapshot.Size()), func(*store.Step) error { return nil }))
+	}
 }
 
 func requireEvents(t *testing.T, twin *storetest.Twin, bodies []string) {

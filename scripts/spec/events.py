@@ -69,6 +69,8 @@ class Event:
             return body.inputs + body.removed + [filing.item for filing in body.filings]
         if self.type == "downgrade" and body.part:
             return [body.item, body.part]
+        if self.type == "amend" and body.revision:
+            return [body.item, *body.revision.pieces]
         return [body.item] if hasattr(body, "item") and self.type not in ABOUT else []
 
     def named(self):

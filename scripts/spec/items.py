@@ -1,9 +1,11 @@
 """Section 14: the events that register goods, or change what is recorded of them."""
+from typing import NamedTuple
+
 import goods
 from customs import check_code
-from matter import STONES, Source, pool, take, tolerance, weigh
+from matter import MASS_MAX, STONES, Source, pool, take, tolerance, weigh
 from state import CHANGES, VOIDED, Outside
-from tables import Acquisition, CountBasis, Form, Nature, OriginKind, ascending, need
+from tables import Acquisition, CountBasis, Form, Nature, OriginKind, RevisionKind, ascending, need
 
 
 def item_register(s, e):
@@ -12,7 +14,15 @@ def item_register(s, e):
     s.add_item(e, 0, m, reference=body.reference).outside_ids = goods.read_outside_ids(m, body.outside_ids)
 
 
-def amend(s, e, item):
+def amend(s, e, item, *pieces):
+    need(s.parties[e.party].takes_goods(), "TAKES_NO_GOODS")
+    if e.body.revision and e.body.revision.kind == RevisionKind.UNDO:
+        undo_restatement(s, e, [item, *pieces])
+        return
+    need(e.body.goods, "MISSING_FIELD")
+    if e.body.revision:
+        restate(s, e, [item, *pieces])
+        return
     item.matter, item.amended = stated(s, e, e.body.goods), s.index
     item.outside_ids = goods.read_outside_ids(item.matter, e.body.goods.outside_ids)
     item.check_owner(e.party)
@@ -22,14 +32,81 @@ def amend(s, e, item):
     item.check_no_offer(s.now)
 
 
-def stated(s, e, body):
+class Restatement(NamedTuple):
+    """A restatement, and what it replaced."""
+    index: int
+    party: bytes
+    number: int  # among those that the party has made in a row
+    matters: list  # of the item, and then of the pieces around it
+    outside_ids: list
+    amended: int
+
+
+def check_revisable(s, e, named):
+    outermost = named[-1]
+    is_seller = isinstance(outermost.owner, Outside) and outermost.owner.by == e.party
+    if not outermost.within and not is_seller:
+        outermost.check_owner(e.party)
+    outermost.permits(CHANGES)
+    outermost.check_no_offer(s.now)
+    for inner, outer in reversed(list(zip(named, named[1:]))):
+        need(inner.within is outer, "NOT_PART")
+        inner.permits(CHANGES, while_set=True)
+
+
+def restate(s, e, named):
+    check_revisable(s, e, named)
+    item, body = named[0], e.body.goods
+    old, last = item.matter, item.restatement
+    number = last.number + 1 if last and last.party == e.party else 1
+    need(number <= 16, "TOO_LARGE")
+    need(not old.children or body.form == Form.PIECE and not body.count, "FORM_INVALID")
+    new = stated(s, e, body, old.children)
+    need(new.model <= old.model or item.amendable, "INVALID_FIELD")
+    dropped = [d.line for d in e.body.revision.dropped]
+    need(ascending(dropped), "NON_CANONICAL")
+    need(max(dropped, default=0) <= len(old.bill), "NOT_PART")
+    need(len(new.bill) >= len(old.bill) - len(dropped), "MISSING_FIELD")
+    item.restatement = Restatement(s.index, e.party, number, [i.matter for i in named], item.outside_ids, item.amended)
+    item.outside_ids, item.amended = goods.read_outside_ids(new, body.outside_ids), s.index
+    replace_matter(item, new)
+
+
+def replace_matter(item, new):
+    """Gives an item new matter, and the pieces around it the mass that follows."""
+    old, piece = item.matter, item.within and item.within.matter
+    was_exact = piece and piece.exact
+    item.matter = new
+    if not piece or old.mass == new.mass:
+        return
+    if was_exact or not piece.mass:
+        piece = piece._replace(mass=0)
+    elif old.mass and new.mass:
+        piece = piece._replace(mass=piece.mass - old.mass + new.mass)
+    else:
+        need(not piece.exact or piece.mass - piece.book <= tolerance(piece.book), "MASS_MISMATCH")
+    need(piece.mass <= MASS_MAX, "MASS_MISMATCH")
+    replace_matter(item.within, piece.within_mass())
+
+
+def undo_restatement(s, e, named):
+    need(not e.body.goods and not e.body.revision.dropped, "INVALID_FIELD")
+    check_revisable(s, e, named)
+    last = named[0].restatement
+    need(last and last.party == e.party and all(item.last_index == last.index for item in named), "BUILT_ON")
+    named[0].outside_ids, named[0].amended = last.outside_ids, last.amended
+    for item, matter in zip(named, last.matters):
+        item.matter = matter
+
+
+def stated(s, e, body, children=()):
     """Returns the matter that a registration or an amendment states."""
     need(s.parties[e.party].takes_goods(), "TAKES_NO_GOODS")
-    m = goods.read_goods(body)
+    m = goods.read_goods(body)._replace(model=body.model, children=children)
     goods.check_places(body.processed_in, body.customs_origin, body.exported_from)
     if m.piece:
         need(not body.origin, "FORM_INVALID")
-        need(body.bill or body.bill_incomplete, "MISSING_FIELD")
+        need(body.bill or children or body.bill_incomplete, "MISSING_FIELD")
         bill = tuple(goods.read_line(line, s.now, m.count) for line in body.bill)
         m = m._replace(bill=bill, incomplete=bool(body.bill_incomplete)).within_mass()
         need(not m.exact or m.mass == m.book, "MASS_MISMATCH")

@@ -1,6 +1,6 @@
 """Section 14, "Matter": masses, origin components, and how they are pooled and parted.
 
-Models and the basis of a mass are left out: no verdict and no statement depends on them.
+The basis of a mass is left out: no verdict and no statement depends on it.
 """
 import collections
 from types import SimpleNamespace
@@ -45,6 +45,7 @@ class Matter(NamedTuple):
     unweighed: bool = False  # of a bill line, which then may have the next two
     metal: int = 0
     fineness: int = 0
+    model: int = 0
 
     @property
     def piece(self):

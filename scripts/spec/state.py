@@ -85,6 +85,7 @@ class Item:
     amendable: bool = False
     amended: int = 0
     voidable_until: int = 0
+    restatement: tuple = None  # the last one
 
     @property
     def owner(self):

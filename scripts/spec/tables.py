@@ -8,7 +8,7 @@ LEDGER = pathlib.Path(__file__).resolve().parents[2] / "ledger"
 SPEC = (LEDGER / "SPEC.md").read_text(encoding="utf-8")
 CUSTOMS = (LEDGER / "CUSTOMS.md").read_text(encoding="utf-8")
 
-NEWEST = 4
+NEWEST = 5
 DAY = 86_400_000
 CLOCK_SKEW = 300_000
 EVENT_MAX = int(re.search(r"event: (\d+) bytes", SPEC)[1])
@@ -84,12 +84,14 @@ IncidentKind = choice("IncidentKind")
 Material = choice("Material")
 Metal = choice("Metal")
 Mode = choice("Mode")
+Model = choice("Model")
 Nature = choice("Nature")
 OriginKind = choice("OriginKind")
 OutsideIdKind = choice("OutsideIdKind")
 OutsideReason = choice("OutsideReason")
 Process = choice("Process")
 ReviewOutcome = choice("ReviewOutcome")
+RevisionKind = choice("RevisionKind")
 Role = choice("Role")
 RulingOutcome = choice("RulingOutcome")
 Stage = choice("Stage")

@@ -7,7 +7,7 @@ from customs import check_code
 from matter import (MASS_MAX, STONES, apportion, bounded, carve, check_portion, deal, divisible, nonzero, part, pool, take, tolerance,
                     with_count)
 from state import CHANGES, CONSUMED
-from tables import Form, Material, Metal, Mode, Process, Stage, ascending, need, rows
+from tables import Form, Material, Metal, Mode, Model, Process, Stage, ascending, need, rows
 
 PROCESSES = {Process[row[0].upper()]: row[1:] for row in rows("| process | inputs |")}
 
@@ -139,7 +139,7 @@ def cut(c):
     for output in c.outputs:
         check_same(m, output)
         need(output.stage in (Stage.POLISHED, m.stage), "MATERIAL_MISMATCH")
-    return dealt(settle(c, c.inputs, c.outputs), [o._replace(treatments=m.treatments) for o in c.outputs])
+    return dealt(settle(c, c.inputs, c.outputs), [o._replace(treatments=m.treatments, model=m.model) for o in c.outputs])
 
 
 def split(c):
@@ -158,7 +158,8 @@ def split(c):
     if m.piece:
         need(not c.body.balances, "CONSERVATION_VIOLATED")
         return part(m, [o.mass for o in c.outputs], [o.things for o in c.outputs])
-    outputs = dealt(settle(c, c.inputs, c.outputs, parted=True), [o._replace(treatments=m.treatments) for o in c.outputs])
+    outputs = [o._replace(treatments=m.treatments, model=m.model) for o in c.outputs]
+    outputs = dealt(settle(c, c.inputs, c.outputs, parted=True), outputs)
     return allocate(m, outputs, [o.allocation for o in c.body.outputs]) if allocated else outputs
 
 
@@ -175,6 +176,20 @@ def allocate(m, outputs, allocations):
         yield output._replace(origin=origin)
 
 
+def weakest_model(c, inputs):
+    return 0 if c.additions else min(m.model for m in inputs)
+
+
+def joined_model(c, inputs):
+    if len(inputs) == 1:
+        return weakest_model(c, inputs)
+    made = substances(c.outputs)
+    sources = {source for m in inputs for source in m.origin
+               if made[m.material, source.metal] or not is_dross(c, (m.material, source.metal))}
+    blended = any(len(m.origin) != len(sources) for m in inputs)
+    return min(weakest_model(c, inputs), Model.CONTROLLED_BLENDING if blended else Model.SEGREGATED)
+
+
 def merge(c):
     output = c.outputs[0]._replace(treatments=c.inputs[0].treatments)
     for m in c.inputs:
@@ -187,14 +202,16 @@ def merge(c):
         need(not output.alike or (m.alike or m.things == 1) and m.mass == output.mass // output.count * m.things, "COUNT_INVALID")
     if output.counted and all(m.things for m in c.inputs):
         need(sum(m.things for m in c.inputs) == output.count, "CONSERVATION_VIOLATED")
-    return [output._replace(origin=bounded(settle(c, c.inputs, [output])))]
+    origin = bounded(settle(c, c.inputs, [output]))
+    return [output._replace(origin=origin, model=joined_model(c, c.inputs))]
 
 
 def melt(c):
     need(all(m.material == Material.METAL for m in c.inputs + c.additions + c.outputs), "MATERIAL_MISMATCH")
     need(all(m.weighed for m in c.additions), "UNWEIGHED")
     need(c.body.process == Process.REFINE or all(in_proportion(c.outputs[0], o) for o in c.outputs), "COMPOSITION_INVALID")
-    return dealt(bounded(settle(c, c.inputs, c.outputs, parted=True)), c.outputs)
+    origin = bounded(settle(c, c.inputs, c.outputs, parted=True))
+    return dealt(origin, [o._replace(model=joined_model(c, c.inputs)) for o in c.outputs])
 
 
 def treat(c):
@@ -210,7 +227,7 @@ def treat(c):
 def assemble(c):
     need(c.outputs[0].piece, "FORM_INVALID")
     need(not c.outputs[0].count, "COUNT_INVALID")
-    m = c.outputs[0]._replace(children=tuple(c.items), bill=tuple(c.additions))
+    m = c.outputs[0]._replace(children=tuple(c.items), bill=tuple(c.additions), model=weakest_model(c, c.inputs))
     need(not c.body.balances and (not m.exact or m.mass in (0, m.book)), "CONSERVATION_VIOLATED")
     return [m.within_mass()]
 
@@ -240,7 +257,7 @@ def disassemble(c):
         check_describes(output, line)
     need(not any(b.gain_micrograms or b.shortfall_micrograms for b in c.body.balances), "DIFFERENCE_TOO_LARGE")
     conserve(c, m.bill, lines)
-    return lines
+    return [line._replace(model=m.model) for line in lines]
 
 
 def check_describes(output, line):
@@ -266,9 +283,10 @@ def rework(c):
     check_set(piece, c.filed)
     for item in set_in:
         item.within = piece
+    model = weakest_model(c, c.inputs)
     bill, c.additions = old.bill + tuple(c.additions), []
     outputs = file_off(c)
-    m = old._replace(bill=bill, children=tuple(item for item in old.children + set_in if item not in c.removed))
+    m = old._replace(bill=bill, model=model, children=tuple(item for item in old.children + set_in if item not in c.removed))
     need(len(m.children) <= 400 and len(m.bill) <= 256, "TOO_LARGE")
     need(m.parts, "PROCESS_INVALID")
     piece.matter = m._replace(mass=old.mass + m.book - book if bounds else m.book if m.exact else 0)
@@ -293,7 +311,7 @@ def remove_from_line(c, piece, removal):
     need(not bounds or lost, "UNWEIGHED")
     need(not bounds or lost < m.mass, "PORTION_INVALID")
     c.items[0].matter = m._replace(mass=m.mass - lost if bounds else 0).within_mass()
-    return [taken]
+    return [taken._replace(model=piece.model)]
 
 
 def some_stones(line, micrograms, count):
@@ -338,7 +356,7 @@ def file_off(c):
         filings.append(dust)
     need(all(m.material == Material.METAL for m in c.outputs), "MATERIAL_MISMATCH")
     origin = bounded(settle(c, filings, c.outputs, parted=True))
-    return dealt(origin, c.outputs) if c.outputs else []
+    return dealt(origin, [o._replace(model=joined_model(c, filings)) for o in c.outputs]) if c.outputs else []
 
 
 RULES = {

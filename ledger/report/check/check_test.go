@@ -29,6 +29,7 @@ func TestCheckPage(t *testing.T) {
 		"dyed pearl":        testDyedPearl,
 		"version 3":         testVersion3,
 		"version 4":         testVersion4,
+		"version 5":         testVersion5,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,
 		"who says so":       testWhoSaysSo,

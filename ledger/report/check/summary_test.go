@@ -157,6 +157,12 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 			add(summary.Disclose(item))
 		}
 	}
+	revised := pt.NewVersion5(t)
+	revised.Revised()
+	revisedBand(revised)
+	for _, item := range revised.Graph().Items {
+		add(summary.Disclose(item))
+	}
 	crowded := must(signed.Parse(payloads[0])).Body
 	crowded.Concerns = everyConcern()
 	crowded.CorrectionsOmitted = 2

@@ -11,12 +11,18 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 )
 
 // recordVectors gives the ledger of what a file of the specification's vectors accepts.
 func recordVectors(t *testing.T, name string) *ledgertest.Ledger {
-	foundings := map[string][]func(*ledger.Genesis){"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential}}
+	foundings := map[string][]func(*ledger.Genesis){
+		"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential}, "version5": {ledgertest.OnVersion4},
+	}
 	l := ledgertest.New(t, 3, foundings[name]...)
+	if name == "selfkept" {
+		l = ledgertest.New(t, 1, ledgertest.OnVersion3, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/shop" })
+	}
 	for line := range bytes.Lines(must(os.ReadFile("../../testdata/vectors/" + name + ".jsonl"))) {
 		var v struct {
 			ledger.SignedEvent
@@ -41,7 +47,7 @@ func recordVectors(t *testing.T, name string) *ledgertest.Ledger {
 
 // testRuleVectors: the script accepts every entry that the specification does.
 func testRuleVectors(t *testing.T, b *browsertest.Browser) {
-	for _, name := range []string{"rules", "goods", "members", "confidential", "format3"} {
+	for _, name := range []string{"rules", "goods", "members", "confidential", "format3", "version5", "selfkept"} {
 		l := recordVectors(t, name)
 		head := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Size: l.Head.Size}}
 		got := each[string](b, true, `async ([file, root, entries]) => {

@@ -1,0 +1,53 @@
+package check
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// revisedBand has a shop sell a band with 2 ct from Botswana, and then restate that as 1 ct from Canada.
+// It also returns the bundle from before the restatement.
+func revisedBand(w *pt.World) (band ledger.ItemID, shop *pt.Party, asSold []byte) {
+	shop = w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	band = w.Make(shop, pt.Piece(pt.GoldLine(4*pt.Gram), pt.MinedLine(2*pt.Carat, "BW")))[0]
+	w.Do(shop, w.Sale(band, "US"))
+	asSold, _ = w.Bundle(band)
+	w.Do(shop, w.Revision(band, pt.Piece(pt.GoldLine(4*pt.Gram), pt.MinedLine(pt.Carat, "CA"))))
+	return band, shop, asSold
+}
+
+func testVersion5(t *testing.T, b *browsertest.Browser) {
+	w := pt.NewVersion5(t)
+	band, shop, asSold := revisedBand(w)
+	link := ledger.ShareLink{Item: band}
+	token := must(link.Sign(w.ID, shop.Key))
+	open := func(summary, entries []byte, alerts ...string) {
+		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
+			to.Write(LinkedSummarized(w.ID, token, summary, entries, nil, alerts))
+		}))
+		defer server.Close()
+		b.Open(server.URL + ledger.ShareLinkPath + token)
+	}
+	restated, _ := w.Bundle(band)
+	open(summaryFile(w, band), restated)
+	b.Shows("1.00 ct", "Mined in Canada", "An owner amended the record in")
+
+	// Without a summary, the page describes no goods whose record has changed.
+	open(nil, asSold, "amended")
+	b.Shows("Not checked", "associations' summary")
+	b.Hides("2.00 ct")
+
+	w.Do(shop, w.Undo(band))
+	undone, _ := w.Bundle(band)
+	open(summaryFile(w, band), undone)
+	b.Shows("2.00 ct", "Mined in Botswana")
+	b.Hides("1.00 ct", "amended")
+	open(nil, undone)
+	b.Shows("Not checked", "associations' summary")
+}
