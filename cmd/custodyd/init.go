@@ -42,11 +42,11 @@ The governance key admits the association's dealers. Its file is encrypted with
 a passphrase; move it to where the association keeps its keys. The other keys
 stay on the node. Back the folder up; never run two nodes with it.
 
-Found a new ledger on rules version 4: every founder adds --rules 4, or answers the
+Found a new ledger on rules version 5: every founder adds --rules 5, or answers the
 question on a terminal. That also writes the association's recovery sheet: print it
 and delete the file. A node that joins a running ledger needs no --rules. Without a
 terminal the default is version 1.`,
-		Example: `  custodyd init node --rules 4 --id node-a --association guild-a.example.org --country BE \
+		Example: `  custodyd init node --rules 5 --id node-a --association guild-a.example.org --country BE \
     --peer-address a.example.org:7401 --client-address a.example.org:7402 --dir identity`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) (err error) {
@@ -89,8 +89,8 @@ terminal the default is version 1.`,
 	flags.StringVar(&dir, "dir", "", "new folder for the keys")
 	flags.StringVar(&passphraseFile, "passphrase-file", "", "file with the passphrase of the governance key (else $"+keyfile.PassphraseFileVariable+", else asked)")
 	flags.StringVar(&governanceKey, "governance-key", "", "public governance key in hexadecimal, if the association has one already; none is made")
-	flags.Uint32Var(&request.RulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 4, 3 or 1; a terminal asks, and offers 4")
-	flags.StringVar(&sheet, "sheet", "", "with --rules 4 or 3: new `file` for the recovery sheet (default "+node.RecoverySheetFile+" in --dir)")
+	flags.Uint32Var(&request.RulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 5, 4, 3 or 1; a terminal asks, and offers 5")
+	flags.StringVar(&sheet, "sheet", "", "with --rules 3 or later: new `file` for the recovery sheet (default "+node.RecoverySheetFile+" in --dir)")
 	for _, name := range []string{"id", "association", "country", "peer-address", "client-address", "dir"} {
 		command.MarkFlagRequired(name)
 	}

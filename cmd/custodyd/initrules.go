@@ -16,12 +16,12 @@ import (
 func recoverySheetPath(rulesVersion uint32, sheet, identityDir string) (string, error) {
 	if rulesVersion == ledger.RulesVersion1 {
 		if sheet != "" {
-			return "", errors.New("--sheet: a ledger founded on rules version 1 has no recovery keys; add --rules 4, or leave --sheet out")
+			return "", errors.New("--sheet: a ledger founded on rules version 1 has no recovery keys; add --rules 5, or leave --sheet out")
 		}
 		return "", nil
 	}
 	if rulesVersion < ledger.RulesVersion3 || rulesVersion > ledger.RulesVersionNewest {
-		return "", fmt.Errorf("--rules %d: a ledger is founded on version 1, 3 or %d; for version 2, found on 1 and run `custody gov activate`",
+		return "", fmt.Errorf("--rules %d: a ledger is founded on version 1, or 3 to %d; for version 2, found on 1 and run `custody gov activate`",
 			rulesVersion, ledger.RulesVersionNewest)
 	}
 	path := cmp.Or(sheet, filepath.Join(identityDir, node.RecoverySheetFile))

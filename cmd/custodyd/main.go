@@ -54,7 +54,7 @@ A pilot of one association:
                 custodyd init pilot --host .. --country .. --agree-to-acme-terms
 
 Founding a ledger with others, once:
-  each member   custodyd init node --rules 4 --id .. --association .. --dir ..
+  each member   custodyd init node --rules 5 --id .. --association .. --dir ..
                 and gives its part.json to the others
   one of them   custodyd init genesis --name .. part-a.json part-b.json part-c.json
                 and gives genesis.json to the others

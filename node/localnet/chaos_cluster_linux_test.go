@@ -104,6 +104,7 @@ const (
 	releaseOfVersion1 = "652f64c"
 	releaseOfVersion2 = "4e1d08d"
 	releaseOfVersion3 = "c7ac53a6"
+	releaseOfVersion4 = "db0827aa"
 )
 
 // releaseOfSummaries1 is the last release that signs only summaries of version 1.

@@ -41,7 +41,7 @@ func TestPilot(t *testing.T) {
 		"--agree-to-acme-terms", "--acme-directory", p.acmeDirectory, "--acme-roots", p.acmeRoots,
 		"--smtp", p.mail.Address, "--smtp-security", "none", "--backup-every", "2s",
 		"--listen", p.publicAddress, "--first-port", p.firstPort)
-	p.has(founded, "rules version 4", "One association alone cannot prove", "custodyd run --config")
+	p.has(founded, "rules version 5", "One association alone cannot prove", "custodyd run --config")
 	node := p.operatorStarts("custodyd", "run", config)
 	p.await("the node has no certificate", func() bool { status, _ := p.get("/C/check.html"); return status == http.StatusOK })
 	p.operator("custody", append(clerk, "party", "invite", "--name", "Corner Shop", "--country", "US", "--email", "shop@example.org")...)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -22,11 +23,12 @@ func releasedLateNews(t *testing.T, commit string) {
 	const shop, north = "--profile=corner-shop", "--profile=north-gems"
 	r := unpack(t, commit, releasedtest.Ledger)
 	r.again("file")
-	r.serve(func(net *localnet.Net) {
+	n := r.serve(func(net *localnet.Net) {
 		if err := net.Nodes()[0].Configure("mailbox:\n  keep_messages: 87600h\n"); err != nil { // the archive's mail grows old
 			t.Fatal(err)
 		}
-	}).holds(r.Size, r.Root)
+	})
+	n.holds(r.Size, r.Root)
 
 	// The release gave the gold of the recorded karat here, although the book corrects it to 14K.
 	for stock, profile := range map[string]string{"S-0002": shop, "R-1": north} {
@@ -49,6 +51,14 @@ func releasedLateNews(t *testing.T, commit string) {
 	const node = "--node=unix:guild-a/data/client.sock"
 	r.auditFromReleasedState(node)
 	r.says(`{"ok": true}`, "audit", node, "--summaries", "melee.summary")
+
+	// The books keep their corrections across the vote for rules version 5.
+	r.openGovernanceKeys(n)
+	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion5))
+	for stock, profile := range map[string]string{"S-0002": shop, "R-1": north} {
+		r.says(`{"part_details": [{"origins": [{"micrograms": 2340000}, {}]}, {}]}`, "show", stock, profile)
+	}
+	r.auditFromReleasedState(node)
 }
 
 // excuse takes a field out of the results of a command, because the release gave a wrong value.
@@ -176,4 +186,17 @@ func releasedReply(t *testing.T, commit string) {
 
 	r.custody("import", "replies/origin-reply-lone-shop.eml", "--yes")
 	r.says(`{"part_details": [{"origins": [{"countries": ["BW"]}]}]}`, "show", "D-1")
+
+	// The shop has no governance key, and moves up to rules version 5 by a confirmation.
+	if code, _, _ := r.exits("", "gov", "activate"); code == 0 {
+		t.Error("the shop moved up without a confirmation")
+	}
+	r.says(`{"rules_version": 4}`, "gov", "show")
+	r.custody("gov", "activate", "--yes")
+	r.custody("correct", "D-2", "--set", "weight=0.25ct", "--yes")
+	r.says(`{"part_details": [{"origins": [{"micrograms": 50000}]}]}`, "show", "D-2")
+	r.custody("bundle", "D-2", "-o", "restated.custody")
+	r.custody("verify", "restated.custody")
+	r.custody("undo", "--fix", "D-2", "--yes")
+	r.says(`{"part_details": [{"origins": [{"micrograms": 100000}]}]}`, "show", "D-2")
 }

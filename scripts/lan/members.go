@@ -49,7 +49,7 @@ func runMembers(ctx context.Context, programs, released, guides string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// The drill founds with the first release, which has no --rules.
-	runbook := strings.ReplaceAll(string(found), " --rules 4", "") + string(members)
+	runbook := strings.ReplaceAll(string(found), " --rules 5", "") + string(members)
 	l := &life{drill: &drill{day: &day{ctx: ctx, out: os.Stdout}, network: n, runbook: runbook, values: map[string]string{}}}
 	l.foundWith(released)
 	for _, chapter := range []func(){l.startLoad, l.upgrade, l.grow, l.shrink, l.rotate, l.relocate, l.serveNewcomers, l.loseMost, l.rollBackAll, l.endLoad} {

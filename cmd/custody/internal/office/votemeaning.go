@@ -164,4 +164,10 @@ var rulesChanges = map[uint32][]string{
 		"A shop can void a sale within 7 days if the goods never left, and downgrade a piece that it sold.",
 		"Members can record a replaced stone, where goods were farmed or grown, and their past outside the ledger.",
 	},
+	ledger.RulesVersion5: {
+		"An owner can fix the record of goods that it bought, worked on, lent or set in a piece. " +
+			"So can a shop that sold them to a consumer or a non-member.",
+		"The old values stay on record and in screening. A fix adds no evidence, and ends no stop or warning.",
+		"The last fix can be undone until anything else is recorded on the goods.",
+	},
 }

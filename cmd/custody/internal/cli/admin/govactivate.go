@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,7 +25,9 @@ func activateCommand(a *cli.App) *cobra.Command {
   anybody           custody gov activate votes.txt
 
 That is for version 2. Each vote makes a recovery key, for paper. A later version
-is voted on with 'custody gov rules', and then activated without a file.`,
+is voted on with 'custody gov rules', and then activated without a file.
+
+A shop on its own needs no vote and no key: it runs this command and confirms.`,
 		Args: cli.Arguments("[FILE]"),
 	}
 	release := cmd.Flags().String("release", version.Release(), "`name` of the release that older programs are told to install")
@@ -33,6 +36,13 @@ is voted on with 'custody gov rules', and then activated without a file.`,
 	return signs(a, cmd, func(t *act, args []string) error {
 		if err := t.connect(); err != nil {
 			return err
+		}
+		canMoveUp, err := office.CanMoveUp(cmd.Context(), &a.Account, t.client)
+		if err != nil {
+			return err
+		}
+		if canMoveUp {
+			return t.moveUp()
 		}
 		if t.Council != nil {
 			return t.activateLater(len(args) > 0, *leaveBehind)
@@ -56,6 +66,20 @@ is voted on with 'custody gov rules', and then activated without a file.`,
 
 func activation(next uint32, release string) *custodyv1.Motion {
 	return &custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: next, Release: release}}}
+}
+
+// moveUp activates the next rules for a shop on its own.
+func (t *act) moveUp() error {
+	fmt.Fprintln(t.app.Err, office.MoveUpNotice)
+	if !t.yes {
+		if err := t.app.Confirm("Move up now?"); err != nil {
+			return err
+		}
+	}
+	if err := office.MoveUp(t.cmd.Context(), t.client); err != nil {
+		return err
+	}
+	return t.app.Say("Rules version %d is in force.", ledger.RulesVersion5)
 }
 
 // activateLater handles a ledger on version 2 or later. A file holds votes for version 2, so

@@ -23,9 +23,10 @@ func rulesCommand(a *cli.App) *cobra.Command {
 		Short: "Propose a rules version after 2",
 		Long: `Propose the next rules version. A ledger on version 1 first activates version 2.
 Versions come one at a time. Version 4 lets members put mistakes right: amend goods,
-void a sale, and downgrade a piece that was sold.
+void a sale, and downgrade a piece that was sold. Version 5 lets any owner fix goods
+that were bought, worked on, lent or sold to a non-member, and undo such a fix.
 
-  one association   custody gov rules 4 --key governance.key
+  one association   custody gov rules 5 --key governance.key
   each other one    custody gov approve EVENT --key governance.key
   anybody           custody gov activate
 
