@@ -107,7 +107,7 @@ func undoText(fixed []*record) string {
 	case !fixed[0].revises:
 		return ""
 	case slices.ContainsFunc(fixed, isFinal):
-		return "Filling in unknown values cannot be undone, but you can fix them again."
+		return "This fix cannot be undone, but you can fix the values again."
 	}
 	return "You can undo this until the goods move, change or get a document."
 }

@@ -162,9 +162,14 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 		return nil, err
 	}
 
-	// Filling in what was unknown leaves every document in force, so it goes first.
-	if body := s.onlyFillsIn(x, present); body != nil && dropped == nil && !endsKept {
-		return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+	// Two older events leave every document in force, so they go first.
+	if dropped == nil && !endsKept {
+		if body := s.onlyFillsIn(x, present); body != nil {
+			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+		}
+		if body := s.savesDocuments(x, present); body != nil {
+			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+		}
 	}
 	if err := s.restate(ctx, x, dropped, lot); err != nil {
 		return nil, err
@@ -189,6 +194,21 @@ func (s *Service) onlyFillsIn(x *itemFix, present *custodyv1.ItemRegister) *cust
 	}
 	body.Item = x.Ref()
 	return body
+}
+
+// savesDocuments returns the event that corrects a number of untouched stock, if that is the whole fix and a
+// restatement would cost documents.
+func (s *Service) savesDocuments(x *itemFix, present *custodyv1.ItemRegister) *custodyv1.Correct {
+	lost := x.lapsing(provenance.PreviewRevision(x.public, x.signed, nil).LeavesUnchanged)
+	if len(lost) == 0 || !x.Goods.Raw().View.Amendable {
+		return nil
+	}
+	if steps := s.mildSteps(x.record, present, x.signed); len(steps) == 1 {
+		if body, ok := steps[0].(*custodyv1.Correct); ok && len(body.Origin) == 0 {
+			return body
+		}
+	}
+	return nil
 }
 
 // restate makes the plan of a fix a restatement, and warns of what that costs.
@@ -251,7 +271,7 @@ func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
 	}
 	x.warnOfLost(lost)
 	if narrowed != nil {
-		x.warn(DocumentsLapse, "these count only for the origin from now on: "+telling.List(narrowed, "and"))
+		x.warn(DocumentsLapse, "these no longer vouch for its identity, weight or fineness:  "+telling.List(narrowed, "and"))
 	}
 }
 

@@ -62,6 +62,7 @@ type situation struct {
 	name       string
 	story      []string
 	needsPiece bool
+	invoice    string // of a sale whose declaration is read too
 	shown      string // the item whose papers are read, if it is not the fixed one
 }
 
@@ -83,8 +84,8 @@ var situations = []situation{
 	{name: "bought from a member", story: []string{
 		"shipment send {%}=900EUR --to {partner} --number I-% --yes", "as partner", "shipment accept I-% --yes",
 	}},
-	{name: "sold to a consumer", story: []string{`sell {%} --to "Customer A" --price 900EUR --yes`}},
-	{name: "sold to a non-member", story: []string{
+	{name: "sold to a consumer", invoice: "O-%", story: []string{`sell {%} --to "Customer A" --price 900EUR --invoice O-% --yes`}},
+	{name: "sold to a non-member", invoice: "O-%", story: []string{
 		`send {%} --to "Example Gallery" --non-member --mode sale --price 900EUR --invoice O-% --yes`,
 	}},
 }
@@ -93,7 +94,11 @@ var situations = []situation{
 // tries each slip in one situation only, and each situation at least once.
 func TestEverySlip(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	t.Run("confidential", func(t *testing.T) { everySlip(t, newWorldOn(t, ledger.RulesVersion5, true)) })
+	t.Run("open", func(t *testing.T) { everySlip(t, newWorldOn(t, ledger.RulesVersion5, false)) })
+}
+
+func everySlip(t *testing.T, w *world) {
 	for column, situation := range situations {
 		t.Run(situation.name, func(t *testing.T) {
 			p := newPlayer(t, map[string]*company{"owner": w.newShop("Example Bench"), "partner": w.newShop("Example Partner")})
@@ -101,7 +106,8 @@ func TestEverySlip(t *testing.T) {
 			p.play("as partner")
 			p.play("inbox")
 			for row, slip := range slips {
-				if isSampled := row%len(situations) == column; !isSampled && !suitetest.Wide() {
+				isSampled := row%len(situations) == column && w.confidential == (row < len(situations))
+				if !isSampled && !suitetest.Wide() {
 					continue
 				}
 				c := &cell{player: p, slip: slip, situation: situation, stock: fmt.Sprintf("S-%c", 'A'+row)}
@@ -196,6 +202,9 @@ func (c *cell) readOutputs() map[string]string {
 		"link":        c.step("verify " + linked),
 		"API":         c.step("api items/" + id),
 	}
+	if c.situation.invoice != "" {
+		outputs["declaration of the sale"] = c.step("declare --sale " + c.situation.invoice + " --out {out}")
+	}
 	for name, output := range outputs {
 		outputs[name] = logPosition.ReplaceAllString(output, "")
 	}
@@ -217,6 +226,10 @@ func (c *cell) lastEPCISEvent() string {
 func (c *cell) audit() {
 	declaration, history := c.path(""), c.path("")
 	c.types("declare", c.shown(), "--out", declaration)
+	if !c.confidential { // the declaration itself has the history
+		c.auditor.types("verify", declaration)
+		return
+	}
 	c.auditor.types("bundle", "--declaration", declaration, "-o", history)
 	c.types("verify", declaration, "--history", history)
 }
