@@ -17,7 +17,7 @@ import (
 // generated descriptors, in both directions.
 func TestTableAgreesWithProto(t *testing.T) {
 	agree(t, "Motion", motionV2, (&custodyv1.Motion{}).ProtoReflect().Descriptor())
-	agree(t, "Event", eventV4, (&custodyv1.Event{}).ProtoReflect().Descriptor())
+	agree(t, "Event", eventV5, (&custodyv1.Event{}).ProtoReflect().Descriptor())
 }
 
 // leftOut counts the fields or values of a shared proto type that the rules do not accept at a path.

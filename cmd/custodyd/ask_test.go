@@ -22,7 +22,7 @@ func TestOnlyATerminalFoundsOnTheNewestRules(t *testing.T) {
 		ask  asker
 		want uint32
 	}{
-		"script": {nil, 1}, "Enter": {answering(""), 4}, "joins": {answering("what", "n"), 1}, "no answer": {answering(), 0},
+		"script": {nil, 1}, "Enter": {answering(""), 5}, "joins": {answering("what", "n"), 1}, "no answer": {answering(), 0},
 	} {
 		if got, err := defaultRules(c.ask); got != c.want || (err != nil) != (c.want == 0) {
 			t.Errorf("%s: version %d, %v; want %d", name, got, err, c.want)
