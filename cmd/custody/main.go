@@ -96,6 +96,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Reweigh(a),
 		trade.Public(a, trade.FillIn(a), "bill"),
 		trade.Public(a, trade.Correct(a), "is"),
+		trade.Proposals(a),
 		trade.Public(a, trade.Attest(a)),
 		trade.Border(a),
 		trade.Share(a),

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -102,18 +103,20 @@ func lackText(sales []string, lack backup.Lack) string {
 
 // topicOfNote has an owner's words for the kinds of notes that people enter themselves.
 var topicOfNote = map[book.Kind]string{
-	book.PartyName:       "contact details",
-	book.Address:         "contact details",
-	book.Telephone:       "contact details",
-	book.Country:         "contact details",
-	book.SupplierEmail:   "suppliers' email addresses",
-	book.SupplierRequest: "requests to suppliers",
-	book.StandingAnswer:  "suppliers' answers",
-	book.SupplierSaid:    "suppliers' answers",
-	book.ContraryAnswers: "suppliers' answers",
-	book.SanctionsList:   "sanctions lists",
-	book.MatchDecision:   "decisions on names in sanctions lists",
-	book.Manifest:        "shipments",
+	book.PartyName:               "contact details",
+	book.Address:                 "contact details",
+	book.Telephone:               "contact details",
+	book.Country:                 "contact details",
+	book.SupplierEmail:           "suppliers' email addresses",
+	book.SupplierRequest:         "requests to suppliers",
+	book.StandingAnswer:          "suppliers' answers",
+	unrecorded.ReceivedProposals: "proposed corrections",
+	unrecorded.OutgoingProposals: "proposed corrections",
+	book.SupplierSaid:            "suppliers' answers",
+	book.ContraryAnswers:         "suppliers' answers",
+	book.SanctionsList:           "sanctions lists",
+	book.MatchDecision:           "decisions on names in sanctions lists",
+	book.Manifest:                "shipments",
 }
 
 // noteTopics words the kinds of lacking notes, whose own names mean nothing to an owner.

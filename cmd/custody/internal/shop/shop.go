@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -49,6 +50,7 @@ type Features struct {
 	Intake    *stockimport.Service
 	Received  *transfer.Service
 	Relay     *relay.Service
+	Proposals *proposals.Service
 	Undo      *undo.Service
 }
 
@@ -79,7 +81,8 @@ func New(core *dealer.Core) *Service {
 	s.Intake = stockimport.New(core, s.Registry)
 	s.Received = transfer.New(core, s.Supplier)
 	s.Relay = relay.New(core, s.Supplier, s.Shipping, s.Papers)
-	s.Shipping.TakeOther = s.Relay.Take
+	s.Proposals = proposals.New(core, s.Registry, s.Shipping, s.Supplier)
+	s.Shipping.TakeOther = s.takeLetter
 	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
 	core.Connect(dealer.Hooks{
 		SyncCopy:       s.SyncCopy,

@@ -3,6 +3,9 @@ package shop
 import (
 	"context"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 )
 
 const (
@@ -39,10 +42,21 @@ func (s *Service) SyncCopy(ctx context.Context) error {
 	if err := s.Shipping.Exchange(ctx); err != nil {
 		return err
 	}
+	if err := s.Proposals.Exchange(ctx); err != nil && !book.IsFull(err) {
+		return err
+	}
 	s.Relay.Exchange(ctx)
 
 	// 4. Sign the sales that this computer has queued while no node answered.
 	return s.Retail.RecordQueued(ctx)
+}
+
+// takeLetter stores a letter that is not about a shipment, and reports whether it is one.
+func (s *Service) takeLetter(m *mail.Message) (bool, error) {
+	if isProposal, err := s.Proposals.Take(m); isProposal {
+		return true, err
+	}
+	return s.Relay.Take(m)
 }
 
 // CopyWrites brings what this process has recorded into the book's copy, if the book has one, so that reads without a
@@ -72,4 +86,5 @@ func (s *Service) afterCommit(ctx context.Context, hasMail bool) {
 	if hasMail {
 		s.Shipping.Post(ctx)
 	}
+	_ = s.Proposals.Post(ctx) // likewise
 }

@@ -18,7 +18,7 @@ func Answer(a *cli.App) *cobra.Command {
 	var t origin.TypedAnswer
 	var run answerRun
 	var path string
-	var use, end, finding bool
+	var use, end, finding, amend bool
 	cmd := &cobra.Command{
 		Use:   "answer SUPPLIER [ITEM...]",
 		Short: "Type in the origin that a supplier gave by letter, e-mail or telephone",
@@ -35,7 +35,8 @@ them only when you say --use-standing.
 
 An answer that contradicts your record is kept in your book. Your papers then give both
 origins, and the goods get no link or QR code. --file-finding puts such answers on the
-ledger for good, where every later owner sees them.`,
+ledger for good, where every later owner sees them. If the supplier is right, --amend first
+gives your record its values, and then files the answer. That needs rules version 5.`,
 		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
   custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
   custody answer "Example Castings" --use-standing`,
@@ -49,10 +50,15 @@ ledger for good, where every later owner sees them.`,
 				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
 			case finding && hasOtherTask:
 				return cli.Usage(cmd, "--file-finding takes only the supplier and items; record the answer first")
-			case finding:
+			case amend && (hasOtherTask || finding || run.check):
+				return cli.Usage(cmd, "--amend takes only the supplier and items; record the answer first, and preview with --dry-run")
+			case finding, amend:
 				items, err := itemsNamed(a, args[1:])
 				if err != nil {
 					return err
+				}
+				if amend {
+					return run.amend(a, args[0], items)
 				}
 				return run.fileFindings(a, args[0], items)
 			case end:
@@ -87,6 +93,7 @@ ledger for good, where every later owner sees them.`,
 	f.BoolVar(&use, "use-standing", false, "record the supplier's standing answers for its later deliveries")
 	f.BoolVar(&end, "end-standing", false, "delete the supplier's standing answers")
 	f.BoolVar(&finding, "file-finding", false, "file the supplier's answers that contradict your record as findings")
+	f.BoolVar(&amend, "amend", false, "amend your record to the supplier's answers that contradict it, and file them")
 	f.BoolVar(&run.check, "check", false, "only show what would change; nothing is signed or sent")
 	f.BoolVarP(&run.yes, "yes", "y", false, "do not ask")
 	a.DryRunFlag(cmd)

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -83,12 +84,24 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 	}
 	mayAsk := a.Interactive() && !run.yes
 	if answer.Contrary > 0 && !answer.AsFindings && mayAsk {
+		const question = "Is the supplier right? Then your record is amended first, and the answer is filed."
+		if s.Proposals.InForce() && a.Confirm(question) == nil {
+			return run.amend(a, answer.Supplier, nil)
+		}
 		if a.Confirm("File what contradicts the record as a finding now? If the supplier may have slipped, say no and ask it first.") == nil {
 			return run.fileFindings(a, answer.Supplier, nil)
 		}
 	}
 	writeDue(a.Context(), a.Out, s)
 	return nil
+}
+
+// amend is like fileFindings, but first gives the records the supplier's values.
+func (run answerRun) amend(a *cli.App, supplier string, items []ledger.ItemID) error {
+	action := cli.Action{Yes: run.yes}
+	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
+		return s.Proposals.PlanAdoptAnswers(a.Context(), supplier, items...)
+	})
 }
 
 // fileFindings files the supplier's answers that contradict the record. Without items, it files all of them.
@@ -149,6 +162,9 @@ func (r *answerResult) writePlan(w io.Writer) {
 	}
 	for _, g := range r.WithheldGroups() {
 		fmt.Fprintf(w, "%s: %s.\n  %s\n", g.Verdict(), g, r.advice(g))
+	}
+	if r.Contrary > 0 && !r.AsFindings && r.shop.Proposals.InForce() {
+		fmt.Fprintf(w, "If the supplier is right, amend your record and file the answer: custody answer %s --amend\n", words.Quote(r.Supplier))
 	}
 	writeSome(w, "Remark on ", r.Remarks, r.rows)
 	writeSome(w, "Error in ", r.Errors, r.rows)

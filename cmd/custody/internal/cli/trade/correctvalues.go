@@ -30,7 +30,7 @@ func (f *fixFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.list, "values", false, "list the present values, by the names that --set takes")
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "`NAME=VALUE`: the right value, or none if it is unknown; may be repeated")
 	cmd.Flags().BoolVar(&f.Lot, "lot", false, "with --set: also fix your other unsold items of the same lot")
-	cmd.Flags().BoolVar(&f.Sold, "sold", false, "with --set: also fix the items of the same lot that you sold to customers")
+	cmd.Flags().BoolVar(&f.Sold, "sold", false, "with --set: also fix the items of the same lot that you sold; members get a proposal")
 	cmd.Flags().BoolVar(&f.NewID, "new-id", false, "with --set: void the item and register it anew, if the rules have no other way")
 }
 
@@ -58,7 +58,7 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 		f.Values[name] = value
 	}
 	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
-		b, err := s.Registry.PlanFix(a.Context(), t, f.Fix)
+		b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
 		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" {
 			err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)
 		}
@@ -75,7 +75,7 @@ func showValues(a *cli.App, item string) error {
 	if err != nil {
 		return err
 	}
-	values, err := s.Registry.Values(a.Context(), t)
+	values, err := s.Proposals.Values(a.Context(), t)
 	return a.Show(presentValues{values}, err)
 }
 

@@ -69,6 +69,11 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 			if r.Customers, err = s.Relay.Waiting(cmd.Context()); err != nil {
 				return err
 			}
+			waiting, err := s.Proposals.Waiting()
+			if err != nil {
+				return err
+			}
+			r.Proposals = proposalLines(waiting)
 			if r.Arrivals, err = s.Arrivals(); err != nil {
 				return err
 			}
@@ -96,6 +101,7 @@ type inbox struct {
 	Unanswered []origin.Unanswered   `json:"unanswered_requests,omitempty"`
 	Arrivals   []stock.Arrival       `json:"arrivals,omitempty"`
 	Customers  []*relay.Customer     `json:"customers_to_reply_to,omitempty"`
+	Proposals  []proposalLine        `json:"proposals,omitempty"`
 	Drafts     []*outbox.PostedDraft `json:"drafts,omitempty"`
 	shop       *shop.Service
 	ids        bool
@@ -176,7 +182,7 @@ func (r *inbox) Text(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
-	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts)+len(r.Arrivals)+len(r.Customers) == 0 {
+	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts)+len(r.Arrivals)+len(r.Customers)+len(r.Proposals) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
 	}
 	var unnamed ledger.PartyID
@@ -202,6 +208,12 @@ func (r *inbox) Text(w io.Writer) {
 		}
 	}
 	writeDrafts(w, r.Drafts)
+	if len(r.Proposals) > 0 {
+		fmt.Fprintln(w, "Proposed corrections ('custody proposals --adopt ID' or 'custody proposals --decline ID')")
+	}
+	for _, p := range r.Proposals {
+		fmt.Fprintf(w, "     %s  %s\n", p.ID, p.Text)
+	}
 	if len(r.Customers) > 0 {
 		fmt.Fprintln(w, "Customers that wait to hear from you ('custody gaps' has whom to ask; 'custody reply CUSTOMER')")
 	}

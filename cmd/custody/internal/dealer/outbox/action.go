@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -9,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // commitAction carries out an approved action, and then posts its mail to the other side. If posting fails, the next
@@ -28,6 +30,11 @@ func (s *Outbox) commitAction(ctx context.Context, b *planning.Batch, op Operati
 	first.Change().Notes = slices.Concat(first.Change().Notes, a.Notes)
 	first.Whole = &planning.Whole{Shipment: a.ID, Text: a.Text, Accepted: business.CodedWarnings(b.Warnings)}
 	results, err := s.commitPlans(ctx, op, slices.Concat([]*planning.Plan{&first}, b.Plans[1:]))
+	if a.IfRefused != "" && errors.Is(err, client.ErrRefused) {
+		alone := *a
+		alone.Text = words.Join(" ", a.Text, a.IfRefused)
+		return s.commitAction(ctx, &planning.Batch{Action: &alone, Warnings: b.Warnings}, op)
+	}
 	if err != nil {
 		return Outcome{}, err
 	}

@@ -16,6 +16,8 @@ type Action struct {
 	Source         any            // the feature's own plan
 	Notes          []book.Note    // written with the events, or alone
 	Sale           ledger.EventID // the waiting sale whose customer Text names, if any
+	// IfRefused, if set, has the notes written even if the ledger refuses the plans. It is then added to Text.
+	IfRefused string
 
 	// Recheck runs after the decision, which may have taken long.
 	Recheck func() error

@@ -117,6 +117,8 @@ func receiverAdvice(c summary.Concern) string {
 		return " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
 	case c.Corrects():
 		return " The receiver sees only the record: tell them."
+	case unrecorded.IsProposal(c):
+		return " The receiver sees only the record, and gets the proposal only after buying. Adopt it first, or tell them."
 	case c.IsContraryAnswer():
 		return " The receiver sees only the record, until you file that answer as a finding."
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -60,7 +61,10 @@ func (item *Item) NewsKey() string {
 }
 
 // isNewsToMembers reports whether a concern says that the record is or may be wrong, while the ledger does not show it.
-func isNewsToMembers(c summary.Concern) bool { return c.Corrects() || c.IsContraryAnswer() }
+// A proposal goes on to buyers by itself.
+func isNewsToMembers(c summary.Concern) bool {
+	return c.Corrects() || c.IsContraryAnswer() && !unrecorded.IsProposal(c)
+}
 
 // keyOf identifies a concern of these goods. A second theft, hold or dispute has another key than the first.
 func (item *Item) keyOf(c summary.Concern) string {

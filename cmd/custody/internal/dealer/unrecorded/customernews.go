@@ -116,8 +116,17 @@ func (s *Finder) CustomerNews() (map[ledger.ItemID]bool, error) {
 		return nil, err
 	}
 	untold, err := s.untoldAnswers()
-	if len(untold) > 0 && all == nil {
+	if err != nil {
+		return nil, err
+	}
+	corrected, err := s.untoldProposals()
+	if len(untold)+len(corrected) > 0 && all == nil {
 		all = map[ledger.ItemID]bool{}
+	}
+	for _, item := range corrected {
+		if _, hasNews := all[item]; !hasNews {
+			all[item] = false
+		}
 	}
 	for _, item := range untold {
 		all[item] = true
@@ -206,7 +215,8 @@ func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
 
 // CustomerNewsMark returns a value that changes whenever the result of CustomerNews may change.
 func (s *Finder) CustomerNewsMark() (string, error) {
-	return s.Book.MarkOfNotes(customerNewsNote, customerKnowsAnswersNote, book.SupplierSaid, book.ContraryAnswers)
+	return s.Book.MarkOfNotes(customerNewsNote, customerKnowsAnswersNote, book.SupplierSaid, book.ContraryAnswers,
+		ReceivedProposals, OutgoingProposals, toldProposals)
 }
 
 // ToldNote returns the note that the buyer of sold goods knows a summary of them.

@@ -14,14 +14,16 @@ import (
 // snapshot has what the book says against the records, at one state of the book. Each function computes its result
 // at the first call, and callers share that result.
 type snapshot struct {
-	service     *Finder
-	setup       *records.Screening                     // a different pointer means that the book has changed
-	objections  map[records.PartPlace]summary.Concerns // see readObjections
-	answers     func() (map[ledger.ItemID]summary.Concerns, error)
-	unrecorded  func() (map[ledger.ItemID]summary.Concerns, error)
-	corrections func() (corrections, error)
-	repairParts func() (RepairParts, error)
-	noted       func() (map[ledger.ItemID]summary.Concerns, error)
+	service      *Finder
+	setup        *records.Screening                     // a different pointer means that the book has changed
+	objections   map[records.PartPlace]summary.Concerns // see readObjections
+	hasProposals bool
+	answers      func() (map[ledger.ItemID]summary.Concerns, error)
+	unrecorded   func() (map[ledger.ItemID]summary.Concerns, error)
+	corrections  func() (corrections, error)
+	proposals    func() ([]*Traced, error)
+	repairParts  func() (RepairParts, error)
+	noted        func() (map[ledger.ItemID]summary.Concerns, error)
 }
 
 // snapshot returns the snapshot of the book as it is now.
@@ -37,16 +39,20 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	if now.objections, err = readObjections(s.Book); err != nil {
 		return nil, err
 	}
+	if now.hasProposals, err = s.HasProposals(); err != nil {
+		return nil, err
+	}
+	now.proposals = sync.OnceValues(s.traceProposals)
 	now.repairParts = sync.OnceValues(s.ReadRepairParts)
 	now.corrections = sync.OnceValues(s.findCorrections)
 	now.noted = sync.OnceValues(now.findNoted)
-	now.answers = sync.OnceValues(now.findAnswers)
+	now.answers = sync.OnceValues(now.findAnswersAndProposals)
 	now.unrecorded = sync.OnceValues(now.findUnrecorded)
 	s.last.Store(now)
 	return now, nil
 }
 
-// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers or corrections.
+// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals or corrections.
 func (s *Finder) MayHaveConcerns() (bool, error) {
 	now, err := s.snapshot()
 	if err != nil {
@@ -56,7 +62,7 @@ func (s *Finder) MayHaveConcerns() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return now.setup.Screens || len(now.objections)+len(corrected.concerns) > 0, nil
+	return now.setup.Screens || now.hasProposals || len(now.objections)+len(corrected.concerns) > 0, nil
 }
 
 // NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
@@ -77,7 +83,7 @@ func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 // findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
 func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 	corrected, err := p.corrections()
-	if err != nil || len(p.setup.Suppliers)+len(p.objections) == 0 {
+	if err != nil || len(p.setup.Suppliers)+len(p.objections) == 0 && !p.hasProposals {
 		return corrected.concerns, err
 	}
 	answers, err := p.answers()

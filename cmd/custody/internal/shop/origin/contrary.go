@@ -12,9 +12,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // An answer that contradicts the record is not signed unasked, because a finding stays with the goods for good and the
@@ -228,4 +231,28 @@ func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
 		}
 	}
 	return "", err
+}
+
+// Amendment returns the values that make the record of a material say what a statement of PlanFindings says, and the
+// declaration to file afterward. The values are nil for a material of several origins, since the supplier may have
+// delivered only one of them.
+func (st *Statement) Amendment() (typedgoods.Values, *custodyv1.Attest) {
+	origins := slices.DeleteFunc(slices.Clone(st.part.Origins), func(o summary.Origin) bool { return o.Alloying })
+	if len(origins) > 1 {
+		return nil, nil
+	}
+	o := st.origin
+	values := typedgoods.Values{"producer": o.Producer, "refiner": o.Refiner, "refiner-id": o.RefinerID}
+	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
+	if o.Refiner != "" { // the recorded id may be another refiner's
+		values["refiner-id"] = o.RefinerID
+	}
+	if o.Kind != 0 {
+		said := &custodyv1.ItemRegister{Origin: []*custodyv1.OriginComponent{{Kind: o.Kind, Countries: o.Countries}}}
+		values["origin"] = typedgoods.ValuesOf(said)["origin"]
+	}
+	if st.deniesGrowth(o) {
+		values["nature"] = words.InFull(custodyv1.Nature_NATURE_LAB_GROWN)
+	}
+	return values, st.body()
 }

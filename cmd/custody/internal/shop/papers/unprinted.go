@@ -23,6 +23,8 @@ func (u Unprinted) String() string {
 	switch {
 	case u.Corrects():
 		text += " New papers give this, but the record itself is unchanged."
+	case unrecorded.IsProposal(u.Concern.Concern):
+		text += " New papers give this. Links and proof files do not, until the owner adopts the proposal."
 	case u.IsContraryAnswer():
 		text += " New papers give this. Earlier links and proof files do not, until you file the answer as a finding."
 	case unrecorded.IsOfRepairPart(u.Concern.Concern):

@@ -44,6 +44,8 @@ type Fix struct {
 	NewID  bool              // the item may be voided and registered anew, if the rules have no other way
 	// RecordOnly refuses what only the book could keep.
 	RecordOnly bool
+	// Proposed has the sales whose buyers get the fix as a proposal, so that nobody has to tell them.
+	Proposed []ledger.EventID
 }
 
 // PlanFix plans the events that give an item the wanted values. All of them are recorded, or none. It syncs first.

@@ -114,6 +114,8 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		what := s.core.ItemName(sale.Item)
 		advice := ""
 		switch sold, _ := s.core.Stock.Item(sale.Item); {
+		case slices.Contains(f.Proposed, sale.Event):
+			continue
 		case sale.Part > 0:
 			what = "a part of " + what
 		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
@@ -127,6 +129,9 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 			advice = " To correct its papers too, make the same fix on " + what + ", which is among your sales."
 		case mayDowngrade && s.core.IsCustomers(sold.Raw().View) && isDowngrade(sold.Raw().Goods, f.Values):
 			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
+		}
+		if r.revises && sale.WithMember() {
+			advice = " To send them a proposal, make the same fix for the sold pieces of the lot."
 		}
 		warnings = append(warnings, s.tellBuyer(sale, what, advice))
 	}

@@ -85,6 +85,9 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 	if r.Items = len(declared); r.Items == 0 {
 		return nil, fault.New(business.NothingToDeclare, "", "none of these goods can be declared: %s", strings.Join(r.Warnings, "; "))
 	}
+	if err := s.addProposals(r, z, slices.Concat(invoices...), declared); err != nil {
+		return nil, err
+	}
 	var others []string
 	for _, l := range lines {
 		if l.sales != nil && l.isOtherPiece(declared) {

@@ -244,6 +244,15 @@ func (s *Service) Dismiss(name string) error {
 	if err := cmp.Or(soldErr, newsErr, summariesErr, err); err != nil {
 		return err
 	}
+	proposed, err := s.core.Unrecorded.ProposalsBySale()
+	if err != nil {
+		return err
+	}
+	for _, l := range all {
+		if outgoing, has := proposed[l.Event]; has {
+			notes = append(notes, unrecorded.ToldProposalNote(l.Event, outgoing.Changes))
+		}
+	}
 	for _, row := range rows {
 		notes = append(notes, unrecorded.ToldNote(row, summaries[row.ID].Summary))
 	}

@@ -69,7 +69,7 @@ func (r *planner) matchPurchases(lines []*Line) (matches []*match, _ error) {
 		if m.lines == nil && number != "" && (p.Invoice != "" || r.declaration.isReply) {
 			m.lines = index.Find(p.Invoice, number)
 		}
-		if m.lines != nil && !slices.ContainsFunc(m.lines, mayBe(p)) {
+		if m.lines != nil && !slices.ContainsFunc(m.lines, r.mayBeCorrected(p)) {
 			if m.lines[0].remark("Your " + r.core.RowLabel(p.Row) + " seems to be meant, but has other materials, fineness, weight or stones."); !isDecided {
 				m.lines = nil
 			}
@@ -102,8 +102,8 @@ func (r *planner) matchPurchases(lines []*Line) (matches []*match, _ error) {
 
 // mayBe returns a test of whether a line has all that the business has recorded of some goods. A wrong number must not
 // give them the origin of others.
-func mayBe(p origin.Purchased) func(*Line) bool {
-	whole := rules.Registered(p.ID, p.View.Registration)
+func mayBe(item ledger.ItemID, recorded *custodyv1.ItemRegister) func(*Line) bool {
+	whole := rules.Registered(item, recorded)
 	own := whole.Bill
 	if whole.Form != custodyv1.Form_FORM_PIECE {
 		own = []rules.Matter{whole}

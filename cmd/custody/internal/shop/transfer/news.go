@@ -145,6 +145,9 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 	if m.same {
 		first.Stock = cmp.Or(m.own.Stock, first.Stock)
 	}
+	if err := n.noteProposal(ctx, m); err != nil {
+		return err
+	}
 	u := &update{match: m, refused: newest{before.Sizes, before.Ledger, before.Day, true}.noteWith(m.own.ID, first.from)}
 	targets, err := n.targets(u)
 	if err != nil {

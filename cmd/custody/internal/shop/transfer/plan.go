@@ -258,7 +258,7 @@ func (r *planner) planNotes() error {
 func declaredGoods(item *declaration.Item) *summary.Summary {
 	_, recorded := item.Goods()
 	goods := *item.WithPlaces(recorded).WithAnswers(item.Answers())
-	goods.Concerns = asFindings(goods.Concerns)
+	goods.Concerns = asFindings(&goods)
 	unrecorded.ApplyCorrections(&goods, item.Corrections())
 	for i, p := range goods.Parts {
 		for n, o := range p.Origins {
@@ -272,7 +272,8 @@ func declaredGoods(item *declaration.Item) *summary.Summary {
 
 // asFindings turns the answers that a declarant only reports into the findings that filing them would have raised.
 // The buyer files what it imports, so its own record has no answer that is unrecorded.
-func asFindings(concerns summary.Concerns) summary.Concerns {
+func asFindings(goods *summary.Summary) summary.Concerns {
+	concerns := goods.Concerns
 	if !slices.ContainsFunc(concerns, summary.Concern.IsUnrecorded) {
 		return concerns
 	}
@@ -283,6 +284,10 @@ func asFindings(concerns summary.Concerns) summary.Concerns {
 		}
 		if c.Code == summary.RepairPartUnrecorded && c.Ground == "" {
 			concerns[i] = summary.Concern{Code: summary.OtherWarning, Material: c.Material}
+			continue
+		}
+		if isOnOtherValue := c.Ground == "" && goods.PartsMeantBy(c) == nil; isOnOtherValue { // such as a proposed weight
+			concerns[i] = summary.Concern{Code: summary.OtherWarning}
 			continue
 		}
 		code := summary.OriginFound

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -34,9 +35,10 @@ type Declaration struct {
 	lent    map[ledger.ItemID]bool // the entries show that its owner does not hold it
 
 	// A reply is about goods that the business has, and registers none.
-	isReply bool
-	more    []*Declaration     // of its other invoices
-	rows    []inquiry.Answered // of its workbook
+	isReply   bool
+	more      []*Declaration               // of its other invoices
+	rows      []inquiry.Answered           // of its workbook
+	proposals map[string][]proposal.Change // by declared item
 }
 
 // IsReply reports whether it is a supplier's reply.

@@ -48,8 +48,14 @@ func readReply(files fs.FS) (reply *Declaration, _ error) {
 		}
 		reply.more = append(reply.more, d)
 	}
+	if reply == nil {
+		return nil, nil
+	}
+	if reply.proposals, err = readProposals(folder); err != nil {
+		return nil, err
+	}
 	workbook, err := readFile(folder, inquiry.ReplyWorkbook)
-	if reply == nil || errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) {
 		return reply, nil
 	}
 	if err == nil {

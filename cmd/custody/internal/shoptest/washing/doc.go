@@ -9,6 +9,9 @@
 // part of a lot does not reach the other parts, and a later recall does not stop a melt of several lots. No step does
 // what no ledger can detect (docs/reference/guarantees.md), and associations dismiss nothing. Add no other exception.
 //
+// Six seeds in seven are on rules version 5, where any owner fixes, undoes and proposes. A proposal is only in private
+// books until it is adopted, so goods that it has tainted are not traded in, and its seller does not replace it.
+//
 // To search something new, add a row to operations or taints. A seed fixes the kind of ledger and the steps, as long as
 // the rows stay the same and the services refuse the same requests.
 package washing

@@ -49,9 +49,10 @@ type past struct {
 	lots    []*lot
 	sources []ledger.ItemID // the items that it was made of or taken from
 	taints  []string
-	holders []*trader // former ones, including owners
-	blended bool      // it has been through a melt of several lots
-	doubted bool      // a warning on it may be right
+	holders []*trader     // former ones, including owners
+	sales   []*memberSale // of whole items, that it has been through
+	blended bool          // it has been through a melt of several lots
+	doubted bool          // a warning on it may be right
 }
 
 func pastOf(all ...*goods) (p past) {
@@ -61,6 +62,7 @@ func pastOf(all ...*goods) (p past) {
 			p.sources = union(p.sources, of.sources)
 			p.taints = union(p.taints, of.taints)
 			p.holders = union(p.holders, of.holders)
+			p.sales = union(p.sales, of.sales)
 			p.blended = p.blended || of.blended
 			p.doubted = p.doubted || of.doubted
 		}
@@ -129,6 +131,9 @@ func (w *world) touch(l *lot) {
 // check syncs the owners of goods, and compares their lists and screenings with the model.
 func (w *world) check(all []*goods) {
 	w.changed = nil
+	if w.proposed && len(all) > 0 {
+		w.deliverProposals()
+	}
 	for _, b := range w.traders {
 		own := filter(w.goods, func(g *goods) bool { return g.owner == b && !g.set && slices.Contains(all, g) })
 		if len(own) == 0 {

@@ -41,6 +41,11 @@ var operations = []step{
 	{"good-answer", 1, (*world).goodAnswer},
 	{"withdraw", 3, (*world).withdraw},
 	{"correct", 2, (*world).correctToCanada},
+	{"owner-fix", 6, (*world).fixAsOwner},
+	{"undo-fix", 4, (*world).undoFix},
+	{"propose", 3, (*world).proposeCanada},
+	{"adopt", 8, (*world).adopt},
+	{"decline", 3, (*world).decline},
 	{"undo", 3, (*world).undo},
 	{"undo-answer", 2, (*world).undoAnswer},
 	{"rival-files", 2, (*world).rivalFiles},
@@ -236,6 +241,7 @@ func (w *world) sellWhole(g *goods) {
 	buyer := w.partnerOf(g.owner)
 	w.ship(sale, g.owner, buyer, g, nil)
 	w.say(g, "The %s sells %s to the %s.", g.owner, g, buyer)
+	w.noteSale(g)
 	g.passTo(buyer)
 }
 
@@ -290,7 +296,7 @@ func (w *world) release(g *goods) {
 // tradeIn registers a customer's goods anew, as Canadian, and names their earlier record.
 func (w *world) tradeIn() {
 	old := w.choose(func(g *goods) bool {
-		return g.sold && !g.back && g.kind != rings && (g.kind != piece || g.parts != nil)
+		return g.sold && !g.back && !pastOf(g).hasProposedTaint() && g.kind != rings && (g.kind != piece || g.parts != nil)
 	})
 	b := pick(w, w.traders)
 	describe := func(g *goods) string {
@@ -307,6 +313,7 @@ func (w *world) tradeIn() {
 	}
 	item := b.commit(b.Registry.PlanRegistration(w.ctx, Must(registry.ParseRegistration(fields, bill...)))).Item
 	g := w.add(b, old.kind, item, pastOf(old))
+	g.sales = nil // no proposal passes through a customer
 	g.doubted = g.doubted || !g.mayBeCanadian()
 	g.lots = union(g.lots, []*lot{{kind: g.kind, item: item, recorder: b, country: "CA"}})
 	old.back, old.action = true, ""

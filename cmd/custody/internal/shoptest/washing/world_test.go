@@ -69,22 +69,24 @@ func (b *trader) String() string { return b.name }
 
 // world is one ledger with its businesses, and the model of their goods.
 type world struct {
-	t      *testing.T
-	seed   uint64
-	ctx    context.Context
-	random *rand.Rand
-	ledger string // in words
+	t       *testing.T
+	seed    uint64
+	ctx     context.Context
+	random  *rand.Rand
+	ledger  string // in words
+	revises bool   // it is on rules version 5, and not 4
 
 	traders           []*trader // on a self-kept ledger, only the shop
 	rival, laboratory *trader   // nil on a self-kept ledger
 	first, second     *Shop     // associations; likewise
 
-	lots    []*lot
-	goods   []*goods
-	changed []*goods // since the last check
-	seen    map[ledger.ItemID]bool
-	filings []filing // that can be withdrawn
-	serial  int
+	lots     []*lot
+	goods    []*goods
+	changed  []*goods // since the last check
+	seen     map[ledger.ItemID]bool
+	filings  []filing // that can be withdrawn
+	proposed bool     // a proposal was made, so letters may be under way
+	serial   int
 
 	step string // the name of the current one
 	told []sentence
@@ -97,18 +99,22 @@ func newWorld(t *testing.T, seed uint64) *world {
 		seen: map[ledger.ItemID]bool{}, done: map[string]int{},
 	}
 	var m Market
+	open, confidential := ledgertest.OnVersion4, ledgertest.Confidential
+	if w.revises = seed%7 != 1; w.revises {
+		open, confidential = ledgertest.OnVersion5, ledgertest.ConfidentialOnVersion5
+	}
 	names := []string{"importer", "maker", "wholesaler", "shop"}
 	switch {
 	case seed%5 == 0:
 		w.ledger, names = "a self-kept", names[3:]
-		m = NewMarket(t, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/shop" })
+		m = NewMarket(t, open, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/shop" })
 	case IsConfidential(int(seed % 2)):
-		w.ledger, m = "a confidential", NewMarket(t, ledgertest.Confidential)
+		w.ledger, m = "a confidential", NewMarket(t, confidential)
 	default:
-		w.ledger, m = "an open", NewMarket(t, ledgertest.OnVersion4)
+		w.ledger, m = "an open", NewMarket(t, open)
 	}
 	for _, name := range names {
-		b := &trader{m.Open(m.Dealer()), name}
+		b := &trader{m.Trader(name), name}
 		Must(0, b.Watchlists.SetRules(watchlist.Rules{Name: "lenient", Text: lenientRules}))
 		w.traders = append(w.traders, b)
 	}

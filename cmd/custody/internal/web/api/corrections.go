@@ -18,7 +18,7 @@ func getValues(c *call, in *itemPath) (ItemValues, error) {
 	if err != nil {
 		return ItemValues{}, err
 	}
-	values, err := c.shop.Registry.Values(c.ctx, stock.Target{Item: item})
+	values, err := c.shop.Proposals.Values(c.ctx, stock.Target{Item: item})
 	return ItemValues{values}, err
 }
 
@@ -28,7 +28,7 @@ type CorrectionRequest struct {
 	Item   string            `json:"item" maxLength:"200" doc:"An id or stock number."`
 	Values map[string]string `json:"values" minProperties:"1" maxProperties:"1000" doc:"The right values, named as in /items/{id}/values. The next number adds a part, and an empty material drops one."`
 	Lot    bool              `json:"lot,omitempty" doc:"Also fix the other unsold items of the same lot."`
-	Sold   bool              `json:"sold,omitempty" doc:"Also fix the items of the same lot that were sold to customers."`
+	Sold   bool              `json:"sold,omitempty" doc:"Also fix the items of the same lot that were sold. Members get a proposal."`
 }
 
 func correct(c *call, in CorrectionRequest) (Result, error) {
@@ -38,7 +38,7 @@ func correct(c *call, in CorrectionRequest) (Result, error) {
 			return nil, err
 		}
 		fix := registry.Fix{Values: in.Values, Lot: in.Lot, Sold: in.Sold}
-		return c.shop.Registry.PlanFix(c.ctx, stock.Target{Item: item}, fix)
+		return c.shop.Proposals.PlanFix(c.ctx, stock.Target{Item: item}, fix)
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -75,7 +76,7 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
-	fixable, err := v.Dealer.Registry.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
+	fixable, buyers, err := v.Dealer.Proposals.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
 	if err != nil {
 		return err
 	}
@@ -101,8 +102,12 @@ func fitFix(v *visit, f *filled) error {
 			Name: "lot", Label: "Also fix the rest of the lot: " + words.Some(labels, 8, "and"), Choices: []string{"true", "false"}, Wide: true,
 		})
 	}
-	if len(lot.WithCustomers) > 0 && len(offered) > 0 && fixable.Revises {
-		label := "Also fix the pieces of this lot that you sold: " + words.Some(stock.Labels(lot.WithCustomers), 8, "and")
+	sold := stock.Labels(lot.WithCustomers)
+	for _, buyer := range buyers {
+		sold = append(sold, "those of "+buyer+" (as a proposal)")
+	}
+	if len(sold) > 0 && len(offered) > 0 && fixable.Revises {
+		label := "Also fix the pieces of this lot that you sold: " + words.Some(sold, 8, "and")
 		f.Fields = append(f.Fields, site.Field{Name: "sold", Label: label, Choices: []string{"false", "true"}, Wide: true})
 	}
 	if v.R.Method != http.MethodGet {
@@ -224,7 +229,7 @@ func fixMistake(t *task) error {
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
-	done, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) })
+	done, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Proposals.PlanFix(t.Ctx, t.target(), fix) })
 	if err != nil {
 		return err
 	}
@@ -251,6 +256,7 @@ func recordKept(t *task) error {
 // leftToDo has the codes of the warnings that the result of a fix repeats, because the person has to act on them.
 var leftToDo = []fault.Code{
 	registry.TellBuyer, registry.LotNotFixed, registry.NewID, registry.OriginUnsure, registry.OriginWaits, registry.CorrectionWaits,
+	proposals.NotAdopted,
 }
 
 // fix has the person confirm a batch of corrections, and records it.

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -44,6 +45,9 @@ type itemPage struct {
 	Tag          string // the scanned code that led here
 	Listed       string // see stock.Watch.Summary
 	Contradictor string // the supplier whose answer contradicts the record
+	MayAmend     bool   // the record can be amended to that answer
+	MayPropose   bool   // a fix goes to the member that has bought the goods
+	Proposals    []*proposals.Proposal
 
 	// These come from the verified record. Without one, Missing says why.
 	Heading                      string
@@ -88,6 +92,14 @@ func (v *visit) showItem() error {
 	p, err := v.readItem(l)
 	if err != nil {
 		return err
+	}
+	if p.Proposals, err = v.Dealer.Proposals.About(l.ID); err != nil {
+		return err
+	}
+	if l.State == stock.Gone && v.Dealer.Proposals.InForce() {
+		if p.MayPropose, err = v.Dealer.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
+			return err
+		}
 	}
 	p.Actions = p.actions(v.offer())
 	return v.Render("item", l.Title(), p)
@@ -167,6 +179,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
+		p.MayAmend = v.Dealer.Proposals.InForce()
 	}
 	s := p.NamedSummary(known)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE

@@ -40,6 +40,7 @@ type outcome struct {
 	Declaration  string // the fingerprint of the one that it signed
 	ToSuppliers  bool   // that page is the likely next step
 	Contradictor string // the supplier whose answer contradicts the record, and can now be filed as a finding
+	MayAmend     bool   // the record can be amended to that answer instead
 	ToScreening  bool
 	ToBackup     bool
 

@@ -19,13 +19,13 @@ import (
 
 // formsByScope lists the forms that cannot be signed without a scope.
 var formsByScope = map[ledger.Scopes]string{
-	ledger.ScopeRegister: "add import void fix record-kept take-back come-back set-outside",
+	ledger.ScopeRegister: "add import void fix record-kept adopt-proposal amend-to-answer take-back come-back set-outside",
 	ledger.ScopeReceive:  "receive decline answer-shipment repair take-back come-back set-outside",
 	ledger.ScopeHandOver: "sell record-sale to-vendor to-refiner memo send credit return to-setter border shipment-border missing found hand-back",
 
 	ledger.ScopePassTitle:  "sell record-sale to-vendor to-refiner send memo-sold credit",
 	ledger.ScopeTransform:  "assemble replace-stone size take-apart cut-length melt rework take reweigh set-outside",
-	ledger.ScopeAttest:     "document answer use-standing file-finding",
+	ledger.ScopeAttest:     "document answer use-standing file-finding amend-to-answer",
 	ledger.ScopeAdminister: "invite-computer admit-computer remove-computer",
 }
 

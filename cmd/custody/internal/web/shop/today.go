@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -41,6 +42,7 @@ type day struct {
 	Unsettled  []string
 	Unanswered []origin.Unanswered
 	Arrivals   []stock.Arrival
+	Proposals  []*proposals.Proposal
 	Customers  []*relay.Customer
 	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
@@ -77,6 +79,9 @@ func (v *visit) readDay() (d day, err error) {
 	}
 	d.InStock = stock.Totals.Count
 	if d.Unsettled, err = v.Dealer.Unsettled(); err != nil {
+		return d, err
+	}
+	if d.Proposals, err = v.Dealer.Proposals.Waiting(); err != nil {
 		return d, err
 	}
 	if d.Arrivals, err = v.Dealer.Arrivals(); err != nil {

@@ -1,0 +1,207 @@
+package proposals
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// find syncs, and returns a received or a sent proposal.
+func (s *Service) find(ctx context.Context, id string, incoming bool) (*Proposal, error) {
+	if err := s.core.Mail.CheckWrite(); err != nil {
+		return nil, err
+	}
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	all, err := s.List()
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(all, func(p *Proposal) bool { return p.ID == id })
+	switch {
+	case at < 0:
+		return nil, fault.New(UnknownProposal, "",
+			"your book has no proposal %.40q; its seller may have changed or withdrawn it, so look at the proposals again", id)
+	case incoming && !all[at].Incoming:
+		return nil, fault.New(UnknownProposal, "", "only the buyer can decide on proposal %s", id)
+	case !incoming && !all[at].MayWithdraw:
+		return nil, fault.New(UnknownProposal, "", "proposal %s is not your own, or is withdrawn already", id)
+	case all[at].State == Settled:
+		return nil, fault.New(registry.NothingToFix, "", "none of your records lacks what proposal %s says", id)
+	}
+	return all[at], nil
+}
+
+// PlanAdopt plans the fixes that give the business's records the values of a proposal. It syncs first.
+func (s *Service) PlanAdopt(ctx context.Context, id string) (*planning.Batch, error) {
+	p, err := s.find(ctx, id, true)
+	if err != nil {
+		return nil, err
+	}
+	if !p.MayAdopt {
+		return nil, fault.New(registry.NotFixable, "", "this proposal cannot be adopted as it is. %s", p.Remark)
+	}
+	fixes := map[ledger.ItemID]typedgoods.Values{}
+	added := map[ledger.ItemID]int{}
+	for _, c := range p.lacking {
+		if c.Mixed {
+			continue
+		}
+		if c.Adds() { // each has the number after the last line
+			c.Line += added[c.Item]
+			added[c.Item]++
+		}
+		addFix(fixes, c)
+	}
+	b, err := s.registry.PlanFixes(ctx, fixes)
+	if err != nil {
+		return nil, err
+	}
+	if p.Remark != "" {
+		warn(b, NotAdopted, p.Remark)
+	}
+	for _, plan := range b.Plans { // an undo declines the proposal
+		plan.NoteUntilUndone(book.Note{Kind: decidedNote, Subject: p.ID, Value: "0"}, book.JSONText(p.serial))
+	}
+	return b, nil
+}
+
+// addFix adds the values of a change to the fix of its item. Where two changes give a value, the first wins.
+func addFix(fixes map[ledger.ItemID]typedgoods.Values, c proposal.Change) {
+	values := c.Values()
+	maps.Copy(values, fixes[c.Item])
+	fixes[c.Item] = values
+}
+
+// PlanDecline plans to take a proposal out of the inbox. The goods keep their warning. It syncs first.
+func (s *Service) PlanDecline(ctx context.Context, id string) (*planning.Batch, error) {
+	p, err := s.find(ctx, id, true)
+	if err != nil {
+		return nil, err
+	}
+	what := "the correction of " + p.Goods + ": " + proposal.Text(p.Changes)
+	b := newBatch("Decline "+what+"?", "Declined "+what+".", book.Note{Kind: decidedNote, Subject: p.ID, Value: book.JSONText(p.serial)})
+	if len(p.lacking) > 0 {
+		warn(b, NotAdopted, "Your papers go on saying that a supplier contradicts the record, and later buyers get the proposal too. "+
+			"That ends if you adopt it after all, or if the seller withdraws it.")
+	}
+	return b, nil
+}
+
+// PlanWithdraw plans to take back the business's own proposal, and the declarations that no other proposal needs.
+// It syncs first.
+func (s *Service) PlanWithdraw(ctx context.Context, id string) (*planning.Batch, error) {
+	p, err := s.find(ctx, id, false)
+	if err != nil {
+		return nil, err
+	}
+	own, err := s.ownProposal(p.sale)
+	if err != nil {
+		return nil, err
+	}
+	standing, err := s.standingFilings()
+	if err != nil {
+		return nil, err
+	}
+	outgoing, err := book.JSONNotes[unrecorded.Outgoing](s.book, unrecorded.OutgoingProposals)
+	if err != nil {
+		return nil, err
+	}
+	delete(outgoing, own.Note().Subject)
+	for _, other := range outgoing {
+		for _, hash := range other.Declarations {
+			delete(standing, string(hash))
+		}
+	}
+
+	what := "your proposal to " + p.Partner + " for " + p.Goods
+	b := newBatch("Withdraw "+what+"?", "Withdrew "+what+".")
+	warn(b, Proposed, "Whoever has adopted it is asked to change the record back.")
+	for _, hash := range own.Declarations {
+		if filing, stands := standing[string(hash)]; stands {
+			b.Plans = append(b.Plans, s.planWithdrawal(filing))
+			delete(standing, string(hash))
+		}
+	}
+	if len(b.Plans) > 0 {
+		warn(b, registry.WarningsStay, "Your declaration is withdrawn as a mistake. Its countries, and any warning that it raised, stay.")
+	}
+	own.Changes, own.Declarations = nil, nil
+	b.Action.Notes = []book.Note{own.Note()}
+	return b, nil
+}
+
+// PlanAdoptAnswers plans to amend the records that a supplier's answers contradict, and then to file those answers, all in
+// one group. With items, it plans only the answers on those. It syncs first.
+func (s *Service) PlanAdoptAnswers(ctx context.Context, supplier string, items ...ledger.ItemID) (*planning.Batch, error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	answer, err := s.supplier.PlanFindings(ctx, supplier, items...)
+	if err != nil {
+		return nil, err
+	}
+	fixes := map[ledger.ItemID]typedgoods.Values{}
+	filings := map[ledger.ItemID][]*custodyv1.Attest{}
+	var others []string
+	for _, st := range answer.Changes {
+		item := cmp.Or(st.Part, st.Item)
+		_, outermost, err := s.core.Unrecorded.LastRecord(item)
+		if err != nil {
+			return nil, err
+		}
+		values, filing := st.Amendment()
+		if values == nil || outermost == nil || !s.isOwn(outermost) {
+			others = words.AppendOnce(others, st.Stock)
+			continue
+		}
+		if slices.ContainsFunc(filings[item], func(other *custodyv1.Attest) bool { return other.BillLine == st.Line }) {
+			return nil, fault.New(registry.NotFixable, "", "%s has given several answers on %s; ask which is right, and fix it by hand",
+				answer.Supplier, st.Stock)
+		}
+		addFix(fixes, proposal.Change{Item: item, Line: int(st.Line), Now: values})
+		filings[item] = append(filings[item], filing)
+	}
+	if len(fixes) == 0 {
+		return nil, fault.New(registry.NotFixable, "", "no record of yours can be amended to the answer of %s: it says that already, "+
+			"or the goods are mixed, used up or sold to a member. File the answer as a finding instead", answer.Supplier)
+	}
+	b, err := s.registry.PlanFixes(ctx, fixes)
+	if err != nil {
+		return nil, err
+	}
+	var questions []string
+	for _, p := range b.Plans {
+		questions = append(questions, p.Question)
+		for _, filing := range filings[p.Item] {
+			step := p.Step(filing, wire.ItemID(filing.Item))
+			if err := step.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", answer.Supplier); err != nil {
+				return nil, err
+			}
+			p.Then(step)
+		}
+	}
+	b.Action.Question = strings.Join(questions, " ") +
+		" The supplier's answer is then filed, so this cannot be undone. The earlier origin still counts in screening."
+	b.Action.Text += "\nFiled the supplier's answer."
+	if others != nil {
+		warn(b, NotAdopted, "What was mixed, used up or sold of "+words.Some(others, labelsMax, "and")+
+			" is not amended. For those goods, file the answer as a finding.")
+	}
+	return b, nil
+}

@@ -1,0 +1,232 @@
+package proposals
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// decidedNote has, by proposal, the serial that the business has declined.
+const decidedNote book.Kind = "proposal decided"
+
+// State says where a proposal stands.
+type State string
+
+// The states of received proposals, and then those of sent ones.
+const (
+	Open     State = "open"
+	Declined State = "declined"
+	Settled  State = "settled" // none of the business's own records lacks it
+
+	Sent      State = "sent"
+	Delivered State = "delivered"
+	Withdrawn State = "withdrawn"
+)
+
+// Proposal is a correction between the business and one seller or buyer.
+type Proposal struct {
+	ID       string
+	Incoming bool
+	State    State
+	Partner  string
+	Item     ledger.ItemID // as it was traded
+	Goods    string        // the labels of the goods
+	Changes  []proposal.Change
+	// Remark says what a person has to do by hand.
+	Remark                string
+	MayAdopt, MayWithdraw bool
+
+	serial  int64
+	sale    ledger.EventID
+	lacking []proposal.Change // in the business's own records
+}
+
+// Text words the proposal with its old and new values.
+func (p *Proposal) Text() string {
+	start := "You propose to " + p.Partner
+	switch {
+	case p.State == Withdrawn:
+		return words.Join(" ", "The proposal to "+p.Partner+" for "+p.Goods+" is withdrawn.", p.Remark)
+	case p.Incoming && !slices.ContainsFunc(p.Changes, func(c proposal.Change) bool { return !c.Reverts }):
+		start = p.Partner + " takes back a correction"
+	case p.Incoming:
+		start = p.Partner + " proposes a correction"
+	case !p.MayWithdraw:
+		start = "You pass a correction on to " + p.Partner
+	}
+	return words.Join(" ", start+" for "+p.Goods+": "+proposal.Text(p.Changes)+".", p.Remark)
+}
+
+// ProposedValue is one old and new value, for programs.
+type ProposedValue struct {
+	Item  string `json:"item"`
+	Name  string `json:"name"` // as a fix takes it
+	Was   string `json:"was"`
+	Now   string `json:"now"`
+	Mixed bool   `json:"mixed,omitempty"` // it holds for only some of the material
+}
+
+// Values returns all values of the proposal. The result is never nil.
+func (p *Proposal) Values() []ProposedValue {
+	all := []ProposedValue{}
+	for _, c := range p.Changes {
+		now := c.Values()
+		was := proposal.Change{Line: c.Line, Now: c.Was}.Values()
+		for _, name := range slices.Sorted(maps.Keys(now)) {
+			all = append(all, ProposedValue{cmp.Or(c.Item, p.Item).String(), name, was[name], now[name], c.Mixed})
+		}
+	}
+	return all
+}
+
+// List returns the received proposals, and then those that were sent to members. It asks no node.
+func (s *Service) List() ([]*Proposal, error) {
+	if has, err := s.core.Unrecorded.HasProposals(); err != nil || !has {
+		return nil, err
+	}
+	traced, err := s.core.Unrecorded.Proposals()
+	if err != nil {
+		return nil, err
+	}
+	var all []*Proposal
+	for _, t := range traced {
+		if t.IsOwn {
+			continue
+		}
+		p, err := s.received(t)
+		if err != nil {
+			return nil, err
+		}
+		if len(p.Changes) > 0 {
+			all = append(all, p)
+		}
+	}
+	sent, err := s.sent()
+	return append(all, sent...), err
+}
+
+func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
+	// The id changes with each letter, so that nobody decides on other values than were shown.
+	id := business.Digest(t.ID, book.JSONText(t.Changes))[:len(t.ID)]
+	p = &Proposal{ID: id, Incoming: true, State: Open, Item: t.Item, serial: t.Serial}
+	if t.From != (ledger.PartyID{}) {
+		p.Partner = s.core.PartyName(t.From)
+	} else if p.Partner, err = s.core.Lineage.SupplierOf(t.Item); err != nil {
+		return nil, err
+	}
+	p.Partner = cmp.Or(p.Partner, "A supplier")
+
+	var labels, mixed []string
+	for _, r := range t.Goods {
+		if len(r.Lacking.Now) == 0 || !s.isOwn(r.Outermost()) {
+			continue
+		}
+		label := s.core.RowLabel(r.Outermost())
+		labels = words.AppendOnce(labels, label)
+		p.lacking = append(p.lacking, r.Lacking)
+		if r.Lacking.Mixed {
+			mixed = words.AppendOnce(mixed, label)
+		} else {
+			p.MayAdopt = true
+		}
+	}
+	slices.Sort(labels)
+	p.Goods = cmp.Or(words.Some(labels, labelsMax, "and"), s.core.ItemName(t.Item))
+	p.Changes = slices.Concat(p.lacking, t.Unplaced)
+	if mixed != nil && t.Unplaced == nil {
+		p.Remark = "The goods are mixed with others in " + words.Some(mixed, labelsMax, "and") + ", so fix that record by hand."
+	}
+	if t.Unplaced != nil {
+		p.Remark = "The goods were mixed, divided or changed since, so not all of this fits a record. " +
+			"Check them, fix them by hand and tell their buyers; then decline the rest."
+	}
+
+	var declined int64
+	if _, err := s.book.DecodeNote(decidedNote, p.ID, &declined); err != nil {
+		return nil, err
+	}
+	if len(p.Changes) == 0 {
+		p.State = Settled
+		p.Changes = slices.DeleteFunc(slices.Clone(t.Changes), func(c proposal.Change) bool { return c.Reverts })
+	} else if declined == t.Serial {
+		p.State = Declined
+	}
+	return p, nil
+}
+
+func (s *Service) sent() (all []*Proposal, _ error) {
+	bySale, err := s.core.Unrecorded.ProposalsBySale()
+	if err != nil {
+		return nil, err
+	}
+	letters, err := book.JSONNotes[posted](s.book, postedNote)
+	if err != nil {
+		return nil, err
+	}
+	for sale, o := range bySale {
+		if o.To == (ledger.PartyID{}) {
+			continue
+		}
+		own, err := s.ownProposal(sale)
+		if err != nil {
+			return nil, err
+		}
+		p := &Proposal{
+			ID: unrecorded.ProposalID(sale), State: Sent, Partner: s.core.PartyName(o.To), Item: o.Item, Goods: s.soldAs(o),
+			Changes: o.Changes, MayWithdraw: len(own.Changes) > 0, sale: sale,
+		}
+		letter := letters[sale.String()]
+		if len(o.Changes) == 0 {
+			p.State = Withdrawn
+		} else if letter.Confirmed {
+			p.State = Delivered
+		}
+		if isStuck := letter.Problem != "" || s.core.Now().Sub(letter.Since) > lateAfter; isStuck && s.isUnderWay(letter) {
+			p.Remark = "This has not arrived: " + cmp.Or(letter.Problem, "their program has not fetched it, or needs an upgrade") +
+				". Tell them yourself."
+		}
+		all = append(all, p)
+	}
+	slices.SortFunc(all, func(a, b *Proposal) int { return cmp.Or(cmp.Compare(a.Goods, b.Goods), cmp.Compare(a.ID, b.ID)) })
+	return all, nil
+}
+
+// ownProposal returns what the business itself proposes about a sale.
+func (s *Service) ownProposal(sale ledger.EventID) (unrecorded.Outgoing, error) {
+	own := unrecorded.Outgoing{Sale: sale}
+	_, err := s.book.DecodeNote(unrecorded.OutgoingProposals, own.Note().Subject, &own)
+	return own, err
+}
+
+// Waiting returns the proposals that need a person: the open ones, and those that do not arrive. It asks no node.
+func (s *Service) Waiting() ([]*Proposal, error) {
+	all, err := s.List()
+	return slices.DeleteFunc(all, func(p *Proposal) bool {
+		isStuck := !p.Incoming && p.Remark != ""
+		return p.State != Open && !isStuck
+	}), err
+}
+
+// About returns the proposals on an item, or on what is set in it, that the business can still act on.
+func (s *Service) About(item ledger.ItemID) ([]*Proposal, error) {
+	all, err := s.List()
+	if err != nil || len(all) == 0 {
+		return nil, err
+	}
+	rows, err := s.book.Rows(book.WithID(item))
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	items := s.core.Records.WithParts(rows[0].Copy, 0).Items()
+	return slices.DeleteFunc(all, func(p *Proposal) bool {
+		isOnItem := func(c proposal.Change) bool { return slices.Contains(items, cmp.Or(c.Item, p.Item)) }
+		return p.State == Settled || !slices.ContainsFunc(p.Changes, isOnItem)
+	}), nil
+}

@@ -1,0 +1,52 @@
+package api
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
+)
+
+// ProposedCorrection is a correction between the business and one seller or buyer.
+type ProposedCorrection struct {
+	ID       string                    `json:"id" doc:"That of a received proposal changes when its seller changes it."`
+	Incoming bool                      `json:"incoming"`
+	State    string                    `json:"state" doc:"Open, declined or settled if it is incoming; otherwise sent, delivered or withdrawn."`
+	Values   []proposals.ProposedValue `json:"values"`
+	Partner  string                    `json:"partner,omitempty" doc:"Needs the scope prices."`
+	Text     string                    `json:"text,omitempty" doc:"Needs the scope prices."`
+}
+
+// ProposalList has the received proposals, and then the sent ones.
+type ProposalList struct {
+	Proposals []ProposedCorrection `json:"proposals"`
+}
+
+func listProposals(c *call, _ *struct{}) (ProposalList, error) {
+	all, err := c.shop.Proposals.List()
+	list := ProposalList{Proposals: []ProposedCorrection{}}
+	for _, p := range all {
+		list.Proposals = append(list.Proposals, ProposedCorrection{
+			ID: p.ID, Incoming: p.Incoming, State: string(p.State), Values: p.Values(),
+			Partner: private(c, p.Partner), Text: private(c, p.Text()),
+		})
+	}
+	return list, err
+}
+
+// ProposalDecision adopts or declines a seller's proposal, or withdraws the business's own.
+type ProposalDecision struct {
+	Envelope
+	Proposal string `json:"proposal" maxLength:"200" doc:"Its id."`
+	Decision string `json:"decision" enum:"adopt,decline,withdraw"`
+}
+
+func decideProposal(c *call, in ProposalDecision) (Result, error) {
+	return c.execute(func() (*planning.Batch, error) {
+		switch in.Decision {
+		case "adopt":
+			return c.shop.Proposals.PlanAdopt(c.ctx, in.Proposal)
+		case "decline":
+			return c.shop.Proposals.PlanDecline(c.ctx, in.Proposal)
+		}
+		return c.shop.Proposals.PlanWithdraw(c.ctx, in.Proposal)
+	})
+}
