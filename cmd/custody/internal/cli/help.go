@@ -71,7 +71,7 @@ var topics = []topic{
 	{newcomer | shops, "customers", "Sell to customers:", "sell pay take-in repair sales orders undo origins paper share-link"},
 	{newcomer | shops, "dealers", "Trade with other businesses:", "shipment receive decline send memo return withdraw purchases card contact"},
 	{newcomer | shops, "suppliers", "Learn origins from suppliers:", "bought gaps ask answer reply files"},
-	{newcomer | shops, "workshop", "Make, change and correct goods:", "transform label void correct fill-in reweigh attest border share release reenter item"},
+	{newcomer | shops, "workshop", "Make, change and correct goods:", "transform label void correct proposals fill-in reweigh attest border share release reenter item"},
 	{everybody, "account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{everybody, "problems", "When something goes wrong:", "status advisories trace incident dispute reclaim countersign"},
 	{everybody, "proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy"},

@@ -196,7 +196,8 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 	}
 	if len(drafts) == 0 && b.Action.Text == "" {
 		return nil, fault.New(registry.NothingToFix, "",
-			"the record of %s, or your proposal to its buyer, says that already; change what is wrong", s.core.ItemName(x.item))
+			"the record of %s, or your proposal to its buyer, says that already; change what is wrong, or withdraw the proposal",
+			s.core.ItemName(x.item))
 	}
 	if x.isSold {
 		if err := s.declareLate(ctx, b, x, f.Sold, drafts); err != nil {

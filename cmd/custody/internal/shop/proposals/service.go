@@ -27,7 +27,7 @@ import (
 
 // Codes of proposals. The first is an error, and the others are warnings.
 const (
-	UnknownProposal fault.Code = "unknown-proposal"
+	UnknownProposal fault.Code = "no-such-proposal"
 	Proposed        fault.Code = "proposed"             // a fix goes to a buyer, who decides
 	NotAdopted      fault.Code = "proposal-not-adopted" // some goods keep the old values
 )

@@ -63,6 +63,7 @@ type situation struct {
 	story      []string
 	needsPiece bool
 	invoice    string // of a sale whose declaration is read too
+	isProposed bool   // the partner proposes the fix, and the owner adopts it
 	shown      string // the item whose papers are read, if it is not the fixed one
 }
 
@@ -88,6 +89,7 @@ var situations = []situation{
 	{name: "sold to a non-member", invoice: "O-%", story: []string{
 		`send {%} --to "Example Gallery" --non-member --mode sale --price 900EUR --invoice O-% --yes`,
 	}},
+	soldToMember,
 }
 
 // TestEverySlip fixes each slip in each situation under rules version 5, and undoes the fix. Outside wide runs, it
@@ -138,7 +140,11 @@ func (c *cell) check(t *testing.T) {
 	c.link = decode[struct{ Link string }](c.json("share-link", c.shown(), c.siteFlag())).Link
 	before := c.readOutputs()
 
-	result := c.step(c.fixCommand() + " -o json")
+	fix := c.fixCommand()
+	if c.situation.isProposed {
+		fix = c.propose()
+	}
+	result := c.step(fix + " -o json")
 	after := c.readOutputs()
 	after["EPCIS"] = c.lastEPCISEvent()
 	if strings.Contains(after["API"], `rank: "warning"`) && !strings.Contains(result, string(registry.LastingWarning)) {
@@ -152,6 +158,9 @@ func (c *cell) check(t *testing.T) {
 	c.audit()
 
 	c.step("undo --fix {%} --yes")
+	if c.situation.isProposed {
+		c.withdraw(t)
+	}
 	for name, output := range c.readOutputs() {
 		if was, now := withoutScreening(before[name]), withoutScreening(output); was != now {
 			t.Errorf("after the undo, %s differs:\n%s", name, diff.Diff("before", []byte(was), "after", []byte(now)))
