@@ -1,3 +1,5 @@
+//go:build unix
+
 package main
 
 import (
@@ -5,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/api"
 )
 
 // confirmed submits a form, says yes to its question, and returns the result.
