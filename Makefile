@@ -25,7 +25,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-shop bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-shop bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-revisions chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-long test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -140,6 +140,9 @@ chaos-shops: ## search for faults on the dealer's side for DURATION; ARGS='-seed
 
 chaos-washing: ## search for ways to wash bad news out of goods, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./cmd/custody/internal/shoptest/washing -count 1 -timeout 0 -v -run '^TestNothingWashes$$' -search $(DURATION) $(ARGS)
+
+chaos-revisions: ## search for amendments that end bad news or widen a document, for DURATION; ARGS='-seed 5' starts at that seed
+	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestRevisionsWashNothing$$' -search $(DURATION) $(ARGS)
 
 chaos-privacy: ## search for reads that show a business too much, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./node/api -count 1 -timeout 0 -v -run '^TestNobodySeesMore$$' -search $(DURATION) $(ARGS)
