@@ -25,7 +25,7 @@ func revisedBand(w *pt.World) (band ledger.ItemID, shop *pt.Party, asSold []byte
 func testVersion5(t *testing.T, b *browsertest.Browser) {
 	w := pt.NewVersion5(t)
 	band, shop, asSold := revisedBand(w)
-	link := ledger.ShareLink{Item: band}
+	link := ledger.ShareLink{Item: band, Piece: "two-carat band"}
 	token := must(link.Sign(w.ID, shop.Key))
 	open := func(summary, entries []byte, alerts ...string) {
 		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
@@ -37,6 +37,7 @@ func testVersion5(t *testing.T, b *browsertest.Browser) {
 	restated, _ := w.Bundle(band)
 	open(summaryFile(w, band), restated)
 	b.Shows("1.00 ct", "Mined in Canada", "An owner amended the record in")
+	b.Hides("carat band")
 
 	// Without a summary, the page describes no goods whose record has changed.
 	open(nil, asSold, "amended")

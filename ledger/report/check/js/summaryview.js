@@ -59,7 +59,10 @@ function summaryView(whole, context, heading) {
   const pieces = context.link?.piece && ['piece', 'part'].includes(whole.goods.form ?? '') ? whole.goods.count : 1;
   const summary = pieces > 1 ? onePiece(whole, pieces) : whole;
   const { goods, parts } = summary, { link, history } = context, materials = materialsOf(summary);
-  const name = phrase(capital(nameOf(goods, link?.piece)), parts.some(part => part.nature_disputed) && '(nature disputed)');
+  // A link keeps the name that it was printed with, and that name may have the values from before a fix.
+  const isRestated = whole.concerns.some(concern => concern.code === 'amended' && concern.ground === 'owner');
+  const ownName = isRestated ? undefined : link?.piece;
+  const name = phrase(capital(nameOf(goods, ownName)), parts.some(part => part.nature_disputed) && '(nature disputed)');
   const numbered = stonesOf(goods).length > 1 ? { ...goods, bill: [] } : goods; // the name has only one of the stones
   const marks = [
     summary.portion && 'An offered part of a lot', ...numbersOf(numbered).slice(0, 3),

@@ -10,7 +10,7 @@ import (
 // offerMoveUp offers rules version 5 to a shop on its own, if its older rules limit the fix of an item.
 // Moving up is permanent, so --yes does not answer the question, and a script gets only a hint.
 func offerMoveUp(a *cli.App, action *cli.Action, item string) error {
-	if !a.IsSelfKept() || a.JSON() {
+	if !a.IsSelfKept() || a.Output == "json" {
 		return nil
 	}
 	s, err := a.SyncedShop()

@@ -28,7 +28,7 @@ func (item *Item) NamedGems() string {
 	if names == nil {
 		return ""
 	}
-	_, given := names.Summary(item.outline())
+	_, given := names.Summary(item.outline(item.correctedParts()))
 	return strings.Join(given, " and ")
 }
 

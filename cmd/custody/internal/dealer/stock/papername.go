@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -19,7 +20,15 @@ func (item *Item) PaperName() string {
 	if item.Name == "" {
 		return ""
 	}
-	return format.PaperName(item.Name, item.WithGoods().outline())
+	item = item.WithGoods()
+	return format.PaperName(item.Name, item.outline(item.correctedParts()))
+}
+
+// NameSurvives reports whether papers would give as much of the shop's name if the item had other goods.
+func (item *Item) NameSurvives(goods *custodyv1.ItemRegister) bool {
+	fixed := *item.correctedParts()
+	fixed.Goods = goods
+	return len(format.PaperName(item.Name, item.outline(&fixed))) >= len(item.PaperName())
 }
 
 // InvoiceName returns PaperName for a line of an invoice, followed by the figures that the book corrects.
@@ -33,8 +42,7 @@ func (item *Item) InvoiceName() string {
 
 // outline returns the materials, numbers and stated countries of the goods in the form of a summary. That is enough to
 // judge a name, and much cheaper than Describe.
-func (item *Item) outline() *summary.Summary {
-	whole := item.correctedParts()
+func (item *Item) outline(whole *records.Record) *summary.Summary {
 	outline := &summary.Summary{Matter: telling.MatterOf(whole.Goods)}
 	outline.Matter.Incomplete = whole.Goods.GetBillIncomplete()
 

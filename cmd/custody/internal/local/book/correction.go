@@ -1,6 +1,7 @@
 package book
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -56,3 +57,15 @@ func (b *Book) Corrections() (map[ledger.ItemID][]Correction, error) {
 // CorrectionsRecorded is a note by item: the size of the ledger just before a fix put the book's corrections into the
 // item's record. Earlier corrections no longer apply to that item.
 const CorrectionsRecorded Kind = "corrections recorded"
+
+// IsOnRecord reports whether an edit kept a correction that a later fix has put on the ledger.
+func (b *Book) IsOnRecord(e Edit) (bool, error) {
+	var kept Correction
+	if e.Slot.Kind != corrected || json.Unmarshal([]byte(e.Now), &kept) != nil {
+		return false, nil
+	}
+	item, _, _ := strings.Cut(e.Slot.Subject, " ")
+	var sizeAtFix uint64
+	found, err := b.DecodeNote(CorrectionsRecorded, item, &sizeAtFix)
+	return found && kept.Size <= sizeAtFix && kept.Now != kept.Was, err
+}

@@ -77,16 +77,19 @@ func describeFixes(fixed []*record) (question, done string) {
 	var changes []string
 	labels := map[string][]string{}
 	pieces := map[string]int{}
+	hasLoose := map[string]bool{}
 	for _, r := range fixed {
 		changes = words.AppendOnce(changes, r.change)
 		labels[r.change] = append(labels[r.change], r.Goods.Label)
 		if r.goods.Form == custodyv1.Form_FORM_PIECE {
 			pieces[r.change] += int(max(r.goods.Count, 1))
+		} else {
+			hasLoose[r.change] = true
 		}
 	}
 	for _, change := range changes {
 		what := words.Some(labels[change], labelsMax, "and")
-		if len(labels[change]) > 1 && pieces[change] > 0 {
+		if len(labels[change]) > 1 && !hasLoose[change] {
 			what += " (" + telling.Count(pieces[change], "piece") + ")"
 		}
 		question = words.Join(" ", question, "Fix "+what+": "+change+"?")

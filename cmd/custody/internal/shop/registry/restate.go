@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -29,6 +30,9 @@ import (
 )
 
 // This file has fixes under rules version 5, where an owner restates its goods whatever they have been through.
+
+// NameOutdated warns that the shop's own name for goods contradicts their fixed record.
+const NameOutdated fault.Code = "name-outdated"
 
 // piecesAround asks for the pieces that an item is set in, the innermost first. It stops at a piece that the node does
 // not show, which is then not the business's.
@@ -234,6 +238,9 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 	x.warnOfLapsing(provenance.PreviewRevision(x.public, x.signed, dropped))
 	x.warnOfRestatement(lot)
 	x.warnIfPublished()
+	if !x.Goods.NameSurvives(x.wanted) {
+		x.warn(NameOutdated, fmt.Sprintf("its name %q no longer fits, so papers leave it out; change the name", x.Goods.Name))
+	}
 	if view.Amendable { // only then does the fix reach the rest of the lot
 		return s.whoIsTold(ctx, x)
 	}

@@ -90,7 +90,7 @@ func (s *Service) Post(ctx context.Context) {
 	}
 	s.posting.Lock()
 	defer s.posting.Unlock()
-	_ = s.queueRevisions() // the next call tries again
+	_ = s.queueRevisions(ctx) // the next call tries again
 	queued, _ := s.book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))

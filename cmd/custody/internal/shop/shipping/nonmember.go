@@ -162,6 +162,7 @@ func outgoingLine(o book.Outgoing, goods *stock.Item) *ShipmentLine {
 	if !l.Shown.Has(summary.TreatmentFound) {
 		l.Treatments = o.Treatments
 	}
+	l.noteAmendment(goods)
 	switch forGood := wire.IsSale(retail.Reasons[o.Purpose]); {
 	case o.End == book.NeverLeft:
 		l.State = LineWithdrawn

@@ -2,6 +2,7 @@ package shipping
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,7 +47,7 @@ func (s *Service) revisionOf(shipment string) (revision, error) {
 
 // queueRevisions compares the book's figures with what the holders and offerees of the goods were told.
 // So it does not matter whether a fix, an undo, a merge or a supplier's own revision has changed them.
-func (s *Service) queueRevisions() error {
+func (s *Service) queueRevisions(ctx context.Context) error {
 	kept, keptErr := s.book.Corrections()
 	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
 	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
@@ -64,13 +65,13 @@ func (s *Service) queueRevisions() error {
 	}
 	for _, id := range shipments {
 		// A failure with one shipment does not hold up the others.
-		queueErr := s.queueRevision(id)
+		queueErr := s.queueRevision(ctx, id)
 		err = cmp.Or(err, queueErr)
 	}
 	return err
 }
 
-func (s *Service) queueRevision(id string) error {
+func (s *Service) queueRevision(ctx context.Context, id string) error {
 	offers, err := s.book.OffersOf(id)
 	mayBeOut := func(o *book.Offer) bool {
 		return !s.core.IsMe(o.To) && o.Mode != custodyv1.Mode_MODE_RETURN && s.needsManifest(o) && (o.Outcome == "" || lends(o.Mode))
@@ -108,6 +109,14 @@ func (s *Service) queueRevision(id string) error {
 		}
 		if line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			continue // goods that were used up have no figures, but what was made of them does
+		}
+		if line.Figures == nil { // a fix may just have put them on the record, and the copy must have that fix
+			if err := s.core.SyncLedger(ctx); err != nil {
+				return err
+			}
+			if line, err = s.core.Stock.Item(l.now()); err != nil {
+				return err
+			}
 		}
 		r.Lines[l.Offer.String()] = s.goodsOf(line)
 		notes = append(notes, restatedGoods(l.offer, line))
@@ -182,7 +191,7 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 		}
 		for _, l := range append(sh.In(revisable...), sh.In(LineAccepted)...) {
 			if goods, isRevised := r.Lines[l.Offer.String()]; isRevised {
-				n := news{sh.PartnerName, "the recorded karat and weight are right after all"}
+				n := news{sh.PartnerName, "the record is right as it stands today"}
 				if goods.Figures != nil {
 					n.text = telling.Correction(unrecorded.FigureConcern(goods.Figures))
 				}

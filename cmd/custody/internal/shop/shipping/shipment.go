@@ -115,6 +115,8 @@ type ShipmentLine struct {
 	Price       money.Price   `json:"price,omitzero"` // of the whole line
 	State       LineState     `json:"state"`
 	Short       bool          `json:"short,omitempty"` // less arrived than was sent
+	// Amended describes the goods by today's record, if an owner has restated them and Goods says something else.
+	Amended string `json:"amended,omitempty"`
 	// Credited describes the accepted returns for credit. Returned means that they cover the whole line.
 	Credited string `json:"credited,omitempty"`
 	Returned bool   `json:"returned,omitempty"`
@@ -407,11 +409,12 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	if received := rows[l.Received]; received != nil && (r.core.IsMe(o.To) || received.Stock != "") {
 		row = received
 	}
+	var line *stock.Item
 	if row != nil {
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		line := r.items.Item(row)
+		line = r.items.Item(row)
 		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
@@ -426,6 +429,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 			l.Treatments = sent.Treatments
 		}
 	}
+	l.noteAmendment(line)
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
 	}

@@ -231,6 +231,13 @@ func (r *planner) restoreValues(l *Line, changed bool) error {
 			restored(l.step))
 	}
 	for _, e := range l.step.Edits {
+		isOnRecord, err := r.book.IsOnRecord(e)
+		if err != nil {
+			return err
+		}
+		if isOnRecord {
+			return fault.New(UsedSince, "", "a later fix has settled this correction; undo that fix first, or fix the value again")
+		}
 		if e.Slot == book.StockSlot(l.Item) {
 			if err := r.core.CheckLabel(l.Item, business.Label{Stock: e.Was}); err != nil {
 				return err

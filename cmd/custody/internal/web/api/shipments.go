@@ -43,6 +43,7 @@ type ShipmentLine struct {
 	SenderStock string        `json:"sender_stock,omitempty"`
 	Description string        `json:"description"`
 	Report      string        `json:"report,omitempty"`
+	Amended     string        `json:"amended,omitempty" doc:"What the record says now, if it was fixed and differs from the description."`
 	State       string        `json:"state" doc:"Such as open, accepted, declined, sent, held or returned."`
 	Treatments  string        `json:"treatments,omitempty"`
 	Route       summary.Route `json:"route"`
@@ -63,7 +64,8 @@ func (c *call) newShipment(sh *shipping.Shipment) Shipment {
 	s.Lines = mapped(sh.Lines, func(l *shipping.ShipmentLine) ShipmentLine {
 		line := ShipmentLine{
 			Item: l.Item.String(), Label: l.Label, SenderStock: l.SenderStock, Description: cmp.Or(l.NamedGoods, l.Goods), Report: l.Report,
-			State: string(l.State), Treatments: l.Treatments, Route: l.Route, Concerns: c.concernsOf(l.Item.String(), l.Concerns),
+			Amended: l.Amended,
+			State:   string(l.State), Treatments: l.Treatments, Route: l.Route, Concerns: c.concernsOf(l.Item.String(), l.Concerns),
 			Origins: l.Origin, Screening: l.Screening, Price: private(c, l.Price.String()),
 		}
 		if l.Received != (ledger.ItemID{}) {
