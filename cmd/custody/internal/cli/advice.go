@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -60,5 +61,6 @@ var accountAdvice = advice{
 		account.BookVariable + " names another place for it.",
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",
+	business.MoveUpFirst:    "'custody gov activate' moves them up, after you confirm.",
 	account.OldRules:        "Ask your association. It votes for version 2 with 'custody gov activate', and for a later one with 'custody gov rules'.",
 }

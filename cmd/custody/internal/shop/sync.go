@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const (
@@ -17,6 +18,10 @@ const (
 // SyncCopy brings the book up to date, and then sends what has waited for a node. It does not refresh summaries;
 // Sync does both.
 func (s *Service) SyncCopy(ctx context.Context) error {
+	// A shop on its own stores no proof that it has moved up to newer rules, so each run learns that from its node.
+	if s.IsSelfKept() && s.Client.Members().RulesVersion() < ledger.RulesVersionNewest {
+		_, _ = s.Client.RecentMembers(ctx) // the next step reports a node that does not answer
+	}
 	// 1. Send unconfirmed requests again, and copy what the ledger says of the business's goods.
 	if err := s.core.SyncLedger(ctx); err != nil {
 		return err

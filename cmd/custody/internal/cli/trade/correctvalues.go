@@ -57,6 +57,9 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 		}
 		f.Values[name] = value
 	}
+	if err := offerMoveUp(a, action, item); err != nil {
+		return err
+	}
 	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
 		b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
 		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" {

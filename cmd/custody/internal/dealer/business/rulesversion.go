@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protorange"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -16,6 +17,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// MoveUpFirst is account.OldRules for a shop on its own, which needs no vote.
+const MoveUpFirst fault.Code = "move-up-first"
 
 var serialOfVersion1 = lazyregexp.New(`^[A-Z0-9]*$`)
 
@@ -54,6 +58,9 @@ func (s *Business) NeedRules(ctx context.Context, version uint32, what string) e
 	inForce, err := s.rulesInForce(ctx, version)
 	if err != nil {
 		return err
+	}
+	if inForce < version && s.IsSelfKept() {
+		return fault.New(MoveUpFirst, "", "%s needs rules version %d, and your records follow version %d", what, version, inForce)
 	}
 	return account.RequireRules(inForce, version, what)
 }

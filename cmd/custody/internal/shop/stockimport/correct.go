@@ -169,7 +169,7 @@ func (s *Service) signCorrection(ctx context.Context, c *Change, one correction)
 		steps[0].Before = one.before
 	}
 	for _, result := range done.Results {
-				if result.Item == item {
+		if result.Item == item {
 			steps[0].Event = result.Receipt.Event
 		} else {
 			steps = append(steps, book.Step{Verb: book.Corrected, Item: result.Item, Event: result.Receipt.Event})

@@ -84,13 +84,20 @@ func fitFix(v *visit, f *filled) error {
 	f.URLEncoded = true
 	offered := onlyFields(fixFields(f.Line), fixable.Has)
 	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
+	var moveUp []site.Field
+	if fixable.Limit != "" && !fixable.Revises {
+		if moveUp, err = v.moveUpFields(); err != nil {
+			return err
+		}
+		f.Fields = append(moveUp, f.Fields...)
+	}
 	work, err := v.Dealer.Undo.LastWork(f.Line.ID)
 	switch {
 	case err != nil:
 		return err
 	case work != nil && v.Dealer.Undo.Has(work.ID):
 		f.Fields = slices.Insert(f.Fields, 0, site.Field{Name: "undo-work", Label: "Undo: " + work.Text, Choices: []string{"false", "true"}, Wide: true})
-	case len(offered) == 0 && v.R.Method == http.MethodGet:
+	case len(offered) == 0 && moveUp == nil && v.R.Method == http.MethodGet:
 		return fault.New(registry.NotFixable, "", "%s", fixable.Limit)
 	}
 	if len(lot.Unsold) > 0 && len(offered) > 0 {
@@ -226,6 +233,9 @@ func fixMistake(t *task) error {
 			fix.Values[field.Name] = value
 		}
 	}
+	if t.Values["move-up"] == "true" {
+		return moveUp(t, fix.Values)
+	}
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
@@ -256,7 +266,7 @@ func recordKept(t *task) error {
 // leftToDo has the codes of the warnings that the result of a fix repeats, because the person has to act on them.
 var leftToDo = []fault.Code{
 	registry.TellBuyer, registry.LotNotFixed, registry.NewID, registry.OriginUnsure, registry.OriginWaits, registry.CorrectionWaits,
-	proposals.NotAdopted,
+	registry.NameOutdated, proposals.NotAdopted,
 }
 
 // fix has the person confirm a batch of corrections, and records it.
