@@ -17,7 +17,7 @@ var ErrNoSubject = errors.New("provenance: no such goods at that entry")
 
 // AsOf returns an item with the matter, parts and owners that it had after an entry, and with all that is known of
 // that matter today. With portion, the entry is an offer of a part of the item, and the result is that part.
-// What is known today includes the later revisions by the same owner or seller, until the goods are worked on.
+// Later revisions are left out, except that a sale to a non-member has those of its seller until the goods are worked on.
 // The result is a view: Graph.Item still returns the item as it is today.
 func (g *Graph) AsOf(id ledger.ItemID, index uint64, portion bool) (*Item, error) {
 	item := g.items[id]
@@ -53,8 +53,9 @@ func (i *Item) addChildren(index, horizon uint64) {
 // entry itself if no revision does.
 func (i *Item) revisionHorizon(index uint64) uint64 {
 	horizon := index
-	for _, e := range i.EventsFrom(index + 1) {
-		if isRevision(e) && i.mayRevise(e.Party, index) {
+	for n, e := range i.EventsFrom(index + 1) {
+		undoesShown := n == 0 && e.IsUndo() // the view has the restatement already
+		if undoesShown || isRevision(e) && i.soldOutsideBy(e.Party, index) {
 			horizon = e.Index
 			continue
 		}
@@ -66,15 +67,23 @@ func (i *Item) revisionHorizon(index uint64) uint64 {
 	return horizon
 }
 
-// mayRevise reports whether a party was the item's managing owner after an entry, or had sold it to an outside owner.
-func (i *Item) mayRevise(party ledger.PartyID, index uint64) bool {
-	for _, span := range slices.Backward(i.graph.Holders(i)) {
-		if span.From.Index <= index {
-			owner := span.Title[0].Owner
-			return owner.Is(party) || owner.Outside != nil && owner.Outside.ReleasedBy == party
-		}
+// soldOutsideBy reports whether an entry is the sale of the item to a non-member by a party that was its only owner.
+//
+// No other entry may show later revisions. Whoever still answers for goods gets a view of their last entry, so a view
+// of an earlier entry is read by a business that has no part in them anymore, such as the seller at an acceptance.
+func (i *Item) soldOutsideBy(party ledger.PartyID, index uint64) bool {
+	spans := i.graph.Holders(i)
+	at := slices.IndexFunc(spans, func(s Span) bool { return s.From.Index == index })
+	if at < 1 {
+		return false
 	}
-	return false
+	sellers, buyer := spans[at-1].Title, spans[at].Title[0].Owner.Outside
+	return buyer != nil && buyer.ReleasedBy == party && len(sellers) == 1 && sellers[0].Owner.Is(party)
+}
+
+// EndsWithSaleBy reports whether the item is a view of its sale to a non-member by a party that was its only owner.
+func (i *Item) EndsWithSaleBy(party ledger.PartyID) bool {
+	return i.end != 0 && i.soldOutsideBy(party, i.end-1)
 }
 
 func isRevision(e *Event) bool { return e.amendment.IsRevision() || e.IsUndo() }

@@ -67,6 +67,29 @@ func (a *Amendment) HadOtherOwner() bool { return a.IsRevision() && a.revised.ha
 // the lot's registrant made it on goods that never had another owner.
 func (a *Amendment) SpeaksOfLot() bool { return a.Event.Named[0].Lot != nil && !a.HadOtherOwner() }
 
+// StaysWithinOwnLoss reports whether a recorded revision directly follows its party's loss of metal from a line, under
+// the same owners, and makes neither a line nor the piece heavier than before that loss.
+func (a *Amendment) StaysWithinOwnLoss() bool {
+	item := a.Event.Named[0]
+	work := item.versionAt(a.Event.Index - 1).event
+	body, _ := work.Body.(*custodyv1.Transform)
+	if !a.IsRevision() || body.GetLineLoss() == nil || work.Party != a.Event.Party {
+		return false
+	}
+	spans := item.graph.Holders(item)
+	isSameOwner := func(x, y rules.Share) bool { return x.Owner.Equal(y.Owner) }
+	for n := 1; n < len(spans); n++ {
+		isBetween := work.Index < spans[n].From.Index && spans[n].From.Index < a.Event.Index
+		if isBetween && !slices.EqualFunc(spans[n-1].Title, spans[n].Title, isSameOwner) {
+			return false
+		}
+	}
+	was, now := item.versionAt(work.Index-1).matter, a.After.Matter
+	hasSameLines := len(a.revised.oldLines) == len(was.Bill) && now.Count == was.Count
+	isNoHeavier := func(line, old rules.Line) bool { return line.Mass <= old.Mass }
+	return hasSameLines && now.Mass <= was.Mass && slices.EqualFunc(now.Bill, was.Bill, isNoHeavier)
+}
+
 // KeepsOriginOf reports whether a part keeps its origin documents. oldLine numbers the bill before the amendment,
 // from 1. The value 0 stands for loose goods, or for all of a piece.
 func (a *Amendment) KeepsOriginOf(oldLine int) bool {

@@ -26,7 +26,9 @@ func (a *assessment) addTodaysNews(part int, then *provenance.Item) {
 // addLaterNews adds what became known of each stage of a part after the matter left it.
 func (a *assessment) addLaterNews(part int, r record) {
 	for _, s := range r.stages {
+		isRevised := false
 		for _, e := range s.EventsFrom(s.left) {
+			isRevised = isRevised || e.Amendment().IsRevision()
 			if changes := r.laterRevision(e.Amendment()); len(changes) > 0 {
 				a.add(part, Concern{Code: LotAmended, Changes: changes}, e)
 			}
@@ -36,6 +38,9 @@ func (a *assessment) addLaterNews(part int, r record) {
 			c, ok := r.despiteRevisions(func(r record) (Concern, bool) { return r.laterNews(e) })
 			if !ok {
 				continue
+			}
+			if _, corrects := e.Body.(*custodyv1.Correct); corrects && isRevised {
+				c.Changes = r.onOwnRecord(c.Changes)
 			}
 			bySeller := len(s.spans) > 0 && s.spans[len(s.spans)-1].Title[0].Owner.Is(e.Party)
 			if s.ID != r.Item.ID && (c.Code != LotAmended || !bySeller) {

@@ -102,12 +102,15 @@ func (a *assessment) addUpgrades(part int, amendment *provenance.Amendment, upgr
 	c := Concern{Code: Upgraded, Ground: a.cache.exposures.get(event, exposure), Detail: monthOfRevision(amendment), Changes: upgrades}
 	// The registrant's correction of grades raises no warning, so the same revision raises none.
 	onlyCorrects := isAmendable(event) && !amendment.HadOtherOwner() && amendment.LeavesUnchanged(0)
+	raisesOnlyWeight := !slices.ContainsFunc(upgrades, func(c Change) bool { return c.Field != FieldWeight })
+	takesBackSizing := raisesOnlyWeight && amendment.StaysWithinOwnLoss()
 	switch {
 	case c.Ground == "":
 		return
-	case onlyCorrects, c.Ground == AfterDocument && a.cache.onlyRestamps(event, upgrades):
+	case onlyCorrects, takesBackSizing, c.Ground == AfterDocument && a.cache.onlyRestamps(event, upgrades):
 		c.Rank = Note
-	case c.Ground == afterWork:
+	}
+	if c.Ground == afterWork {
 		c.Ground = ""
 	}
 	a.add(part, c, event)

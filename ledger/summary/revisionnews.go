@@ -62,10 +62,20 @@ func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, 
 			for _, c := range made {
 				adopted[trait{c.Field, c.Now}] = true
 			}
-			stale = stale.filter(func(c Change) bool { return !adopted[trait{c.Field, c.Now}] })
+			stale = stale.filter(func(c Change) bool { return !adopted[trait{c.Field, c.Now}] && !goesBelow(revision, c) })
 		}
 	}
 	return stale
+}
+
+// goesBelow reports whether a change lowers the fineness of a metal, and a revision leaves all of that metal lower still.
+func goesBelow(revision *provenance.Amendment, c Change) bool {
+	if c.Field != FieldFineness || c.Upgrade {
+		return false
+	}
+	parts := slices.DeleteFunc(partTraits(revision.After), func(t traits) bool { return !t.has(FieldMaterial, c.Of) })
+	mayBeAsFine := func(t traits) bool { return t.has(FieldFineness, "") || number(t.get(FieldFineness)) >= number(c.Now) }
+	return len(parts) > 0 && !slices.ContainsFunc(parts, mayBeAsFine)
 }
 
 // staleBefore returns the changes of a lot's amendment that were stale for any part just before a revision.
@@ -79,13 +89,16 @@ func staleBefore(revision, amendment *provenance.Amendment, lot *provenance.Lot,
 	return changes.filter(func(c Change) bool { return isStale[c] })
 }
 
-// laterRevision returns what a revision of the part's own item says against a view that does not show the revision.
+// laterRevision returns what a seller's revision says against the view of its sale, which hides the revision after a repair.
 // Like a later correction or downgrade, it tells only of the nature, treatments and countries, and of lower fineness.
 func (r record) laterRevision(revision *provenance.Amendment) Changes {
 	if !revision.IsRevision() || revision.IsUndone() || revision.SpeaksOfLot() {
 		return nil
 	}
-	if revision.Event.Named[0].ID != r.Item.ID || r.Item.IsPortion() || slices.Contains(r.Item.Amendments, revision) {
+	if revision.Event.Named[0].ID != r.Item.ID || slices.Contains(r.Item.Amendments, revision) {
+		return nil
+	}
+	if !r.Item.EndsWithSaleBy(revision.Event.Party) {
 		return nil
 	}
 	present := r.traits()
@@ -94,6 +107,24 @@ func (r record) laterRevision(revision *provenance.Amendment) Changes {
 		wasStated := c.Was != "" || c.Field == FieldTreatments
 		return isNews && wasStated && !c.Upgrade && present.has(FieldMaterial, c.Of) && present.has(c.Field, c.Was)
 	})
+}
+
+// onOwnRecord returns the changes of a later correction without the values that it built on, which may be those of a
+// later owner's revision. The added countries go with the part's own, and the old places are left out.
+func (r record) onOwnRecord(changes Changes) (list Changes) {
+	own := r.traits()
+	for _, c := range changes {
+		was := own.get(c.Field)
+		if c.Field == FieldCountries && c.Now != "" {
+			added := without(strings.Fields(c.Now), strings.Fields(c.Was)...)
+			c.Now = strings.Join(union(strings.Fields(was), added...), " ")
+		}
+		c.Was = was
+		if c.Now != was {
+			list = append(list, c)
+		}
+	}
+	return list
 }
 
 // matter returns the item's matter of today, or that before its first revision after the part's matter left it.

@@ -18,7 +18,7 @@ const Seller = "the seller"
 const FirstRecorder = "the business that first recorded it"
 
 // SellerNote explains Seller to a customer, who would take it for the shop.
-const SellerNote = "“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier."
+const SellerNote = "“The seller” is the business that made the statement or filed the document. It may be an earlier supplier."
 
 // SellerNoteFor returns SellerNote if one of the texts mentions Seller, and otherwise "".
 func SellerNoteFor(texts ...string) string {

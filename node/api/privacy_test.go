@@ -67,7 +67,7 @@ func TestNobodySeesMore(t *testing.T) {
 	if total.seeds < 20 {
 		return
 	}
-	for _, kind := range []string{"Offer memo", "Offer return", "Transform assemble", "Transform rework", "Repair", "Reenter", "Attest", "Amend"} {
+	for _, kind := range []string{"Offer memo", "Offer return", "Transform assemble", "Transform rework", "Repair", "Reenter", "Attest", "Amend undo"} {
 		if total.kinds[kind] == 0 {
 			t.Errorf("the search is blind: %q never succeeded", kind)
 		}
@@ -122,6 +122,7 @@ func newPrivacyStory(t *testing.T, seed uint64, methods []readMethod, tally *pri
 		login := s.LoginWith(s.Ledger, actor.ID, actor.Key, time.Now().Add(time.Hour))
 		s.readers = append(s.readers, &privacyReader{
 			entitlement: newEntitlement(actor.ID), story: s, actor: actor, conn: connectAs(t, server, login), links: map[ledger.ItemID]string{},
+			summaries: map[summaryKey]readSummary{},
 		})
 	}
 	return s
@@ -132,17 +133,24 @@ func (s *privacyStory) play(steps int) {
 	for attempts := 0; len(s.events) < steps && attempts < 100*steps; attempts++ {
 		submission, err := s.trade.next()
 		s.check(err)
-		if len(submission) != 1 || s.trade.ledger.Append(submission, s.Backend.Time()) != nil {
-			continue
-		}
-		s.record(submission)
-		for _, reader := range s.readers {
-			reader.readAll()
-		}
+		s.try(submission)
 	}
+	s.reviseTradedItem()
 	if *oneSeed != 0 {
 		s.t.Log(s.steps())
 	}
+}
+
+// try records a step and has everybody read. It reports false if the rules refuse the step.
+func (s *privacyStory) try(submission ledger.Submission) bool {
+	if len(submission) != 1 || s.trade.ledger.Append(submission, s.Backend.Time()) != nil {
+		return false
+	}
+	s.record(submission)
+	for _, reader := range s.readers {
+		reader.readAll()
+	}
+	return true
 }
 
 // record gives the node an event that the rules have accepted, and updates the model.

@@ -27,6 +27,8 @@ type privacyReader struct {
 	actor *play.Actor
 	conn  *grpc.ClientConn
 	links map[ledger.ItemID]string
+
+	summaries map[summaryKey]readSummary
 }
 
 // readReply is everything that a node sent in one call.
@@ -203,7 +205,7 @@ func (r *privacyReader) judgeStates(message proto.Message) error {
 			if err != nil {
 				return err
 			}
-			problems = append(problems, r.judgeState(summary.Item, summary.CutOff))
+			problems = append(problems, r.judgeState(summary.Item, summary.CutOff), r.judgeRevised(summary))
 		}
 	}
 	for _, view := range views {

@@ -52,7 +52,11 @@ func (r *randomTrade) next() (ledger.Submission, error) {
 		item := r.ledger.Order[r.random.IntN(len(r.ledger.Order))]
 		return r.cast.DraftOn(r.ledger, r.random.Uint64(), item, "undo a restatement", "restate"), nil
 	}
-	step := r.choose()
+	return r.sign(r.choose())
+}
+
+// sign returns nil for an empty step, and for one by a party outside the cast.
+func (r *randomTrade) sign(step tradeStep) (ledger.Submission, error) {
 	at := slices.IndexFunc(r.cast.Parties, func(a *play.Actor) bool { return a.ID == step.by })
 	if step.body == nil || at < 0 {
 		return nil, nil
@@ -274,6 +278,10 @@ func kindOfStep(event *ledger.Event) string {
 		return kind + " " + vocabulary.Word(body.Mode)
 	case *custodyv1.Transform:
 		return kind + " " + vocabulary.Word(body.Process)
+	case *custodyv1.Amend:
+		if body.Revision != nil {
+			return kind + " " + vocabulary.Word(body.Revision.Kind)
+		}
 	}
 	return kind
 }

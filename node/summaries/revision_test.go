@@ -217,8 +217,8 @@ var revisionCases = []struct {
 	{"a printed link shows the seller's revision", func(w *lateWorld) {
 		stone := w.bought(minedStone(pt.Carat, "BW"))
 		ring := w.set(w.buyer, stone, pt.GoldLine(4*pt.Gram))
-		printed := w.now(ring)
 		w.Do(w.buyer, w.Sale(ring, "US"))
+		printed := w.now(ring)
 		w.revise(w.buyer, ring, pt.Piece(goldLine(4*pt.Gram, 5850)))
 		w.revise(w.buyer, stone, grownStone(90*point))
 		link, today := w.latest(printed), w.today(ring)
@@ -229,13 +229,64 @@ var revisionCases = []struct {
 		w.equal("month", today.Concerns[1].RevisedMonth(), summary.MonthOf(w.Now))
 		w.equal("day", today.Concerns[1].At, 0)
 	}},
-	{"a link of an earlier owner only warns", func(w *lateWorld) {
+	{"earlier owners and holders learn nothing", func(w *lateWorld) {
 		stone := w.stone(w.seller, "BW", "")
-		printed := w.now(stone)
-		w.Pass(stone, w.seller, w.buyer, sale)
-		w.revise(w.buyer, stone, grownStone(pt.Carat))
-		w.want(w.latest(printed), "warning lot-amended")
-		w.equal("weight", w.latest(printed).Matter.Mass, 2*pt.Carat)
+		ring := w.set(w.seller, stone, pt.GoldLine(5*pt.Gram))
+		subjects := []signed.Subject{w.now(ring)}
+		w.Pass(ring, w.seller, w.buyer, sale)
+		subjects = append(subjects, w.now(ring), signed.Subject{Item: stone, CutOff: w.now(ring).CutOff})
+		w.Pass(ring, w.buyer, w.rival, custodyv1.Mode_MODE_MEMO)
+		w.Pass(ring, w.rival, w.buyer, custodyv1.Mode_MODE_RETURN)
+		subjects = append(subjects, w.now(ring))
+		views := func() (list []*summary.Summary) {
+			for _, subject := range subjects {
+				list = append(list, w.latest(subject))
+			}
+			return list
+		}
+		before := views()
+		w.revise(w.buyer, ring, pt.Piece(goldLine(5*pt.Gram, 5850)))
+		w.revise(w.buyer, stone, minedStone(pt.Carat, "CA"))
+		w.equal("after restatements", views(), before)
+		w.Do(w.buyer, w.Undo(stone))
+		w.equal("after an undo", views(), before)
+	}},
+	{"later news does not quote a later owner's record", func(w *lateWorld) {
+		stone := w.bought(minedStone(pt.Carat, "BW"))
+		w.Pass(stone, w.buyer, w.seller, sale)
+		returned := w.now(stone)
+		w.revise(w.seller, stone, minedStone(pt.Carat, "LS"))
+		w.correct(w.seller, stone, &custodyv1.Correct{Origin: []*custodyv1.OriginCorrection{{Component: 1, Countries: []string{"CA", "LS"}}}})
+		want := summary.Changes{{Of: "diamond", Field: summary.FieldCountries, Was: "BW", Now: "BW CA"}}
+		w.equal("changes", w.latest(returned).Concerns[0].Changes, want)
+	}},
+	{"a sizing that is taken back costs a note", func(w *lateWorld) {
+		sized := func() ledger.ItemID {
+			ring := w.Make(w.seller, pt.Piece(goldLine(8*pt.Gram, 5850)))[0]
+			sizing := w.Change(custodyv1.Process_PROCESS_REWORK, []ledger.ItemID{ring})
+			sizing.LineLoss = &custodyv1.LineLoss{BillLine: 1, Micrograms: 300_000}
+			w.Do(w.seller, sizing)
+			return ring
+		}
+		restate := func(ring ledger.ItemID, micrograms uint64, fineness uint32) *summary.Summary {
+			w.revise(w.seller, ring, pt.Piece(goldLine(micrograms, fineness)))
+			return w.today(ring)
+		}
+		w.want(restate(sized(), 8*pt.Gram, 5850), "note upgraded", "note amended")
+		w.want(restate(sized(), 9*pt.Gram, 5850), "warning upgraded", "note amended")
+		w.want(restate(sized(), 8*pt.Gram, 7500), "warning upgraded", "note amended")
+		traded := sized()
+		w.Pass(traded, w.seller, w.buyer, sale)
+		w.Pass(traded, w.buyer, w.seller, sale)
+		w.want(restate(traded, 8*pt.Gram, 5850), "warning upgraded", "note amended")
+	}},
+	{"a karat below the lot's corrected one ends the warning", func(w *lateWorld) {
+		sold, kept := w.rings(goldLine(8*pt.Gram, 7500))
+		w.revise(w.seller, kept, pt.Piece(goldLine(4*pt.Gram, 5850)))
+		w.revise(w.buyer, sold, pt.Piece(goldLine(4*pt.Gram, 6670)))
+		w.want(w.today(sold), "warning lot-amended", "note amended")
+		w.revise(w.buyer, sold, pt.Piece(goldLine(4*pt.Gram, 4170)))
+		w.want(w.today(sold), "note amended", "note amended")
 	}},
 	{"an undo restores all but screening", func(w *lateWorld) {
 		w.stone(w.rival, "CA", "7770002")

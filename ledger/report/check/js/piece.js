@@ -21,7 +21,7 @@ const warningText = warning => concernText(concernOf(warning));
 export const shopNote = shop => `The shop chose the name "${shop}" itself. Nobody has checked it.`;
 export const recoveriesText = ({ recoveries }) =>
   recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' ');
-export const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
+export const sellerNote = '“The seller” is the business that made the statement or filed the document. It may be an earlier supplier.';
 
 /** `record` has the verified `state` and its `file`; from a node also the `link` and what it knows `since`. */
 export function pieceView(item, record) {
