@@ -308,6 +308,15 @@ var revisionCases = []struct {
 		w.equal("place", after.Parts[1].Screening.ExportedFrom, summary.Place{Countries: []string{"AE"}})
 		w.wantVerdict(w.summarize(w.now(ring)), russianHalfCarat, screen.Flagged)
 	}},
+	{"an undo ends the tie that a mistyped number made", func(w *lateWorld) {
+		voided := w.stone(w.seller, "RU", "7770006")
+		w.Do(w.seller, &custodyv1.ItemVoid{Item: w.Ref(voided), Reason: 1})
+		stone := w.stone(w.seller, "BW", "")
+		w.revise(w.seller, stone, withReport(minedStone(2*pt.Carat, "BW"), "7770006"))
+		w.equal("countries with the number", screened(w.today(stone)).Countries, []string{"BW", "RU"})
+		w.Do(w.seller, w.Undo(stone))
+		w.equal("countries after the undo", screened(w.today(stone)).Countries, []string{"BW"})
+	}},
 	{"a lower weight keeps only the origin, and a higher one nothing", func(w *lateWorld) {
 		goods := minedStone(pt.Carat, "BW")
 		goods.Acquisition = custodyv1.Acquisition_ACQUISITION_PRODUCED

@@ -321,11 +321,15 @@ func screened(s *summary.Summary) (all provenance.Mentions) {
 }
 
 // asStated returns a summary without the earlier records and other origins that its parts are judged with.
-// A revision pools those between lines, and its undo separates them again.
+// A revision pools those between lines, and its undo separates them again. An undo also ends the tie to another record
+// that a mistyped report number made.
 func asStated(s *summary.Summary) *summary.Summary {
 	stated := withoutScreening(s)
 	for i, p := range s.Parts {
 		stated.Parts[i].Screening = p.Screening
+		for n := range p.Origins {
+			stated.Parts[i].Origins[n].Earlier = provenance.Mentions{}
+		}
 	}
 	return stated
 }
