@@ -219,7 +219,12 @@ func overlay(below, above typedgoods.Values) typedgoods.Values {
 func Replace(earlier, later []Change) []Change {
 	all := slices.Clone(later)
 	for _, old := range earlier {
-		if back := old.reversal(later); len(back.Now) > 0 && len(all) < 2*ChangesMax {
+		back := old.reversal(later)
+		// The seller may pass its own reversal on, and a line must not be added twice.
+		isPassedOn := !back.edits() && slices.ContainsFunc(later, func(c Change) bool {
+			return c.Reverts && c.Item == back.Item && c.Material == back.Material && c.Now["material"] == back.Now["material"]
+		})
+		if len(back.Now) > 0 && !isPassedOn && len(all) < 2*ChangesMax {
 			all = append(all, back)
 		}
 	}
@@ -232,7 +237,12 @@ func (c Change) reversal(later []Change) Change {
 	successor := typedgoods.Values{}
 	for _, other := range later {
 		if other.Item == c.Item && other.Line == c.Line {
-			maps.Copy(successor, other.Now)
+			for name, value := range other.Now {
+				// A reversal concerns only the records with its own old value.
+				if !other.Reverts || c.Reverts || other.Was[name] == c.Now[name] {
+					successor[name] = value
+				}
+			}
 		}
 	}
 	material, namesMaterial := successor["material"]

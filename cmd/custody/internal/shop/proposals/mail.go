@@ -216,9 +216,11 @@ func (s *Service) onward(p *unrecorded.Traced, splits book.Splits) (all []unreco
 		}
 		for _, r := range reachedIn[sale.Item] {
 			c := r.Lacking
-			// The business may have fixed the rest of a lot, or its own record of goods that left the ledger, after the sale.
-			if mayBeFixedSince := o.IsPart || !sale.WithMember(); mayBeFixedSince && sale.Entry < p.Size {
+			if sale.Entry < p.Size { // the book's copy may have got a fix since the sale, by the business or by the buyer
 				c = r.Change
+			}
+			if isRest := len(splits.From(r.Change.Item)) > 1; isRest && len(c.Now) > len(r.Lacking.Now) {
+				c = c.ForPart() // the buyer is not to learn the totals of the whole lot
 			}
 			if c = forBuyer(c, o); len(c.Now) > 0 {
 				o.Changes = append(o.Changes, c)

@@ -221,6 +221,24 @@ func TestTwoSellersDisagree(t *testing.T) {
 	})
 }
 
+func TestWithdrawalReachesALaterBuyer(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
+		ring := dealer.sell(shop, maker.sell(dealer, maker.ring()))
+		for _, value := range []string{"2.material=", "1.material=gold 14k"} {
+			maker.fix(ring, value)
+			dealer.Fresh()
+			shop.adopt()
+			shop.wantValue(ring, "2.material", "")
+		}
+		maker.withdraw()
+		dealer.Fresh()
+		shop.adopt()
+		shop.wantValue(ring, "1.material", "gold 750")
+		shop.wantValue(ring, "2.material", "diamond")
+		shop.wantValue(ring, "3.material", "")
+	})
+}
+
 func TestMixedGoodsAreFixedByHand(t *testing.T) {
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		bar := maker.sell(dealer, maker.goods("gold 18k 10g"))

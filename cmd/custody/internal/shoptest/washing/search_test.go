@@ -131,7 +131,8 @@ func allSteps() []step { return slices.Concat(operations, taints) }
 // deal leaves out a third of the operations and two thirds of the taints, so that the others meet more often.
 func (w *world) deal() (deck []step) {
 	for i, s := range allSteps() {
-		if odds := w.random.IntN(3); !isLeftOut(s.name) && (odds == 0 || odds == 1 && i < len(operations)) {
+		isFrequent := i < len(operations) || s.name == bannedProposal // which only some ledgers allow
+		if odds := w.random.IntN(3); !isLeftOut(s.name) && (odds == 0 || odds == 1 && isFrequent) {
 			deck = append(deck, slices.Repeat([]step{s}, s.weight)...)
 		}
 	}

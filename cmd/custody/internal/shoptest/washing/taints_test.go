@@ -26,7 +26,7 @@ var taints = []step{
 	{"banned-correction", 3, (*world).correctToBanned},
 	{"banned-by-buyer", 3, (*world).declareAsBuyer},
 	{"banned-by-owner-fix", 6, (*world).fixToBanned},
-	{bannedProposal, 12, (*world).proposeBanned},
+	{bannedProposal, 5, (*world).proposeBanned},
 	{"stop-in-past", 3, (*world).declareStop},
 	{"recall-lot", 3, (*world).recallLot},
 	{"recall-item", 3, (*world).recallItem},
