@@ -275,6 +275,7 @@ func (w *world) findOrigin() {
 
 func (w *world) findTreatment() {
 	g, _ := w.rest((*lot).isStones)
+	need(g.matter().Treatments == nil) // a treatment that a fix has disclosed is no finding
 	d := w.document(gradingReport, "treatment", g.kind)
 	d.Treatments = &custodyv1.Treatments{List: 2020, Codes: []string{"F"}}
 	w.find(g, d, "filled")
