@@ -6,7 +6,7 @@ export type Owner = { role?: string; country?: string };
 export type Chain = { gap?: number; earlier: { owners: Owner[]; unordered?: number }; pooled: Owner[]; owners: Owner[]; acquired: string[] };
 export type Change = { of?: string; field: string; was?: string; now?: string };
 export type Concern = {
-  code: string; rank: string; scope?: string; via?: string; part?: number; detail?: string; found: { countries: string[] };
+  code: string; rank: string; scope?: string; ground?: string; via?: string; part?: number; detail?: string; found: { countries: string[] };
   material?: string; changes?: Change[];
 };
 
