@@ -56,7 +56,11 @@ func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
 			}
 			earlier.parts = append(earlier.parts, p)
 		}
-		earlier.concerns = List(a.found...).Adverse().Filter(func(c Concern) bool { return c.isFinding() || c.Code.Rank() == Stop })
+		earlier.concerns = List(a.found...).Adverse().Filter(func(c Concern) bool {
+			// A revision that adopts a finding turns it into a downgrade, which must pass on in the finding's place.
+			replacesFinding := c.Code == Downgraded && slices.ContainsFunc(records, record.isRevised)
+			return c.isFinding() || replacesFinding || c.Code.Rank() == Stop
+		})
 		return earlier
 	})
 }
@@ -125,7 +129,7 @@ func (r *record) inheritConcerns(p predecessor, concerns Concerns, part int) {
 			names.firm = append(names.firm, provenance.Mentions{Countries: c.Found.Countries})
 		}
 		passes := true
-		if c.isFinding() {
+		if c.isFinding() || c.Code == Downgraded {
 			c, passes = r.despiteRevisions(func(r record) (Concern, bool) { return r.against(c) })
 		}
 		if passes && p.sortedAway {

@@ -214,6 +214,12 @@ var revisionCases = []struct {
 		w.Do(w.lab, pt.Screening(sold, "S1", 1))
 		w.want(w.today(early), "warning nature-found")
 	}},
+	{"a trade-in cannot drop what a revision has disclosed", func(w *lateWorld) {
+		sold := w.stone(w.seller, "BW", "")
+		w.Do(w.seller, w.Sale(sold, "US"))
+		w.revise(w.seller, sold, grownStone(2*pt.Carat))
+		w.want(w.today(w.stone(w.shop, "BW", "", sold)), "warning downgraded")
+	}},
 	{"a printed link shows the seller's revision", func(w *lateWorld) {
 		stone := w.bought(minedStone(pt.Carat, "BW"))
 		ring := w.set(w.buyer, stone, pt.GoldLine(4*pt.Gram))
