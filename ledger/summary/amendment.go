@@ -91,7 +91,8 @@ func (r record) traits() traits {
 // addLotAmendment warns if a part still has values that an amendment replaced in another item of its lot.
 // The stage is the part's last in that lot.
 func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *provenance.Amendment) {
-	changes := a.cache.changes.get(amendment, ChangesOf)
+	followed := a.cache.followed.get(amendment, a.cache.followChanges)
+	changes := followed.changes
 	if amendment.LeavesUnchanged(0) { // as with a correction, the description is that of one item
 		changes = changes.filter(func(c Change) bool { return slices.Contains(keptFields, c.Field) })
 	}
@@ -106,7 +107,7 @@ func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *pro
 		stale = changes.filter(func(c Change) bool { return isStale[c] })
 	}
 	if len(stale) > 0 {
-		a.add(part, Concern{Code: LotAmended, Changes: stale}, amendment.Event)
+		a.add(part, Concern{Code: LotAmended, Changes: followed.withSequels(stale)}, amendment.Event)
 	}
 }
 

@@ -173,6 +173,7 @@ func sameDocument(w provenance.Warning) func(Concern) bool {
 
 // list names the parts, and gives a concern of all parts to the item as a whole.
 func (a *assessment) list() Concerns {
+	a.dropAdopted()
 	list := List(a.found...)
 	parts := map[string]int{}
 	keys := make([]string, len(list))

@@ -19,6 +19,7 @@ type Cache struct {
 	melts      memo[stopAt, meltOutcome]
 	exposures  memo[*provenance.Event, string]
 	changes    memo[*provenance.Amendment, Changes]
+	followed   memo[*provenance.Amendment, followedChanges]
 	words      memo[provenance.Key, Origin]
 	madeIns    memo[point, string]
 	codes      memo[point, string]

@@ -18,6 +18,8 @@ type revisedPart struct {
 	continued []provenance.AmendedLine
 	earlier   []rules.Matter // the different goods that revisions replaced
 	stated    []traits       // today's, and those that revisions gave the part itself
+
+	adoptedOrigin bool // dropAdopted has removed a finding on its origin
 }
 
 // edit is what an amendment did to one part.

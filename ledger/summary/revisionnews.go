@@ -102,11 +102,13 @@ func (r record) laterRevision(revision *provenance.Amendment) Changes {
 		return nil
 	}
 	present := r.traits()
-	return r.cache.changes.get(revision, ChangesOf).filter(func(c Change) bool {
+	followed := r.cache.followed.get(revision, r.cache.followChanges)
+	news := followed.changes.filter(func(c Change) bool {
 		isNews := slices.Contains([]Field{FieldMaterial, FieldNature, FieldTreatments, FieldCountries, FieldFineness}, c.Field)
 		wasStated := c.Was != "" || c.Field == FieldTreatments
 		return isNews && wasStated && !c.Upgrade && present.has(FieldMaterial, c.Of) && present.has(c.Field, c.Was)
 	})
+	return followed.withSequels(news)
 }
 
 // onOwnRecord returns the changes of a later correction without the values that it built on, which may be those of a

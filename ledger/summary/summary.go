@@ -120,6 +120,11 @@ func (cache *Cache) summarize(item *provenance.Item, records []record, concerns 
 	s.EndsAtSale = endsAtSale(item)
 	for i, p := range s.Parts {
 		s.Parts[i].NatureDisputed = p.Matter.Nature == custodyv1.Nature_NATURE_NATURAL && s.Concerns.OfPart(i+1).Has(NatureFound)
+		if r := &records[i]; r.revised.adoptedOrigin && !r.disputesOrigin(s.Concerns.OfPart(i+1)) {
+			for n := range p.Origins {
+				p.Origins[n].Disputed = false
+			}
+		}
 	}
 	return s
 }

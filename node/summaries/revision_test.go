@@ -294,6 +294,79 @@ var revisionCases = []struct {
 		w.revise(w.buyer, sold, pt.Piece(goldLine(4*pt.Gram, 4170)))
 		w.want(w.today(sold), "note amended", "note amended")
 	}},
+	{"the lot's warning has the latest karat of each line", func(w *lateWorld) {
+		ring := func(first, second uint32) *custodyv1.ItemRegister {
+			return pt.Piece(goldLine(4*pt.Gram, first), goldLine(pt.Gram, second))
+		}
+		sold, kept := w.rings(goldLine(8*pt.Gram, 7500), goldLine(2*pt.Gram, 9160))
+		w.revise(w.seller, kept, ring(4170, 4170))
+		w.revise(w.seller, kept, ring(5850, 9160))
+		w.Pass(kept, w.seller, w.rival, sale)
+		w.revise(w.rival, kept, ring(3750, 9160))
+		s := w.today(sold)
+		w.want(s, "warning lot-amended")
+		w.equal("changes", s.Concerns[0].Changes, summary.Changes{{Of: "gold", Field: summary.FieldFineness, Was: "7500", Now: "5850"}})
+		w.revise(w.buyer, sold, ring(5850, 9160))
+		w.want(w.today(sold), "note amended")
+	}},
+	{"a second restatement of the lot washes nothing", func(w *lateWorld) {
+		lot, part := w.sold("BW")
+		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "RU")))
+		w.revise(w.seller, lot, pt.Rough(pt.Mined(40*pt.Carat, "CA")))
+		w.equal("country", w.today(part).Concerns[0].Changes[0].Now, "CA")
+		w.revise(w.buyer, part, pt.Rough(pt.Mined(10*pt.Carat, "CA")))
+		w.want(w.today(part), "warning origin-corrected", "note amended")
+		w.equal("screened", screened(w.today(part)).Countries, []string{"BW", "CA", "RU"})
+
+		sold, kept := w.rings(pt.DiamondLine(2*pt.Carat, natural))
+		w.revise(w.seller, kept, pt.Piece(pt.DiamondLine(pt.Carat, grown)))
+		w.revise(w.seller, kept, pt.Piece(pt.DiamondLine(pt.Carat, natural)))
+		w.want(w.today(sold), "warning lot-amended")
+		w.equal("changes", w.today(sold).Concerns[0].Changes, summary.Changes{
+			{Of: "diamond", Field: summary.FieldNature, Was: "natural", Now: "lab-grown"},
+			{Of: "diamond", Field: summary.FieldNature, Was: "lab-grown", Now: "natural", Upgrade: true},
+		})
+	}},
+	{"findings of grown end while the record has them", func(w *lateWorld) {
+		stone := w.bought(minedStone(pt.Carat, "BW"))
+		answer := w.Declaration(stone, 0)
+		answer.OriginKind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+		w.Do(w.seller, answer)
+		w.Do(w.lab, pt.Screening(stone, "S2", 1))
+		earlier := w.now(stone)
+		doubts := func(s *summary.Summary) []bool {
+			return []bool{s.Concerns.Has(summary.OriginFound), s.Concerns.Has(summary.NatureFound), s.Parts[0].Origins[0].Disputed}
+		}
+		w.revise(w.buyer, stone, grownStone(pt.Carat))
+		w.want(w.today(stone), "warning downgraded", "note amended")
+		w.equal("adopted", doubts(w.today(stone)), []bool{false, false, false})
+		w.equal("earlier view", doubts(w.latest(earlier)), []bool{true, true, true})
+		w.Do(w.buyer, w.Sale(stone, "US"))
+		w.equal("trade-in as natural", w.today(w.stone(w.shop, "CA", "", stone)).Concerns.Has(summary.NatureFound), true)
+		w.revise(w.buyer, stone, minedStone(pt.Carat, "BW"))
+		w.equal("natural again", doubts(w.today(stone)), []bool{true, true, true})
+	}},
+	{"a finding of a country ends only with that country", func(w *lateWorld) {
+		stone := w.bought(minedStone(pt.Carat, "BW"))
+		w.answer(w.seller, stone, "RU")
+		w.revise(w.buyer, stone, pt.Diamond(natural, pt.Unknown(pt.Carat)))
+		w.want(w.today(stone), "warning origin-found", "note amended")
+		w.revise(w.buyer, stone, minedStone(pt.Carat, "RU"))
+		s := w.today(stone)
+		w.want(s, "warning origin-corrected", "note amended", "note amended")
+		w.equal("disputed", s.Parts[0].Origins[0].Disputed, false)
+		w.equal("verdict", screenerOf(russianHalfCarat).Summary(stone, s, w.Now, 0).Verdict, screen.Flagged)
+	}},
+	{"mined in China does not adopt grown in China", func(w *lateWorld) {
+		stone := w.bought(minedStone(pt.Carat, "BW"))
+		answer := w.Declaration(stone, 0, "CN")
+		answer.OriginKind = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+		w.Do(w.seller, answer)
+		w.revise(w.buyer, stone, minedStone(pt.Carat, "CN"))
+		w.equal("as mined", w.today(stone).Concerns.Has(summary.OriginFound), true)
+		w.revise(w.buyer, stone, grownStone(pt.Carat))
+		w.equal("as grown", w.today(stone).Concerns.Has(summary.OriginFound), false)
+	}},
 	{"an undo restores all but screening", func(w *lateWorld) {
 		w.stone(w.rival, "CA", "7770002")
 		stone := w.bought(withReport(minedStone(pt.Carat, "BW"), "7770001"))

@@ -352,7 +352,15 @@ func endedConcerns(before, after *summary.Summary) (problems []string) {
 	for _, c := range before.Concerns.Adverse() {
 		remains := func(other summary.Concern) bool { return other.Code == c.Code && other.Rank >= c.Rank }
 		mayBeAdopted := c.Code == summary.LotAmended || c.Via != "" && c.Via != summary.ViaRecorder && c.Rank == summary.Warning
-		if !mayBeAdopted && !slices.ContainsFunc(after.Concerns, remains) {
+		hasFound := func(p summary.Part) bool {
+			var named provenance.Mentions
+			for _, o := range p.Origins {
+				named = named.Union(provenance.MentionsOf(o.Source))
+			}
+			return c.Code == summary.NatureFound && p.Matter.Nature == grown ||
+				c.Code == summary.OriginFound && slices.Equal(named.Countries, c.Found.Countries)
+		}
+		if !mayBeAdopted && !slices.ContainsFunc(after.Parts, hasFound) && !slices.ContainsFunc(after.Concerns, remains) {
 			problems = append(problems, "it ended "+text(c)+", leaving "+text(after.Concerns))
 		}
 	}

@@ -1,0 +1,85 @@
+package summary
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// dropAdopted removes the findings that a revision has put on the record (SPEC.md, section 22.11). It has to come last,
+// because earlier views and later records of the goods, which may have the old value, still get those findings.
+func (a *assessment) dropAdopted() {
+	a.found = slices.DeleteFunc(a.found, func(c Concern) bool {
+		isFinding := (c.Code == NatureFound || c.Code == OriginFound) && !c.Past
+		isOfOnePart := c.Part > 0 || len(a.records) == 1
+		if !isFinding || !isOfOnePart {
+			return false
+		}
+		r := &a.records[max(c.Part, 1)-1]
+		if !r.hasAdopted(c.Found) {
+			return false
+		}
+		r.revised.adoptedOrigin = r.revised.adoptedOrigin || c.Code == OriginFound
+		return true
+	})
+}
+
+// hasAdopted reports whether a revision has made the part's record agree with a finding. Making a value unknown does not.
+func (r record) hasAdopted(f Finding) bool {
+	present := r.revised.traits
+	if f.Nature != "" {
+		return r.hasRevised(FieldNature) && present.has(FieldNature, f.Nature)
+	}
+	isBlank := f.Kind+f.Producer+f.Refiner == "" && len(f.Countries) == 0
+	if isBlank || !r.hasRevised(FieldNature, FieldOrigin, FieldCountries, FieldProducer, FieldRefiner) {
+		return false
+	}
+	findsGrown := f.Kind == name(custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN)
+
+	// A finding of countries has no kind, so only its document tells "grown in China" from "mined in China".
+	for _, d := range r.history.Documents {
+		if len(f.Countries) == 0 || !d.Objects() || !slices.Equal(d.Attest.Countries, f.Countries) {
+			continue
+		}
+		if provenance.Contradicted(d.Attest, r.Matter).Kind != 0 {
+			return false
+		}
+		findsGrown = findsGrown || d.Attest.OriginKind == custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+	}
+
+	// Compare the finding with each recorded source.
+	becameGrown := findsGrown && r.Matter.Nature == custodyv1.Nature_NATURE_LAB_GROWN && r.hasRevised(FieldNature)
+	hasName := func(field Field, recorded, found string) bool {
+		return found == "" || strings.EqualFold(recorded, found) || recorded == "" && !r.hasRevised(field)
+	}
+	var countries []string
+	for _, c := range r.Matter.Origin {
+		if c.Metal != provenance.MainMetal(r.Matter) {
+			continue
+		}
+		hasKind := f.Kind == "" || f.Kind == name(c.Kind)
+		hasPlace := becameGrown || hasKind && (len(f.Countries) == 0 || c.Countries != "")
+		if !hasPlace || !hasName(FieldProducer, c.Producer, f.Producer) || !hasName(FieldRefiner, c.Refiner, f.Refiner) {
+			return false
+		}
+		countries = union(countries, strings.Fields(c.Countries)...)
+	}
+	return len(f.Countries) == 0 || slices.Equal(countries, f.Countries) || becameGrown && len(countries) == 0
+}
+
+// hasRevised reports whether a revision changed one of some fields of the part itself, or of what it was made of.
+func (r record) hasRevised(fields ...Field) bool {
+	isMeant := func(c Change) bool { return slices.Contains(fields, c.Field) }
+	return slices.ContainsFunc(r.revised.edits, func(e *edit) bool {
+		return e.Amendment.IsRevision() && slices.ContainsFunc(e.changes, isMeant) && e.isAmong(r.revised.continued)
+	})
+}
+
+// disputesOrigin reports whether anything but adopted findings disputes the origin of a part with some concerns.
+func (r record) disputesOrigin(concerns Concerns) bool {
+	return len(r.history.Revisions) > 0 || slices.ContainsFunc(concerns, func(c Concern) bool {
+		return c.Code == OriginFound && !c.Past || c.Code == DisputeOpen || c.Code == DisputeUpheld
+	})
+}
