@@ -88,16 +88,19 @@ func (s *Core) WhileLotsRest(ctx context.Context, read func() error) error {
 func (s *Core) SyncedPrivateConcerns(
 	ctx context.Context, items ...ledger.ItemID,
 ) (map[ledger.ItemID]summary.Concerns, error) {
-	needsSync, err := s.Unrecorded.MayHaveConcerns()
-	if err != nil {
+	if err := s.SyncForPaper(ctx); err != nil {
 		return nil, err
 	}
-	if needsSync {
-		if err := s.Sync(ctx); err != nil {
-			return nil, err
-		}
-	}
 	return s.Stock.CachedPrivateConcerns(items)
+}
+
+// SyncForPaper syncs if the book may have something against a record. Call it before the book is applied to a paper,
+// because the book compares its answers and corrections with its own copy of the ledger.
+func (s *Core) SyncForPaper(ctx context.Context) error {
+	if needsSync, err := s.Unrecorded.MayHaveConcerns(); err != nil || !needsSync {
+		return err
+	}
+	return s.Sync(ctx)
 }
 
 // SealedDuplicates searches the book for duplicate numbers that the ledger cannot detect, because either the new goods

@@ -24,6 +24,9 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 	}
 	s, err := a.Shop()
 	if err == nil {
+		if !offline {
+			_, _ = s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{}) // it syncs; the call below reports a failure
+		}
 		p.Names = a.Names()
 		err = p.AddBook(s.Papers)
 	}

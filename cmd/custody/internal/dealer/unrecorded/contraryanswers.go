@@ -96,7 +96,7 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 		all[item] = summary.List(append(all[item], answer)...)
 	}
 	for place, answers := range p.objections {
-		summaries, err := p.service.records.Summaries(heirs[place.Item]...)
+		summaries, err := p.service.presentSummaries(heirs[place.Item])
 		if err != nil {
 			return nil, err
 		}
@@ -122,6 +122,41 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 		}
 	}
 	return all, nil
+}
+
+// presentSummaries is presentSummary for those of some items that the book has.
+func (s *Finder) presentSummaries(items []ledger.ItemID) (map[ledger.ItemID]*records.Summary, error) {
+	rows, err := s.Book.Rows(book.WithID(items...))
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.records.SummariesOf(rows)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		if all[row.ID], err = s.presentSummary(row, all[row.ID]); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// presentSummary returns the summary that answers are compared with. A stored summary from before a fix or an undo may
+// agree with an answer that the record now contradicts, so the node's description stands in for its parts.
+func (s *Finder) presentSummary(row *book.Row, stored *records.Summary) (*records.Summary, error) {
+	isStale := row.Cached.At != 0 && !stored.Current && !s.records.HasLeft(row.Copy)
+	if !isStale {
+		return stored, nil
+	}
+	described, err := s.records.SummarizeView(s.records.WithParts(row.Copy, 0), rules.Party{})
+	if err != nil {
+		return nil, err
+	}
+	if slices.Equal(described.Places, stored.Places) { // findings outlast a fix, and name their parts by position
+		described.Concerns = stored.Concerns
+	}
+	return described, nil
 }
 
 // partsFrom returns the parts of a summary, counted from 1, whose material comes from a line of one of the items. line

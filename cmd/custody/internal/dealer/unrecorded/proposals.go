@@ -1,7 +1,6 @@
 package unrecorded
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -159,7 +158,7 @@ func (p *snapshot) findAnswersAndProposals() (map[ledger.ItemID]summary.Concerns
 	for _, t := range traced {
 		for _, reached := range t.Goods {
 			for _, around := range reached.around {
-				concerns := concernsOfChange(reached.Lacking, around.summary)
+				concerns := concernsOfChange(reached.toWarnOf(), around.present)
 				if len(concerns) == 0 {
 					continue
 				}
@@ -197,7 +196,7 @@ func concernsOfChange(c proposal.Change, goods *records.Summary) (concerns summa
 		default:
 			// An answer disputes the origin of the parts that its Material names. This answer is not about an origin,
 			// so it names a value instead, which earlier releases also print as it is.
-			answer.Material = c.Subject(name) + " (" + saidOf(c, value) + ")"
+			answer.Material = c.Subject(name) + " (" + saidOf(c, name) + ")"
 			concerns = append(concerns, answer)
 			continue
 		}
@@ -209,14 +208,15 @@ func concernsOfChange(c proposal.Change, goods *records.Summary) (concerns summa
 	return concerns
 }
 
-func saidOf(c proposal.Change, value string) string {
+func saidOf(c proposal.Change, name string) string {
+	value := proposal.ValueText(c.Now, name)
 	switch {
 	case c.Adds():
-		return "said to lack " + value
+		return "said to also include " + value
 	case c.Drops():
 		return "said to be absent"
 	case c.Mixed:
-		return "some said to be " + cmp.Or(value, "unknown")
+		return "some said to be " + value
 	}
-	return "said to be " + cmp.Or(value, "unknown")
+	return "said to be " + value
 }

@@ -36,6 +36,34 @@ type Reached struct {
 	Lacking proposal.Change // what the item's record lacks of it; without values if nothing
 
 	around []*bookItem // the item, and then the pieces that it is set in
+	// isSuperseded says that the item is used up, and that the business's goods that came of it have the change.
+	isSuperseded bool
+}
+
+// toWarnOf returns the values that the item's papers warn of. Nobody can fix a used-up lot, so the fix of its parts
+// ends the warning. Disclosures stay, and so do totals, which no part has adopted.
+func (r Reached) toWarnOf() proposal.Change {
+	if !r.isSuperseded {
+		return r.Lacking
+	}
+	ofParts := r.Lacking.ForPart()
+	return r.Lacking.Only(func(name string) bool {
+		_, isAdopted := ofParts.Now[name]
+		return !isAdopted || proposal.IsDisclosure(name)
+	})
+}
+
+// markSuperseded sets isSuperseded on the goods that one change has reached.
+func (s *Finder) markSuperseded(goods []Reached) {
+	hasChange := func(r Reached) bool { return len(r.Lacking.Now) == 0 }
+	isUsedUp := func(r Reached) bool { return r.around[0].View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED }
+	needsFix := func(r Reached) bool { return !hasChange(r) && !isUsedUp(r) && !s.records.HasLeft(r.Outermost().Copy) }
+	if !slices.ContainsFunc(goods, hasChange) || slices.ContainsFunc(goods, needsFix) {
+		return
+	}
+	for i, r := range goods {
+		goods[i].isSuperseded = isUsedUp(r)
+	}
 }
 
 // Outermost returns the piece that the item is set in, or else the item.
@@ -45,6 +73,7 @@ func (r Reached) Outermost() *book.Row { return r.around[len(r.around)-1].Row }
 type bookItem struct {
 	*book.Row
 	summary *records.Summary
+	present *records.Summary // see Finder.presentSummary
 }
 
 // Proposals returns the book's proposals. It asks no node, and the result is shared.
@@ -119,7 +148,9 @@ func (s *Finder) traceProposals() ([]*Traced, error) {
 	}
 	for _, p := range all {
 		for _, c := range p.Changes {
+			first := len(p.Goods)
 			t.trace(p, c)
+			s.markSuperseded(p.Goods[first:])
 		}
 	}
 	return all, nil
@@ -297,7 +328,11 @@ func (s *Finder) readBookItems(ids []ledger.ItemID) (bookItems, error) {
 		}
 		ids = nil
 		for _, row := range rows {
-			all[row.ID] = &bookItem{row, summaries[row.ID]}
+			present, err := s.presentSummary(row, summaries[row.ID])
+			if err != nil {
+				return nil, err
+			}
+			all[row.ID] = &bookItem{row, summaries[row.ID], present}
 			if piece := wire.ItemID(row.View.Within); len(row.View.Within) > 0 && all[piece] == nil {
 				ids = append(ids, piece)
 			}

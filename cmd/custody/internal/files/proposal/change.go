@@ -276,7 +276,7 @@ func (c Change) reversal(later []Change) Change {
 // Subject names one value of the change: "weight of the diamond".
 func (c Change) Subject(name string) string {
 	if name == "material" {
-		return cmp.Or(c.Material, "list of parts")
+		return cmp.Or(inKarats(c.Material), "list of parts")
 	}
 	label := strings.NewReplacer("colour", "color", "-", " ").Replace(name)
 	return label + words.After(" of the ", Kind(c.Material))
@@ -287,13 +287,13 @@ func (c Change) String() string {
 	switch {
 	case c.Adds():
 		details := c.Only(func(name string) bool { return name != "material" }).Now
-		text := "it also has " + c.Now["material"]
+		text := "it also has " + ValueText(c.Now, "material")
 		for _, name := range slices.Sorted(maps.Keys(details)) {
 			text += ", " + name + " " + details[name]
 		}
 		return text
 	case c.Drops():
-		return fmt.Sprintf("part %d, the %s, is not in it", c.Line, c.Material)
+		return fmt.Sprintf("part %d, the %s, is not in it", c.Line, inKarats(c.Material))
 	}
 	var clauses []string
 	for _, name := range slices.Sorted(maps.Keys(c.Now)) {
@@ -301,9 +301,9 @@ func (c Change) String() string {
 		if name == "material" {
 			subject = name
 		}
-		clause := fmt.Sprintf("the %s is %s, not %s", subject, cmp.Or(c.Now[name], "unknown"), cmp.Or(c.Was[name], "unknown"))
+		clause := fmt.Sprintf("the %s is %s, not %s", subject, ValueText(c.Now, name), ValueText(c.Was, name))
 		if c.Mixed {
-			clause = fmt.Sprintf("for some of it, the %s is %s", subject, cmp.Or(c.Now[name], "unknown"))
+			clause = fmt.Sprintf("for some of it, the %s is %s", subject, ValueText(c.Now, name))
 		}
 		clauses = append(clauses, clause)
 	}
@@ -317,4 +317,24 @@ func Text(changes []Change) string {
 		clauses = words.AppendOnce(clauses, c.String())
 	}
 	return strings.Join(clauses, "; ")
+}
+
+// ValueText words one of the old or new values of a change.
+func ValueText(values typedgoods.Values, name string) string {
+	if name == "material" {
+		return cmp.Or(inKarats(values[name]), "unknown")
+	}
+	return cmp.Or(values[name], "unknown")
+}
+
+// karats has only one fineness for each karat, so that a change from 583 to 585 still reads as a change.
+var karats = map[string]string{
+	"gold 333": "8K", "gold 375": "9K", "gold 417": "10K", "gold 585": "14K", "gold 750": "18K", "gold 875": "21K", "gold 916": "22K",
+}
+
+func inKarats(material string) string {
+	if karat, isUsual := karats[material]; isUsual {
+		return karat + " gold"
+	}
+	return material
 }

@@ -23,6 +23,9 @@ type FormFiller interface {
 
 // FormFiller fetches and verifies an item: its signed summary, and its entries where the business may read those.
 func (s *Service) FormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
+	if err := s.core.SyncForPaper(ctx); err != nil {
+		return nil, err
+	}
 	p, err := s.Printout(ctx, item)
 	if proof.IsConfidential(err) {
 		return s.SummaryFormFiller(ctx, item)
@@ -40,6 +43,9 @@ type summaryFormFiller struct {
 
 // SummaryFormFiller is FormFiller for goods whose entries are confidential. Its forms use ctx too.
 func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
+	if err := s.core.SyncForPaper(ctx); err != nil {
+		return nil, err
+	}
 	c, b := s.core.Client, s.book
 	known, ledgerSize, err := s.core.Stock.TodaysSummary(ctx, item)
 	if err := cmp.Or(err, s.checkDeliveries(item)); err != nil {

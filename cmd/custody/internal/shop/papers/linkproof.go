@@ -18,6 +18,9 @@ import (
 
 // readLinked reads what the ledger and the book have on an item today, and checks that the business may link to it.
 func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link itemLink, err error) {
+	if err := s.core.SyncForPaper(ctx); err != nil {
+		return link, err
+	}
 	if link.record, err = s.core.Records.FreshSummary(ctx, nil, item); err != nil {
 		return link, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
@@ -68,7 +67,7 @@ func (s *Service) PlanAdopt(ctx context.Context, id string) (*planning.Batch, er
 		}
 		addFix(fixes, c)
 	}
-	b, err := s.registry.PlanFixes(ctx, fixes)
+	b, _, err := s.registry.PlanFixes(ctx, fixes, false)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +93,7 @@ func (s *Service) PlanDecline(ctx context.Context, id string) (*planning.Batch, 
 	if err != nil {
 		return nil, err
 	}
-	what := "the correction of " + p.Goods + ": " + proposal.Text(p.Changes)
+	what := "the correction of " + p.Goods + ": " + p.changesText
 	b := newBatch("Decline "+what+"?", "Declined "+what+".", book.Note{Kind: decidedNote, Subject: p.ID, Value: book.JSONText(p.serial)})
 	if len(p.lacking) > 0 {
 		warn(b, NotAdopted, "Your papers go on saying that a supplier contradicts the record, and later buyers get the proposal too. "+
@@ -181,14 +180,16 @@ func (s *Service) PlanAdoptAnswers(ctx context.Context, supplier string, items .
 		return nil, fault.New(registry.NotFixable, "", "no record of yours can be amended to the answer of %s: it says that already, "+
 			"or the goods are mixed, used up or sold to a member. File the answer as a finding instead", answer.Supplier)
 	}
-	b, err := s.registry.PlanFixes(ctx, fixes)
+	b, fixed, err := s.registry.PlanFixes(ctx, fixes, true)
 	if err != nil {
 		return nil, err
 	}
-	var questions []string
-	for _, p := range b.Plans {
-		questions = append(questions, p.Question)
-		for _, filing := range filings[p.Item] {
+	if len(b.Plans) == 0 { // only a correction in the book ends, and the record has the answer already
+		return b, nil
+	}
+	p := b.Plans[len(b.Plans)-1]
+	for _, item := range fixed {
+		for _, filing := range filings[item] {
 			step := p.Step(filing, wire.ItemID(filing.Item))
 			if err := step.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", answer.Supplier); err != nil {
 				return nil, err
@@ -196,8 +197,7 @@ func (s *Service) PlanAdoptAnswers(ctx context.Context, supplier string, items .
 			p.Then(step)
 		}
 	}
-	b.Action.Question = strings.Join(questions, " ") +
-		" The supplier's answer is then filed, so this cannot be undone. The earlier origin still counts in screening."
+	b.Action.Question += " The supplier's answer is then filed. The earlier origin still counts in screening."
 	b.Action.Text += "\nFiled the supplier's answer."
 	if others != nil {
 		warn(b, NotAdopted, "What was mixed, used up or sold of "+words.Some(others, labelsMax, "and")+

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
@@ -43,9 +44,10 @@ type Proposal struct {
 	Remark                string
 	MayAdopt, MayWithdraw bool
 
-	serial  int64
-	sale    ledger.EventID
-	lacking []proposal.Change // in the business's own records
+	changesText string
+	serial      int64
+	sale        ledger.EventID
+	lacking     []proposal.Change // in the business's own records
 }
 
 // Text words the proposal with its old and new values.
@@ -61,7 +63,7 @@ func (p *Proposal) Text() string {
 	case !p.MayWithdraw:
 		start = "You pass a correction on to " + p.Partner
 	}
-	return words.Join(" ", start+" for "+p.Goods+": "+proposal.Text(p.Changes)+".", p.Remark)
+	return words.Join(" ", start+" for "+p.Goods+": "+p.changesText+".", p.Remark)
 }
 
 // ProposedValue is one old and new value, for programs.
@@ -109,7 +111,45 @@ func (s *Service) List() ([]*Proposal, error) {
 		}
 	}
 	sent, err := s.sent()
-	return append(all, sent...), err
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, sent...)
+	for _, p := range all {
+		if p.changesText, err = s.changesText(p.Changes); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// changesText is proposal.Text that also says which of the items set in a piece each change means.
+func (s *Service) changesText(changes []proposal.Change) (string, error) {
+	var items []ledger.ItemID
+	for _, c := range changes {
+		items = append(items, c.Item)
+	}
+	rows, err := s.book.RowsByID(items)
+	if err != nil {
+		return "", err
+	}
+	var clauses []string
+	meant := map[string][]string{}
+	isOnSetItem := map[string]bool{}
+	for _, c := range changes {
+		clause := c.String()
+		clauses = words.AppendOnce(clauses, clause)
+		if row := rows[c.Item]; row != nil {
+			meant[clause] = words.AppendOnce(meant[clause], s.core.RowLabel(row)+" ("+row.Stone+")")
+			isOnSetItem[clause] = isOnSetItem[clause] || len(row.View.GetWithin()) > 0
+		}
+	}
+	for i, clause := range clauses {
+		if isOnSetItem[clause] {
+			clauses[i] = "for " + words.Some(meant[clause], labelsMax, "and") + ", " + clause
+		}
+	}
+	return strings.Join(clauses, "; "), nil
 }
 
 func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
@@ -146,6 +186,11 @@ func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
 	if t.Unplaced != nil {
 		p.Remark = "The goods were mixed, divided or changed since, so not all of this fits a record. " +
 			"Check them, fix them by hand and tell their buyers; then decline the rest."
+	}
+
+	if isFromReply := t.From == (ledger.PartyID{}); isFromReply && p.MayAdopt && !s.InForce() {
+		p.MayAdopt = false
+		p.Remark = words.Join(" ", "Adopting it needs rules version 5; until then, fix the record by hand.", p.Remark)
 	}
 
 	var declined int64

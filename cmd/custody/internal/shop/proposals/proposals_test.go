@@ -17,8 +17,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -30,6 +32,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // All goods and businesses are made up.
@@ -300,28 +303,48 @@ func TestOnlyTheSellerProposes(t *testing.T) {
 	})
 }
 
+// sellToCorner sells a ring to a shop on its own, which types it in. reply has that shop import the dealer's next reply.
+func sellToCorner(
+	t *testing.T, dealer trader, ring ledger.ItemID, rules func(*ledger.Genesis),
+) (corner trader, typed ledger.ItemID, reply func()) {
+	m := NewMarket(t, rules, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
+	corner = trader{m.Trader("Corner Shop"), t}
+	Must(0, dealer.SetLabel(ring, business.Label{Stock: "R-1"}))
+	dealer.CarryOut(dealer.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, Number: "4411", NonMember: &shipping.NonMember{Name: "Corner Shop", Country: "US"},
+		Lines: []shipping.LineRequest{{Item: ring, Price: money.Stored("100 USD")}},
+	}))
+	typed = corner.ring()
+	Must(0, corner.Fresh().SetLabel(typed, business.Label{Stock: "R-1"}))
+	Must(0, corner.Supplier.SetBought([]ledger.ItemID{typed}, origin.Bought{Supplier: "Example Dealer", Invoice: "4411"}))
+	return corner, typed, func() {
+		WantEqual(t, "customers to reply to", len(Must(dealer.Fresh().Relay.Waiting(t.Context()))), 1)
+		r := Must(dealer.Relay.PlanReply(t.Context(), "Corner Shop", ""))
+		Must(0, dealer.Relay.Sent(r))
+		WantEqual(t, "customers after the reply", len(Must(dealer.Fresh().Relay.Waiting(t.Context()))), 0)
+		d := Must(transfer.ReadDeclaration(book.File{Name: "reply.zip", Data: r.Archive}))
+		p := Must(corner.Received.Plan(t.Context(), d, origin.Bought{}))
+		Must(0, corner.Received.Commit(t.Context(), p, false))
+	}
+}
+
+func TestReplyWarnsUnderOlderRules(t *testing.T) {
+	m := NewMarket(t, ledgertest.OnVersion5)
+	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
+	ring := maker.sell(dealer, maker.ring())
+	corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion4)
+	dealer.fix(ring, "1.material=gold 14k")
+	reply()
+	corner.wantWarned(typed, true)
+	WantEqual(t, "may adopt", corner.only(proposals.Open).MayAdopt, false)
+	corner.fix(typed, "1.material=gold 14k")
+	corner.wantWarned(typed, false)
+}
+
 func TestReplyCarriesProposal(t *testing.T) {
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
-		m := NewMarket(t, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
-		corner := trader{m.Trader("Corner Shop"), t}
 		ring := maker.sell(dealer, maker.ring())
-		Must(0, dealer.SetLabel(ring, business.Label{Stock: "R-1"}))
-		dealer.CarryOut(dealer.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
-			Kind: shipping.SaleShipment, Number: "4411", NonMember: &shipping.NonMember{Name: "Corner Shop", Country: "US"},
-			Lines: []shipping.LineRequest{{Item: ring, Price: money.Stored("100 USD")}},
-		}))
-		typed := corner.ring()
-		Must(0, corner.Fresh().SetLabel(typed, business.Label{Stock: "R-1"}))
-		Must(0, corner.Supplier.SetBought([]ledger.ItemID{typed}, origin.Bought{Supplier: "Example Dealer", Invoice: "4411"}))
-		reply := func() {
-			WantEqual(t, "customers to reply to", len(Must(dealer.Fresh().Relay.Waiting(t.Context()))), 1)
-			r := Must(dealer.Relay.PlanReply(t.Context(), "Corner Shop", ""))
-			Must(0, dealer.Relay.Sent(r))
-			WantEqual(t, "customers after the reply", len(Must(dealer.Fresh().Relay.Waiting(t.Context()))), 0)
-			d := Must(transfer.ReadDeclaration(book.File{Name: "reply.zip", Data: r.Archive}))
-			p := Must(corner.Received.Plan(t.Context(), d, origin.Bought{}))
-			Must(0, corner.Received.Commit(t.Context(), p, false))
-		}
+		corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion5)
 
 		dealer.fix(ring, "1.material=gold 14k")
 		reply()
@@ -355,4 +378,98 @@ func TestAmendToAnswer(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnswerReturnsWithTheOldOrigin(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, b, _, _ trader) {
+		ctx := t.Context()
+		item := b.goods(stone)
+		Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
+		typed := origin.TypedAnswer{
+			Supplier: Castings, Invoice: "4411", Material: "diamond", Reply: inquiry.Reply{Countries: "Russia"}, File: Letter,
+		}
+		b.RecordAnswer(b.Fresh().Supplier.PlanTypedAnswer(ctx, typed))
+		amendment := Must(b.Proposals.PlanAdoptAnswers(ctx, Castings))
+		WantEqual(t, "promises an undo", strings.Contains(amendment.Action.Question, "can undo"), false)
+		b.run(amendment, nil)
+		b.undoFix(item)
+		WantEqual(t, "withdrawn without the fix", Must(b.Book.FiledAnswers())[0].Withdrawn, false)
+
+		answers := Must(b.Undo.Answers())
+		Must(0, b.Undo.Commit(ctx, Must(b.Undo.Plan(ctx, answers[len(answers)-1].ID)), false))
+		WantEqual(t, "withdrawn by itself", Must(b.Book.FiledAnswers())[0].Withdrawn, true)
+		b.fix(item, "origin=CA")
+		terms := papers.LinkTerms{Until: b.Now().AddDate(1, 0, 0), Site: "guild.example.org"}
+		_, err := b.Papers.ShareLink(ctx, item, terms)
+		WantEqual(t, "link from an old copy", fault.CodeOf(err), papers.AnswerNotFiled)
+
+		b.fix(item, "origin=RU")
+		b.fix(item, "origin=CA")
+		Must(0, b.SyncLedger(ctx))
+		WantEqual(t, "disputed with an old summary", Must(b.Stock.KnowsBetter(item)), true)
+	})
+}
+
+func TestAdoptionOnADividedLot(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
+		lot := maker.goods("form=piece count=10", "material=metal metal=gold fineness=750 mass=40g count=10")
+		part := maker.ship(dealer, shipping.LineRequest{Item: lot, Part: &custodyv1.Portion{Count: 4}, Price: money.Stored("100 USD")})
+		dealer.Do(dealer.Fresh().Retail.PlanSale(t.Context(), stock.Target{Item: part}, retail.Sale{Customer: "Customer A", Count: 1}))
+		maker.fix(Must(maker.Stock.Items(book.In(book.Shelf)))[0].ID, "1.material=gold 14k")
+		p := dealer.only(proposals.Open)
+		WantEqual(t, p.Text(), strings.Contains(p.Text(), "14K gold, not 18K gold"), true)
+		dealer.wantWarned(part, true)
+		rest := Must(dealer.Stock.Items(book.In(book.Shelf)))[0].ID
+		WantEqual(t, "lot amended", dealer.concerns(rest).Has(summary.LotAmended), true)
+
+		var codes []fault.Code
+		for _, w := range Must(dealer.Proposals.PlanAdopt(t.Context(), p.ID)).Warnings {
+			codes = append(codes, w.Code)
+		}
+		WantEqual(t, "warnings", fmt.Sprint(codes), fmt.Sprint([]fault.Code{registry.TellBuyer, planning.Irreversible}))
+		dealer.adopt()
+		dealer.wantWarned(part, false)
+		WantEqual(t, "lot amended afterward", dealer.concerns(rest).Has(summary.LotAmended), false)
+	})
+}
+
+func TestAdoptedWithdrawalIsAnUndo(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
+		ring := maker.sell(dealer, maker.goods("form=piece", stone, "gold 18k 4g"))
+		for _, value := range []string{"1.material=", "2.material=gold 14k"} {
+			maker.fix(ring, value)
+			dealer.adopt()
+			maker.withdraw()
+			dealer.adopt()
+			dealer.wantValue(ring, "1.material", "diamond")
+			dealer.wantValue(ring, "2.material", "gold 750")
+			WantEqual(t, "upgraded", dealer.concerns(ring).Has(summary.Upgraded), false)
+		}
+	})
+}
+
+func TestStonesOfOnePiece(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
+		small, large := maker.goods(stone), maker.goods(diamond+"mass=2ct")
+		assembly := workshop.Transformation{
+			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{small, large}, Add: []string{"gold 18k 4g"},
+		}
+		ring := Must(maker.Commit(t.Context(), "", Must(maker.Workshop.PlanTransform(t.Context(), assembly))))[0].Made()[0]
+		maker.sell(dealer, ring)
+		maker.fix(small, "weight=0.5ct")
+		dealer.adopt()
+		dealer.undoFix(ring)
+		dealer.wantValue(small, "weight", "1 ct")
+
+		maker.fix(large, "colour=H")
+		maker.fix(ring, "1.material=gold 14k")
+		text := dealer.only(proposals.Open).Text()
+		WantEqual(t, text, strings.Contains(text, "2.00 ct), the color"), true)
+		dealer.adopt()
+		dealer.undoFix(ring) // it changes nothing
+		dealer.wantValue(small, "weight", "0.5 ct")
+		dealer.wantValue(large, "colour", "H")
+		dealer.wantValue(ring, "1.material", "gold 585")
+		dealer.wantValue(ring, "weight", "4.5 g")
+	})
 }

@@ -286,8 +286,12 @@ func (s *Service) addDrafts(b *planning.Batch, drafts []*draft) error {
 		}
 		buyer := s.core.PartyName(d.after.To)
 		buyers = words.AppendOnce(buyers, buyer)
+		changes, err := s.changesText(d.after.Changes)
+		if err != nil {
+			return err
+		}
 		what := fmt.Sprintf("to %s, for %s: %s", buyer, s.soldAs(d.after),
-			cmp.Or(proposal.Text(d.after.Changes), "the record was right as it was sold"))
+			cmp.Or(changes, "the record was right as it was sold"))
 		b.Action.Question = words.Join(" ", b.Action.Question, "Propose "+what+"?")
 		b.Action.Text = words.Join("\n", b.Action.Text, "Proposed "+what+".")
 	}

@@ -1,11 +1,14 @@
 package registry
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -14,24 +17,67 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // PlanFixes is PlanFix under rules version 5 for several items with values of their own, which a supplier has given.
-// A warning names each item that has to wait. Call Sync first.
-func (s *Service) PlanFixes(ctx context.Context, fixes map[ledger.ItemID]typedgoods.Values) (*planning.Batch, error) {
+// It also returns the items that the batch fixes. A warning names each item that has to wait. isFinal says that the
+// caller adds a document, after which no undo is possible. Call Sync first.
+func (s *Service) PlanFixes(
+	ctx context.Context, fixes map[ledger.ItemID]typedgoods.Values, isFinal bool,
+) (_ *planning.Batch, ids []ledger.ItemID, _ error) {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "adopting a supplier's correction"); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	items, err := s.core.Stock.Items(book.WithID(slices.Collect(maps.Keys(fixes))...))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	slices.SortFunc(items, stock.ByNumber)
-	var fixed []*record
-	var waiting []business.Warning
-	var refusal error
+	refusal := fault.New(NothingToFix, "", "your book has none of these goods")
+	fixed, warnings, err := planEach(items, func(item *stock.Item, planned []*record) (*record, error) {
+		return s.planAdoption(ctx, item.ID, fixes[item.ID], planned)
+	}, func(label string, reason error) string {
+		refusal = fault.New(fault.CodeOf(reason), "", "%s is not fixed: %v", label, reason)
+		return refusal.Error() + "."
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if fixed == nil {
+		return nil, nil, refusal
+	}
+	for i, r := range fixed {
+		ids = append(ids, r.Item)
+		r.undoable = r.undoable && !isFinal
+		if !s.core.SoldToCustomer(r.outermost()) || r.sharesPieceWith(fixed[:i]) {
+			continue
+		}
+		sold := wire.ItemID(r.outermost().Item)
+		sales, err := s.book.TradesOf(sold, book.Sales)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(sales) > 0 {
+			warnings = append(warnings, s.tellBuyer(sales[len(sales)-1], s.core.ItemName(sold), ""))
+		}
+	}
+	chainInPieces(fixed)
+	b, err := s.fixBatch(ctx, fixed, warnings)
+	return b, ids, err
+}
+
+// planEach plans the fixes of as many items as one action takes. An item that cannot be fixed just now gets a warning,
+// which explain words.
+func planEach(
+	items []*stock.Item,
+	plan func(item *stock.Item, planned []*record) (*record, error),
+	explain func(label string, reason error) string,
+) (fixed []*record, waiting []business.Warning, _ error) {
 	wait := func(message string) {
 		waiting = append(waiting, business.Warning{Code: CorrectionWaits, Routine: true, Message: message})
 	}
@@ -40,34 +86,50 @@ func (s *Service) PlanFixes(ctx context.Context, fixes map[ledger.ItemID]typedgo
 			wait(fmt.Sprintf("Do this again for %d more.", len(items)-i))
 			break
 		}
-		r, err := s.planOneOfSeveral(ctx, item.ID, fixes[item.ID], fixed)
+		r, err := plan(item, fixed)
 		switch {
 		case err == nil:
 			fixed = append(fixed, r)
 		case fault.CodeOf(err) == "" || records.IsUnavailable(err):
-			return nil, err
+			return nil, nil, err
 		default:
-			refusal = fault.New(fault.CodeOf(err), "", "%s is not fixed: %v", item.Label, err)
-			wait(refusal.Error() + ".")
+			wait(explain(item.Label, err))
 		}
 	}
-	if fixed == nil {
-		return nil, cmp.Or[error](refusal, fault.New(NothingToFix, "", "your book has none of these goods"))
-	}
-	return s.fixBatch(ctx, fixed, waiting)
+	return fixed, waiting, nil
 }
 
-func (s *Service) planOneOfSeveral(
+// chainInPieces makes one plan of the fixes within each piece, so that each event builds on the one before. A piece goes
+// before its stones, because its new weight counts their old ones. The ledger could undo only the last of those events.
+func chainInPieces(fixed []*record) {
+	byDepth := func(a, b *record) int { return len(a.pieces) - len(b.pieces) }
+	firsts := map[ledger.ItemID]*record{}
+	for _, r := range slices.SortedStableFunc(slices.Values(fixed), byDepth) {
+		if r.plans == nil {
+			continue
+		}
+		piece := wire.ItemID(r.outermost().Item)
+		first := firsts[piece]
+		if first == nil {
+			firsts[piece] = r
+			continue
+		}
+		first.Then(r.plans...)
+		first.Warnings = append(first.Warnings, r.Warnings...)
+		first.Concerns = append(first.Concerns, r.Concerns...)
+		first.undoable = false
+		r.plans = nil
+	}
+}
+
+// beforeAdoption has, by item, the fingerprint of the goods that its last adoption has replaced.
+const beforeAdoption book.Kind = "before adoption"
+
+// planAdoption plans to give one item a supplier's values.
+func (s *Service) planAdoption(
 	ctx context.Context, item ledger.ItemID, values typedgoods.Values, planned []*record,
 ) (*record, error) {
 	r, err := s.readRecord(ctx, stock.Target{Item: item})
-	if err != nil {
-		return nil, err
-	}
-	if r.sharesPieceWith(planned) {
-		return nil, fault.New(NotFixable, "", "another part of the same piece is fixed first; then do this again")
-	}
-	lot, err := s.LotOf(item)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +137,85 @@ func (s *Service) planOneOfSeveral(
 	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool {
 		return w.Concern != nil && w.Concern.IsContraryAnswer()
 	})
-	r.plans, err = s.revise(ctx, r, values, lot)
-	return r, err
+
+	// An undo must be the first event on its piece, and chainInPieces may put another event before it.
+	undos := slices.DeleteFunc(slices.Clone(planned), func(other *record) bool { return !wire.IsUndo(other.Body()) })
+	if r.sharesPieceWith(undos) {
+		return nil, errSamePiece
+	}
+	if !r.sharesPieceWith(planned) {
+		if err := s.undoAdoption(r, values); err != nil || r.plans != nil {
+			return r, err
+		}
+	}
+
+	lot, err := s.LotOf(item)
+	if err != nil {
+		return nil, err
+	}
+	if r.plans, err = s.revise(ctx, r, values, lot); err != nil {
+		return nil, err
+	}
+	r.NoteUntilUndone(book.Note{Kind: beforeAdoption, Subject: item.String(), Value: fingerprint(r.goods)}, "")
+	return r, nil
+}
+
+// undoAdoption plans a true undo if some values only take back the item's last adoption, as after a withdrawal.
+// A second restatement could leave a lasting warning. For other values, the record gets no plans.
+func (s *Service) undoAdoption(r *record, values typedgoods.Values) error {
+	view := r.Goods.Raw().View
+	if !view.Undoable {
+		return nil
+	}
+	actions, err := s.book.ActionsOn(book.RestateAction, r.Item)
+	if err != nil || len(actions) == 0 {
+		return err
+	}
+	steps, err := s.book.Steps(actions[0].ID)
+	if err != nil {
+		return err
+	}
+	wanted, dropped, err := typedgoods.Restate(r.goods, values, r.setMasses())
+	if err != nil {
+		return err
+	}
+	replacedWanted := func(e book.Edit) bool { return e.Kind == beforeAdoption && e.Now == fingerprint(wanted) }
+	at := slices.IndexFunc(steps, func(step book.Step) bool {
+		return bytes.Equal(step.Event[:], view.Prev) && slices.ContainsFunc(step.Edits, replacedWanted)
+	})
+	if at < 0 {
+		return nil
+	}
+	if err := s.checkRevisable(r); err != nil {
+		return err
+	}
+
+	x := &itemFix{record: r, wanted: wanted, changes: summary.ChangesOf(provenance.PreviewRevision(r.goods, wanted, dropped))}
+	x.describe()
+	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Revision: r.revision(custodyv1.RevisionKind_REVISION_KIND_UNDO)})
+	r.plans = []*planning.Plan{r.Plan}
+
+	// Restore the book, and mark the step as package undo would.
+	notes := []book.Note{{Kind: book.Undone, Subject: actions[0].ID + " " + steps[at].Key(), Value: "yes"}}
+	if len(steps) == 1 {
+		notes = append(notes, book.Note{Kind: book.Undone, Subject: actions[0].ID, Value: "yes"})
+	}
+	for _, e := range steps[at].Edits {
+		notes = append(notes, book.Note{Kind: e.Kind, Subject: e.Subject, Value: e.Was})
+	}
+	r.Change().Notes = notes
+	return nil
+}
+
+// fingerprint is equal for goods with the same values. It ignores the order of lines, since a dropped line comes back
+// as the last one.
+func fingerprint(goods *custodyv1.ItemRegister) string {
+	text := func(line *custodyv1.BillLine) string {
+		return book.JSONText(typedgoods.ValuesOf(&custodyv1.ItemRegister{Form: goods.Form, Bill: []*custodyv1.BillLine{line}}))
+	}
+	sorted := proto.CloneOf(derived(goods))
+	slices.SortFunc(sorted.Bill, func(a, b *custodyv1.BillLine) int { return cmp.Compare(text(a), text(b)) })
+	return business.Digest(book.JSONText(typedgoods.ValuesOf(sorted)))
 }
 
 // CheckValues returns an error if no owner could give goods some values. setItems is as for typedgoods.Restate.

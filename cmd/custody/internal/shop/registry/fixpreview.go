@@ -172,9 +172,20 @@ func (x *itemFix) warnOfLost(lost []string) {
 	if len(lost) > 0 {
 		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
 	}
-	if len(x.Goods.RawSummary().Concerns.Filter(records.IsChecked).Adverse()) > 0 {
+	stays := func(c summary.Concern) bool { return records.IsChecked(c) && !x.ends(c) }
+	if len(x.Goods.RawSummary().Concerns.Filter(stays).Adverse()) > 0 {
 		x.warn(WarningsStay, "its stops and warnings stay, and so does all that documents found against it")
 	}
+}
+
+// ends reports whether a concern says only that the lot has got values which this fix gives to the item too.
+func (x *itemFix) ends(c summary.Concern) bool {
+	isLeftOut := func(ofLot summary.Change) bool {
+		return !slices.ContainsFunc(x.changes, func(own summary.Change) bool {
+			return own.Of == ofLot.Of && own.Field == ofLot.Field && own.Now == ofLot.Now
+		})
+	}
+	return x.revises && c.Code == summary.LotAmended && len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, isLeftOut)
 }
 
 func (x *itemFix) warnOfAmendment(lot *Lot) {

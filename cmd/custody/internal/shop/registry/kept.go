@@ -4,14 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -153,25 +151,13 @@ func (s *Service) PlanKept(ctx context.Context) (*planning.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	var fixed []*record
-	var waiting []business.Warning
-	wait := func(message string) {
-		waiting = append(waiting, business.Warning{Code: CorrectionWaits, Routine: true, Message: message})
-	}
-	for i, item := range items {
-		if len(fixed) == amendmentsMax {
-			wait(fmt.Sprintf("Do this again for %d more.", len(items)-i))
-			break
-		}
-		r, err := s.planKeptOf(ctx, item, fixed)
-		switch {
-		case err == nil:
-			fixed = append(fixed, r)
-		case fault.CodeOf(err) == "" || records.IsUnavailable(err):
-			return nil, err
-		default:
-			wait("The correction of " + item.Label + " stays in your book for now: " + err.Error() + ".")
-		}
+	fixed, waiting, err := planEach(items, func(item *stock.Item, planned []*record) (*record, error) {
+		return s.planKeptOf(ctx, item, planned)
+	}, func(label string, reason error) string {
+		return "The correction of " + label + " stays in your book for now: " + reason.Error() + "."
+	})
+	if err != nil {
+		return nil, err
 	}
 	switch {
 	case fixed != nil:
@@ -191,7 +177,7 @@ func (s *Service) planKeptOf(ctx context.Context, item *stock.Item, planned []*r
 		return nil, fault.New(NotFixable, "", "it was melted with another alloy; fix it by itself, and enter its fineness")
 	}
 	if r.sharesPieceWith(planned) {
-		return nil, fault.New(NotFixable, "", "another part of the same piece is fixed first; then do this again")
+		return nil, errSamePiece
 	}
 	lot, err := s.LotOf(item.ID)
 	if err != nil {
@@ -201,7 +187,10 @@ func (s *Service) planKeptOf(ctx context.Context, item *stock.Item, planned []*r
 	return r, err
 }
 
-// sharesPieceWith reports whether one of some planned fixes advances the same piece. The ledger would refuse the second.
+var errSamePiece = fault.New(NotFixable, "", "another part of the same piece is fixed first; then do this again")
+
+// sharesPieceWith reports whether one of some planned fixes advances the same piece.
+// The ledger refuses the second fix unless it builds on the first; see chainInPieces.
 func (r *record) sharesPieceWith(planned []*record) bool {
 	return slices.ContainsFunc(planned, func(other *record) bool {
 		return bytes.Equal(other.outermost().Item, r.outermost().Item)

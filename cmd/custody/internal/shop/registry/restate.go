@@ -162,6 +162,7 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 	}
 	x.changes = summary.ChangesOf(provenance.PreviewRevision(r.goods, wanted, dropped))
 	x.describe()
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Concern != nil && x.ends(*w.Concern) })
 	if err := s.prepare(ctx, x); err != nil {
 		return nil, err
 	}

@@ -52,11 +52,11 @@ func (n *newsPlanner) noteProposal(ctx context.Context, m *match) error {
 		return err
 	}
 	notice := "The supplier corrects your " + n.core.RowLabel(m.own) + ": " + proposal.Text(all) + "."
+	advice := " After this import, you can adopt that proposal."
 	if !mayAdopt {
-		n.Notices = append(n.Notices, notice+" Adopting that needs rules version 5, so fix your record by hand.")
-		return nil
+		advice = " Your papers warn of that until you fix the record by hand, or adopt the proposal under rules version 5."
 	}
-	n.Notices = append(n.Notices, notice+" After this import, you can adopt that proposal.")
+	n.Notices = append(n.Notices, notice+advice)
 	n.notes = append(n.notes, book.Note{Kind: unrecorded.ReceivedProposals, Subject: id, Value: book.JSONText(unrecorded.Received{
 		Item: m.own.ID, Bought: m.own.View.GetRegisteredIndex(), Size: n.core.Synced(), Serial: last.Serial + 1, Changes: all,
 	})})

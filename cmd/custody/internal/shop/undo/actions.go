@@ -145,6 +145,11 @@ func (s *Service) Has(id string) bool {
 		w := workOf(steps).Work
 		return w != nil && w.Final == ""
 	}
+	if head.Kind == book.RestateAction {
+		steps, _ := s.book.Steps(id)
+		final, err := s.finalSteps(steps)
+		return err == nil && len(final) == 0
+	}
 	return found
 }
 

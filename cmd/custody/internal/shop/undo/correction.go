@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -71,16 +72,72 @@ func (r *planner) undoRestatement(ctx context.Context, l *Line) error {
 	return nil
 }
 
-// LastFix returns the action of the last fix that restated an item. That action may be undone already, so that a repeat
-// never reaches an earlier fix.
+var (
+	errFixWithAnswer = fault.New(NoReversal, "", "the supplier's answer was filed with this fix, so the fix cannot be undone. "+
+		"If the answer is wrong, undo it in the list of suppliers' answers, and then fix the value again")
+	errFixesInOnePiece = fault.New(NoReversal, "",
+		"several parts of one piece were fixed together, which cannot be undone; fix the values again instead")
+)
+
+// finalSteps returns, by event, why steps of a fix stay because the ledger could take back only some of them.
+func (s *Service) finalSteps(steps []book.Step) (map[ledger.EventID]error, error) {
+	hasAnswer := slices.ContainsFunc(steps, func(step book.Step) bool { return step.Verb == book.Filed })
+	final := map[ledger.EventID]error{}
+	lastIn := map[ledger.ItemID]ledger.EventID{} // by piece
+	for _, step := range steps {
+		if hasAnswer {
+			final[step.Event] = errFixWithAnswer
+			continue
+		}
+		_, piece, err := s.core.Unrecorded.LastRecord(step.Item)
+		if err != nil {
+			return nil, err
+		}
+		if piece == nil || step.Verb != book.Restated {
+			continue
+		}
+		if earlier, isShared := lastIn[piece.ID]; isShared {
+			final[earlier], final[step.Event] = errFixesInOnePiece, errFixesInOnePiece
+		}
+		lastIn[piece.ID] = step.Event
+	}
+	return final, nil
+}
+
+// LastFix returns the action of the last fix that restated an item, or anything that is set in it. That action may be
+// undone already, so that a repeat never reaches an earlier fix.
 func (s *Service) LastFix(item ledger.ItemID) (*Action, error) {
-	heads, err := s.book.ActionsOn(book.RestateAction, item)
+	rows, err := s.book.Rows(book.WithID(item))
 	if err != nil {
 		return nil, err
 	}
-	if len(heads) == 0 {
+	items := []ledger.ItemID{item}
+	if len(rows) > 0 {
+		items = s.core.Records.WithParts(rows[0].Copy, 0).Items()
+	}
+	var last *Action
+	var lastEntry uint64
+	for _, id := range items {
+		heads, err := s.book.ActionsOn(book.RestateAction, id)
+		if err != nil {
+			return nil, err
+		}
+		if len(heads) == 0 {
+			continue
+		}
+		a, err := s.load(heads[0])
+		if err != nil {
+			return nil, err
+		}
+		for _, step := range a.steps {
+			if step.Entry >= lastEntry {
+				last, lastEntry = a, step.Entry
+			}
+		}
+	}
+	if last == nil {
 		return nil, fault.New(UnknownAction, "", "your book has no fix of %s that can be undone; fix the value again instead",
 			s.core.ItemName(item))
 	}
-	return s.load(heads[0])
+	return last, nil
 }

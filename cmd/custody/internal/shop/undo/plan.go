@@ -33,6 +33,7 @@ type planner struct {
 	heirs     map[ledger.ItemID][]ledger.ItemID
 	withdrawn map[ledger.EventID]bool
 	others    map[ledger.EventID]string // by filing, a caveat about the supplier's other answers
+	final     map[ledger.EventID]error  // see finalSteps
 }
 
 // Plan returns what undoing an action would do. It signs nothing.
@@ -105,6 +106,9 @@ func (r *planner) loadBook(ctx context.Context) (err error) {
 		items = append(items, step.Item)
 	}
 	switch r.action.Kind {
+	case book.RestateAction:
+		r.final, err = r.finalSteps(r.steps)
+		return err
 	case book.AnswerAction:
 		return r.loadAnswers(items)
 	case book.ImportAction, book.AssemblyAction:
@@ -125,6 +129,9 @@ const restoreBook = "restore your book"
 func (r *planner) planLine(ctx context.Context, l *Line, changed bool) (err error) {
 	if r.marks[l.mark] != "" {
 		return nil
+	}
+	if err := r.final[l.step.Event]; err != nil {
+		return err
 	}
 	switch l.Was {
 	case book.Edited:
