@@ -104,7 +104,7 @@ func (r shipmentView) Text(w io.Writer) {
 	for i, l := range r.Lines {
 		origins = append(origins, l.Origin...)
 		label, goods := l.Label, words.Join(", ", l.Name, l.Goods, l.Report)
-		goods = words.Join("; ", goods, words.After("amended to: ", l.Amended))
+		goods = words.Join("; ", goods, words.After("corrected by the seller: ", l.Proposed), words.After("amended to: ", l.Amended))
 		if r.Incoming && l.SenderStock != "" && l.SenderStock != label {
 			label += " (their " + l.SenderStock + ")"
 		}

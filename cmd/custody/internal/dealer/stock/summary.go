@@ -168,7 +168,5 @@ func numbersOf(goods *custodyv1.ItemRegister) (numbers []rules.OutsideID) {
 
 // IsRestated reports whether an owner has fixed a described item under rules version 5, and has not undone that.
 func (item *Item) IsRestated() bool {
-	return slices.ContainsFunc(item.Concerns, func(c summary.Concern) bool {
-		return c.Code == summary.Amended && c.Ground == summary.ByOwner
-	})
+	return slices.ContainsFunc(item.Concerns, proof.IsFix)
 }

@@ -148,6 +148,11 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err != nil {
 		return nil, err
 	}
+	if !bySummaries {
+		if bySummaries, err = s.hasFixedSale(ctx, goods.ids); err != nil {
+			return nil, err
+		}
+	}
 	mixed, err := s.Undeclarable(ctx, goods.ids)
 	if err != nil {
 		return nil, err

@@ -165,3 +165,32 @@ func summaryFile(members []byte, proved *bundle.Report, list []*signed.Summary) 
 	}
 	return signed.EncodeFile(members, list)
 }
+
+// hasFixedSale reports whether some goods were sold out of the ledger, and have a fix. Their seller's entries can end
+// before that fix, as at a repair, so only the signed summaries are sure to have the right values.
+func (s *Service) hasFixedSale(ctx context.Context, ids []ledger.ItemID) (bool, error) {
+	onVersion5, err := s.core.OnVersion5(ctx)
+	if err != nil || !onVersion5 {
+		return false, err
+	}
+	rows, err := s.book.Rows(book.WithID(ids...).At(book.Gone))
+	if err != nil {
+		return false, err
+	}
+	var sold []ledger.ItemID
+	for _, row := range rows {
+		if s.core.IsCustomers(row.View) {
+			sold = append(sold, row.ID)
+		}
+	}
+	if len(sold) == 0 {
+		return false, nil
+	}
+	found, err := proof.SignedSummaries(ctx, s.core.Client, sold...)
+	for _, one := range found {
+		if slices.ContainsFunc(one.Body.Concerns, proof.IsFix) {
+			return true, nil
+		}
+	}
+	return false, err
+}

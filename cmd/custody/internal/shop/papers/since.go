@@ -29,7 +29,13 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 		}
 		err = p.addNodeNews(ctx, c, item, s)
 		if today := found[item.ID]; today != nil {
-			p.summaries[item.ID] = (&proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}).Detailed()
+			both := &proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}
+			p.summaries[item.ID] = both.Detailed()
+			if both.EntriesLackFix() {
+				const text = "Its record was corrected after the last entry shown here, so some of these values are wrong. " +
+					"A certificate or a declaration has the right ones."
+				p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: item.ID.String(), Text: text})
+			}
 		}
 	}
 	return err

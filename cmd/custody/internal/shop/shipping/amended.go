@@ -5,9 +5,12 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // noteAmendment sets Amended on a line that describes its goods as they were sent. item may be nil.
@@ -60,4 +63,34 @@ func (s *Service) AmendmentNotices() (notices []string, _ error) {
 		}
 	}
 	return notices, nil
+}
+
+// reachesSoldPart reports whether a concern of the rest of a lot can also be true of a part that has left it. The
+// concerns named here would have blocked that part, so they arose later.
+func reachesSoldPart(c summary.Concern) bool {
+	blocks := slices.Contains([]summary.Code{summary.Stolen, summary.Lost, summary.Held, summary.DisputeOpen}, c.Code)
+	return !blocks || c.Via != "" || c.Past || c.Scope != ""
+}
+
+// proposedTexts words the standing proposals on the business's sales and purchases, by the id of the proposal.
+func (s *Service) proposedTexts() (map[string]string, error) {
+	sent, err := s.core.Unrecorded.ProposalsBySale()
+	if err != nil {
+		return nil, err
+	}
+	received, err := book.JSONNotes[unrecorded.Received](s.book, unrecorded.ReceivedProposals)
+	if err != nil {
+		return nil, err
+	}
+	standing := func(changes []proposal.Change) string {
+		return proposal.Text(slices.DeleteFunc(changes, func(c proposal.Change) bool { return c.Reverts }))
+	}
+	texts := map[string]string{}
+	for sale, one := range sent {
+		texts[unrecorded.ProposalID(sale)] = standing(one.Changes)
+	}
+	for id, one := range received {
+		texts[id] = standing(one.Changes)
+	}
+	return texts, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -117,6 +118,8 @@ type ShipmentLine struct {
 	Short       bool          `json:"short,omitempty"` // less arrived than was sent
 	// Amended describes the goods by today's record, if an owner has restated them and Goods says something else.
 	Amended string `json:"amended,omitempty"`
+	// Proposed has the corrections that the seller has proposed since the sale.
+	Proposed string `json:"proposed,omitempty"`
 	// Credited describes the accepted returns for credit. Returned means that they cover the whole line.
 	Credited string `json:"credited,omitempty"`
 	Returned bool   `json:"returned,omitempty"`
@@ -305,6 +308,7 @@ type shipmentReader struct {
 	names          business.Namer
 	items          *stock.Builder
 	keeping, kinds map[string]string
+	proposed       map[string]string // see proposedTexts
 	sales          retail.WaitingSales
 	credits        book.Credits
 	files          map[string]bool
@@ -313,11 +317,12 @@ type shipmentReader struct {
 func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{Service: s, items: s.core.Stock.Builder(), files: map[string]bool{}}
 	r.names = r.items.Namer
-	var errs [4]error
+	var errs [5]error
 	r.keeping, errs[0] = s.book.Notes(book.Keeping)
 	r.sales, errs[1] = s.retail.WaitingSales()
 	r.kinds, errs[2] = s.book.Notes(book.DocumentKind)
 	r.credits, errs[3] = s.book.Credits()
+	r.proposed, errs[4] = s.proposedTexts()
 	files, err := s.book.Files()
 	for _, f := range files {
 		r.files[f.SHA256] = true
@@ -416,6 +421,9 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		}
 		line = r.items.Item(row)
 		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
+		if isRestOfLot := line.ID != l.now(); isRestOfLot {
+			line.Concerns = line.Concerns.Filter(reachesSoldPart)
+		}
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
 			l.Name = line.PaperName()
@@ -430,6 +438,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		}
 	}
 	l.noteAmendment(line)
+	l.Proposed = r.proposed[unrecorded.ProposalID(l.Offer)]
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
 	}

@@ -46,3 +46,28 @@ func TestShipmentsTellOfLaterFixes(t *testing.T) {
 	p.play("each R-1,R-2 undo --fix % --yes")
 	check(false)
 }
+
+// The invoice for a part of a lot has the seller's proposal, and nothing that befell only the seller's rest.
+func TestInvoiceOfAPartAfterAFix(t *testing.T) {
+	suitetest.NeedLong(t)
+	w := newWorldOn(t, ledger.RulesVersion5, false)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
+	for _, line := range []string{
+		"as buyer", "inbox", "as owner",
+		"register --stock MEL --carat 4 --pieces 200 --nature natural --acquired stock-before-joining --yes",
+		"shipment send MEL=900EUR --part MEL=1ct/50 --to {buyer} --number I-1 --yes",
+		"as buyer", "shipment accept I-1 --yes", "as owner",
+		"correct MEL --set material=sapphire --yes",
+		"incident MEL stolen",
+	} {
+		p.play(line)
+	}
+	for _, side := range []string{"owner", "buyer"} {
+		p.play("as " + side)
+		line := decode[struct{ Lines []struct{ Proposed string } }](p.json("shipment", "show", "I-1")).Lines[0]
+		invoice := p.output("shipment print I-1 --out {out}.html")
+		if !strings.Contains(line.Proposed, "sapphire") || !strings.Contains(invoice, line.Proposed) || strings.Contains(invoice, "stolen") {
+			t.Errorf("the %s's copy:\n%s", side, invoice)
+		}
+	}
+}

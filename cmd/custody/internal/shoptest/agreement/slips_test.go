@@ -86,6 +86,10 @@ var situations = []situation{
 		"shipment send {%}=900EUR --to {partner} --number I-% --yes", "as partner", "shipment accept I-% --yes",
 	}},
 	{name: "sold to a consumer", invoice: "O-%", story: []string{`sell {%} --to "Customer A" --price 900EUR --invoice O-% --yes`}},
+	{name: "sold and repaired", needsPiece: true, story: []string{
+		`sell {%} --to "Customer A" --price 900EUR --yes`,
+		"repair {%} --yes", "transform size {%} --metal 1 --less 0.2g --yes", "repair {%} --hand-back --yes",
+	}},
 	{name: "sold to a non-member", invoice: "O-%", story: []string{
 		`send {%} --to "Example Gallery" --non-member --mode sale --price 900EUR --invoice O-% --yes`,
 	}},

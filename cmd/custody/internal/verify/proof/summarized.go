@@ -155,3 +155,13 @@ func CheckSigning(ctx context.Context, c *client.Client, item ledger.ItemID) err
 func IsConfidential(err error) bool {
 	return errors.Is(err, &client.Refused{Reason: client.ReasonConfidential})
 }
+
+// IsFix reports whether a concern is the note of a restatement under rules version 5.
+func IsFix(c summary.Concern) bool { return c.Code == summary.Amended && c.Ground == summary.ByOwner }
+
+// EntriesLackFix reports whether the signed summary has a fix that the entries lack. A seller's entries end at a repair
+// of the sold piece, and so they still have the wrong values. Both Signed and Entries must be set.
+func (r *Summarized) EntriesLackFix() bool {
+	fixes := r.Summary.Concerns.Filter(IsFix)
+	return len(fixes) > 0 && len(fixes) > len(summary.Of(r.Entries).Concerns.Filter(IsFix))
+}
