@@ -104,6 +104,9 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		}
 		if a.BookPath() != "" {
 			s, err := a.Shop()
+			if err == nil && flags.bundle == "" {
+				err = s.Papers.SyncBook(cmd.Context())
+			}
 			if err == nil {
 				err = p.ApplyBook(s.Papers)
 			}

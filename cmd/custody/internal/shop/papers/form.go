@@ -23,9 +23,6 @@ type FormFiller interface {
 
 // FormFiller fetches and verifies an item: its signed summary, and its entries where the business may read those.
 func (s *Service) FormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
-	if err := s.core.SyncForPaper(ctx); err != nil {
-		return nil, err
-	}
 	p, err := s.Printout(ctx, item)
 	if proof.IsConfidential(err) {
 		return s.SummaryFormFiller(ctx, item)

@@ -58,6 +58,9 @@ func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
 
 // Printout fetches and verifies the record of items, and adds the private book.
 func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printout, error) {
+	if err := s.core.SyncForPaper(ctx); err != nil {
+		return nil, err
+	}
 	record, err := proof.FetchRecord(ctx, s.core.Client, items...)
 	if err != nil {
 		return nil, err
@@ -111,6 +114,9 @@ func (p *Printout) AddBook(s *Service) error {
 	}
 	return err
 }
+
+// SyncBook makes sure that ApplyBook judges by today's records.
+func (s *Service) SyncBook(ctx context.Context) error { return s.core.SyncForPaper(ctx) }
 
 // ApplyBook gives the summaries the book's corrections and the suppliers' contrary answers. AddBook does that too.
 func (p *Printout) ApplyBook(s *Service) error {
