@@ -292,7 +292,13 @@ func (x *itemFix) warnOfRestatement(lot *Lot) {
 			marked = append(marked, c)
 		}
 	}
-	x.warnIfLasting(lot, strings.Join(inTradeWords(marked), "; "))
+	change := strings.Join(inTradeWords(marked), "; ")
+	onlyGainsWeight := marked != nil && !slices.ContainsFunc(marked, func(c summary.Change) bool { return c.Field != summary.FieldWeight })
+	if onlyGainsWeight && x.goods.Form == custodyv1.Form_FORM_PIECE && !x.Goods.Raw().View.Amendable {
+		x.warn(LastingWarning, "buyers will see a lasting warning, unless this only takes back your last sizing: "+change)
+		return
+	}
+	x.warnIfLasting(lot, change)
 }
 
 // dropNamesOfNewGems has the book forget the shop's names of gems if the fix adds a gem that the ledger calls "other".

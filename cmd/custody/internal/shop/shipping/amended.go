@@ -65,11 +65,14 @@ func (s *Service) AmendmentNotices() (notices []string, _ error) {
 	return notices, nil
 }
 
-// reachesSoldPart reports whether a concern of the rest of a lot can also be true of a part that has left it. The
-// concerns named here would have blocked that part, so they arose later.
-func reachesSoldPart(c summary.Concern) bool {
-	blocks := slices.Contains([]summary.Code{summary.Stolen, summary.Lost, summary.Held, summary.DisputeOpen}, c.Code)
-	return !blocks || c.Via != "" || c.Past || c.Scope != ""
+// reachesSoldPart reports whether a concern of the rest of a lot can also be true of the line's part, which has left it.
+func (l *ShipmentLine) reachesSoldPart(c summary.Concern) bool {
+	if c.Via != "" || c.Past || c.Scope != "" {
+		return true
+	}
+	wouldHaveBlocked := slices.Contains([]summary.Code{summary.Stolen, summary.Lost, summary.Held, summary.DisputeOpen}, c.Code)
+	isOfLaterFix := l.Proposed != "" && c.Code == summary.Upgraded && c.Ground == summary.AfterSale && c.RevisedMonth() != 0
+	return !wouldHaveBlocked && !isOfLaterFix
 }
 
 // proposedTexts words the standing proposals on the business's sales and purchases, by the id of the proposal.

@@ -414,6 +414,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	if received := rows[l.Received]; received != nil && (r.core.IsMe(o.To) || received.Stock != "") {
 		row = received
 	}
+	l.Proposed = r.proposed[unrecorded.ProposalID(l.Offer)]
 	var line *stock.Item
 	if row != nil {
 		if o.Part != nil {
@@ -422,7 +423,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		line = r.items.Item(row)
 		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
 		if isRestOfLot := line.ID != l.now(); isRestOfLot {
-			line.Concerns = line.Concerns.Filter(reachesSoldPart)
+			line.Concerns = line.Concerns.Filter(l.reachesSoldPart)
 		}
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
@@ -438,7 +439,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		}
 	}
 	l.noteAmendment(line)
-	l.Proposed = r.proposed[unrecorded.ProposalID(l.Offer)]
+
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
 	}

@@ -57,6 +57,7 @@ func TestInvoiceOfAPartAfterAFix(t *testing.T) {
 		"register --stock MEL --carat 4 --pieces 200 --nature natural --acquired stock-before-joining --yes",
 		"shipment send MEL=900EUR --part MEL=1ct/50 --to {buyer} --number I-1 --yes",
 		"as buyer", "shipment accept I-1 --yes", "as owner",
+		"correct MEL --set material=spinel --yes",
 		"correct MEL --set material=sapphire --yes",
 		"incident MEL stolen",
 	} {
@@ -66,7 +67,8 @@ func TestInvoiceOfAPartAfterAFix(t *testing.T) {
 		p.play("as " + side)
 		line := decode[struct{ Lines []struct{ Proposed string } }](p.json("shipment", "show", "I-1")).Lines[0]
 		invoice := p.output("shipment print I-1 --out {out}.html")
-		if !strings.Contains(line.Proposed, "sapphire") || !strings.Contains(invoice, line.Proposed) || strings.Contains(invoice, "stolen") {
+		if !strings.Contains(line.Proposed, "sapphire") || !strings.Contains(invoice, line.Proposed) || strings.Contains(invoice, "stolen") ||
+			strings.Contains(invoice, "worth more") {
 			t.Errorf("the %s's copy:\n%s", side, invoice)
 		}
 	}
