@@ -3,7 +3,6 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -16,11 +15,11 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("B-1", 300, nil))
 	sold := ask[api.Result](s, "/sales", object{"item": "B-1", "price": "100 USD"}).Items[0]
-	wantKarat := func(want string) {
+	wantFineness := func(want string) {
 		t.Helper()
 		for _, item := range []string{"B-1", sold} {
 			got := ask[api.ItemValues](s, "/items/"+item+"/values", nil).Values["1.material"]
-			if !strings.Contains(strings.ToUpper(got), want) {
+			if got != "gold "+want {
 				t.Errorf("%s is of %s, want %s", item, got, want)
 			}
 		}
@@ -32,7 +31,7 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 	s.refuses(fault.Invalid, s.token, "/corrections", correction("gold 99k"))
 	s.refuses(registry.NothingToFix, s.token, "/corrections", correction("gold 18k"))
 	ask[api.Result](s, "/corrections", correction("gold 14k"))
-	wantKarat("14K")
+	wantFineness("585")
 
 	undo := func(key string) api.UndoResult {
 		return ask[api.UndoResult](s, "/corrections/undo", object{"item": "B-1"}, "Idempotency-Key", key)
@@ -40,10 +39,10 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 	if restored := undo("first").Items; len(restored) != 2 {
 		t.Errorf("restored %v, want the lot and the sold piece", restored)
 	}
-	wantKarat("18K")
+	wantFineness("750")
 
 	// A repeated undo must not reach a later fix.
 	ask[api.Result](s, "/corrections", correction("gold 10k"))
 	undo("first")
-	wantKarat("10K")
+	wantFineness("417")
 }

@@ -169,7 +169,7 @@ func TestNewerRulesAreNoForgery(t *testing.T) {
 	w.run(cli.ExitTampered, "verify", unvoted.bundle())
 
 	w.Outgrow()
-	demands(t, w.run(cli.ExitRefused, "verify", w.bundle()), "install release v5.0.0")
+	demands(t, w.run(cli.ExitRefused, "verify", w.bundle()), "install release v6.0.0")
 	for _, kind := range []byte{3, 6} {
 		w.Ledger.Entries[w.Head.Size-1][1] = kind
 		rehashed := must(play.NewLedger(w.Genesis))
@@ -178,7 +178,7 @@ func TestNewerRulesAreNoForgery(t *testing.T) {
 		}
 		rehashed.Memory = w.Memory
 		w.Ledger.Ledger = rehashed
-		demands(t, w.run(cli.ExitRefused, "audit", "--dir", must(w.export(t.TempDir()))), "install release v5.0.0")
+		demands(t, w.run(cli.ExitRefused, "audit", "--dir", must(w.export(t.TempDir()))), "install release v6.0.0")
 	}
 }
 
