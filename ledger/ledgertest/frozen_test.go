@@ -31,7 +31,7 @@ func TestFrozenVectors(t *testing.T) {
 		{"summaries.json", 262, "79551be468c1364c6263d27aead91a14f075b4c79464b979da2f4a6a2b3d975a"},
 		{"summarycases.jsonl", 5, "045856db2037c11c24aac5ed0a640a7b3c08b166bc95a83a568efcb7abc7fe80"},
 		{"summarycases.jsonl", 6, "f8abe484a62b733351dce0beb59c50ee09bed2425c86d555d194b1268eb714de"}, // version 2
-		{"summarycases.jsonl", 8, "26e40cc6de172c975c46764c6795b586dc24952c3f1b0ca2dbb41afb04255a24"}, // revisions
+		{"summarycases.jsonl", 8, "b4c72a585f0824faa73934bf7a148f0c0f0b33060eb27ecfb9dc1012e014ca7d"}, // revisions
 	} {
 		lines := bytes.SplitAfter(must(os.ReadFile("../testdata/vectors/"+frozen.file)), []byte("\n"))
 		sum := sha256.Sum256(bytes.Join(lines[:min(len(lines), frozen.lines)], nil))

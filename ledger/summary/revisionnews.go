@@ -194,6 +194,9 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 	}
 	all.concerns = then.concerns.Filter(passes)
 	for _, c := range today.concerns.Filter(passes) {
+		if c.Code == Downgraded { // the seller's own word, which is too late for that record
+			continue
+		}
 		if slices.ContainsFunc(then.concerns, func(known Concern) bool { return known.covers(c) }) {
 			continue
 		}
