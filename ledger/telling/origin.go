@@ -60,7 +60,7 @@ func (g originGroup) isGrown() bool {
 	return g.parts[0].Matter.Nature == custodyv1.Nature_NATURE_LAB_GROWN
 }
 
-// RestsOnSeller reports whether OriginOf gives an origin on the seller's word or copy, so that it needs SellerNote.
+// RestsOnSeller reports whether OriginOf gives an origin on the seller's word or copy, so that it needs SellerLegend.
 func RestsOnSeller(s *summary.Summary) bool {
 	bySeller := func(o summary.Origin) bool {
 		return !isUnknown(o) && !o.Downgraded && !o.Late && o.Word.Basis < provenance.BasisIssuer

@@ -17,13 +17,18 @@ const Seller = "the seller"
 // FirstRecorder takes the place of Seller for a late origin.
 const FirstRecorder = "the business that first recorded it"
 
-// SellerNote explains Seller to a customer, who would take it for the shop.
-const SellerNote = "“The seller” is the business that made the statement or filed the document. It may be an earlier supplier."
+// SellerLegend explains Seller to a customer, who would take it for the shop.
+const SellerLegend = "“The seller” is the business that made the statement or filed the document. It may be an earlier supplier."
 
-// SellerNoteFor returns SellerNote if one of the texts mentions Seller, and otherwise "".
+// SellerNote is SellerLegend for records that no later owner has restated.
+//
+// Deprecated: Use SellerLegend, which is true of all records.
+const SellerNote = "“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier."
+
+// SellerNoteFor returns SellerLegend if one of the texts mentions Seller, and otherwise "".
 func SellerNoteFor(texts ...string) string {
 	if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, Seller) }) {
-		return SellerNote
+		return SellerLegend
 	}
 	return ""
 }

@@ -136,7 +136,7 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 		c.Notes = append(c.Notes, fmt.Sprintf("This describes one of %d equal pieces, which share a record. Its weights are their average.", d.Summary.Matter.Count))
 	}
 	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.StonesOf(s), gradedBySeller) {
-		c.Seller = telling.SellerNote
+		c.Seller = telling.SellerLegend
 	}
 	if d.Ledger != (ledger.LedgerID{}) {
 		c.Ledger = d.Ledger.Fingerprint()

@@ -139,7 +139,7 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 	finding := w.Do(finder, pt.OriginReport(emerald, "8", "ZM"))
 	disputed := "isputed: an origin report says Zambia (confirmed by Example Lab, accredited by a.example.org and b.example.org), " +
 		"but the record says mined in Colombia (according to the seller)"
-	shows(emerald, disputed, telling.SellerNote)
+	shows(emerald, disputed, telling.SellerLegend)
 	b.Hides("also names")
 	b.Inspect("check-disputed")
 	if got := telling.OriginSentence(w.Graph().Item(emerald)); !strings.HasSuffix(got, disputed+".") {

@@ -228,5 +228,5 @@ func testRecovered(t *testing.T, b *browsertest.Browser) {
 	l.Do(heir, &custodyv1.Incident{Item: l.Ref(stone), Kind: custodyv1.IncidentKind_INCIDENT_KIND_STOLEN})
 	shows(l, "Reported stolen")
 	l.Outgrow()
-	shows(l, "Not checked", "release v5.0.0")
+	shows(l, "Not checked", "release v6.0.0")
 }

@@ -41,7 +41,7 @@ func TestBoughtPart(t *testing.T) {
 	part := buyer.Fresh().AcceptAll(sent).Lines[0].Received.String()
 	c := newShop(t, m.World, owner.Party(), m.KeyOf(owner.Party()), m.Server)
 	shown, _ := c.must(0, "show", part)
-	shoptest.WantText(t, shown, "part of a lot", "earlier trade", telling.SellerNote)
+	shoptest.WantText(t, shown, "part of a lot", "earlier trade", telling.SellerLegend)
 	history, _ := c.must(0, "history", part, "-o", "json")
 	shoptest.WantText(t, history, `"code": "confidential"`)
 }

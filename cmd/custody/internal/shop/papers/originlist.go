@@ -62,7 +62,7 @@ func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin 
 	}
 	texts := append(slices.Clone(p.Warnings), p.Origin)
 	if telling.RestsOnSeller(s) {
-		texts = append(texts, telling.SellerNote)
+		texts = append(texts, telling.SellerLegend)
 	}
 	if telling.RestsOnAnswer(s) {
 		texts = append(texts, telling.AnswerNote)

@@ -172,4 +172,4 @@ func (v *visit) declareShipment() error {
 func (r shipmentRow) IsSent() bool { return r.Offer != ledger.EventID{} }
 
 // WhoIsSeller explains a word of the lines' origins.
-func (*shipmentPage) WhoIsSeller() string { return telling.SellerNote }
+func (*shipmentPage) WhoIsSeller() string { return telling.SellerLegend }
