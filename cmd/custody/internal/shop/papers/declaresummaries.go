@@ -187,10 +187,17 @@ func (s *Service) hasFixedSale(ctx context.Context, ids []ledger.ItemID) (bool, 
 		return false, nil
 	}
 	found, err := proof.SignedSummaries(ctx, s.core.Client, sold...)
+	if err != nil {
+		return false, err
+	}
+	if found == nil {
+		return false, fault.New(proof.NoSummary, "",
+			"too few associations sign summaries just now, so later fixes of the sold goods cannot be checked; try again later")
+	}
 	for _, one := range found {
 		if slices.ContainsFunc(one.Body.Concerns, proof.IsFix) {
 			return true, nil
 		}
 	}
-	return false, err
+	return false, nil
 }
