@@ -5,9 +5,11 @@ package main
 import (
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
@@ -45,4 +47,28 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 	ask[api.Result](s, "/corrections", correction("gold 10k"))
 	undo("first")
 	wantFineness("417")
+}
+
+func TestAPIAdoptsAContradictingAnswer(t *testing.T) {
+	t.Parallel()
+	s, _ := serveAlone(t)
+	stone := diamond("D-1", "Botswana")
+	stone["supplier"] = "Example Gems"
+	ask[api.Result](s, "/items", stone)
+	adoption := object{"supplier": "Example Gems", "accept": []fault.Code{registry.LastingWarning}}
+	s.refuses(origin.NoContraryAnswer, s.token, "/answers/adoptions", adoption)
+
+	answer := object{"supplier": "Example Gems", "material": "diamond", "items": []string{"D-1"}, "countries": "Namibia", "by_phone": true}
+	ask[api.AnswerResult](s, "/answers", answer)
+	s.refuses(origin.UnknownSupplier, s.token, "/answers/adoptions", object{"supplier": "Example"})
+	ask[api.Result](s, "/answers/adoptions", adoption)
+
+	if values := ask[api.ItemValues](s, "/items/D-1/values", nil).Values; values["mined-in"] != "NA" {
+		t.Errorf("the record has %v, want Namibia", values)
+	}
+	for _, concern := range ask[api.Item](s, "/items/D-1", nil).Concerns {
+		if concern.Code == string(summary.AnswerUnrecorded) {
+			t.Error("the answer was not filed")
+		}
+	}
 }

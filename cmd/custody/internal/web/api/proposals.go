@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 )
 
@@ -48,5 +49,33 @@ func decideProposal(c *call, in ProposalDecision) (Result, error) {
 			return c.shop.Proposals.PlanDecline(c.ctx, in.Proposal)
 		}
 		return c.shop.Proposals.PlanWithdraw(c.ctx, in.Proposal)
+	})
+}
+
+// AnswerAdoption amends the records that a supplier's withheld answers contradict, and then files those answers.
+type AnswerAdoption struct {
+	Envelope
+	Supplier string   `json:"supplier" maxLength:"200"`
+	Items    []string `json:"items,omitempty" maxItems:"1000" doc:"Default: all items whose record this supplier has contradicted."`
+}
+
+func adoptAnswers(c *call, in AnswerAdoption) (Result, error) {
+	return c.execute(func() (*planning.Batch, error) {
+		items, err := c.items(in.Items)
+		if err != nil {
+			return nil, err
+		}
+		if err := c.shop.Sync(c.ctx); err != nil {
+			return nil, err
+		}
+		// A person may type a part of a supplier's name, but a program must give the whole name.
+		contrary, err := c.shop.Supplier.PlanFindings(c.ctx, in.Supplier, items...)
+		if err != nil {
+			return nil, err
+		}
+		if err := exactly(origin.UnknownSupplier, "supplier", in.Supplier, contrary.Supplier); err != nil {
+			return nil, err
+		}
+		return c.shop.Proposals.PlanAdoptAnswers(c.ctx, in.Supplier, items...)
 	})
 }

@@ -45,6 +45,7 @@ func (s *server) addRoutes(api huma.API) {
 	post(s, api, route{"transform", "/transformations", "Cut, split, merge, melt, assemble or rework goods", writes, write}, transform)
 	post(s, api, route{"fileDocument", "/documents", "Record a document about an item", jobs, write}, fileDocument)
 	post(s, api, route{"recordAnswer", "/answers", "Record what a supplier says of origins", jobs, writePrices}, once(recordAnswer))
+	post(s, api, route{"adoptAnswers", "/answers/adoptions", "Amend records to what their supplier says", jobs, writePrices}, adoptAnswers)
 	post(s, api, route{"sendShipment", "/shipments", "Send an invoice, memo or return to a business", writes, writePrices}, sendShipment)
 	post(s, api, route{"answerShipment", "/shipments/{id}/answer", "Accept or decline a shipment", writes, write}, answerShipment)
 	post(s, api, route{"sell", "/sales", "Sell to a private customer", writes, writePrices}, sell)
