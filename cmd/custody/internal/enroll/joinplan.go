@@ -68,6 +68,8 @@ type Applicant struct {
 	SheetFile   string
 	Key         KeyOptions
 	RecoveryKey string // from the sheet; see JoinPlan.Again
+	// OnRules4 starts a shop on its own under rules version 4, whose proofs older releases can verify.
+	OnRules4 bool
 }
 
 // check validates and normalizes the name and the country.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node"
@@ -37,15 +36,15 @@ func configOf(d ownnode.Dir) node.Config {
 	return c
 }
 
-// Found creates a ledger on the newest rules. The caller has the governance key, and the recovery key is deleted.
-func Found(d ownnode.Dir, name, country string, governance sign.PublicKey) error {
+// Found creates a ledger on a rules version. The caller has the governance key, and the recovery key is deleted.
+func Found(d ownnode.Dir, name, country string, governance sign.PublicKey, rulesVersion uint32) error {
 	c := configOf(d)
 	now := time.Now()
 	sheet := d.Path(node.RecoverySheetFile)
 	part, err := node.CreateIdentity(c.IdentityDir, node.IdentityRequest{
 		ID: "this-computer", Association: selfkept.Host, Country: country, GovernanceKey: &governance,
 		PeerAddress: selfkept.Host + ":2", ClientAddress: ownnode.Address, Random: rand.Reader, Now: now,
-		RecoverySheet: sheet, RulesVersion: ledger.RulesVersionNewest,
+		RecoverySheet: sheet, RulesVersion: rulesVersion,
 	})
 	if err != nil {
 		return err

@@ -10,6 +10,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -17,6 +19,7 @@ import (
 func Start(a *cli.App) *cobra.Command {
 	var applicant enroll.Applicant
 	var today string
+	var rules uint32
 	cmd := &cobra.Command{
 		Use:   "start",
 		Short: "Start on your own, with --name and --country; it needs no invitation",
@@ -32,7 +35,11 @@ You choose a passphrase and get a recovery sheet. 'custody import' and 'custody 
 			switch {
 			case !hasOwnFlags(cmd):
 				return cmd.Help()
+			case rules != ledger.RulesVersion4 && rules != ledger.RulesVersionNewest:
+				return fault.New(fault.Invalid, "rules", "a shop on its own cannot start on version %d; give %d or %d",
+					rules, ledger.RulesVersionNewest, ledger.RulesVersion4)
 			case !cmd.Flags().Changed("today"):
+				applicant.OnRules4 = rules == ledger.RulesVersion4
 				return startAlone(a, applicant)
 			}
 			if err := a.ConfirmToday(today); err != nil {
@@ -45,13 +52,15 @@ You choose a passphrase and get a recovery sheet. 'custody import' and 'custody 
 	cmd.Flags().StringVar(&applicant.Country, "country", "", "where you are registered, such as Belgium or BE")
 	cmd.Flags().StringVar(&applicant.SheetFile, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
 	cmd.Flags().StringVar(&today, "today", "", "go on after a long pause: today's `date`, such as 2026-03-01")
+	cmd.Flags().Uint32Var(&rules, "rules", ledger.RulesVersionNewest, "rules `version`; with 4, release 0.5.0 can verify your proofs")
 	cmd.MarkFlagsMutuallyExclusive("today", "name")
+	cmd.MarkFlagsMutuallyExclusive("today", "rules")
 	cli.WorkFactorFlag(cmd, &applicant.Key.WorkFactor)
 	return cmd
 }
 
 func hasOwnFlags(cmd *cobra.Command) bool {
-	return slices.ContainsFunc([]string{"name", "country", "sheet", "today"}, cmd.Flags().Changed)
+	return slices.ContainsFunc([]string{"name", "country", "sheet", "rules", "today"}, cmd.Flags().Changed)
 }
 
 func startAlone(a *cli.App, applicant enroll.Applicant) error {

@@ -13,11 +13,14 @@ func offerMoveUp(a *cli.App, action *cli.Action, item string) error {
 	if !a.IsSelfKept() || a.Output == "json" {
 		return nil
 	}
-	s, err := a.SyncedShop()
+	s, err := a.Shop()
 	if err != nil {
 		return err
 	}
 	if canMoveUp, err := office.CanMoveUp(a.Context(), &a.Account, s.Client); err != nil || !canMoveUp {
+		return err
+	}
+	if s, err = a.SyncedShop(); err != nil {
 		return err
 	}
 	target, err := action.Target(a, item, action.Prefer...)

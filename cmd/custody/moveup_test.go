@@ -1,0 +1,62 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+)
+
+// sizedOnRules4 starts a shop on its own under rules version 4, with a made-up ring R-1 that was sized.
+func sizedOnRules4(t *testing.T, home string) *loneComputer {
+	c := &loneComputer{t, home}
+	c.write("passphrase", []byte(testPassphrase))
+	t.Cleanup(func() { stopOwnNodes(home) })
+	c.fails(fault.Invalid, "start", "--name=Corner Shop", "--country=US", "--rules=3")
+	c.run("start", "--name=Corner Shop", "--country=US", "--rules=4", "--work-factor=4")
+	c.run("register", "--stock=R-1", "--name=Band", "--is=form=piece mass=8g", "--bill=gold 14k 8g", "--acquired=produced", "--yes")
+	c.run("transform", "size", "R-1", "--less=0.2g", "--yes")
+	return c
+}
+
+func (c *loneComputer) wantRules(version uint32) {
+	c.t.Helper()
+	wantText(c.t, c.run("status", "-o", "json"), fmt.Sprintf(`"rules_version": %d`, version))
+}
+
+func TestMovingUpNeedsItsOwnConfirmation(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	d := newDesktop(t, "CUSTODY_PASSPHRASE_FILE=passphrase")
+	c := sizedOnRules4(t, d.dir)
+	const fix = "custody correct R-1 --set '1.material=platinum 950'"
+
+	d.start(fix + " --yes").ends(1)
+	d.start(fix).ends(1, "Move up now => n")
+	c.wantRules(ledger.RulesVersion4)
+
+	d.types(fix, `Move up now.*\] => y`, `\[y/N\] => y`)
+	c.wantRules(ledger.RulesVersion5)
+	wantText(t, c.run("correct", "R-1", "--values"), "1.material=platinum 950")
+}
+
+func TestMovingUpOnThePage(t *testing.T) {
+	t.Parallel()
+	shop := newClickedComputer(t, browsertest.New(t))
+	c := sizedOnRules4(t, shop.home)
+	shop.env = append(shop.env, "CUSTODY_PASSPHRASE_FILE=passphrase")
+	shop.doubleClick()
+
+	shop.Click("Stock", "Band", "Fix a mistake")
+	shop.pick("Move up to newer rules, so that I can fix every value", "yes")
+	shop.Click("Continue")
+	c.wantRules(ledger.RulesVersion4)
+	shop.Click("Yes")
+	c.wantRules(ledger.RulesVersion5)
+	c.run("correct", "R-1", "--set=1.material=platinum 950", "--yes")
+}
