@@ -139,7 +139,12 @@ func (r *Reversal) group(textOf func(*Line) (string, bool)) (texts []string) {
 		}
 	}
 	for i, text := range texts {
-		named := words.Join(", ", ranges(stocks[text])...)
+		lines := len(stocks[text])
+		distinct := slices.Compact(slices.Sorted(slices.Values(stocks[text])))
+		named := words.Join(", ", ranges(distinct)...)
+		if r.Action.Kind == book.RestateAction && lines > len(distinct) { // a lot and its sold pieces share a stock number
+			named += " (" + telling.Count(lines, "line") + ")"
+		}
 		texts[i] = words.OneLine(words.Join(": ", named, telling.Capital(strings.TrimSuffix(text, "."))+"."))
 	}
 	return texts
