@@ -117,6 +117,7 @@ type names interface {
 	Synced() uint64
 	RecentRecoveries() (times []uint64)
 	IsSelfKept() bool
+	KnownOnVersion5() bool
 	OwnRole() custodyv1.Role
 	MayPost() bool
 	CheckLabel(item ledger.ItemID, l business.Label) error

@@ -117,3 +117,8 @@ func (s *Business) OnVersion5(ctx context.Context) (bool, error) {
 	version, err := s.rulesInForce(ctx, ledger.RulesVersion5)
 	return version >= ledger.RulesVersion5, err
 }
+
+// KnownOnVersion5 is like OnVersion5, but goes by what a node last said, and so needs no network.
+func (s *Business) KnownOnVersion5() bool {
+	return s.Client.Members().RulesVersion() >= ledger.RulesVersion5
+}

@@ -49,7 +49,10 @@ func (s *Suppliers) PlanTypedAnswer(ctx context.Context, t TypedAnswer) (*Answer
 		return nil, err
 	}
 	origin, err := t.Reply.Parse(chosen[0].Name)
-	if err := cmp.Or(err, checkFits(origin, chosen[0])); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := checkFits(origin, chosen[0]); err != nil {
 		return nil, err
 	}
 	a := newAnswer(supplier, t.File)

@@ -45,7 +45,10 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	}
 	c, b := s.core.Client, s.book
 	known, ledgerSize, err := s.core.Stock.TodaysSummary(ctx, item)
-	if err := cmp.Or(err, s.checkDeliveries(item)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkDeliveries(item); err != nil {
 		return nil, err
 	}
 	now, err := c.GetItem(ctx, item, client.Linearizable)

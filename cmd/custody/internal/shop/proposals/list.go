@@ -188,7 +188,7 @@ func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
 			"Check them, fix them by hand and tell their buyers; then decline the rest."
 	}
 
-	if isFromReply := t.From == (ledger.PartyID{}); isFromReply && p.MayAdopt && !s.InForce() {
+	if isFromReply := t.From == (ledger.PartyID{}); isFromReply && p.MayAdopt && !s.core.KnownOnVersion5() {
 		p.MayAdopt = false
 		p.Remark = words.Join(" ", "Adopting it needs rules version 5; until then, fix the record by hand.", p.Remark)
 	}

@@ -86,8 +86,3 @@ func forBuyer(c proposal.Change, sale unrecorded.Outgoing) proposal.Change {
 	}
 	return c
 }
-
-// InForce reports whether the ledger was on rules version 5 when a node was last asked.
-func (s *Service) InForce() bool {
-	return s.core.Client.Members().RulesVersion() >= ledger.RulesVersion5
-}

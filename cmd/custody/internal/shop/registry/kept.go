@@ -126,7 +126,7 @@ func (s *Service) outermostCopy(item *stock.Item) *custodyv1.ItemView {
 
 // KeptWarnings returns a warning while the book keeps corrections that the ledger could take. It asks no node.
 func (s *Service) KeptWarnings() ([]business.Warning, error) {
-	if s.core.Client.Members().RulesVersion() < ledger.RulesVersion5 {
+	if !s.core.KnownOnVersion5() {
 		return nil, nil
 	}
 	items, err := s.keptItems()

@@ -194,7 +194,10 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 // unsoldLine returns an item's line, if the book knows no reason why count of its pieces cannot be sold.
 func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, error) {
 	l, err := s.core.Stock.Item(item)
-	if err := cmp.Or(err, s.checkNotPending(item)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkNotPending(item); err != nil {
 		return nil, err
 	}
 	if l.Queued == 0 || l.State == stock.Gone {

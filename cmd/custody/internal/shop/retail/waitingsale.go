@@ -172,7 +172,10 @@ func (s *Service) CancelWaitingSale(
 	}
 	defer unlock()
 	all, err := s.WaitingSales()
-	if err := cmp.Or(err, s.checkNotPending(item)); err != nil {
+	if err != nil {
+		return "", err
+	}
+	if err := s.checkNotPending(item); err != nil {
 		return "", err
 	}
 	sales := all.Of(item)

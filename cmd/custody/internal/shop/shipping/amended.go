@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -29,7 +28,7 @@ func (l *ShipmentLine) noteAmendment(item *stock.Item) {
 // AmendmentNotices tells the holder of memo goods that their owner has fixed the record since it sent them.
 // It asks no node.
 func (s *Service) AmendmentNotices() (notices []string, _ error) {
-	if s.core.Client.Members().RulesVersion() < ledger.RulesVersion5 {
+	if !s.core.KnownOnVersion5() {
 		return nil, nil
 	}
 	items, err := s.core.Stock.Items(book.In(book.Busy))

@@ -108,7 +108,10 @@ func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custod
 			part = nil
 		}
 		part, err = s.completePortion(ctx, &planning.Plan{Goods: onHand[0]}, "part", part)
-		if err := cmp.Or(err, CheckPart(onHand[0], part)); err != nil {
+		if err != nil {
+			return nil, err
+		}
+		if err := CheckPart(onHand[0], part); err != nil {
 			return nil, err
 		}
 	}

@@ -110,7 +110,10 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, planning.PlansMax)
 		}
 		line, err := lineOfRow(row, columns, len(header.Cells))
-		if err := cmp.Or(err, checkUnread(header, row, unread)); err != nil {
+		if err != nil {
+			return nil, fault.New(fault.Invalid, "list", "row %d: %w", row.Line, err)
+		}
+		if err := checkUnread(header, row, unread); err != nil {
 			return nil, fault.New(fault.Invalid, "list", "row %d: %w", row.Line, err)
 		}
 		lines = append(lines, line)

@@ -254,7 +254,10 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale retail.Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
-	if err := cmp.Or(err, s.core.Stock.CheckNotSold(item)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.Stock.CheckNotSold(item); err != nil {
 		return nil, err
 	}
 	plans, err := s.core.Planner.PlansFromCopy(ctx, []ledger.ItemID{item})

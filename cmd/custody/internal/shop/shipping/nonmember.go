@@ -93,7 +93,10 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 		items = append(items, r.Item)
 	}
 	plans, err := s.core.Planner.PlansFromCopy(ctx, items)
-	if err := cmp.Or(err, s.core.Stock.CheckNotSold(items...)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.Stock.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	var lines []retail.OutgoingLine

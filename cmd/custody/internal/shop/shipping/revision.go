@@ -99,6 +99,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 		return err
 	}
 	var notes []book.Note
+	isSynced := false
 	for _, l := range sh.In(revisable...) {
 		if !changed[l.Offer] {
 			continue
@@ -110,7 +111,8 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 		if line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			continue // goods that were used up have no figures, but what was made of them does
 		}
-		if line.Figures == nil { // a fix may just have put them on the record, and the copy must have that fix
+		if line.Figures == nil && !isSynced { // a fix may just have put them on the record, and the copy must have that fix
+			isSynced = true
 			if err := s.core.SyncLedger(ctx); err != nil {
 				return err
 			}

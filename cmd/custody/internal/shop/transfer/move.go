@@ -84,7 +84,10 @@ func PlanMove(ctx context.Context, from, to *dealer.Core, profile string) (*Move
 	}
 	finished, err := to.Book.Note(book.CarriedFrom, from.Book.Ledger.String())
 	m.repeated = finished != "" && len(m.remaining(m.units...)) == 0
-	return m, cmp.Or(err, m.checkNumbers(ctx))
+	if err != nil {
+		return m, err
+	}
+	return m, m.checkNumbers(ctx)
 }
 
 func (m *Move) load(ctx context.Context) error {

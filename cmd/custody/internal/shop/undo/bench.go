@@ -72,7 +72,7 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 		kept = "give it its earlier weight"
 		l.Caveat = "No entry can say that the work was not done, so your book keeps the weight. Papers give it as your word; " +
 			"links and QR codes still show the record."
-		if r.core.Client.Members().RulesVersion() >= ledger.RulesVersion5 {
+		if r.core.KnownOnVersion5() {
 			l.Caveat = "Your book keeps the weight at first. Your inbox then offers to put it on the record, and says which documents that costs."
 		}
 	}

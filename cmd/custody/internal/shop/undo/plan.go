@@ -213,7 +213,10 @@ func (r *planner) voidRegistration(l *Line, p *planning.Plan) error {
 		return fault.New(UsedSince, "", "it was sent, sold, weighed or worked on since, so its record stays; correct the item instead")
 	}
 	purchases, err := r.book.TradesOf(l.Item, book.Purchases)
-	if err := cmp.Or(err, r.checkEnd(p.Goods)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := r.checkEnd(p.Goods); err != nil {
 		return err
 	}
 	for _, purchase := range purchases {

@@ -33,7 +33,10 @@ func MayCut(m *custodyv1.MatterView) bool {
 // PlanCut plans cutting a length off a spool, which keeps its stock number. The label is for the length.
 func (s *Service) PlanCut(ctx context.Context, t stock.Target, c Cut, label business.Label) (*planning.Plan, error) {
 	j, spool, err := s.startJob(ctx, t)
-	if err := cmp.Or(err, s.core.CheckLabel(ledger.ItemID{}, label)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckLabel(ledger.ItemID{}, label); err != nil {
 		return nil, err
 	}
 	length, err := j.cut(ctx, spool, c, label)

@@ -41,7 +41,10 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, e
 		return nil, fault.New(fault.Missing, "mass", "weigh what came out of the melt")
 	}
 	j, picked, err := s.startOnPicks(ctx, r.Picks)
-	if err := cmp.Or(err, s.core.CheckLabel(ledger.ItemID{}, r.Label)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckLabel(ledger.ItemID{}, r.Label); err != nil {
 		return nil, err
 	}
 	b := &transformBuilder{body: &custodyv1.Transform{Process: custodyv1.Process_PROCESS_MELT}}

@@ -139,7 +139,10 @@ func (s *Service) planRejoining(ctx context.Context, piece ledger.ItemID, parts 
 		return nil, err
 	}
 	label, err := s.labelOf(piece)
-	if err := cmp.Or(err, s.core.CheckLabel(piece, label)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckLabel(piece, label); err != nil {
 		return nil, err
 	}
 	out := &custodyv1.Output{Form: finished, Mass: &custodyv1.Mass{Basis: calculated}}

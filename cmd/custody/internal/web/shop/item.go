@@ -96,7 +96,7 @@ func (v *visit) showItem() error {
 	if p.Proposals, err = v.Dealer.Proposals.About(l.ID); err != nil {
 		return err
 	}
-	if l.State == stock.Gone && v.Dealer.Proposals.InForce() {
+	if l.State == stock.Gone && v.Dealer.KnownOnVersion5() {
 		if p.MayPropose, err = v.Dealer.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
 			return err
 		}
@@ -179,7 +179,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
-		p.MayAmend = v.Dealer.Proposals.InForce()
+		p.MayAmend = v.Dealer.KnownOnVersion5()
 	}
 	s := p.NamedSummary(known)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
