@@ -40,7 +40,7 @@ func TestMovingUpNeedsItsOwnConfirmation(t *testing.T) {
 	d.start(fix).ends(1, "Move up now => n")
 	c.wantRules(ledger.RulesVersion4)
 
-	d.types(fix, `Move up now.*\] => y`, `\[y/N\] => y`)
+	d.types(fix, `Move up now.*\] => y`, `Fix R-1.*\] => y`)
 	c.wantRules(ledger.RulesVersion5)
 	wantText(t, c.run("correct", "R-1", "--values"), "1.material=platinum 950")
 }
@@ -57,6 +57,7 @@ func TestMovingUpOnThePage(t *testing.T) {
 	shop.Click("Continue")
 	c.wantRules(ledger.RulesVersion4)
 	shop.Click("Yes")
+	shop.comesTo("You can now fix every value")
 	c.wantRules(ledger.RulesVersion5)
 	c.run("correct", "R-1", "--set=1.material=platinum 950", "--yes")
 }

@@ -63,7 +63,7 @@ func TestAPIAdoptsAContradictingAnswer(t *testing.T) {
 	s.refuses(origin.UnknownSupplier, s.token, "/answers/adoptions", object{"supplier": "Example"})
 	ask[api.Result](s, "/answers/adoptions", adoption)
 
-	if values := ask[api.ItemValues](s, "/items/D-1/values", nil).Values; values["mined-in"] != "NA" {
+	if values := ask[api.ItemValues](s, "/items/D-1/values", nil).Values; values["origin"] != "Namibia" {
 		t.Errorf("the record has %v, want Namibia", values)
 	}
 	for _, concern := range ask[api.Item](s, "/items/D-1", nil).Concerns {
