@@ -32,6 +32,17 @@ func mailWith(day int, files ...[]byte) []byte {
 	return []byte(text + "--outer--\n")
 }
 
+// zipWith packs attachments, as "Download all" does.
+func zipWith(files ...[]byte) []byte {
+	var packed bytes.Buffer
+	z := zip.NewWriter(&packed)
+	for n, file := range files {
+		sure(sure(z.Create(fmt.Sprint("file-", n+1))).Write(file))
+	}
+	sure(0, z.Close())
+	return packed.Bytes()
+}
+
 func mailboxOf(messages ...[]byte) (mailbox []byte) {
 	for _, message := range messages {
 		mailbox = fmt.Appendf(mailbox, "From sales@example.org Thu Jan  1 09:00:00 2026\n%s\n", message)
@@ -128,6 +139,7 @@ func TestImportTakesEveryAnswerInAFile(t *testing.T) {
 	files := map[string][]byte{
 		"forwarded.eml": mailWith(1, first, second, third, first),
 		"inbox.mbox":    mailboxOf(first, second, mailWith(1, third)),
+		"all.zip":       zipWith(parse.Attachments(first)[1], archive, second, third),
 	}
 	for name, content := range files {
 		computer.write(name, content)

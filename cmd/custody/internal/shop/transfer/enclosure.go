@@ -22,10 +22,11 @@ type Enclosure struct {
 	Returned    *origin.Returned // a filled-in request, or a customer's
 	Err         error            // why it cannot be read
 
-	message *parse.Message // nil unless it is from an e-mail
+	message *parse.Message // nil unless it is from an e-mail or a ZIP of attachments
 }
 
-// Contents is what a file has of declarations, replies and requests. An e-mail or a mailbox may have several.
+// Contents is what a file has of declarations, replies and requests. An e-mail, a mailbox or a ZIP of attachments
+// may have several.
 type Contents struct {
 	// Enclosures is empty for any other file, such as a stock list. Import them in their order, each by itself, and go
 	// on after a failure: one supplier's bad file must not hold up another's news.
@@ -36,29 +37,42 @@ type Contents struct {
 
 // ReadContents reads a file to import. It needs neither book nor node.
 func ReadContents(f book.File) Contents {
-	mail := parse.ReadMail(f.Data)
-	if mail == nil {
+	var unpacked unpacker
+	if mail := parse.ReadMail(f.Data); mail != nil {
+		unpacked.addMail(mail, 0)
+	} else if zippedAttachments(f.Data) != nil {
+		unpacked.add(parse.MailPart{Content: f.Data, Message: &parse.Message{Content: f.Data}}, 0)
+	} else {
 		return contentsOfFile(f)
 	}
 	r := &mailReader{file: f}
-	r.readParts(mail.Parts)
+	r.readParts(unpacked.parts)
 	r.addTables()
-	if r.Enclosures == nil && mail.Damage == nil {
+	if r.Enclosures == nil && unpacked.damage == nil {
+		for _, part := range unpacked.parts {
+			if err := checkNotOutlook(r.fileOf(part)); err != nil {
+				return Contents{Enclosures: []Enclosure{{Name: r.fileOf(part).Name, Err: err}}}
+			}
+		}
 		return contentsOfFile(f) // The reader of requests says what the e-mail lacks.
 	}
 	// A later answer replaces an earlier one, and some mailboxes have the newest message first.
 	if !slices.ContainsFunc(r.Enclosures, func(e Enclosure) bool { return e.message.Sent.IsZero() }) {
 		slices.SortStableFunc(r.Enclosures, func(a, b Enclosure) int { return a.message.Sent.Compare(b.message.Sent) })
 	}
-	if mail.Damage != nil {
-		err := fault.New(CutShort, "", "a part of the e-mail cannot be read (%w); save the e-mail again, or import each attachment by itself", mail.Damage)
+	if unpacked.damage != nil {
+		err := fault.New(CutShort, "",
+			"a part of the file cannot be read (%w); save the file again, or import each attachment by itself", unpacked.damage)
 		r.Enclosures = append(r.Enclosures, Enclosure{Name: book.BaseNamed(f).Name, Err: err})
 	}
 	return r.Contents
 }
 
 func contentsOfFile(f book.File) Contents {
-	e := Enclosure{Name: book.BaseNamed(f).Name}
+	e := Enclosure{Name: book.BaseNamed(f).Name, Err: checkNotOutlook(f)}
+	if e.Err != nil {
+		return Contents{Enclosures: []Enclosure{e}}
+	}
 	e.Declaration, e.Err = ReadDeclaration(f)
 	if e.Declaration == nil && e.Err == nil {
 		e.Returned, e.Err = origin.ReadReturned(f)
@@ -183,6 +197,9 @@ func (r *mailReader) addTables() {
 			evidence = r.file
 		} else if len(answer) > 1 {
 			evidence = book.File{Name: "answer.eml", Data: first.Message.Content}
+			if zippedAttachments(evidence.Data) != nil {
+				evidence.Name = "answer.zip"
+			}
 		}
 		var whole inquiry.Table
 		for _, table := range answer {

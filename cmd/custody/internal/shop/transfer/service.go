@@ -25,6 +25,7 @@ const (
 	Undecided     fault.Code = "invoice-has-other-goods"
 
 	CutShort       fault.Code = "file-cut-short"
+	OutlookFile    fault.Code = "outlook-file"
 	NotImported    fault.Code = "attachment-not-imported"
 	NotAllImported fault.Code = "not-all-imported"
 )

@@ -29,6 +29,7 @@ func TestReadMail(t *testing.T) {
 		"cut in a file":    {strings.TrimSuffix(madeUpMailbox, "\n--b--\n"), []string{"a"}, true},
 		"cut after a file": {strings.TrimSuffix(madeUpMailbox, "--\n") + "\n", []string{"a", "b"}, true},
 		"joined messages":  {withFile("a") + withFile("b"), []string{"a"}, true},
+		"padded base64":    {"Content-Type: text/csv; name=abcd\nContent-Transfer-Encoding: base64\n\nYWJj \t\nZA== \n", []string{"abcd"}, false},
 		"bad base64":       {"Content-Type: text/csv; name=a\nContent-Transfer-Encoding: base64\n\nY*==", nil, true},
 		"too deep":         {strings.Repeat("Content-Type: message/rfc822\n\n", depthMax) + withFile("a"), nil, true},
 		"at the limit":     {strings.Repeat(mailboxLine+"Content-Type: text/plain\n\n", mailPartsMax), nil, false},

@@ -85,9 +85,23 @@ func (e *extractor) addPart(header textproto.MIMEHeader, body io.Reader, depth i
 func decoded(header textproto.MIMEHeader, body io.Reader) io.Reader {
 	switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 	case "base64":
-		return base64.NewDecoder(base64.StdEncoding, body)
+		return base64.NewDecoder(base64.StdEncoding, withoutBlanks{body})
 	case "quoted-printable":
 		return quotedprintable.NewReader(body)
 	}
 	return body
+}
+
+// withoutBlanks replaces spaces and tabs by line breaks, which a base64 decoder skips. Mail servers may pad lines
+// (RFC 2045, section 6.8).
+type withoutBlanks struct{ io.Reader }
+
+func (r withoutBlanks) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	for i, b := range p[:n] {
+		if b == ' ' || b == '\t' {
+			p[i] = '\n'
+		}
+	}
+	return n, err
 }
