@@ -152,7 +152,7 @@ func (b *Builder) amend(event *Event, body *custodyv1.Amend) {
 	if body.Revision != nil {
 		a.revised = RevisionBetween(a.Before, a.After, body.Revision.Dropped).revised
 		a.revised.described = a.Before.Described
-		a.revised.hadOtherOwner = item.hadOwnerOtherThan(event.Party)
+		a.revised.hadOtherOwner = item.hadOwnerOtherThan(event.Party, ledger.NoLink)
 	}
 	if a.SpeaksOfLot() {
 		item.Lot.Amendments = append(item.Lot.Amendments, a)
@@ -236,11 +236,27 @@ func (past badPast) passTo(heirs []Part) {
 // takeDoubts gives a component the disputes, amendments and other origins of a past.
 func (c *Component) takeDoubts(past badPast) {
 	c.Disputed = c.Disputed || past.Disputed
-	c.addAmendments(past.amendments.all()...)
+	c.amendments = joined(c.amendments, past.amendments)
 	c.takeLateDoubts(past.late)
-	for _, s := range past.alternatives.all() {
-		c.addAlternative(s)
+	c.alternatives = joined(c.alternatives, past.alternatives)
+}
+
+// joined returns the elements of a, followed by those of b that a lacks. Neither has repeats.
+func joined[T comparable](a, b frozen[T]) frozen[T] {
+	if a.items == nil || b.items == nil || a == b {
+		return cmp.Or(a, b)
 	}
+	return freeze(withoutRepeats(slices.Concat(a.all(), b.all())))
+}
+
+// withoutRepeats keeps the first of equal elements. It modifies the list.
+func withoutRepeats[T comparable](list []T) []T {
+	seen := make(map[T]bool, len(list))
+	return slices.DeleteFunc(list, func(element T) bool {
+		isRepeat := seen[element]
+		seen[element] = true
+		return isRepeat
+	})
 }
 
 func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
@@ -251,22 +267,28 @@ func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 		}
 	}
 	past := a.emptyPast(replaced)
+	var alternatives []rules.Source
+	var previous Component // lines that were amended together share their lists
 	for _, part := range replaced {
 		for _, old := range part.Components {
 			past.support.from = append(past.support.from, old.support)
 			past.Disputed = past.Disputed || old.Disputed
-			past.addAmendments(old.amendments.all()...)
+			if old.amendments != previous.amendments {
+				past.amendments = joined(past.amendments, old.amendments)
+			}
 			if a.IsRevision() {
 				past.takeLateDoubts(old.late)
 			}
-			for _, s := range old.alternatives.all() {
-				past.addAlternative(s)
+			if old.alternatives != previous.alternatives {
+				alternatives = append(alternatives, old.alternatives.all()...)
 			}
-			if !stillRecorded[old.Said()] {
-				past.addAlternative(old.Said())
+			if s := old.Said(); !stillRecorded[s] && s.Countries+s.Producer+s.Refiner != "" {
+				alternatives = append(alternatives, s)
 			}
+			previous = old
 		}
 	}
+	past.alternatives = freeze(withoutRepeats(alternatives))
 	if len(replaced) == 0 && len(heirs) > 0 { // an added line was in the piece all along
 		past.support.from = before.historyOfWhole()
 	}
@@ -307,11 +329,34 @@ type Former struct {
 
 // Former returns the replaced parts in the history of the component, by entry.
 func (c Component) Former() (list []Former) {
-	for _, at := range c.digest().amended {
-		for _, part := range at.replaced {
-			list = append(list, Former{part, at.amendment, !slices.Contains(c.amendments.all(), at.amendment)})
+	for _, r := range c.Replacements() {
+		for n := range r.Len() {
+			list = append(list, r.At(n))
 		}
 	}
-	slices.SortStableFunc(list, func(a, b Former) int { return cmp.Compare(a.Amendment.Event.Index, b.Amendment.Event.Index) })
 	return list
 }
+
+// Replacement is the parts that one amendment replaced together. It is equal for all their heirs, so that callers
+// can share the work on it.
+type Replacement struct {
+	past   *support
+	partly bool
+}
+
+// Replacements returns the result of Former in groups.
+func (c Component) Replacements() (list []Replacement) {
+	for _, at := range c.digest().amended {
+		list = append(list, Replacement{at, !slices.Contains(c.amendments.all(), at.amendment)})
+	}
+	slices.SortStableFunc(list, func(a, b Replacement) int {
+		return cmp.Compare(a.past.amendment.Event.Index, b.past.amendment.Event.Index)
+	})
+	return list
+}
+
+// Len returns the number of replaced parts.
+func (r Replacement) Len() int { return len(r.past.replaced) }
+
+// At returns a replaced part, counted from 0.
+func (r Replacement) At(n int) Former { return Former{r.past.replaced[n], r.past.amendment, r.partly} }

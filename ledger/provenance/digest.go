@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
 // digestedMax bounds the elements of all digests that a graph caches.
@@ -82,13 +83,12 @@ func (c Component) digest() *digest {
 	}
 	earlier := mixing.digested.Load()
 	if earlier == nil {
-		var all []*support
-		mixing.walk(func(at *support) { all = append(all, at) })
-		if earlier = g.digest(all); len(earlier.amended) > 0 {
+		var elements int
+		if earlier, elements = g.digestFrom(mixing); len(earlier.amended) > 0 {
 			earlier.papers = mixing.collect()
 			earlier.current = mixing.filedCurrent()
 		}
-		elements := len(all) + len(earlier.documents)
+		elements += len(earlier.documents)
 		if late := earlier.late; late != nil {
 			elements += len(late.documents) + len(late.lots)
 		}
@@ -101,6 +101,43 @@ func (c Component) digest() *digest {
 		return earlier
 	}
 	return g.digest(recent).join(earlier)
+}
+
+// digestFrom returns the digest of a support and of all below it, with a measure of its size.
+func (g *Graph) digestFrom(top *support) (_ *digest, size int) {
+	var all []*support
+	if past := top.superseded; past != nil && len(top.from) == 0 {
+		all = append([]*support{top}, g.outline(past)...)
+	} else {
+		top.walk(func(at *support) { all = append(all, at) })
+	}
+	return g.digest(all), len(all)
+}
+
+// outline returns the walk of a past without the supports that add nothing to a digest. All heirs of the past share it.
+func (g *Graph) outline(past *support) (list []*support) {
+	if known := past.outline.Load(); known != nil {
+		return *known
+	}
+	type statement struct {
+		item   *Item
+		source rules.Source
+	}
+	seen := map[statement]bool{}
+	past.walk(func(at *support) {
+		if at.at != nil && at.amendment == nil && at.isPlain() && len(at.papers)+len(at.revisions) == 0 {
+			said := statement{at.at.item, *at.source}
+			if seen[said] {
+				return
+			}
+			seen[said] = true
+		}
+		list = append(list, at)
+	})
+	if g.digested.Add(int64(len(list))) <= digestedMax {
+		past.outline.Store(&list)
+	}
+	return list
 }
 
 func (g *Graph) digest(supports []*support) *digest {

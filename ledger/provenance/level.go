@@ -55,6 +55,7 @@ type support struct {
 	// same is the lowest support with the same history. next has all history below this one, unless that branches.
 	same, next *support
 	digested   atomic.Pointer[digest]
+	outline    atomic.Pointer[[]*support] // of a past; see Graph.outline
 }
 
 // filing is a document about a component.

@@ -53,9 +53,8 @@ func (i *Item) partedFrom() *Item {
 	return i.MadeBy.Named[0]
 }
 
-// hadOwnerOtherThan reports whether anybody else has owned the item, or its goods before they were parted.
-func (i *Item) hadOwnerOtherThan(party ledger.PartyID) bool {
-	until := uint64(ledger.NoLink)
+// hadOwnerOtherThan reports whether anybody else owned the item before an entry, or its goods before they were parted.
+func (i *Item) hadOwnerOtherThan(party ledger.PartyID, until uint64) bool {
 	for at := i; at != nil; at = at.partedFrom() {
 		for _, span := range i.graph.Holders(at) {
 			if span.From.Index < until && (len(span.Title) > 1 || !span.Title[0].Owner.Is(party)) {

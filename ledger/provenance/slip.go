@@ -8,16 +8,48 @@ import (
 // Slips returns the countries and names that only slips stated. The function is asked about documents, and about the events
 // that replaced a record.
 func (c Component) Slips(isSlip func(*Event) bool) Mentions {
+	return (&SlipFinder{IsSlip: isSlip}).Of(c)
+}
+
+// SlipFinder is Component.Slips for many components. It reads the past of lines that were amended together only once.
+type SlipFinder struct {
+	IsSlip func(*Event) bool
+	pasts  map[slipVisit]Mentions
+}
+
+type slipVisit struct {
+	*support
+	replaced bool // as a slip
+}
+
+// Of returns the slips of a component.
+func (finder *SlipFinder) Of(c Component) Mentions {
 	if c.support == nil {
 		return Mentions{}
 	}
-	type visit struct {
-		*support
-		replaced bool // as a slip
+	firm := finder.firm(slipVisit{c.support, false}, true)
+	// A document on a whole piece may name the country of another line. That makes no undone value firm.
+	if slices.ContainsFunc(c.digest().amended, func(at *support) bool { return at.amendment.IsUndone() }) {
+		firm = firm.without(firm.without(c.everWithoutUndone()))
 	}
-	var firm Mentions
-	seen := map[visit]bool{}
-	for open := []visit{{c.support, false}}; len(open) > 0; open = open[1:] {
+	return c.digest().ever.without(firm)
+}
+
+func (finder *SlipFinder) firmOfPast(past slipVisit) Mentions {
+	if finder.pasts == nil {
+		finder.pasts = map[slipVisit]Mentions{}
+	}
+	if _, known := finder.pasts[past]; !known {
+		finder.pasts[past] = finder.firm(past, false)
+	}
+	return finder.pasts[past]
+}
+
+// firm returns what a history states apart from its slips. With sharesPast, it caches the first past that it meets.
+func (finder *SlipFinder) firm(top slipVisit, sharesPast bool) (firm Mentions) {
+	isSlip := finder.IsSlip
+	seen := map[slipVisit]bool{}
+	for open := []slipVisit{top}; len(open) > 0; open = open[1:] {
 		at := open[0]
 		if seen[at] {
 			continue
@@ -35,18 +67,20 @@ func (c Component) Slips(isSlip func(*Event) bool) Mentions {
 		// A widened origin does not call the earlier one wrong, so that one stays.
 		corrected := slices.ContainsFunc(at.warnings, func(w Warning) bool { return w.Code == WarningDowngraded && isSlip(w.Event) })
 		for _, below := range at.from {
-			open = append(open, visit{cmp.Or(below.same, below), at.replaced || corrected})
+			open = append(open, slipVisit{cmp.Or(below.same, below), at.replaced || corrected})
 		}
 		if old := at.superseded; old != nil {
-			open = append(open, visit{old, at.replaced || isSlip(old.amendment.Event)})
+			past := slipVisit{old, at.replaced || isSlip(old.amendment.Event)}
+			if sharesPast {
+				firm.join(finder.firmOfPast(past))
+				sharesPast = false
+			} else {
+				open = append(open, past)
+			}
 		}
 	}
 	firm.sort()
-	// A document on a whole piece may name the country of another line. That makes no undone value firm.
-	if slices.ContainsFunc(c.digest().amended, func(at *support) bool { return at.amendment.IsUndone() }) {
-		firm = firm.without(firm.without(c.everWithoutUndone()))
-	}
-	return c.digest().ever.without(firm)
+	return firm
 }
 
 // everWithoutUndone returns what was ever stated about the component, other than by a revision that was undone.

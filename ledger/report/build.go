@@ -27,29 +27,41 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	b := &builder{
 		graph: g, names: telling.Names{Parties: options.Names, Graph: g, InWords: options.InWords}, pieces: options.Pieces,
 		named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...), late: lateOrigins{}, precision: precision{scale: options.InWords},
+		restated: map[ledger.ItemID]bool{}, mayEndEarly: !g.Whole,
 	}
 	r := &Report{
 		Format: Format, Title: options.Title, Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
 		Stated: len(items) > 0, Upstream: len(b.upstream), letterhead: options.Letterhead, itemNames: map[string]string{},
-		Concerns: telling.ItemConcerns{}, Flags: slices.Clone(options.Since), since: options.Since,
+		Concerns: telling.ItemConcerns{}, since: slices.Clone(options.Since),
 	}
 	for _, item := range b.upstream {
 		r.itemNames[item.ID.String()] = b.what(item)
 	}
 	var parts []provenance.Part
 	lacksLateNews := false
-	for _, item := range items {
-		own, s := item.Parts(), options.Summaries.Of(item)
-		b.late.take(own, s)
+	shown := slices.Clone(items) // with their latest values
+	for n, item := range items {
+		s := options.Summaries.Of(item)
+		own, values := withoutAdopted(item.Parts(), s), s
+		if restated := s.RestatedSince(item); restated != nil {
+			b.restated[item.ID] = true
+			r.noteRestated(item)
+			shown[n] = restatedItem(item, restated)
+			own, values = restatedParts(item, restated), restated
+			r.itemNames[item.ID.String()] = b.what(shown[n])
+		} else {
+			b.late.take(own, s)
+		}
 		parts = append(parts, b.late.apply(own)...)
-		lacksLateNews = lacksLateNews || s.LacksLateNews()
-		r.Items = append(r.Items, b.item(item, own, s))
+		lacksLateNews = lacksLateNews || values.LacksLateNews()
+		r.Items = append(r.Items, b.item(shown[n], own, values))
 		r.Concerns.AddIn(item.ID.String(), s, s.Concerns.Public())
 		r.Flags = append(r.Flags, flagsOf(item.ID, s)...)
 		r.Stated = r.Stated && item.Stated
 	}
+	r.Flags = slices.Concat(r.since, r.Flags)
 	r.Weakest, r.Coverage = telling.Level(provenance.Weakest(parts)), b.coverage(parts)
-	r.Totals = b.totals(items, parts, b.late)
+	r.Totals = b.totals(shown, parts, b.late)
 	r.Begins = b.begins()
 	r.Changes = b.changes()
 	r.pearls = slices.ContainsFunc(parts, func(p provenance.Part) bool { return p.Matter.Material == custodyv1.Material_MATERIAL_PEARL })
@@ -61,7 +73,7 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	}
 	r.Parties = b.parties()
 	if r.Title == "" {
-		r.Title = b.title(items)
+		r.Title = b.title(shown)
 	}
 	if options.Bundle != nil {
 		sum := sha256.Sum256(options.Bundle)
@@ -80,6 +92,9 @@ func unstated(items []*provenance.Item) int {
 }
 
 func (b *builder) what(i *provenance.Item) string {
+	if b.names.InWords && b.restated[i.ID] { // the full name would list the parts of the entries
+		return cmp.Or(b.pieces[i.ID], telling.Goods(i.Matter))
+	}
 	if b.names.InWords {
 		return telling.Name(i, b.pieces[i.ID])
 	}
@@ -105,6 +120,9 @@ type builder struct {
 	upstream []*provenance.Item
 	named    map[ledger.PartyID]bool
 	late     lateOrigins
+	restated map[ledger.ItemID]bool // the items whose values are those of a signed summary
+
+	mayEndEarly bool // an item without a statement may have later entries
 }
 
 // name writes who it is and lists it among the parties.
@@ -162,16 +180,22 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.S
 		r.Owned = append(r.Owned, Owner{Owner: b.who(share.Owner), Parts: share.Parts, Of: of})
 	}
 	for n, part := range parts {
-		r.Parts = append(r.Parts, b.part(part, s.Parts[n]))
+		r.Parts = append(r.Parts, b.part(part, s.Parts[n], s.Concerns.OfPart(n+1)))
 	}
-	r.Papers = b.papers(i, parts)
 	for _, c := range i.Claims {
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
+	if b.restated[i.ID] { // the rest is history, which only the entries have
+		i = b.graph.Item(i.ID)
+		parts = i.Parts()
+	} else {
+		r.Gradings = telling.Gradings(i)
+	}
+	r.Papers = b.papers(i, parts)
 	r.Holders = b.holders(i)
 	r.Gaps = b.gaps(i)
 	r.Open = b.open(i)
-	r.Gradings, r.Corrections = telling.Gradings(i), b.names.Corrections(i)
+	r.Corrections = b.names.Corrections(i)
 	r.Notices = telling.Sentences(telling.ConcernsOf(s).Filter(func(c summary.Concern) bool { return c.Scope != "" }))
 	r.UpstreamChecked = i.UpstreamChecked()
 	return r
@@ -245,18 +269,20 @@ func (p precision) coverage(parts []provenance.Part) []Coverage {
 	return list
 }
 
-func (b *builder) part(p provenance.Part, s summary.Part) Part {
+func (b *builder) part(p provenance.Part, s summary.Part, concerns summary.Concerns) Part {
 	m := p.Matter
 	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: b.mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(s.Treatments())}
-	if b.names.InWords {
+	if b.names.InWords && !b.restated[p.Item.ID] {
 		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
 	}
 	r.What += telling.NatureMark(s)
 	r.Unlisted = p.Unlisted
 	r.NatureUnknown = m.NatureUnknown()
 	for k, c := range p.Components {
-		r.Components = append(r.Components, b.component(c, m.Material))
-		if o := b.late.of(p, k); o.HasLateNews() {
+		r.Components = append(r.Components, b.component(c, m.Material, concerns))
+		if b.restated[p.Item.ID] {
+			r.Components[k].restate(b.names.For(m.Material), s.Origins[k])
+		} else if o := b.late.of(p, k); o.HasLateNews() {
 			r.Components[k].addLateNews(b.names.For(m.Material), c, o)
 		}
 	}
@@ -266,14 +292,16 @@ func (b *builder) part(p provenance.Part, s summary.Part) Part {
 	return r
 }
 
-func (b *builder) component(c provenance.Component, material custodyv1.Material) Component {
+func (b *builder) component(c provenance.Component, material custodyv1.Material, concerns summary.Concerns) Component {
 	r := Component{
 		Mass: b.mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
 		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
 		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.For(material).Origin(c),
 		Unknown: c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
 	}
-	b.addOrigin(&r, c.Origin())
+	o := c.Origin()
+	o.Warnings = slices.DeleteFunc(o.Warnings, func(w provenance.Warning) bool { return concerns.HasAdopted(summary.OfWarning(w)) })
+	b.addOrigin(&r, o)
 	if c.Opinion != c.Said().Countries {
 		r.Opinion = strings.Fields(c.Opinion)
 	}
@@ -391,6 +419,9 @@ func (b *builder) gaps(i *provenance.Item) (list []Gap) {
 func (b *builder) gap(g provenance.Gap) Gap {
 	r := Gap{Item: g.Item.ID.String(), From: g.From.RecordedAt}
 	until := "and has not come back"
+	if b.mayEndEarly && !g.Item.Stated {
+		until = "on; these entries do not show whether it came back"
+	}
 	if g.To != nil {
 		r.To = g.To.RecordedAt
 		until = "until " + b.names.Date(r.To)

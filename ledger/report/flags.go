@@ -26,6 +26,7 @@ const (
 	FlagIssuerRevoked  = "issuer-revoked"   // the issuer of a document lost its accreditation for cause
 	FlagRecalled       = "recalled"         // associations recalled the goods, or what they rest on
 	FlagCorrected      = "corrected-origin" // the recorded origin was corrected
+	FlagRestated       = "corrected-record" // the record was corrected after the last entry of the graph
 	FlagDowngraded     = "downgraded"       // the nature or treatments were corrected
 	FlagStolenNumber   = "stolen-number"    // goods reported stolen had one of its numbers first
 	FlagReused         = "reused-paper"     // a document is used beyond what it covers

@@ -80,9 +80,7 @@ func (r *Component) addLateNews(names telling.Names, c provenance.Component, o s
 		r.Text += "; " + r.WhoSays
 	}
 	r.Disputed = r.Disputed || o.Disputed
-	r.EverCountries = sortedSet(r.EverCountries, strings.Fields(o.Countries), o.Earlier.Countries)
-	r.EverProducers = sortedSet(r.EverProducers, []string{o.Producer}, o.Earlier.Producers)
-	r.EverRefiners = sortedSet(r.EverRefiners, []string{o.Refiner}, o.Earlier.Refiners)
+	r.addNamed(o)
 	if !o.Late {
 		return
 	}
@@ -98,6 +96,13 @@ func (r *Component) addLateNews(names telling.Names, c provenance.Component, o s
 	}
 }
 
+// addNamed adds all countries and names that were ever stated for an origin.
+func (r *Component) addNamed(o summary.Origin) {
+	r.EverCountries = sortedSet(r.EverCountries, strings.Fields(o.Countries), o.Earlier.Countries)
+	r.EverProducers = sortedSet(r.EverProducers, []string{o.Producer}, o.Earlier.Producers)
+	r.EverRefiners = sortedSet(r.EverRefiners, []string{o.Refiner}, o.Earlier.Refiners)
+}
+
 func sortedSet(lists ...[]string) []string {
 	all := slices.DeleteFunc(slices.Concat(lists...), func(s string) bool { return s == "" })
 	slices.Sort(all)
@@ -106,5 +111,10 @@ func sortedSet(lists ...[]string) []string {
 
 // mayBeLate reports whether a document that the entries do not count may count in a signed summary.
 func mayBeLate(a *provenance.Attestation) bool {
-	return a.Unconfirmed && a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION && a.Party == a.About.MadeBy.Party
+	if !a.Unconfirmed || a.Attest.Kind != custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
+		return false
+	}
+	return a.Party == a.About.MadeBy.Party || slices.ContainsFunc(a.About.Amendments, func(fix *provenance.Amendment) bool {
+		return fix.Event.Party == a.Party && fix.Event.Index < a.Index && !fix.KeepsOriginOf(0)
+	})
 }

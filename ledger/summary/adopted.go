@@ -72,8 +72,8 @@ func (r record) hasAdopted(f Finding) bool {
 // hasRevised reports whether a revision changed one of some fields of the part itself, or of what it was made of.
 func (r record) hasRevised(fields ...Field) bool {
 	isMeant := func(c Change) bool { return slices.Contains(fields, c.Field) }
-	return slices.ContainsFunc(r.revised.edits, func(e *edit) bool {
-		return e.Amendment.IsRevision() && slices.ContainsFunc(e.changes, isMeant) && e.isAmong(r.revised.continued)
+	return slices.ContainsFunc(r.revised.own, func(e *edit) bool {
+		return e.Amendment.IsRevision() && slices.ContainsFunc(e.changes, isMeant)
 	})
 }
 
@@ -82,4 +82,25 @@ func (r record) disputesOrigin(concerns Concerns) bool {
 	return len(r.history.Revisions) > 0 || slices.ContainsFunc(concerns, func(c Concern) bool {
 		return c.Code == OriginFound && !c.Past || c.Code == DisputeOpen || c.Code == DisputeUpheld
 	})
+}
+
+// IsRestatement reports whether the concern is the note of a revision.
+func (c Concern) IsRestatement() bool { return c.Code == Amended && c.Ground == ByOwner }
+
+// HasAdopted reports whether the concerns of a summary lack the finding of an advisory, because a revision has put
+// that finding on the record. Advisory lists keep such findings. The summary must not be older than the advisory.
+func (list Concerns) HasAdopted(advised Concern) bool {
+	fields := []Field{FieldNature}
+	if advised.Code == OriginFound {
+		fields = append(fields, FieldOrigin, FieldCountries, FieldProducer, FieldRefiner)
+	} else if advised.Code != NatureFound {
+		return false
+	}
+	revises := func(c Concern) bool {
+		return c.IsRestatement() && slices.ContainsFunc(c.Changes, func(made Change) bool { return slices.Contains(fields, made.Field) })
+	}
+	remains := func(c Concern) bool {
+		return c.Code == advised.Code && len(without(advised.Found.Countries, c.Found.Countries...)) == 0
+	}
+	return advised.Scope != Unconfirmed && slices.ContainsFunc(list, revises) && !slices.ContainsFunc(list, remains)
 }

@@ -41,7 +41,7 @@ func (a *assessment) addAmendment(part int, r record, amendment *provenance.Amen
 	event := amendment.Event
 	changes := a.cache.changes.get(amendment, ChangesOf)
 	if event.Named[0].ID != r.Item.ID {
-		changes = changes.filter(isShared)
+		changes = a.cache.sharedOf(changes)
 	}
 	a.add(part, Concern{Code: Amended, At: event.RecordedAt, Changes: changes}, event)
 	if r.avoidedKimberley(amendment) {
@@ -51,9 +51,9 @@ func (a *assessment) addAmendment(part int, r record, amendment *provenance.Amen
 	if ground == "" {
 		return
 	}
-	upgrades := changes.Upgrades()
+	upgrades := a.cache.upgradesOf(changes)
 	if slices.Contains(r.history.Amendments, amendment) {
-		upgrades = append(upgrades, r.refilled(changes).Upgrades()...)
+		upgrades = append(upgrades, r.refilled(changes)...)
 	}
 	if len(upgrades) > 0 {
 		c := Concern{Code: Upgraded, Ground: ground, At: event.RecordedAt, Changes: upgrades}
@@ -70,12 +70,14 @@ func (a *assessment) addAmendment(part int, r record, amendment *provenance.Amen
 	}
 }
 
-// refilled returns the changes that made a value unknown, with the value that the part has been given since.
+// refilled returns the upgrades from a value that a change made unknown to the value that the part has been given since.
 func (r record) refilled(changes Changes) (list Changes) {
 	present := r.traits()
 	for _, c := range changes {
 		if c.Now == "" && !c.Upgrade && present.has(FieldMaterial, c.Of) {
-			list = append(list, newChange(c.Of, c.Field, c.Was, present.get(c.Field)))
+			if refill := newChange(c.Of, c.Field, c.Was, present.get(c.Field)); refill.Upgrade {
+				list = append(list, refill)
+			}
 		}
 	}
 	return list

@@ -176,9 +176,10 @@ func (a *assessment) list() Concerns {
 	a.dropAdopted()
 	list := List(a.found...)
 	parts := map[string]int{}
+	var known keyCache
 	keys := make([]string, len(list))
 	for i, c := range list {
-		keys[i] = c.key()
+		keys[i] = known.of(c)
 		if parts[keys[i]]++; c.Part == 0 {
 			parts[keys[i]] += len(a.records)
 		}

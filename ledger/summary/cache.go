@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,22 +21,51 @@ type Cache struct {
 	exposures  memo[*provenance.Event, string]
 	changes    memo[*provenance.Amendment, Changes]
 	followed   memo[*provenance.Amendment, followedChanges]
+	fixes      memo[*provenance.Item, []*fix]
 	words      memo[provenance.Key, Origin]
 	madeIns    memo[point, string]
 	codes      memo[point, string]
+	finders    memo[string, *provenance.SlipFinder] // by slipKey.mistaken
 	slips      memo[slipKey, provenance.Mentions]
 
-	lates   memo[provenance.Key, *lateHistory]
-	earlier memo[*provenance.Item, earlierRecord]
-	revised memo[revisedRecord, earlierRecord]
-	recalls memo[*provenance.Graph, openRecalls]
-	heirs   memo[*provenance.Item, map[ledger.ItemID]bool]
-	ways    memo[way, bool]
-	pooled  memo[*provenance.Event, bool]
-	edits   memo[provenance.AmendedLine, *edit]
-	stale   memo[[2]*provenance.Amendment, Changes] // of an amendment of the lot, before a revision
+	lates     memo[provenance.Key, *lateHistory]
+	earlier   memo[*provenance.Item, earlierRecord]
+	revised   memo[revisedRecord, earlierRecord]
+	recalls   memo[*provenance.Graph, openRecalls]
+	heirs     memo[*provenance.Item, map[ledger.ItemID]bool]
+	ways      memo[way, bool]
+	pooled    memo[*provenance.Event, bool]
+	edits     memo[provenance.AmendedLine, *edit]
+	replaced  memo[replacedIn, *replacedParts]
+	paths     memo[editPath, *editPath]
+	histories memo[*editPath, editHistory]
+	shared    memo[changesID, Changes]
+	upgrades  memo[changesID, Changes]
+	stale     memo[[2]*provenance.Amendment, Changes] // of an amendment of the lot, before a revision
 
 	limited bool // the summaries are to be signed
+}
+
+// changesID identifies a list of changes that is never modified. All lines of a piece may have the same long list.
+type changesID struct {
+	first  *Change
+	length int
+}
+
+func (list Changes) id() changesID {
+	if len(list) == 0 {
+		return changesID{}
+	}
+	return changesID{&list[0], len(list)}
+}
+
+// sharedOf returns the changes that other goods may learn.
+func (cache *Cache) sharedOf(list Changes) Changes {
+	return cache.shared.get(list.id(), func(changesID) Changes { return slices.Clip(list.filter(isShared)) })
+}
+
+func (cache *Cache) upgradesOf(list Changes) Changes {
+	return cache.upgrades.get(list.id(), func(changesID) Changes { return slices.Clip(list.Upgrades()) })
 }
 
 type memo[K comparable, V any] map[K]V

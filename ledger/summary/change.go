@@ -84,36 +84,15 @@ func Compare(present, amended *custodyv1.ItemRegister) Changes {
 // ChangesOf is Compare for a recorded amendment, or for the result of provenance.PreviewRevision.
 func ChangesOf(a *provenance.Amendment) (list Changes) {
 	before, after := partTraits(a.Before), partTraits(a.After)
-	// A plain amendment may have moved lines, so the most alike are paired first.
-	passes := []func(x, y traits) bool{
-		func(x, y traits) bool { return len(x.changesTo(y)) == 0 },
-		func(x, y traits) bool { return x.get(FieldMaterial) == y.get(FieldMaterial) },
-		func(_, _ traits) bool { return true },
+	paired := pairParts(a, before, after)
+	for _, pair := range paired.pairs {
+		list = append(list, before[pair.before].changesTo(after[pair.after])...)
 	}
-	if a.IsRevision() && isPiece(a.Before.Matter) && isPiece(a.After.Matter) {
-		list, before, after = followLines(a, before, after)
-		passes = nil
+	for _, n := range paired.dropped {
+		list = append(list, droppedLine(before[n], a))
 	}
-	for _, alike := range passes {
-		var unpaired []traits
-		for _, old := range before {
-			at := slices.IndexFunc(after, func(t traits) bool { return alike(old, t) })
-			if at < 0 {
-				unpaired = append(unpaired, old)
-				continue
-			}
-			list = append(list, old.changesTo(after[at])...)
-			after = slices.Delete(after, at, at+1)
-		}
-		before = unpaired
-	}
-	for _, dropped := range before {
-		c := newChange(dropped.get(FieldMaterial), FieldMaterial, dropped.get(FieldMaterial), "")
-		c.Upgrade = a.After.Matter.Incomplete // anything can be filled in for it later
-		list = append(list, c)
-	}
-	for _, added := range after {
-		list = append(list, newChange("", FieldMaterial, "", added.get(FieldMaterial)))
+	for _, n := range paired.added {
+		list = append(list, addedLine(after[n]))
 	}
 	if isParcel(a.Before) && isParcel(a.After) {
 		for i, c := range list {
@@ -131,16 +110,57 @@ func ChangesOf(a *provenance.Amendment) (list Changes) {
 	return list
 }
 
-// followLines returns the changes of the lines that a revision continues, and the lines that it drops and adds.
-func followLines(revision *provenance.Amendment, before, after []traits) (list Changes, dropped, added []traits) {
-	for n, old := range before {
-		if line := revision.LineAfter(n + 1); line > 0 {
-			list = append(list, old.changesTo(after[line-1])...)
-		} else {
-			dropped = append(dropped, old)
-		}
+func droppedLine(line traits, by *provenance.Amendment) Change {
+	c := newChange(line.get(FieldMaterial), FieldMaterial, line.get(FieldMaterial), "")
+	c.Upgrade = by.After.Matter.Incomplete // anything can be filled in for it later
+	return c
+}
+
+func addedLine(line traits) Change { return newChange("", FieldMaterial, "", line.get(FieldMaterial)) }
+
+// pairing says which parts became which. Its numbers are positions in the results of partTraits.
+type pairing struct {
+	pairs          []partPair
+	dropped, added []int
+}
+
+type partPair struct{ before, after int }
+
+// pairParts pairs the parts before and after an amendment. For nil, each part keeps its position.
+func pairParts(a *provenance.Amendment, before, after []traits) (p pairing) {
+	for n := range after {
+		p.added = append(p.added, n)
 	}
-	return list, dropped, after[len(before)-len(dropped):]
+	if a == nil || a.IsRevision() && isPiece(a.Before.Matter) && isPiece(a.After.Matter) {
+		for n := range before {
+			if a == nil || a.LineAfter(n+1) > 0 {
+				p.pairs = append(p.pairs, partPair{n, len(p.pairs)})
+			} else {
+				p.dropped = append(p.dropped, n)
+			}
+		}
+		p.added = p.added[len(p.pairs):]
+		return p
+	}
+
+	// A plain amendment may have moved lines, so the most alike are paired first.
+	for n := range before {
+		p.dropped = append(p.dropped, n)
+	}
+	for _, alike := range []func(x, y traits) bool{traits.equal, traits.hasMaterialOf, func(_, _ traits) bool { return true }} {
+		var unpaired []int
+		for _, old := range p.dropped {
+			at := slices.IndexFunc(p.added, func(n int) bool { return alike(before[old], after[n]) })
+			if at < 0 {
+				unpaired = append(unpaired, old)
+				continue
+			}
+			p.pairs = append(p.pairs, partPair{old, p.added[at]})
+			p.added = slices.Delete(p.added, at, at+1)
+		}
+		p.dropped = unpaired
+	}
+	return p
 }
 
 func newChange(of string, field Field, was, now string) Change {

@@ -92,6 +92,24 @@ func (c Concern) key() string {
 	return string(encoded)
 }
 
+// keyCache encodes a long list of changes once, however many parts have its concern.
+type keyCache struct{ keys memo[keyParts, string] }
+
+type keyParts struct {
+	changes changesID
+	rest    string
+}
+
+func (k *keyCache) of(c Concern) string {
+	const short = 4
+	if len(c.Changes) <= short {
+		return c.key()
+	}
+	rest := c
+	rest.Changes = nil
+	return k.keys.get(keyParts{c.Changes.id(), rest.key()}, func(keyParts) string { return c.key() })
+}
+
 // Concerns is a list of concerns, the most serious first.
 type Concerns []Concern
 
@@ -101,13 +119,14 @@ func List(concerns ...Concern) Concerns {
 		Concern
 		key string
 	}
+	var keys keyCache
 	all := make([]keyed, len(concerns))
 	for i, c := range concerns {
-		all[i] = keyed{c.ranked(), c.key()}
+		all[i] = keyed{c.ranked(), keys.of(c)}
 	}
 	compare := func(a, b keyed) int {
 		byCode := slices.Index(codes, a.Code) - slices.Index(codes, b.Code)
-		return cmp.Or(cmp.Compare(b.Rank, a.Rank), byCode, a.Part-b.Part, cmp.Compare(a.Material, b.Material), cmp.Compare(a.key, b.key))
+		return cmp.Or(cmp.Compare(b.Rank, a.Rank), byCode, a.Part-b.Part, cmp.Compare(a.Material, b.Material), strings.Compare(a.key, b.key))
 	}
 	slices.SortStableFunc(all, compare)
 	var list Concerns

@@ -89,6 +89,9 @@ func share(m rules.Matter, pieces uint32) rules.Matter {
 // TakeLateNews adds to a summary of entries the origins, owners and places of a signed one of version 2.
 // If that has other parts, as after a repair, it adds only the countries of late news and of the route.
 func (s *Summary) TakeLateNews(signed *Summary) {
+	if slices.ContainsFunc(signed.Concerns, Concern.IsRestatement) {
+		s.restated = signed
+	}
 	if s.LateNews = signed.LateNews; !s.LateNews {
 		return
 	}

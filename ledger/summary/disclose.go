@@ -52,6 +52,7 @@ func (cache *Cache) Disclose(item *provenance.Item) *Summary {
 	}
 	a.addTodaysNews(0, item)
 	a.dropRepeats()
+	a.concealLaterNames()
 	a.found = slices.DeleteFunc(a.found, func(c Concern) bool { return c.Code == InTransit })
 	for i := range a.found {
 		a.conceal(&a.found[i])
@@ -99,7 +100,7 @@ func (a *assessment) conceal(c *Concern) {
 	case c.At != 0:
 		c.At = noonOf(c.At)
 	}
-	c.Changes = c.Changes.filter(isShared)
+	c.Changes = a.cache.sharedOf(c.Changes)
 	if e := a.item.Graph().Event(c.Cause.Event); e != nil && e.Amendment() != nil {
 		hidesWeight := func(r provenance.Record) bool {
 			return isParcel(r) || !own && r.Matter.Form != custodyv1.Form_FORM_PIECE

@@ -13,13 +13,30 @@ const earlierGoodsMax = 64
 
 // revisedPart is what amendments did to a part. It is zero unless the part's history has a revision.
 type revisedPart struct {
-	traits    traits  // of today
-	edits     []*edit // that were not undone, by entry and line
-	continued []provenance.AmendedLine
-	earlier   []rules.Matter // the different goods that revisions replaced
-	stated    []traits       // today's, and those that revisions gave the part itself
+	traits traits // of today
+	editHistory
+	own    []*edit  // of the parts that it continues, or was made of
+	stated []traits // today's, and those that revisions gave the part itself
 
 	adoptedOrigin bool // dropAdopted has removed a finding on its origin
+}
+
+// sharedChangesMax bounds the changes of one field that raise a warning for parts which only share their history.
+const sharedChangesMax = 16
+
+// editHistory is all edits in the history of a part that were not undone. Lines that were amended together share one.
+type editHistory struct {
+	edits   map[provenance.AmendedLine][]*edit // the line 0 has all edits of its amendment
+	made    map[*edit][]madeChange             // a change that no later edit refills has no Now
+	shared  []madeChange                       // those that warn every part
+	earlier []rules.Matter                     // the different goods that revisions replaced
+	gained  bool                               // a revision gave the part matter that its earlier owners did not record
+}
+
+// editPath identifies a list of replacements.
+type editPath struct {
+	before *editPath
+	last   provenance.Replacement
 }
 
 // edit is what an amendment did to one part.
@@ -35,36 +52,86 @@ func (r record) readRevisions() (p revisedPart) {
 	if !slices.ContainsFunc(r.history.Amendments, (*provenance.Amendment).IsRevision) {
 		return p
 	}
-	p = revisedPart{traits: r.traits(), continued: r.Continued()}
+	var path *editPath
 	for _, c := range r.Components {
-		for _, old := range c.Former() {
-			if !old.Unlisted && !old.Amendment.IsUndone() {
-				p.edits = append(p.edits, r.cache.editOf(old))
-			}
+		for _, replacement := range c.Replacements() {
+			path = r.cache.paths.get(editPath{path, replacement}, func(path editPath) *editPath { return &path })
 		}
 	}
-	slices.SortFunc(p.edits, func(x, y *edit) int {
-		return cmp.Or(cmp.Compare(x.Amendment.Event.Index, y.Amendment.Event.Index), x.Line-y.Line)
-	})
-	p.edits = slices.Compact(p.edits)
-
+	p = revisedPart{traits: r.traits(), editHistory: r.cache.histories.get(path, r.cache.readEdits)}
+	for _, at := range r.Continued() {
+		p.own = append(p.own, p.edits[at]...)
+	}
+	p.own = sortEdits(p.own)
 	p.stated = []traits{p.traits}
-	seen := map[[4]string]bool{}
-	for _, e := range p.edits {
-		if !e.Amendment.IsRevision() {
-			continue
-		}
-		if e.isAmong(p.continued) {
+	for _, e := range p.own {
+		if e.Amendment.IsRevision() {
 			p.stated = append(p.stated, e.after)
-		}
-		was := e.before
-		kind := [...]string{was.get(FieldMaterial), was.get(FieldNature), was.get(FieldTreatments), was.get(FieldCountries)}
-		if !seen[kind] && len(p.earlier) < earlierGoodsMax {
-			seen[kind] = true
-			p.earlier = append(p.earlier, e.Matter)
 		}
 	}
 	return p
+}
+
+// sortEdits orders edits by entry and line, and drops repeats.
+func sortEdits(edits []*edit) []*edit {
+	slices.SortFunc(edits, func(x, y *edit) int {
+		return cmp.Or(cmp.Compare(x.Amendment.Event.Index, y.Amendment.Event.Index), x.Line-y.Line)
+	})
+	return slices.Compact(edits)
+}
+
+func (cache *Cache) readEdits(path *editPath) editHistory {
+	var edits []*edit
+	for ; path != nil; path = path.before {
+		for n := range path.last.Len() {
+			if old := path.last.At(n); !old.Unlisted && !old.Amendment.IsUndone() {
+				edits = append(edits, cache.editOf(old))
+			}
+		}
+	}
+	edits = sortEdits(edits)
+
+	h := editHistory{edits: map[provenance.AmendedLine][]*edit{}, made: madeChangesOf(edits)}
+	h.shared = cache.sharedChanges(edits, h.made)
+	h.gained = slices.ContainsFunc(edits, (*edit).gainsMatter)
+	seen := map[[4]string]bool{}
+	for _, e := range edits {
+		for _, line := range slices.Compact([]int{0, e.Line}) {
+			at := provenance.AmendedLine{Amendment: e.Amendment, Line: line}
+			h.edits[at] = append(h.edits[at], e)
+		}
+		was := e.before
+		kind := [...]string{was.get(FieldMaterial), was.get(FieldNature), was.get(FieldTreatments), was.get(FieldCountries)}
+		if e.Amendment.IsRevision() && !seen[kind] && len(h.earlier) < earlierGoodsMax {
+			seen[kind] = true
+			h.earlier = append(h.earlier, e.Matter)
+		}
+	}
+	return h
+}
+
+// sharedChanges returns the first different changes of each field that can raise a warning. It counts upgrades apart.
+func (cache *Cache) sharedChanges(edits []*edit, made map[*edit][]madeChange) (list []madeChange) {
+	type kind struct {
+		field              Field
+		retracts, upgrades bool
+	}
+	seen, counts := map[madeChange]bool{}, map[kind]int{}
+	for _, e := range edits {
+		for _, c := range made[e] {
+			if c.Now == "" || seen[c] {
+				continue
+			}
+			seen[c] = true
+			_, retracts := c.retraction()
+			k := kind{c.Field, retracts, c.isRefill && c.Upgrade}
+			if (k.retracts || k.upgrades) && counts[k] < sharedChangesMax && cache.exposures.get(c.by.Event, exposure) != "" {
+				counts[k]++
+				list = append(list, c)
+			}
+		}
+	}
+	return list
 }
 
 func (cache *Cache) editOf(old provenance.Former) *edit {
@@ -96,13 +163,6 @@ func newEdit(old provenance.Former) *edit {
 	return e
 }
 
-// isAmong reports whether the edited part is in a result of provenance.Part.Continued.
-func (e *edit) isAmong(continued []provenance.AmendedLine) bool {
-	return slices.ContainsFunc(continued, func(at provenance.AmendedLine) bool {
-		return at.Amendment == e.Amendment && (at.Line == e.Line || at.Line == 0)
-	})
-}
-
 // madeChange is a change to a known value, with the amendment that answers for it.
 type madeChange struct {
 	Change
@@ -110,38 +170,53 @@ type madeChange struct {
 	isRefill bool // the value was unknown in between
 }
 
-// madeChanges returns the changes of the part's revisions. A value that any amendment made unknown is compared with
-// the next value that the part was given.
-func (r record) madeChanges() (list []madeChange) {
-	later := map[*provenance.Amendment]map[int][]*edit{} // the edits that continue a line of an amendment
-	for _, e := range r.revised.edits {
-		for _, at := range e.continued {
-			if later[at.Amendment] == nil {
-				later[at.Amendment] = map[int][]*edit{}
-			}
-			later[at.Amendment][at.Line] = append(later[at.Amendment][at.Line], e)
-		}
-	}
-	for _, e := range r.revised.edits {
-		for _, c := range e.changes {
+// madeChanges returns the changes that may warn the part, perhaps twice. A value that a revision made unknown, and that
+// no later edit gave, is compared with the part's own. For a plain amendment, see record.refilled.
+func (r record) madeChanges() []madeChange {
+	list, present := slices.Clone(r.revised.shared), r.revised.traits
+	for _, e := range r.revised.own {
+		for _, c := range r.revised.made[e] {
 			if c.Now != "" {
-				if e.Amendment.IsRevision() {
-					list = append(list, madeChange{Change: c, by: e.Amendment})
-				}
-				continue
-			}
-			value, by := r.nextValue(e, c, slices.Concat(later[e.Amendment][e.Line], later[e.Amendment][0]))
-			if value != "" && value != c.Was {
-				list = append(list, madeChange{newChange(c.Of, c.Field, c.Was, value), by, true})
+				list = append(list, c)
+			} else if value := present.get(c.Field); value != "" && value != c.Was && present.has(FieldMaterial, c.Of) {
+				list = append(list, madeChange{newChange(c.Of, c.Field, c.Was, value), c.by, true})
 			}
 		}
 	}
 	return list
 }
 
-// nextValue returns the value that follows one which an edit made unknown, or "". The edit's own amendment answers
+// madeChangesOf returns the changes of the revisions among some edits. A value that any amendment made unknown is
+// compared with the next value that an edit gave the part.
+func madeChangesOf(edits []*edit) map[*edit][]madeChange {
+	later := map[provenance.AmendedLine][]*edit{} // the edits that continue a line of an amendment
+	for _, e := range edits {
+		for _, at := range e.continued {
+			later[at] = append(later[at], e)
+		}
+	}
+	made := map[*edit][]madeChange{}
+	for _, e := range edits {
+		line, whole := provenance.AmendedLine{Amendment: e.Amendment, Line: e.Line}, provenance.AmendedLine{Amendment: e.Amendment}
+		for _, c := range e.changes {
+			var value string
+			var by *provenance.Amendment
+			if c.Now == "" {
+				value, by = e.nextValue(c, slices.Concat(later[line], later[whole]))
+			}
+			if value == "" && e.Amendment.IsRevision() {
+				made[e] = append(made[e], madeChange{Change: c, by: e.Amendment})
+			} else if value != "" && value != c.Was {
+				made[e] = append(made[e], madeChange{newChange(c.Of, c.Field, c.Was, value), by, true})
+			}
+		}
+	}
+	return made
+}
+
+// nextValue returns the value that follows one which the edit made unknown, or "". The edit's own amendment answers
 // for a value that a specify filled in.
-func (r record) nextValue(e *edit, blanked Change, later []*edit) (value string, by *provenance.Amendment) {
+func (e *edit) nextValue(blanked Change, later []*edit) (value string, by *provenance.Amendment) {
 	for _, next := range later {
 		if !next.before.has(FieldMaterial, blanked.Of) {
 			continue
@@ -153,9 +228,5 @@ func (r record) nextValue(e *edit, blanked Change, later []*edit) (value string,
 			return value, next.Amendment
 		}
 	}
-	present := r.revised.traits
-	if e.Amendment.IsRevision() && present.has(FieldMaterial, blanked.Of) && e.isAmong(r.revised.continued) {
-		return present.get(blanked.Field), e.Amendment
-	}
-	return "", nil // for a plain amendment, see record.refilled
+	return "", nil
 }

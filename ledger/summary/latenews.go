@@ -18,7 +18,7 @@ type Via string
 
 // The ways of late news.
 const (
-	ViaRecorder Via = "first-recorder" // a late document of the business that first recorded the matter
+	ViaRecorder Via = "first-recorder" // a late document of the business that registered, added or restated the matter
 	ViaLot      Via = "lot"            // what was stated or found of another part of the same unsorted lot
 	ViaSorting  Via = "sorting"        // goods that these were sorted from
 	ViaEarlier  Via = "earlier-record" // a record that a later one replaces, names or shares a report number with

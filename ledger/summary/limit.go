@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 
@@ -31,7 +30,7 @@ func (p *Part) limit() {
 		o.Former = nil
 		for _, f := range all {
 			switch {
-			case slices.ContainsFunc(o.Former, func(kept Former) bool { return reflect.DeepEqual(kept, f) }):
+			case slices.ContainsFunc(o.Former, f.equal):
 			case formers == 0:
 				p.Screening.FormerOmitted = true
 			default:
@@ -79,6 +78,7 @@ func limitConcerns(list Concerns) (limited Concerns) {
 		part int
 		late bool
 	}
+	var kept memo[changesID, []string]
 	repeats, named := map[kind]int{}, map[kind][]string{}
 	for _, c := range list {
 		k := kind{c.Code, c.Rank, c.Part, c.Via != ""}
@@ -86,16 +86,22 @@ func limitConcerns(list Concerns) (limited Concerns) {
 		if !k.late {
 			values = slices.Concat(values, c.Found.Countries, c.Was.Countries)
 		}
-		for _, change := range c.Changes {
-			if slices.Contains(keptFields, change.Field) {
-				values = append(values, strings.Fields(change.Was+" "+change.Now)...)
-			}
-		}
-		all := union(named[k], values...)
+		changed := kept.get(c.Changes.id(), func(changesID) []string { return keptValues(c.Changes) })
+		all := union(joinLongSets(named[k], changed), values...)
 		if repeats[k]++; c.Rank == Stop && !k.late || repeats[k] <= repeatsMax || len(all) > len(named[k]) {
 			limited = append(limited, c)
 		}
 		named[k] = all
 	}
 	return limited
+}
+
+// keptValues returns the set of the old and new values of keptFields.
+func keptValues(changes Changes) (values []string) {
+	for _, c := range changes {
+		if slices.Contains(keptFields, c.Field) {
+			values = union(values, strings.Fields(c.Was+" "+c.Now)...)
+		}
+	}
+	return values
 }

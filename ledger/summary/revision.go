@@ -86,10 +86,10 @@ func (a *assessment) addRevisions(part int, r record) {
 func (a *assessment) addRevision(part int, item *provenance.Item, revision *provenance.Amendment) Changes {
 	changes := a.cache.changes.get(revision, ChangesOf)
 	if id := revision.Event.Named[0].ID; id != item.ID && id != a.item.ID {
-		changes = changes.filter(isShared)
+		changes = a.cache.sharedOf(changes)
 	}
 	a.add(part, Concern{Code: Amended, Ground: ByOwner, Detail: monthOfRevision(revision), Changes: changes}, revision.Event)
-	a.addUpgrades(part, revision, changes.Upgrades())
+	a.addUpgrades(part, revision, a.cache.upgradesOf(changes))
 	return changes
 }
 
@@ -116,12 +116,11 @@ func (a *assessment) addUpgrades(part int, amendment *provenance.Amendment, upgr
 	a.add(part, c, event)
 }
 
-// addRetraction warns if an exposed amendment takes back a country, or does what a downgrade does.
-func (a *assessment) addRetraction(part int, r record, made madeChange) {
+// retraction returns the warning of a change that takes back a country, or does what a downgrade does.
+func (made madeChange) retraction() (c Concern, ok bool) {
 	amendment, change := made.by, made.Change
 	was, now := strings.Fields(change.Was), strings.Fields(change.Now)
 	added := without(without(now, was...), untreated)
-	var c Concern
 	switch {
 	case change.Field == FieldCountries && change.Was != "":
 		c = Concern{Code: OriginCorrected, Detail: monthOfRevision(amendment), Was: Finding{Countries: was}, Found: Finding{Countries: now}}
@@ -130,6 +129,16 @@ func (a *assessment) addRetraction(part int, r record, made madeChange) {
 	case change.Field == FieldTreatments && len(added) > 0:
 		c = Concern{Code: Downgraded, Found: Finding{Treatments: added}}
 	default:
+		return c, false
+	}
+	return c, true
+}
+
+// addRetraction warns of a retraction by an exposed amendment.
+func (a *assessment) addRetraction(part int, r record, made madeChange) {
+	amendment, change := made.by, made.Change
+	c, ok := made.retraction()
+	if !ok {
 		return
 	}
 	// Lines that were amended together share their history. The warning belongs to those that have the new value.
@@ -147,20 +156,18 @@ func (r record) isRevised() bool {
 	return r.revised.traits != nil
 }
 
-// gainedMatter reports whether a revision gave the part matter that its earlier owners did not record.
-func (r record) gainedMatter() bool {
-	return slices.ContainsFunc(r.revised.edits, func(e *edit) bool {
-		switch {
-		case isAmendable(e.Amendment.Event) || e.KeepsDates():
-			return false
-		case isPiece(e.Amendment.Before.Matter) != isPiece(e.Amendment.After.Matter):
-			return true
-		case e.became == nil:
-			return false
-		}
-		isFiner := number(e.after.get(FieldFineness)) > number(e.before.get(FieldFineness))
-		return e.became.Mass > e.Matter.Mass || isFiner || MaterialOf(*e.became) != MaterialOf(e.Matter)
-	})
+// gainsMatter reports whether a revision gave the part matter that its earlier owners did not record.
+func (e *edit) gainsMatter() bool {
+	switch {
+	case isAmendable(e.Amendment.Event) || e.KeepsDates():
+		return false
+	case isPiece(e.Amendment.Before.Matter) != isPiece(e.Amendment.After.Matter):
+		return true
+	case e.became == nil:
+		return false
+	}
+	isFiner := number(e.after.get(FieldFineness)) > number(e.before.get(FieldFineness))
+	return e.became.Mass > e.Matter.Mass || isFiner || MaterialOf(*e.became) != MaterialOf(e.Matter)
 }
 
 // withGaps returns chains that say that some owners are unknown.

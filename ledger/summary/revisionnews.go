@@ -237,3 +237,47 @@ func isNewNumber(key revisedRecord, detail string) bool {
 		return e.Amendment() != nil && slices.ContainsFunc(e.Amendment().After.OutsideIDs, isMeant)
 	})
 }
+
+// concealLaterNames takes the name out of each recall that reaches a view only by a revision which the view lacks.
+func (a *assessment) concealLaterNames() {
+	var isLater memo[string, bool]
+	for i, c := range a.found {
+		isOfName := c.Code == Recalled && c.Detail != "item" && c.Detail != "document" && c.Detail != ""
+		if isOfName && isLater.get(c.Detail, a.isLaterName) {
+			a.found[i].Detail = "item"
+		}
+	}
+}
+
+// isLaterName reports whether a revision after the cut-off states a recalled name that the view does not have.
+func (a *assessment) isLaterName(name string) bool {
+	items := map[*provenance.Item]bool{a.item: true}
+	for _, r := range a.records {
+		if slices.ContainsFunc(r.late.concerns, func(c Concern) bool { return c.Code == Recalled && c.Detail == name }) {
+			return false
+		}
+		for at := r.Item; at != nil && !items[at]; at = at.Piece {
+			items[at] = true
+		}
+	}
+	var stated []string
+	for item := range items {
+		for _, e := range item.EventsFrom(item.End()) {
+			if revision := e.Amendment(); revision.IsRevision() {
+				stated = addNames(stated, revision.After.Matter)
+			}
+		}
+	}
+	return len(stated) > 0 && hasProducer(stated, name) && !hasProducer(producersOf(a.records), name)
+}
+
+// addNames adds the producers and refiners of goods to an ascending set.
+func addNames(names []string, m rules.Matter) []string {
+	for _, c := range m.Origin {
+		names = union(names, c.Producer, c.Refiner)
+	}
+	for _, line := range m.Bill {
+		names = addNames(names, line)
+	}
+	return names
+}

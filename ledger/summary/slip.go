@@ -44,13 +44,16 @@ func (r record) slips(o provenance.Origin, earlier provenance.Mentions, mistaken
 	if !o.Corrected && len(r.history.Amendments)+len(mistaken) == 0 && !slices.ContainsFunc(o.Warnings, isDowngrade) {
 		return provenance.Mentions{}
 	}
-	slips := r.cache.slips.get(slipKey{o.HistoryKey(), fmt.Sprint(mistaken)}, func(slipKey) provenance.Mentions {
-		return o.Slips(func(e *provenance.Event) bool {
+	slips := r.cache.slips.get(slipKey{o.HistoryKey(), fmt.Sprint(mistaken)}, func(key slipKey) provenance.Mentions {
+		cache := r.cache
+		isSlip := func(e *provenance.Event) bool {
 			if _, isDocument := e.Body.(*custodyv1.Attest); isDocument {
 				return slices.Contains(mistaken, e.Index)
 			}
-			return r.cache.isSlip(e)
-		})
+			return cache.isSlip(e)
+		}
+		finder := cache.finders.get(key.mistaken, func(string) *provenance.SlipFinder { return &provenance.SlipFinder{IsSlip: isSlip} })
+		return finder.Of(o.Component)
 	})
 	for _, w := range o.Warnings {
 		if w.Advisory != nil {

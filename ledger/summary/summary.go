@@ -45,7 +45,18 @@ type Summary struct {
 	// LateNews marks version 2. Without it, a summary lacks what was learned upstream after the goods moved on.
 	LateNews bool `json:"late_news,omitempty"`
 
-	lateOriginOmitted bool // by TakeLateNews
+	lateOriginOmitted bool     // by TakeLateNews
+	restated          *Summary // the signed summary that TakeLateNews was given, if that has a revision
+}
+
+// RestatedSince returns the signed summary that s took its late news from, if that has a revision which the entries of
+// the item lack. Otherwise it returns nil. A seller's entries end before a repair, and so before its later revisions.
+func (s *Summary) RestatedSince(entries *provenance.Item) *Summary {
+	count := func(of *Summary) int { return len(of.Concerns.Filter(Concern.IsRestatement)) }
+	if s.restated == nil || count(s.restated) <= count(Of(entries)) {
+		return nil
+	}
+	return s.restated
 }
 
 // LacksLateNews reports whether a reader must be told that the summary lacks all or some late news.
@@ -203,7 +214,7 @@ func (r record) summarize() Part {
 		Gaps:        r.course.gaps,
 		Screening:   r.screening(),
 	}
-	if r.gainedMatter() {
+	if r.revised.gained {
 		p.Chains = withGaps(p.Chains)
 		p.Screening.Gap = true
 	}

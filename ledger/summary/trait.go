@@ -35,6 +35,20 @@ func (t traits) has(field Field, value string) bool {
 	return own == value
 }
 
+// equal reports whether two parts have the same values.
+func (t traits) equal(other traits) bool {
+	for n, own := range t {
+		if own.value != other[n].value && (own.field != FieldWeight || !other.has(own.field, own.value)) {
+			return false
+		}
+	}
+	return true
+}
+
+func (t traits) hasMaterialOf(other traits) bool {
+	return t.has(FieldMaterial, other.get(FieldMaterial))
+}
+
 func (t traits) changesTo(after traits) (list Changes) {
 	material := t.get(FieldMaterial)
 	for _, old := range t {

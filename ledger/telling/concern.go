@@ -90,7 +90,7 @@ const LacksLateNews = "It lacks what earlier owners learned after the goods had 
 const AncestorsLackLateNews = "What the goods were made of is shown without what its earlier owners learned later, such as an origin."
 
 var viaFormats = map[summary.Via]string{
-	summary.ViaRecorder: "reported later by the business that first recorded it: %s",
+	summary.ViaRecorder: "reported later by " + Recorder + ": %s",
 	summary.ViaLot:      "for other goods of the same unsorted lot, %s",
 	summary.ViaSorting:  "for goods that these were mixed with and sorted from, %s",
 	summary.ViaEarlier:  "in an earlier record of these goods or of their number, %s",

@@ -92,7 +92,7 @@ func (n Names) Reported(o summary.Origin) string {
 	case o.ReportedAt != 0:
 		return "reported on " + n.Date(o.ReportedAt)
 	case o.Late:
-		return "reported in " + Month(o.ReportedMonth) + " by " + FirstRecorder
+		return "reported in " + Month(o.ReportedMonth) + " by " + Recorder
 	case o.ReportedMonth != 0:
 		return "reported in " + Month(o.ReportedMonth)
 	}

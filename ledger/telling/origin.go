@@ -150,7 +150,7 @@ func whoClause(origins []summary.Origin) string {
 	case word.Basis == provenance.BasisCopy && slices.ContainsFunc(origins, isLate):
 		return "according to " + SayerOf(word, "") // the asides say who filed it
 	case word.Basis == provenance.BasisSeller && isAllLate(origins):
-		return "according to " + FirstRecorder
+		return "according to " + Recorder
 	}
 	return WhoSaysOf(word)
 }

@@ -91,7 +91,7 @@ func (g originGroup) row(t Tag) OriginRow {
 	case slices.ContainsFunc(known, isDowngraded):
 		r.Who = "an owner's correction"
 	case isAllLate(known):
-		r.Who = FirstRecorder
+		r.Who = Recorder
 	}
 	return r
 }

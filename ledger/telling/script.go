@@ -22,7 +22,7 @@ func ScriptTable() json.RawMessage {
 	table, _ := json.Marshal(map[string]any{ // of strings and numbers
 		"codes": codes, "scopes": scopeFormats, "grounds": grounds, "past": pastText, "fields": fieldWords, "gaps": gaps,
 		"ways": viaFormats, "late_past": latePastText, "lacks_late_news": LacksLateNews,
-		"first_recorder": FirstRecorder,
+		"first_recorder": Recorder,
 	})
 	return table
 }

@@ -14,7 +14,12 @@ import (
 // Seller is what WhoSays calls a party in the chain, for a reader who is buying.
 const Seller = "the seller"
 
-// FirstRecorder takes the place of Seller for a late origin.
+// Recorder takes the place of Seller for a late origin. That business registered, added or restated the material.
+const Recorder = "a business that recorded it"
+
+// FirstRecorder is Recorder for goods that no later owner has restated.
+//
+// Deprecated: Use Recorder, which is true of all goods.
 const FirstRecorder = "the business that first recorded it"
 
 // SellerLegend explains Seller to a customer, who would take it for the shop.
@@ -56,7 +61,7 @@ func WhoSaysOf(w summary.Word) string {
 // WhoSaysOfOrigin is WhoSaysOf for an origin, which may be late.
 func WhoSaysOfOrigin(o summary.Origin) string {
 	if o.Late && o.Word.Basis != provenance.BasisNone {
-		return "according to " + SayerOf(o.Word, FirstRecorder)
+		return "according to " + SayerOf(o.Word, Recorder)
 	}
 	return WhoSaysOf(o.Word)
 }
@@ -94,7 +99,7 @@ func filedBy(who string) string {
 	switch who {
 	case "":
 		return ""
-	case FirstRecorder:
+	case Recorder, FirstRecorder:
 		return " filed by " + who
 	}
 	return " that " + who + " filed"

@@ -38,6 +38,7 @@ type View struct {
 	discredits     memo[topic, []discredit]
 	proofs         memo[topic, []proof]
 	revisions      memo[ledger.ItemID, []revision]
+	everRevised    memo[ledger.ItemID, []revision] // with the undone ones
 	siblingLines   memo[uint64, lineSet]
 	revocationList memo[struct{}, []revocation]
 	predecessors   memo[ledger.ItemID, []provenance.Predecessor]
@@ -80,6 +81,7 @@ type news struct {
 	known    bool           // that entry is in the history of the item asked about
 	document ledger.EventID // zero if it is about none
 	recorded string         // the name, if it rests on a producer of the record
+	unnamed  bool           // that name is from a later restatement, which the reader may not see
 }
 
 // goods is an item as it was after an entry.
@@ -201,10 +203,24 @@ func (v *View) selectedNews(g goods) (found []news, first lineSet) {
 		default:
 			continue
 		}
+		if n.recorded != "" && !n.known && v.restatedBetween(g.item, g.at, n.filed) {
+			n.unnamed = true
+			n.Detail = "item"
+		}
 		found = append(found, n)
 	}
 	slices.Reverse(found)
 	return found, first
+}
+
+// restatedBetween reports whether an item has a restatement, even an undone one, after one entry and up to another.
+func (v *View) restatedBetween(item ledger.ItemID, after, upTo uint64) bool {
+	revisions := v.everRevised.get(item, func(item ledger.ItemID) []revision {
+		return all[revision](&v.tables, key(keyRevision, item[:]), 0)
+	})
+	return slices.ContainsFunc(revisions, func(r revision) bool {
+		return r.Kind != 0 && !r.isUndo() && after < r.Index && r.Index <= upTo
+	})
 }
 
 func (v *View) newsOfInputs(in inputs) (found []news) {
@@ -287,7 +303,11 @@ func merge(found []news) []news {
 
 // coveredBy reports whether closer news makes this one's line needless: the same event, or, for related goods, any
 // of its kind against the goods themselves.
+// A recall with its name also covers the same recall without.
 func (n news) coveredBy(closer news) bool {
+	if n.unnamed && !closer.unnamed && closer.cause == n.cause && closer.scope == n.scope {
+		return true
+	}
 	return closer.scope < n.scope && closer.kind == n.kind && (closer.cause == n.cause || n.scope == advisory.Related)
 }
 
@@ -298,6 +318,9 @@ func present(item ledger.ItemID, found []news) (list []advisory.Advisory, causes
 		a := advisory.Advisory{
 			Kind: n.kind, Scope: n.scope, Finding: n.Finding, Detail: n.Detail[:min(len(n.Detail), detailMax)],
 			Handle: advisory.HandleOf(item, n.cause.Event),
+		}
+		if n.unnamed { // whoever knows the id of the recall could recognize its handle
+			a.Handle = advisory.HandleOf(item, ledger.EventID{})
 		}
 		if n.known && a.Red() {
 			a.Document = n.document

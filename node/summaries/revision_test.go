@@ -489,31 +489,50 @@ func TestRevisions(t *testing.T) {
 	}
 }
 
-// BenchmarkCrowdedAmendments summarizes a piece whose lines were all replaced many times, in both ways.
-func BenchmarkCrowdedAmendments(b *testing.B) {
+// crowdedPiece returns a ring with a mount and so many stones, whose origins were all replaced many times.
+func (w *lateWorld) crowdedPiece(stones int, isPlain bool) ledger.ItemID {
+	countries := ledger.Countries()
 	piece := func(round int) *custodyv1.ItemRegister {
-		goods := pt.Piece()
-		for line := range 48 {
-			choices := []*custodyv1.BillLine{pt.MinedLine(pt.Carat, ledger.Countries()[line+round]), pt.DiamondLine(pt.Carat, 0)}
+		goods := pt.Piece(pt.GoldLine(pt.Gram))
+		for line := range stones {
+			choices := []*custodyv1.BillLine{pt.MinedLine(pt.Carat, countries[(line+round)%40]), pt.DiamondLine(pt.Carat, 0)}
 			goods.Bill = append(goods.Bill, choices[round%2])
 		}
 		return goods
 	}
+	ring := w.Make(w.seller, piece(0))[0]
+	w.answer(w.seller, ring, "BW")
+	for round := range ledger.RevisionsMax {
+		body := w.Revision(ring, piece(round+1))
+		if isPlain {
+			body.Revision = nil
+		}
+		w.Do(w.seller, body)
+	}
+	return ring
+}
+
+func TestAllocationsGrowLinearlyWithRevisedLines(t *testing.T) {
+	allocations := func(stones int) float64 {
+		w := newRevisionWorld(t)
+		ring := w.crowdedPiece(stones, false)
+		return testing.AllocsPerRun(1, func() { summary.Disclose(w.Graph().Item(ring)) })
+	}
+	if few, many := allocations(32), allocations(128); many > 6*few {
+		t.Errorf("%.0f allocations for 32 lines, and %.0f for four times as many", few, many)
+	}
+}
+
+func BenchmarkCrowdedAmendments(b *testing.B) {
 	for _, kind := range []string{"plain", "revisions"} {
-		b.Run(kind, func(b *testing.B) {
-			w := newRevisionWorld(b)
-			ring := w.Make(w.seller, piece(0))[0]
-			w.answer(w.seller, ring, "BW")
-			for round := range ledger.RevisionsMax {
-				body := w.Revision(ring, piece(round+1))
-				if kind == "plain" {
-					body.Revision = nil
+		for _, stones := range []int{48, ledger.BillLinesMax - 1} {
+			b.Run(fmt.Sprint(kind, "/", stones), func(b *testing.B) {
+				w := newRevisionWorld(b)
+				ring := w.crowdedPiece(stones, kind == "plain")
+				for b.Loop() {
+					summary.Disclose(w.Graph().Item(ring))
 				}
-				w.Do(w.seller, body)
-			}
-			for b.Loop() {
-				summary.Disclose(w.Graph().Item(ring))
-			}
-		})
+			})
+		}
 	}
 }
