@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -127,6 +128,8 @@ type shownItem struct {
 	inherited  *book.Trade
 	what       string
 	details    bool
+	matter     *custodyv1.MatterView
+	isSplitOff bool
 }
 
 func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView) (*shownItem, error) {
@@ -151,8 +154,24 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 			listed.FromLot.Seller = words.OneLine(first.Name)
 		}
 	}
-	return &shownItem{listed, duplicates, reported, cost, trades, inherited, what, false},
+	return &shownItem{listed, duplicates, reported, cost, trades, inherited, what, false, view.Matter, isSplitOff(ctx, s.Client, view)},
 		cmp.Or(pictureErr, err, inheritedErr, costErr)
+}
+
+// isSplitOff reports whether the reader can see that a split made an item.
+func isSplitOff(ctx context.Context, c *client.Client, view *custodyv1.ItemView) bool {
+	if view.RegisteredIndex == 0 || view.Output == nil {
+		return false
+	}
+	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
+		if err != nil || entry.Index > view.RegisteredIndex {
+			break
+		}
+		if body, ok := entry.Event.Body.(*custodyv1.Transform); ok && entry.Index == view.RegisteredIndex {
+			return body.Process == custodyv1.Process_PROCESS_SPLIT
+		}
+	}
+	return false
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
@@ -165,10 +184,14 @@ func (r *shownItem) followPiece(ctx context.Context, s *shop.Service, view *cust
 }
 
 func (r *shownItem) Text(w io.Writer) {
+	item := *r.ItemReport
+	if r.isSplitOff { // whoever divides a lot has not made the goods
+		item.Begins = "part of a divided lot"
+	}
 	if r.details {
-		r.ItemReport.Text(w)
+		item.Text(w)
 	} else {
-		r.BriefText(w, r.what)
+		item.BriefText(w, r.what)
 	}
 	for _, d := range r.Duplicates {
 		fmt.Fprintln(w, d.Text)
@@ -208,7 +231,11 @@ func (r *shownItem) Text(w io.Writer) {
 		if trade.Purchase {
 			side = "bought"
 		}
-		line(side, words.Join(", ", format.ISODay(trade.At), trade.Name, trade.Price.String(), trade.Note))
+		var quantity string
+		if trade.Part > 0 {
+			quantity = telling.TagWeight(trade.Part, r.matter.GetMaterial())
+		}
+		line(side, words.Join(", ", format.ISODay(trade.At), quantity, trade.Name, trade.Price.String(), trade.Note))
 		line("invoice", trade.Invoice)
 		for _, p := range trade.Payments {
 			line("paid", words.Join(", ", p.At.Format(time.DateOnly), p.Means, p.Amount.String(), p.Note))

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -92,9 +93,37 @@ func (s *Reader) ConcernsOf(row *book.Row) summary.Concerns {
 		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil,
 			row.Advisories.Unconfirmed)...)
 	}
-	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
+	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed).
+		Filter(func(c summary.Concern) bool { return !isAdopted(row, c) })
 	list := summary.List(row.Cached.Concerns.Adverse().Filter(IsChecked)...).With(advised...).With(news...)
 	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
+}
+
+// isAdopted reports whether a fix has put the finding of an advisory on the record. A stale summary may not have seen
+// the finding or a further fix, so then the node's view must agree with the finding too.
+func isAdopted(row *book.Row, advised summary.Concern) bool {
+	return row.Cached.Concerns.HasAdopted(advised) && (row.Cached.Stale == 0 || agreesWith(row.View.GetMatter(), advised.Found))
+}
+
+// agreesWith reports whether every part that a finding can be about has the nature or the countries found.
+func agreesWith(m *custodyv1.MatterView, found summary.Finding) bool {
+	if m == nil || len(m.Children) > 0 || found.Producer != "" {
+		return false
+	}
+	agrees := func(material custodyv1.Material, nature custodyv1.Nature, origin []*custodyv1.OriginComponent) bool {
+		if len(found.Countries) > 0 {
+			return len(origin) == 1 && slices.Equal(origin[0].Countries, found.Countries)
+		}
+		isMount := found.Nature != "" && material == custodyv1.Material_MATERIAL_METAL
+		value := nature.Descriptor().Values().ByNumber(nature.Number())
+		return isMount || value != nil && vocabulary.Name(value) == cmp.Or(found.Nature, found.Kind)
+	}
+	for _, line := range m.Bill {
+		if !agrees(line.Material, line.Nature, line.Origin) {
+			return false
+		}
+	}
+	return len(m.Bill) > 0 || agrees(m.Material, m.Nature, m.Origin)
 }
 
 // IsChecked reports whether a concern is a finding, as opposed to a check that was not made.

@@ -68,6 +68,9 @@ func (s *Service) Advisories(ctx context.Context, id ledger.ItemID, party ledger
 			if unconfirmed {
 				c = summary.OfAdvisories(nil, []advisory.Advisory{a})[0]
 			}
+			if found := summaries[n.Item]; found != nil && found.Body.Concerns.HasAdopted(c) {
+				continue
+			}
 			c = weighed(c, known)
 			known = known.With(c)
 			listed := AdvisoryOnGoods{Advisory: a, Text: telling.Sentence(c), Code: c.Code, Rank: c.Rank, Unconfirmed: unconfirmed}
@@ -100,16 +103,17 @@ func (a Advised) Others() []telling.Concern {
 	})
 }
 
-// summariesToRank returns the signed summaries of a named item, and of those outside the book whose advisories a
-// summary may rank otherwise.
+// summariesToRank returns the signed summaries of a named item, of items whose record may have adopted a finding, and of
+// those outside the book whose advisories a summary may rank otherwise.
 func (s *Service) summariesToRank(ctx context.Context, notices []client.Notice, named ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
 	mayDiffer := func(a advisory.Advisory) bool { return a.Finding == advisory.Mistake || a.Scope == advisory.Related }
 	var items []ledger.ItemID
 	for _, n := range notices {
-		if n.Item != named && !slices.ContainsFunc(n.Advisories, mayDiffer) {
+		hasFinding := slices.ContainsFunc(n.Advisories, func(a advisory.Advisory) bool { return a.Kind == advisory.Contrary })
+		if n.Item != named && !hasFinding && !slices.ContainsFunc(n.Advisories, mayDiffer) {
 			continue
 		}
-		if _, err := s.Item(n.Item); err != nil || n.Item == named {
+		if _, err := s.Item(n.Item); err != nil || n.Item == named || hasFinding {
 			items = append(items, n.Item)
 		}
 	}
