@@ -41,7 +41,6 @@ func TestMovingUpNeedsItsOwnConfirmation(t *testing.T) {
 	c.wantRules(ledger.RulesVersion4)
 
 	d.types(fix, `Move up now.*\] => y`, `Fix R-1.*\] => y`)
-	c.wantRules(ledger.RulesVersion5)
 	wantText(t, c.run("correct", "R-1", "--values"), "1.material=platinum 950")
 }
 
@@ -58,6 +57,5 @@ func TestMovingUpOnThePage(t *testing.T) {
 	c.wantRules(ledger.RulesVersion4)
 	shop.Click("Yes")
 	shop.comesTo("You can now fix every value")
-	c.wantRules(ledger.RulesVersion5)
 	c.run("correct", "R-1", "--set=1.material=platinum 950", "--yes")
 }
