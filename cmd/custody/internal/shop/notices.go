@@ -25,7 +25,7 @@ func (s *Service) Warnings(ctx context.Context) ([]business.Warning, error) {
 		}
 	}
 	ofFeatures, featuresErr := collect(s.Recovery.LossWarnings, s.Retail.QueueWarnings, s.Received.Warnings,
-		s.Registry.KeptWarnings)
+		s.Registry.KeptWarnings, func() ([]business.Warning, error) { return s.Supplier.LeftWarnings(ctx) })
 	all, err := s.core.Warnings(ctx, members, ofFeatures)
 	if err != nil {
 		return all, err

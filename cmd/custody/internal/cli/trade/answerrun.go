@@ -206,6 +206,8 @@ func (r *answerResult) advice(g origin.AnswerGroup) string {
 		return "Enter the answer again then, and tell the buyers meanwhile."
 	case g.Code == origin.LotDiffers:
 		return "Ask the supplier for an answer that names every origin of the lot."
+	case g.Code == origin.Resold:
+		return origin.ResoldAdvice
 	case g.Code == origin.Refused:
 		return "Tell the buyer."
 	case g.Code == origin.NotCompared:

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -102,8 +103,15 @@ func writeInquiry(ctx context.Context, s *shop.Service, g *origin.SupplierGaps, 
 	if err == nil {
 		err = s.Supplier.KeepInquiries(q)
 	}
-	if asked.Mailed = err == nil && to == "" && s.Relay.TakesMail(g.Gaps); asked.Mailed {
+	if err != nil {
+		return asked, err
+	}
+	switch s.Relay.RouteOf(ctx, g.Gaps, to) {
+	case relay.ByMail:
+		asked.Mailed = true
 		err = s.Relay.Mail(ctx, g.Gaps)
+	case relay.ByWorkbookAfterLeaving:
+		asked.HasLeft = true
 	}
 	return asked, err
 }
@@ -131,6 +139,7 @@ type askedSupplier struct {
 	Draft    string `json:"draft"`
 	Workbook string `json:"workbook"`
 	Mailed   bool   `json:"mailed,omitzero"` // to a member, which then needs neither file
+	HasLeft  bool   `json:"no_longer_a_member,omitzero"`
 }
 
 func (r askResult) printSoFar(a *cli.App) error {
@@ -146,6 +155,9 @@ func (r askResult) Text(w io.Writer) {
 		return
 	}
 	for _, q := range r.Requests {
+		if q.HasLeft {
+			fmt.Fprintln(w, origin.LeftText(q.Supplier))
+		}
 		if q.Mailed {
 			q.Draft = "asked through the ledger's mail; the origins arrive by themselves"
 		}

@@ -148,6 +148,9 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 		inLot := func(split book.Split) bool { return stated[records.PartPlace{Item: split.From, Line: m.stableLine}] }
 		return m.part != nil || !stated[m.id()] && (m.Gone || !slices.ContainsFunc(m.splits, inLot))
 	})
+	if err := s.checkNotSuspended(ctx); err != nil {
+		return err
+	}
 	if err := s.loadParts(ctx, named); err != nil {
 		return err
 	}
@@ -156,7 +159,11 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	}
 	for _, st := range a.statements {
 		m := byID[st.id]
-		if m == nil || m.Name != st.name || !equalNames(m.Supplier, a.Supplier) {
+		isSameMaterial := m != nil && m.Name == st.name && equalNames(m.Supplier, a.Supplier)
+		if isSameMaterial && m.isResold() {
+			a.weighResale(*st, m)
+		}
+		if !isSameMaterial || m.isResold() {
 			a.Gone++
 			if !gone[st.id.Item] {
 				gone[st.id.Item] = true
@@ -171,6 +178,9 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 			a.weighUnlisted(*st, m)
 		default:
 			a.weigh(*st, m, s.recordsPast())
+		}
+		if m.resale != nil && !a.AsFindings {
+			a.weighResale(*st, m)
 		}
 	}
 	for _, m := range materials {
@@ -490,7 +500,7 @@ func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
 	for id, said := range a.said {
 		add(book.SupplierSaid, id.String(), said)
 	}
-	notes = append(notes, a.contraryNotes()...)
+	notes = slices.Concat(notes, a.contraryNotes(), a.resaleNotes())
 	if a.old {
 		return notes
 	}

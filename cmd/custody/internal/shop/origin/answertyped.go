@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -79,7 +80,9 @@ func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*M
 	public, _ := withoutName(origin, a.Supplier)
 	var others []*Statement
 	var answered []*Material
+	isResold := map[records.PartPlace]bool{}
 	for _, m := range chosen {
+		isResold[m.id()] = m.isResold()
 		st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file}
 		effect := summary.Preview((&Statement{Material: m, origin: public}).body(), *m.part)
 		isOpen := m.gap && (m.Said == "" || m.Said == book.SaidUnknown) // what the supplier has disputed is answered only by name
@@ -93,8 +96,9 @@ func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*M
 			a.statements = append(a.statements, st)
 		}
 	}
-	if len(a.statements) == 0 && !t.Standing {
-		a.statements = others
+	canBeFiled := func(st *Statement) bool { return !isResold[st.id] }
+	if !slices.ContainsFunc(a.statements, canBeFiled) && !t.Standing {
+		a.statements = append(a.statements, others...)
 	} else if len(others) > 0 {
 		const text = "another origin is on record, and stays. If this answer is about them too, name them or their invoice"
 		a.Remarks = append(a.Remarks, AnswerGroup{Text: text, Materials: answered}.String())

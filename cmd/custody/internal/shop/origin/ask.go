@@ -34,12 +34,13 @@ type Inquiry struct {
 
 // storedRequest says what each row of a request was about. The book stores it as JSON.
 type storedRequest struct {
-	Supplier string      `json:"supplier"`
-	Asked    time.Time   `json:"asked"`
-	Rows     []storedRow `json:"rows"`
-	Size     uint64      `json:"ledger_size,omitzero"` // that the book knew of when it was asked
-	Mailed   bool        `json:"mailed,omitzero"`      // to a member, through the ledger's mail
-	AskedBy  string      `json:"asked_by,omitzero"`    // the self-kept party, if the request was carried over
+	Supplier string         `json:"supplier"`
+	Asked    time.Time      `json:"asked"`
+	Rows     []storedRow    `json:"rows"`
+	Size     uint64         `json:"ledger_size,omitzero"` // that the book knew of when it was asked
+	Mailed   bool           `json:"mailed,omitzero"`      // to a member, through the ledger's mail
+	Member   ledger.PartyID `json:"member,omitzero"`      // that it was mailed to
+	AskedBy  string         `json:"asked_by,omitzero"`    // the self-kept party, if the request was carried over
 }
 
 // id is the same for the same question, so that asking again stores nothing more.
@@ -126,10 +127,16 @@ func (s *Suppliers) GapsOf(supplier string) (*SupplierGaps, error) {
 		return nil, fault.New(fault.Missing, "supplier", "expected the supplier's name")
 	}
 	all, err := s.Gaps(supplier)
-	if len(all) == 0 {
-		return nil, cmp.Or[error](err, fault.New(NoGaps, "", "every material that you have in stock from %.60q has an origin", supplier))
+	if err != nil {
+		return nil, err
 	}
-	return all[0], nil
+	if len(all) > 0 {
+		return all[0], nil
+	}
+	if err := s.checkFullCircle(supplier); err != nil {
+		return nil, err
+	}
+	return nil, fault.New(NoGaps, "", "every material that you have in stock from %.60q has an origin", supplier)
 }
 
 // KeepInquiries notes that suppliers are asked, and remembers their addresses.

@@ -199,7 +199,14 @@ func (s *Suppliers) BoughtFrom(supplier, invoice string) (items []ledger.ItemID,
 
 // supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
 // Taking back what a customer bought is none. With items, it has at least theirs.
-func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.ItemID]book.Trade, err error) {
+func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
+	latest, _, err := s.latestAndFirstPurchases(items...)
+	return latest, err
+}
+
+// latestAndFirstPurchases is like supplierPurchases. It also returns the first purchase of each item that the business
+// has since bought again from a member.
+func (s *Suppliers) latestAndFirstPurchases(items ...ledger.ItemID) (latest, first map[ledger.ItemID]book.Trade, err error) {
 	var all []book.Trade
 	if len(items) == 0 {
 		all, err = s.book.Trades(book.AllTrades)
@@ -207,9 +214,10 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 		all, err = s.core.Lineage.TradesBehind(items)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	purchases := map[ledger.ItemID]book.Trade{}
+	first = map[ledger.ItemID]book.Trade{}
 	withCustomer := map[ledger.ItemID]bool{}
 	n := s.core.Namer()
 	for _, t := range all {
@@ -217,6 +225,9 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 		case !t.Purchase:
 			withCustomer[t.Item] = !t.WithMember()
 		case t.WithMember():
+			if earlier := purchases[t.Item]; first[t.Item].Name == "" && stillHasSupplier(earlier, t) {
+				first[t.Item] = earlier
+			}
 			purchases[t.Item] = n.NamedTrade(t)
 		case !withCustomer[t.Item]:
 			t.Name = words.OneLine(t.Name)
@@ -225,7 +236,7 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 	}
 	inherited, err := s.core.Lineage.InheritedPurchases(purchases, items...)
 	if len(inherited) == 0 || err != nil {
-		return purchases, err
+		return purchases, first, err
 	}
 	var wholes []ledger.ItemID
 	for _, p := range inherited {
@@ -237,7 +248,7 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 			purchases[item] = p
 		}
 	}
-	return purchases, err
+	return purchases, first, err
 }
 
 func isTradeIn(row *book.Row) bool {

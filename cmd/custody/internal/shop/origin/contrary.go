@@ -88,6 +88,12 @@ func (a *Answer) keptOn(place records.PartPlace) []book.ContraryAnswer {
 
 // keepContrary has the book keep a statement that is not recorded. Earlier contrary answers stay beside it.
 func (a *Answer) keepContrary(st *Statement, m *Material) {
+	a.keepInBook(st, m)
+	a.Contrary++
+}
+
+// keepInBook is like keepContrary for a statement that cannot be filed as a finding.
+func (a *Answer) keepInBook(st *Statement, m *Material) {
 	answer := a.asKept(st, m)
 	answers := a.keptOn(st.id)
 	if !slices.ContainsFunc(answers, func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) }) {
@@ -99,12 +105,11 @@ func (a *Answer) keepContrary(st *Statement, m *Material) {
 	} else if m.Said != book.SaidGrown { // which weighs more
 		a.said[st.id] = book.SaidContrary
 	}
-	a.Contrary++
 }
 
 // dropContrary has the book forget a statement, because the ledger has it.
 func (a *Answer) dropContrary(st *Statement, m *Material) {
-	if !book.IsObjection(m.Said) {
+	if !book.IsObjection(m.Said) || m.resale != nil { // a filing does not reach what was sold on
 		return
 	}
 	answer := a.asKept(st, m)
@@ -147,7 +152,7 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 	a.old = true
 	a.AsFindings = true
 	for _, m := range materials {
-		if len(items) > 0 && !slices.ContainsFunc(items, m.isIn) {
+		if m.isResold() || len(items) > 0 && !slices.ContainsFunc(items, m.isIn) {
 			continue
 		}
 		for _, answer := range onLots[records.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {

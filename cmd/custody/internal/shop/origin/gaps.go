@@ -178,11 +178,11 @@ func (s *Suppliers) choose(text string, c choice) (choice, error) {
 	if text == "" {
 		return c, nil
 	}
-	purchases, err := s.supplierPurchases()
+	latest, first, err := s.latestAndFirstPurchases()
 	if err != nil {
 		return c, err
 	}
-	name, err := findSupplier(text, purchases)
+	name, err := findSupplier(text, latest, first)
 	c.supplier = &name
 	return c, err
 }

@@ -52,6 +52,8 @@ type Material struct {
 	ForCustomer bool `json:"asked_by_customer,omitzero"`
 	// PassedOn says that the supplier has asked its own supplier.
 	PassedOn bool `json:"passed_on,omitzero"`
+	// BackFrom is the member from which the business has bought the goods back. Supplier is then that of the first purchase.
+	BackFrom string `json:"bought_back_from,omitzero"`
 
 	stableLine    uint32 // see book.RemovedLines
 	goods         string // describes the item
@@ -66,6 +68,7 @@ type Material struct {
 	current       bool           // its summary is
 	member        ledger.PartyID // zero unless the supplier is one
 	sale          ledger.EventID // its offer
+	purchased     ledger.ItemID  // the item of that purchase
 	needsNewRules bool           // its origin cannot be recorded yet, so it is no gap
 	shares        []declaration.Share
 	part          *summary.Part // nil until loadParts
@@ -74,6 +77,7 @@ type Material struct {
 	lot           *lineage.Reach // of the lot that it was split off, if the business registered that
 	lacksLateNews bool           // it is gone, and the nodes pass on no late news
 	refused       string         // see refusedNote
+	resale        *resale        // nil unless it came from a member, and some of that purchase is sold
 }
 
 // id identifies the material in notes and requests, also after an earlier line is removed.
@@ -128,12 +132,13 @@ type materialLister struct {
 	noted      map[ledger.ItemID]summary.Concerns
 
 	// The rest is about one batch of items.
-	parts         map[ledger.ItemID]*book.Row
-	purchases     map[ledger.ItemID]book.Trade
-	supplierStock map[string]string
-	said, states  map[string]string
-	splits        book.Splits
-	numbers       book.LineNumbers
+	parts          map[ledger.ItemID]*book.Row
+	purchases      map[ledger.ItemID]book.Trade
+	firstPurchases map[ledger.ItemID]book.Trade
+	supplierStock  map[string]string
+	said, states   map[string]string
+	splits         book.Splits
+	numbers        book.LineNumbers
 }
 
 func (s *Suppliers) newLister(noted map[ledger.ItemID]summary.Concerns) *materialLister {
@@ -201,7 +206,7 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 	if !withPurchases {
 		return nil
 	}
-	l.purchases, errs[0] = l.supplierPurchases(all...)
+	l.purchases, l.firstPurchases, errs[0] = l.latestAndFirstPurchases(all...)
 	for _, p := range l.purchases {
 		all = append(all, p.Item)
 	}
@@ -236,6 +241,7 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 			m.Said = ""
 		}
 		l.addPurchase(m, line)
+		l.preferFirstPurchase(m, part)
 		all = append(all, m)
 	}
 	return all
@@ -259,6 +265,7 @@ func (m *Material) setPurchase(p book.Trade, supplierStock string) {
 		m.boughtAt = p.At.Unix()
 	}
 	m.member, m.sale, m.registered = p.Partner, p.Event, p.Entry
+	m.purchased = p.Item
 }
 
 // noted returns the note on the material, or else on that of a lot which it was split off.

@@ -194,8 +194,13 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 		}
 	}
 	for _, item := range append(t.madeOf[sale.Item], sale.Item) {
-		if p, ok := t.purchaseOf(item, sale.Entry); ok && !slices.ContainsFunc(found, func(q book.Trade) bool { return q.Event == p.Event }) {
-			found = append(found, p)
+		p, ok := t.purchaseOf(item, sale.Entry)
+		if !ok || slices.ContainsFunc(found, func(q book.Trade) bool { return q.Event == p.Event }) {
+			continue
+		}
+		found = append(found, p)
+		if first := t.purchases[p.Item][0]; stillHasSupplier(first, p) { // the goods were bought back
+			found = append(found, first)
 		}
 	}
 	return found
@@ -307,6 +312,8 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 	said, saidErr := s.book.Notes(book.SupplierSaid)
 	states, err := s.book.Notes(supplierStateNote)
 	seen, inStock := map[records.PartPlace]bool{}, map[ledger.ItemID]bool{}
+	// Of goods that were bought twice, the first supplier is asked.
+	slices.SortFunc(sources, func(a, b source) int { return cmp.Compare(purchases[a.Purchase].Entry, purchases[b.Purchase].Entry) })
 	for _, from := range sources {
 		row, purchase := rows[from.Item], purchases[from.Purchase]
 		if row == nil || purchase.Name == "" {

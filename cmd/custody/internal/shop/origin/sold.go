@@ -46,14 +46,21 @@ const refusedText = "the ledger refuses it, as when a later owner has changed th
 // registered items that stand for what was sold or worked on. It asks no node.
 func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, supplier string, err error) {
 	materials, supplier, err = s.materialsFrom(text)
-	purchases, purchasesErr := s.supplierPurchases()
+	latest, first, purchasesErr := s.latestAndFirstPurchases()
 	if err := cmp.Or(err, purchasesErr); err != nil {
 		return nil, "", err
 	}
 	var registered []ledger.ItemID
-	for item, p := range purchases {
-		if p.Item == item && !p.WithMember() && equalNames(p.Name, supplier) {
-			registered = append(registered, item)
+	var fromMember []ledger.ItemID
+	for _, purchases := range []map[ledger.ItemID]book.Trade{latest, first} {
+		for item, p := range purchases {
+			switch {
+			case p.Item != item || !equalNames(p.Name, supplier):
+			case p.WithMember():
+				fromMember = append(fromMember, item)
+			default:
+				registered = append(registered, item)
+			}
 		}
 	}
 	reach, err := s.core.Lineage.ReachOf(registered...)
@@ -70,7 +77,12 @@ func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, suppl
 		}
 	}
 	gone, err := s.goneMaterials(reach)
-	return append(materials, gone...), supplier, err
+	if err != nil {
+		return nil, "", err
+	}
+	resold, err := s.resoldMaterials(fromMember, materials)
+	isOfOther := func(m *Material) bool { return !equalNames(m.Supplier, supplier) } // as of goods that were bought twice
+	return append(materials, slices.DeleteFunc(append(gone, resold...), isOfOther)...), supplier, err
 }
 
 // goneMaterials returns those of the items on which a filing counts for more than the business's own goods.
@@ -349,6 +361,9 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 	}
 	g.Gaps = append(g.Gaps, slices.DeleteFunc(gone, func(m *Material) bool { return !m.gap || listed[m.id()] })...)
 	if g.Items = CountItems(g.Gaps); g.Items == 0 {
+		if err := s.checkFullCircle(supplier); err != nil {
+			return nil, err
+		}
 		return nil, fault.New(NoGaps, "", "every material that you have had from %.60q has an origin", supplier)
 	}
 	return g, nil

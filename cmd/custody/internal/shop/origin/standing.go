@@ -84,6 +84,7 @@ func (s *Suppliers) PlanStanding(ctx context.Context, supplier string) (*Answer,
 	if err != nil {
 		return nil, err
 	}
+	materials = slices.DeleteFunc(materials, (*Material).isResold)
 	gone := slices.DeleteFunc(slices.Clone(materials), func(m *Material) bool {
 		answer, ok := standing[standingKey(supplier, m.Name)]
 		return !m.Gone || !ok || !answer.covers(m)

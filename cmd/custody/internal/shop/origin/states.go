@@ -44,7 +44,7 @@ func MemberOf(gaps []*Material) (none ledger.PartyID) {
 
 // MemberRequest returns the lines that ask a member about gaps in its goods, and the note that it was asked.
 func (s *Suppliers) MemberRequest(gaps []*Material) (lines []MemberLine, note book.Note) {
-	r := storedRequest{Supplier: gaps[0].Supplier, Asked: s.core.Now(), Size: s.core.Synced(), Mailed: true}
+	r := storedRequest{Supplier: gaps[0].Supplier, Asked: s.core.Now(), Size: s.core.Synced(), Mailed: true, Member: MemberOf(gaps)}
 	seen := map[MemberLine]bool{}
 	for _, m := range gaps {
 		r.Rows = append(r.Rows, storedRow{About: m.id(), Material: m.Name, Sale: SaleID(m.sale)})

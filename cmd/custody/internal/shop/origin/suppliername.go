@@ -38,12 +38,14 @@ func checkSupplierName(name string) error {
 }
 
 // findSupplier returns the name that text is, or else the only one that begins with it.
-func findSupplier(text string, purchases map[ledger.ItemID]book.Trade) (string, error) {
+func findSupplier(text string, purchases ...map[ledger.ItemID]book.Trade) (string, error) {
 	wanted := parse.Key(text)
 	found := map[string]string{}
-	for _, p := range purchases {
-		if key := parse.Key(p.Name); wanted != "" && strings.HasPrefix(key, wanted) {
-			found[key] = max(found[key], p.Name)
+	for _, some := range purchases {
+		for _, p := range some {
+			if key := parse.Key(p.Name); wanted != "" && strings.HasPrefix(key, wanted) {
+				found[key] = max(found[key], p.Name)
+			}
 		}
 	}
 	names := slices.Sorted(maps.Values(found))

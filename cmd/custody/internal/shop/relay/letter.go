@@ -149,7 +149,28 @@ func (s *Service) TakesMail(gaps []*origin.Material) bool {
 	return s.shipping.ReadsRequests(origin.MemberOf(gaps))
 }
 
-// Mail asks such a member. If it cannot be reached now, a later sync sends the request.
+// Route is the way in which a supplier is asked.
+type Route int
+
+// The routes.
+const (
+	ByWorkbook Route = iota
+	ByMail
+	ByWorkbookAfterLeaving // the supplier was a member, and can no longer answer through the ledger
+)
+
+// RouteOf returns how to ask about some gaps. A request with an e-mail address is always a workbook.
+func (s *Service) RouteOf(ctx context.Context, gaps []*origin.Material, email string) Route {
+	switch {
+	case email != "" || !s.TakesMail(gaps):
+		return ByWorkbook
+	case s.supplier.HasLeft(ctx, origin.MemberOf(gaps)):
+		return ByWorkbookAfterLeaving
+	}
+	return ByMail
+}
+
+// Mail asks a member that takes mail. If it cannot be reached now, a later sync sends the request.
 func (s *Service) Mail(ctx context.Context, gaps []*origin.Material) error {
 	if err := s.core.Mail.CheckWrite(); err != nil {
 		return err

@@ -257,8 +257,14 @@ func askSupplier(c *call, in AskRequest) (r Paper, err error) {
 	if err != nil || c.shop.DryRun {
 		return r, err
 	}
-	err = c.shop.Supplier.KeepInquiries(q)
-	if r.Mailed = err == nil && in.Email == "" && c.shop.Relay.TakesMail(gaps.Gaps); r.Mailed {
+	if err := c.shop.Supplier.KeepInquiries(q); err != nil {
+		return r, err
+	}
+	switch c.shop.Relay.RouteOf(c.ctx, gaps.Gaps, in.Email) {
+	case relay.ByWorkbookAfterLeaving:
+		r.Warnings = c.warnings([]business.Warning{{Code: origin.SupplierLeft, Routine: true, Message: origin.LeftText(gaps.Supplier)}})
+	case relay.ByMail:
+		r.Mailed = true
 		err = c.shop.Relay.Mail(c.ctx, gaps.Gaps)
 	}
 	return r, err

@@ -235,7 +235,11 @@ func writeRequest(t *task) error {
 		}
 		gaps = some[0]
 	}
-	if t.ToSuppliers = true; t.Values["to"] == "" && t.Dealer.Relay.TakesMail(gaps.Gaps) {
+	t.ToSuppliers = true
+	switch t.Dealer.Relay.RouteOf(t.Ctx, gaps.Gaps, t.Values["to"]) {
+	case relay.ByWorkbookAfterLeaving:
+		t.Notices = append(t.Notices, origin.LeftText(gaps.Supplier))
+	case relay.ByMail:
 		t.Text = gaps.Supplier + " is asked about " + telling.Count(gaps.Items, "item") + " through the ledger's mail. The origins arrive by themselves."
 		return t.Dealer.Relay.Mail(t.Ctx, gaps.Gaps)
 	}

@@ -154,6 +154,7 @@ var NextSteps = map[fault.Code]string{
 	origin.NoStandingAnswer: "Ask the supplier about these goods.",
 	origin.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
 	origin.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
+	origin.Resold:           origin.ResoldAdvice,
 	origin.NotCompared:      "Enter the same answer again in a few minutes.",
 	origin.SaysContrary:     "Ask the supplier which is right. Until then your papers give both origins, and the goods get no link or QR code.",
 	origin.SaysMore:         "The rest of the answer counts, and your book keeps its file.",

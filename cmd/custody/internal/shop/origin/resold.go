@@ -1,0 +1,146 @@
+package origin
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Only the business that registered goods can give them an origin after their sale. A business in the middle of a chain
+// can ask about goods that it has sold on, but must pass an answer on to its customers itself.
+
+// Resold is the code of an answer on goods that the business bought from a member and has sold on.
+const Resold fault.Code = "sold-on"
+
+// resale is what has been sold of a purchase from a member.
+type resale struct {
+	customers []string
+}
+
+// isResold reports whether the material stands only for such goods, so that nothing can be filed on it.
+func (m *Material) isResold() bool { return m.Gone && m.resale != nil }
+
+// resoldMaterials takes the items of some purchases from a member. It marks the materials in stock whose purchase is
+// partly sold, and returns the materials of the purchased items that are gone.
+func (s *Suppliers) resoldMaterials(purchased []ledger.ItemID, inStock []*Material) (gone []*Material, _ error) {
+	if len(purchased) == 0 {
+		return nil, nil
+	}
+	reach, err := s.core.Lineage.ReachOf(purchased...)
+	if err != nil {
+		return nil, err
+	}
+	resales, err := s.resalesOf(reach)
+	if err != nil || len(resales) == 0 {
+		return nil, err
+	}
+	isInStock := map[records.PartPlace]bool{}
+	for _, m := range inStock {
+		m.resale = resales[m.purchased]
+		isInStock[m.id()] = true
+	}
+
+	rows, err := s.book.Rows(book.WithID(slices.Collect(maps.Keys(resales))...).At(book.Gone))
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	l := s.newLister(nil)
+	if err := l.load(rows, true); err != nil {
+		return nil, err
+	}
+	summaries, err := s.core.Records.SummariesOf(rows)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		for _, m := range l.add(nil, row, summaries[row.ID]) {
+			if m.asked && m.purchased == row.ID && !isInStock[m.id()] {
+				m.Gone = true
+				m.reach = reach[row.ID]
+				m.resale = resales[row.ID]
+				gone = append(gone, m)
+			}
+		}
+	}
+	slices.SortStableFunc(gone, func(a, b *Material) int { return bytes.Compare(a.order, b.order) })
+	return gone, nil
+}
+
+// resalesOf returns the resale of each purchased item that has one.
+func (s *Suppliers) resalesOf(reach map[ledger.ItemID]*lineage.Reach) (map[ledger.ItemID]*resale, error) {
+	sales, err := s.book.Trades(book.Sales)
+	if err != nil {
+		return nil, err
+	}
+	namer := s.core.Namer()
+	buyers := map[ledger.ItemID][]string{}
+	for _, sale := range sales {
+		if sale.TakenBack.IsZero() {
+			name := cmp.Or(words.OneLine(namer.NamedTrade(sale).Name), "a customer whose name you did not note")
+			buyers[sale.Item] = append(buyers[sale.Item], name)
+		}
+	}
+	resales := map[ledger.ItemID]*resale{}
+	for purchased, r := range reach {
+		var customers []string
+		for _, item := range slices.Concat(r.Lot, r.Sold) { // the sale of a part of a parcel names the parcel
+			customers = append(customers, buyers[item]...)
+		}
+		if len(r.Sold) > 0 && customers != nil {
+			slices.Sort(customers)
+			resales[purchased] = &resale{customers: slices.Compact(customers)}
+		}
+	}
+	return resales, nil
+}
+
+// weighResale says whom a statement does not reach. The book keeps bad news, so that the papers of the sold goods give it.
+func (a *Answer) weighResale(st Statement, m *Material) {
+	st.origin, _ = withoutName(st.origin, a.Supplier)
+	st.Material = m
+	if st.origin.Kind == 0 {
+		if m.isResold() && m.gap && !book.IsObjection(m.Said) {
+			a.said[st.id] = book.SaidUnknown
+		}
+		return
+	}
+	effect := summary.Preview(st.body(), *m.part)
+	contradicts := effect.Concerns.Has(summary.OriginFound) || effect.Concerns.Has(summary.DocumentsDiffer)
+	namesListedCountry := ListedText(unnamedCountries(st.origin, *m.part), *m.part) != ""
+	advice := "Tell "
+	switch {
+	case contradicts || namesListedCountry || m.deniesGrowth(st.origin):
+		a.keepInBook(&st, m)
+		advice = "Warn "
+	case !m.gap:
+		return
+	}
+	sold := *m
+	sold.Gone = true
+	a.Withheld = append(a.Withheld, Withheld{&sold, Resold, st.origin.Of(m.Name) + ". " + advice + telling.List(m.resale.customers, "and")})
+}
+
+// resaleNotes end the wait of customers' questions that the answer has settled, although the ledger cannot show it.
+func (a *Answer) resaleNotes() (notes []book.Note) {
+	for _, w := range a.Withheld {
+		if w.Code == Resold {
+			notes = append(notes, book.Note{Kind: supplierStateNote, Subject: w.id().String(), Value: string(inquiry.StateAnswered)})
+		}
+	}
+	return notes
+}
+
+// ResoldAdvice explains the code Resold.
+const ResoldAdvice = "You bought these goods from a member and have sold them on, so you can no longer record their origin. " +
+	"Their owners learn it only from you."
