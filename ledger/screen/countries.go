@@ -24,7 +24,10 @@ func (p *Policy) Lists(part summary.Part) (countries []string) {
 			if !part.Unlisted && !(allows(r.Materials, part.Matter.Material) && allows(r.Metals, o.Metal) && isSpecies) {
 				continue
 			}
-			add(slices.Concat(strings.Fields(o.Countries), o.Earlier.Countries), r.MinedIn)
+			if len(r.MinedIn) > 0 {
+				add(strings.Fields(o.Countries), r.MinedIn)
+				add(o.Earlier.Countries, r.MinedIn)
+			}
 			add(part.Screening.Hands, r.PartyCountries)
 			for kind, place := range part.Screening.Places() {
 				add(place.Countries, r.places(Place(kind)))
