@@ -57,7 +57,8 @@ what it was made of; it is taken from a bundle that is verified first.`,
 func drawingOf(p *papers.Printout, item *provenance.Item) *report.Lineage {
 	lineage := p.Lineage(item)
 	for _, flag := range p.Since {
-		if flag.Code == report.FlagCorrected && flag.Item == item.ID.String() {
+		isCorrection := flag.Code == report.FlagCorrected || flag.Code == report.FlagRestated
+		if isCorrection && flag.Item == item.ID.String() {
 			lineage.Notice = words.Join(" ", lineage.Notice, flag.Text)
 		}
 	}

@@ -27,22 +27,26 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 			s.Concerns = s.Concerns.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoNews})
 			continue
 		}
-		err = p.addNodeNews(ctx, c, item, s)
-		if today := found[item.ID]; today != nil {
-			both := &proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}
-			p.summaries[item.ID] = both.Detailed()
-			if both.EntriesLackFix() {
-				const text = "Its record was corrected after the last entry shown here, so some of these values are wrong. " +
-					"A certificate or a declaration has the right ones."
-				p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: item.ID.String(), Text: text})
-			}
+		today := found[item.ID]
+		if today == nil {
+			err = p.addNodeNews(ctx, c, item, s, false)
+			continue
+		}
+		both := &proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}
+		hasLaterFix := both.EntriesLackFix()
+		err = p.addNodeNews(ctx, c, item, s, hasLaterFix)
+		p.summaries[item.ID] = both.Detailed()
+		if hasLaterFix {
+			const text = "Its record was corrected after the last entry shown here, so some of these values are wrong. " +
+				"A certificate or a declaration has the right ones."
+			p.Since = append(p.Since, report.Flag{Code: report.FlagRestated, Item: item.ID.String(), Text: text})
 		}
 	}
 	return err
 }
 
 // addNodeNews adds what a node knows of goods whose entries end early, as at a sale, or lack their advisories.
-func (p *Printout) addNodeNews(ctx context.Context, c *client.Client, item *provenance.Item, s *summary.Summary) error {
+func (p *Printout) addNodeNews(ctx context.Context, c *client.Client, item *provenance.Item, s *summary.Summary, hasLaterFix bool) error {
 	sold := item.Outermost().Owner().Outside != nil
 	if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
 		return nil
@@ -57,13 +61,16 @@ func (p *Printout) addNodeNews(ctx context.Context, c *client.Client, item *prov
 	}
 	repaired, err := repairedAfter(ctx, c, item.ID, item.Events[len(item.Events)-1].Index)
 	if repaired {
-		p.addRepair(item, now)
+		p.addRepair(item, now, hasLaterFix)
 	}
 	return err
 }
 
-func (p *Printout) addRepair(item *provenance.Item, now *custodyv1.ItemView) {
+func (p *Printout) addRepair(item *provenance.Item, now *custodyv1.ItemView, hasLaterFix bool) {
 	text := "It is described as it was sold, and was taken in for repair since."
+	if hasLaterFix {
+		text = "It was taken in for repair after its sale."
+	}
 	if m := now.Matter; m.GetMicrograms() != item.Matter.Mass && m.GetMicrograms() != 0 {
 		text += " It now weighs " + telling.TagWeight(m.Micrograms, m.Material) + "."
 	}

@@ -31,7 +31,7 @@ func lateNews(t *testing.T, b *company, all []*goods) {
 			t.Errorf("screen declaration: %s: %v", g, got)
 		}
 		for _, m := range decode[declaration.Declaration](read(folder, "declaration.json")).Items[0].Materials {
-			if m.ReportedOn != "" && !strings.Contains(m.WhoSays, telling.FirstRecorder) {
+			if m.ReportedOn != "" && !strings.Contains(m.WhoSays, telling.Recorder) {
 				t.Errorf("declaration.json: %s: according to %s", g, m.WhoSays)
 			}
 		}

@@ -72,7 +72,7 @@ func (m *Material) sayer(declarant string) string {
 	}
 	who := telling.Seller
 	if m.late {
-		who = telling.FirstRecorder
+		who = telling.Recorder
 	} else if slices.Contains(m.sayers, declarant) {
 		who = "the declarant"
 		if slices.ContainsFunc(m.sayers, func(party string) bool { return party != declarant }) {
