@@ -33,7 +33,7 @@ func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link item
 	}
 	if link.record.Signed == nil {
 		var p Printout
-		if err := p.addNodeNews(ctx, s.core.Client, link.record.Entries, link.record.Summary); err != nil {
+		if err := p.addNodeNews(ctx, s.core.Client, link.record.Entries, link.record.Summary, link.record.EntriesLackFix()); err != nil {
 			return link, err
 		}
 		link.repairs = p.repairs
