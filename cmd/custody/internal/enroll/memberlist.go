@@ -126,6 +126,8 @@ func findColumn(cells []string, own string, known []string) int {
 func readMember(row sheet.Row, name, place int) (Member, error) {
 	m := Member{Line: row.Line, Name: words.OneLine(row.Cell(name)), cells: row.Cells}
 	switch {
+	case row.Unsaved != nil:
+		return m, fmt.Errorf("line %d: %w", m.Line, sheet.ErrUnsaved)
 	case row.Broken > 0:
 		return m, fmt.Errorf("line %d: a quotation mark is missing or too many; correct cell %d", m.Line, row.Broken)
 	case !strings.ContainsFunc(m.Name, unicode.IsLetter) && !strings.ContainsFunc(m.Name, unicode.IsDigit):

@@ -100,6 +100,9 @@ func (t *Table) addSheet(s *sheet.Sheet) error {
 		if row.Broken > 0 {
 			return fmt.Errorf("row %d has a quotation mark without its partner; save the table as .xlsx", row.Line)
 		}
+		if row.Unsaved != nil && row.Line > header.Line {
+			return fmt.Errorf("row %d: %w", row.Line, sheet.ErrUnsaved)
+		}
 		a := Answered{Line: row.Line}
 		for i, c := range columns {
 			at, ok := places[headerKeys[i]]

@@ -53,7 +53,7 @@ const (
 
 var (
 	kinds = map[string]custodyv1.OriginKind{
-		"mined": mined, "newlymined": mined, "recycled": recycled, "scrap": recycled,
+		"mined": mined, "newlymined": mined, "recycled": recycled, "100recycled": recycled, "scrap": recycled,
 		"laboratorygrown": grown, "labgrown": grown, "labcreated": grown, "synthetic": grown, "cvd": grown, "hpht": grown,
 		"farmed": farmedIn, "cultured": farmedIn,
 	}

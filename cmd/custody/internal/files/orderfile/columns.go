@@ -49,6 +49,8 @@ const (
 	colTransaction column = "transaction"
 	colKept        column = "quantity after refunds"
 	colCompleted   column = "completed"
+	colDelivered   column = "delivered"
+	colUnit        column = "unit"
 	colIgnore      column = "ignore"
 )
 
@@ -87,6 +89,8 @@ var orderColumns = map[column]string{
 		"countrynameshipping countryshipping destinationcountry",
 	colTransaction: "transactionid",
 	colKept:        "quantityrefund",
+	colDelivered:   "quantitydelivered qtydelivered deliveredquantity deliveredqty quantityshipped qtyshipped shippedquantity shippedqty",
+	colUnit:        "uom unitofmeasure",
 	colCompleted:   "completed iscompleted complete iscomplete",
 }
 

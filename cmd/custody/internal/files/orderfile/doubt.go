@@ -192,3 +192,20 @@ func (r *reader) holdUnpaid(lines []Line, rows []record) {
 		}
 	}
 }
+
+// checkDelivered holds back a sale if another column says that its quantity is not the number of pieces that left.
+func (r *reader) checkDelivered(l *Line, row record) {
+	if l.Kind != Sale {
+		return
+	}
+	if text := r.cell(row, colDelivered); text != "" {
+		if count, err := parse.Count(text); err == nil && count != l.Quantity {
+			l.unclear("the quantity is %d, but %s", l.Quantity, r.newDoubt(statusOpen, r.columns[colDelivered], text).reason)
+		}
+	}
+	if text := r.cell(row, colUnit); text != "" {
+		if unit, known := parse.QuantityUnitOf(text); known && unit.Pieces != 1 {
+			l.unclear("the quantity may not count pieces: %s", r.newDoubt(statusOpen, r.columns[colUnit], text).reason)
+		}
+	}
+}

@@ -20,12 +20,14 @@ func TestEvidenceAgainstASale(t *testing.T) {
 			"Event Type=Void", "Event Type=Adjustment", "Item=Stone (Voided)", "Date Paid=", "Paid=No", "Paid=0.00", "Paid=400",
 			"Is Cancelled=Yes", "Notes=cancelled by customer", "Comment=not yet paid", "Estado=Cancelado", "Type=Memo",
 			"Refund Date=2026-03-03", "Returned=Y", "Returned=✓", "Qty Returned=1", "Balance Due=600", "Payment=Declined",
+			"quantity delivered=0", "Qty Shipped=3", "UOM=Dozen",
 		},
 		Sale: {
 			"Event Type=Payment", "Item=Return to Tiffany", "Item=Into the Void ring", "Collection=Return to Tiffany",
 			"Refunded Amount=0.00", "Refunds=0.00 USD", "Date Paid=3/2/26", "Paid=Yes", "Paid=1", "Paid=1080", "Paid=Transfer",
 			"Is Cancelled=No", "Returned=Not returned", "Notes=no refund", "Notes=cannot be returned", "Estado=Jalisco", "Type=Ring",
 			"Memo=gift", "Stock Type=Memo", "Return By=2026-04-01", "Returning Customer=Yes", "Date Shipped=", "Balance Due=$0.00",
+			"quantity delivered=1", "UOM=Each",
 		},
 	} {
 		for _, cell := range cells {

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -169,6 +170,8 @@ func (r *reader) line(order Line, row record) Line {
 	switch {
 	case row.broken:
 		l.Kind, l.Reason = Unclear, "its quotation marks do not match"
+	case row.unsaved:
+		l.Kind, l.Reason = Unclear, sheet.ErrUnsaved.Error()
 	case row.tooWide:
 		l.Kind, l.Reason = Unclear, "it has more cells than the header"
 	case l.SKU == "":
@@ -184,6 +187,7 @@ func (r *reader) line(order Line, row record) Line {
 		l.Kind = Return
 	}
 	l.Quantity = uint32(min(count, quantityMax))
+	r.checkDelivered(&l, row)
 	return l
 }
 

@@ -30,6 +30,7 @@ type record struct {
 	cells   []cell
 	broken  bool // its quotation marks do not match
 	tooWide bool
+	unsaved bool  // a cell with a meaning is a formula without a result
 	total   bool  // it begins like a sum
 	doubt   doubt // from a watched column
 }
@@ -102,6 +103,7 @@ func (t *table) record(row sheet.Row) record {
 	r := record{line: row.Line, broken: row.Broken > 0, total: parse.Total(row.Cell(0))}
 	r.tooWide = len(row.Cells) > len(t.keys) && cmp.Or(row.Cells[len(t.keys):]...) != ""
 	for _, at := range t.columns {
+		r.unsaved = r.unsaved || slices.Contains(row.Unsaved, at)
 		if text := row.Cell(at); text != "" {
 			r.cells = append(r.cells, cell{at, text})
 		}

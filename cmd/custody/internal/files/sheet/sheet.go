@@ -43,7 +43,17 @@ type Row struct {
 	Broken int
 	// Swallows says that a cell is quoted correctly, but its lines look like rows.
 	Swallows bool
+	// Unsaved has the indexes of the formulas without a saved result. Their cells look empty, and are not.
+	Unsaved []int
+	// Copied has the indexes of the cells that are merged with the cell above, and repeat its text.
+	Copied []int
+	// Spans are the cells that are merged across columns. Only the first cell has the text, because only the caller
+	// knows whether the other columns ask for the same thing.
+	Spans []Span
 }
+
+// ErrUnsaved says what to do about Row.Unsaved.
+var ErrUnsaved = errors.New("a formula has no saved result; open the workbook in your spreadsheet program and save it")
 
 // Cell gives a cell by its index; those beyond a short row are empty.
 func (r Row) Cell(index int) string {

@@ -17,13 +17,18 @@ type packedRow struct {
 	line   int
 	hidden bool
 	cells  string
+	marks  *cellMarks // nil for most rows
 }
 
 type packedRows []packedRow
 
 func (p packedRows) all(yield func(Row) bool) {
 	for _, row := range p {
-		if !yield(Row{Line: row.line, Hidden: row.hidden, Cells: strings.Split(row.cells, cellEnd)}) {
+		unpacked := Row{Line: row.line, Hidden: row.hidden, Cells: strings.Split(row.cells, cellEnd)}
+		if m := row.marks; m != nil {
+			unpacked.Unsaved, unpacked.Copied, unpacked.Spans = m.unsaved, m.copied, m.spans
+		}
+		if !yield(unpacked) {
 			return
 		}
 	}
@@ -35,44 +40,61 @@ func (w *workbook) readRows(part string) (rows packedRows, err error) {
 	}
 	var cells []string
 	var line, headerWidth int
-	err = w.walk(part, func(x *xmlReader) {
+	readRow := func(x *xmlReader) {
 		stated, _ := strconv.Atoi(x.attribute("r"))
 		hidden, _ := strconv.ParseBool(x.attribute("hidden"))
 		if stated != 0 && stated <= line {
 			x.fail(fmt.Errorf("row %d stands after row %d", stated, line))
 		}
 		line = cmp.Or(stated, line+1)
-		if cells = w.readCells(x, cells[:0]); len(cells) > 0 && x.err == nil {
+		var marks *cellMarks
+		if cells, marks = w.readCells(x, cells[:0]); len(cells) > 0 && x.err == nil {
 			if len(rows) < headerRowsMax && len(cells) > headerWidth {
 				x.fail(w.quotas.columns.add(len(cells) - headerWidth))
 				headerWidth = len(cells)
 			}
 			x.fail(w.quotas.rows.add(1))
 			x.fail(w.quotas.cells.add(max(len(cells), headerWidth))) // readers visit every column of the header
-			rows = append(rows, packedRow{line, hidden, strings.Join(cells, cellEnd)})
+			rows = append(rows, packedRow{line, hidden, strings.Join(cells, cellEnd), marks})
 		}
-	}, "sheetData", "row")
+	}
+	err = w.walk(part, func(x *xmlReader) {
+		isMerged := false // a sheet has one list of ranges
+		for root := x.depth(); x.child(root); {
+			switch name := string(x.name()); {
+			case name == "sheetData":
+				x.each(func() { readRow(x) }, "row")
+			case name == "mergeCells" && !isMerged:
+				isMerged = true
+				w.readMerges(x, rows)
+			}
+		}
+	})
 	return rows, err
 }
 
 // readCells appends the cells of the current row, up to the last that is not empty.
-func (w *workbook) readCells(x *xmlReader, cells []string) []string {
+func (w *workbook) readCells(x *xmlReader, cells []string) (_ []string, marks *cellMarks) {
 	column := 0
 	x.each(func() {
 		if column = cmp.Or(columnOf(x.attribute("r")), column+1); column > excelize.MaxColumns {
 			x.fail(errXML)
 			return
 		}
-		text := w.readCell(x)
+		text, isUnsaved := w.readCell(x)
+		if isUnsaved && column > len(cells) {
+			marks = cmp.Or(marks, &cellMarks{})
+			marks.unsaved = append(marks.unsaved, column-1)
+		}
 		x.fail(w.quotas.text.add(len(text))) // a few bytes can name a long shared string
-		if text = trim(strings.ReplaceAll(text, cellEnd, "")); text == "" {
+		if text = trim(strings.ReplaceAll(text, cellEnd, "")); text == "" && !isUnsaved {
 			return
 		}
 		gap := max(column-len(cells), 0)
 		cells = append(cells, make([]string, gap)...)
 		cells[column-1] = text
 	}, "c")
-	return cells
+	return cells, marks
 }
 
 // columnOf gives 28 for the cell AB7, and 0 for one without a name.
@@ -85,29 +107,35 @@ func columnOf(cell string) (column int) {
 	return column
 }
 
-func (w *workbook) readCell(x *xmlReader) (text string) {
+// readCell also reports whether the cell is a formula whose result was not saved.
+func (w *workbook) readCell(x *xmlReader) (text string, isUnsaved bool) {
+	var hasFormula, hasValue bool
 	kind := x.attribute("t")
 	style, _ := strconv.Atoi(cmp.Or(x.attribute("s"), "0"))
 	for parent := x.depth(); x.child(parent); {
 		switch string(x.name()) {
+		case "f":
+			hasFormula = true
 		case "v":
-			text = x.text()
+			text, hasValue = x.text(), true
 		case "is":
 			text, kind = x.richText(), "inlineStr"
 		}
 	}
 	switch {
 	case text == "":
+		isEmptyResult := kind == "str" && hasValue || kind == "inlineStr"
+		return "", hasFormula && !isEmptyResult
 	case kind == "s":
 		index, err := strconv.Atoi(strings.TrimSpace(text))
 		if err == nil && index >= 0 && index < len(w.strings) {
-			return w.strings[index]
+			return w.strings[index], false
 		}
 		x.fail(errors.New("the text of a cell is missing"))
 	case kind == "" || kind == "n":
 		meant, err := w.formats.read(style, text, &w.quotas.formatting)
 		x.fail(err)
-		return meant
+		return meant, false
 	}
-	return text
+	return text, false
 }

@@ -13,6 +13,7 @@ import (
 // others are common short forms that are no names.
 var others = map[string]string{
 	"UK": "GB", "USA": "US", "UAE": "AE", "U.K.": "GB", "U.S.": "US", "U.S.A.": "US", "U.A.E.": "AE",
+	"S. AFRICA": "ZA", "S AFRICA": "ZA",
 	"HONG KONG": "HK", "MACAO": "MO", "MACAU": "MO", // the CLDR has longer names
 }
 

@@ -41,7 +41,7 @@ func isHarmless(phrase []string, kind Kind) bool {
 	}
 	// Beside a coloured stone, a short code may be a treatment or "lab-created".
 	if len(key) <= 2 && kind.Species != "" {
-		return false
+		return slices.Contains(shapeCodes, key)
 	}
 	return len(key) == 1 || in(colours(), shapes(), clarities(), cuts(), places(), labs()) ||
 		english()[strings.Join(phrase, " ")] != ""

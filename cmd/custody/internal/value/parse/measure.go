@@ -65,9 +65,18 @@ func FormatPercent(permyriad uint32) string {
 }
 
 func scaledDecimal[N uint32 | uint64](text string, factor uint32, most N, expected string) (N, error) {
+	text = WithLeadingZero(text)
 	value, ok := vocabulary.Exact(text, factor)
 	if !ok || value == 0 || value > uint64(most) || len(strings.Replace(text, ".", "", 1)) > DigitsMax {
 		return 0, fmt.Errorf("%w %s", ErrDecimal, expected)
 	}
 	return N(value), nil
+}
+
+// WithLeadingZero turns ".45", as the trade writes it, into "0.45".
+func WithLeadingZero(number string) string {
+	if strings.HasPrefix(number, ".") {
+		return "0" + number
+	}
+	return number
 }

@@ -166,7 +166,24 @@ func termsOf(tokens []token) sentence {
 		terms = append(terms, term{class, tokens[i : i+length]})
 		i += length
 	}
+	terms.readShapeCodes()
 	return terms
+}
+
+// shapeCodes are the trade's two letters for shapes, less those that also stand for a treatment or for growth.
+var shapeCodes = []string{"rd", "rb", "ov", "ps", "ec", "cu", "mq", "pr", "hs", "bg", "sq"}
+
+// readShapeCodes understands a code that stands beside a stone. Elsewhere it may be a shop's word for something else.
+func (s sentence) readShapeCodes() {
+	for i, t := range s {
+		if !t.is(unknownTerm) || !slices.Contains(shapeCodes, t.first()) {
+			continue
+		}
+		mayBeStone := shorthand().byKey[t.first()] != "" // as the pink sapphire in "PS DIA RING"
+		if s.at(i-1).is(stoneTerm) && (!mayBeStone || s.at(i+1).is("", numberTerm)) || s.head(i).is(stoneTerm) && !mayBeStone {
+			s[i].class = traitTerm
+		}
+	}
 }
 
 var stoneBeginnings = sync.OnceValue(func() map[string]bool {

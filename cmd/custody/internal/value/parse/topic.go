@@ -188,7 +188,7 @@ func Owned(text string) (own, ok bool) {
 
 var (
 	imitationWords = lazyregexp.New(`(?i)\b(lab(oratory)?[ -]?(created|made)|simulated|faux|fake|czs?|cubic zircon\w*|paste|rhinestones?|` +
-		`glass|doublets?|triplets?|composite|reconstituted|sims?|simul|imit|syn|replica|created (stone|gem|gemstone)s?|` +
+		`glass|doublets?|triplets?|dblt|trplt|composite|reconstituted|sims?|simul|imit|syn|replica|created (stone|gem|gemstone)s?|` +
 		`chatham|nexus|kyocera|swarovski)\b`)
 	shopWords = lazyregexp.New(`(?i)\b(labor|glass (case|cabinet|shelf|counter|display))\b`)
 )
@@ -202,4 +202,21 @@ func SaysNotNatural(text string) bool {
 	text = shopWords.ReplaceAllString(text, ",")
 	return TopicsOf(text).Has(Growth) || imitationWords.MatchString(text) ||
 		slices.ContainsFunc(Stones(text), func(s Part) bool { return s.Nature > natural && s.Nature != custodyv1.Nature_NATURE_CULTURED })
+}
+
+var (
+	shortTreatment = lazyregexp.New(`(?i)\b(enh|trtd|htd|irrad)\b`)
+	treatedMetal   = lazyregexp.New(`(?i)\b(gold|silver|rhodium|pvd|e)[ -](filled|coated)\b|\bfilled with\b`)
+)
+
+// SaysTreated reports whether a text has a word for a treatment of stones, in full or abbreviated.
+func SaysTreated(text string) bool {
+	return AbbreviatesTreatment(text) || TopicsOf(text).Has(Treatment) && TopicsOf(treatedMetal.ReplaceAllString(text, ",")).Has(Treatment)
+}
+
+// AbbreviatesTreatment reports whether a text has a word such as the "enh" of "clarity enh".
+func AbbreviatesTreatment(text string) bool {
+	lower := strings.ToLower(text)
+	mayMatch := strings.Contains(lower, "enh") || strings.Contains(lower, "td") || strings.Contains(lower, "irrad")
+	return mayMatch && shortTreatment.MatchString(text)
 }

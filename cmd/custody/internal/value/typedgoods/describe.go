@@ -194,6 +194,7 @@ func (g *Goods) Refuse(why string, names ...string) error {
 
 // Mass reads a mass with its unit, such as 1.02ct.
 func Mass(text string, basis custodyv1.MassBasis) (*custodyv1.Mass, error) {
+	text = parse.WithLeadingZero(text)
 	at := strings.IndexFunc(text, func(r rune) bool { return r != '.' && (r < '0' || r > '9') })
 	if at <= 0 {
 		return nil, errors.New("expected a number and its unit, such as 1.02ct or 4.2g")

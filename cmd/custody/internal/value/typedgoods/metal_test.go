@@ -3,6 +3,7 @@ package typedgoods
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -27,7 +28,7 @@ func TestMetalInPlainWords(t *testing.T) {
 		"silver 950 0":         {"sterling 950"},
 		"other 0 0":            {"stainless steel", "brass", "german silver", "other"},
 		"refused": {
-			"ring 4g", "silver 18k 4g", "gold 17k 4g", "gold 18k 1,200g", "gold 18k -4g", "gold 18k .5g", "14k 750", "14k 18k", "950", "gold 14",
+			"ring 4g", "silver 18k 4g", "gold 17k 4g", "gold 18k 1,200g", "gold 18k -4g", "gold 18k .g", "14k 750", "14k 18k", "950", "gold 14",
 			"14k?", "not gold", "14k and sterling", "Pt900/850", "50 pt", "steel 316", "14/20", "metal=silver fineness=14k", "gold 18k 3 oz",
 		},
 	} {
@@ -77,4 +78,16 @@ func FuzzMark(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestValuesAsTheTradeWritesThem(t *testing.T) {
+	if mass, err := Mass(".45ct", 0); err != nil || mass.Micrograms != 90_000 || mass.Declared != "0.45" {
+		t.Errorf(".45ct: %v, %v", mass, err)
+	}
+	for text, plain := range map[string]string{"100% recycled": "recycled", "S. Africa": "ZA", "50% recycled": "not an origin"} {
+		got, _ := ParseOrigin(text)
+		if want, _ := ParseOrigin(plain); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %v, want %v", text, got, want)
+		}
+	}
 }

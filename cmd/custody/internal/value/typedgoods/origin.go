@@ -68,6 +68,9 @@ var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or ever
 // the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
 // the countries may stand by-product, farmed in or grown in. An error says what is expected.
 func ParseOrigin(text string) (*Origin, error) {
+	if strings.HasPrefix(text, "100") && parse.Key(text) == "100recycled" {
+		text = "recycled"
+	}
 	if kind, rest := CutCultivation(text); kind != 0 {
 		origin, err := ParseOrigin(rest)
 		if err != nil || origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
