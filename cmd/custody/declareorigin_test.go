@@ -142,12 +142,8 @@ func TestDeclareOrigin(t *testing.T) {
 		b.Open(shop.Address)
 		b.Click("Import a list")
 		b.Choose("Stock list", "stock.csv", list)
-		b.Click("Look at it", "natural")
-		for !strings.Contains(b.Text(), "Review your list") {
-			b.Click("Skip")
-		}
-		b.Click("Continue")
-		b.Shows("Register 200 new lines?")
+		b.Click("Look at it")
+		continueImport(b.Browser, b, "Register 200 new lines?")
 		b.Inspect("shop-import-jewelry")
 		b.Click("Yes, sign")
 		b.Shows("Registered 200 lines")

@@ -20,14 +20,21 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	}
 
 	upload("Stock #,Weight,Terms\nA-1,2.50,\nA-2,1.10,on approval\n")
-	b.Shows("may say that goods are not yours")
-	b.Click("whose the goods are", "natural", "they are not mine", "sapphire", "rough", "carats")
+	b.Click("Continue")
+	b.Shows("Answer the open questions")
+	answerImport(b.Browser, "nature", "natural")
+	answerImport(b.Browser, "species", "sapphire")
+	answerImport(b.Browser, "stage", "rough")
+	answerImport(b.Browser, "unit", "ct")
+	b.Fill("Meaning of Terms", "Whose it is")
+	b.Click("Continue")
+	answerImport(b.Browser, "owner:on approval", "not-own")
+	b.Click("Continue")
 	b.Shows("A-1 rough natural sapphire 2.50 ct", "owned by you", "Already in stock", "Register 1 new line?")
 	b.Click("Yes", "Back to today")
 
 	upload("Stock #,Carat,Color,Nature\nB-1,1.00,G,natural\n")
-	b.Click("bought from a supplier")
-	b.Shows("bought from a supplier")
+	continueImport(b.Browser, b, "How did the new goods")
 	b.Click("Yes", "Back to today")
 	if history := d.types("history", "B-1"); strings.Contains(history, "before joining") {
 		t.Error(history)
@@ -35,26 +42,25 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 
 	const header = "Stock #,Carat,Color,Nature,Price,Vendor Cert Ref\n"
 	upload(header + "C-1,3.00,D,natural,900 EUR,2300000017\n") // its preview stays open
-	b.Click("Skip")
-	b.Shows("Register 1 new line?")
+	continueImport(b.Browser, b, "Register 1 new line?")
 	upload(header + "B-1,1.00,H,natural,,\nC-2,heavy,G,natural,,2300000033\nC-3,0.40,E,natural,500 EUR,2300000025\n")
-	b.Shows("1 bad line", "Line 3, Carat", "has the report numbers")
+	b.Shows("1 not readable", "Line 3, Carat")
 	b.Inspect("shop-import-refused")
-	b.Click("Go on with 2 good lines", "Skip")
-	b.Shows("Colour H (was G)")
+	continueImport(b.Browser, b, "Yes, sign")
+	b.Shows("Left out", "Line 3, Carat", "has the report numbers", "Colour H (was G)")
 	b.Inspect("shop-import-changes")
 	b.tick("correct")
 	b.Click("Yes")
 	b.Shows("Registered 1 line.", "Corrections: 1")
 
 	upload("Stock #,Carat,Color,Nature\nB-1,4.00,K,natural\n")
-	b.Click("Skip")
+
 	b.Inspect("shop-import-doubt")
 	b.Click("Leave it out", "Finish")
 	b.Shows("Registered 0 lines.")
 
 	upload("Stock #,Carat,Color,Nature,Metal\nR-1,0.30,G,natural,18k gold\n")
-	b.Click("Continue")
+	b.Click("Continue", "Continue")
 	b.Shows("1 bad line", "needs rules version 3") // the gold has no weight
 }
 
@@ -69,7 +75,8 @@ func TestImportGrid(t *testing.T) {
 		b.Click("Import a list")
 		b.Choose("Stock list", "made-up.csv", []byte("SKU,Name,Qty\nA-1,14K gold diamond ring 0.50 ct,1\nA-2,14KY ZORP PENDANT,1\n"+
 			"A-3,Sterling silver pendant with garnet or citrine,2\nA-4,14K gold semi-mount for a 1 ct diamond,1\n"))
-		b.Click("Look at it", "natural")
+		b.Click("Look at it")
+		continueImport(b.Browser, b, "Review your list")
 	}
 	upload()
 	browsertest.Eval[bool](b.Browser, `() => !document.querySelector('[aria-label="A-2"] .material:last-of-type input').focus()`)

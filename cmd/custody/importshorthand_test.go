@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -16,7 +17,7 @@ import (
 // shopWords is what the made-up shop means by its shorthand. Its other words are names.
 var shopWords = map[string]string{
 	"SS": "sterling silver", "SAPP": "sapphire", "AMY": "amethyst", "BT": "blue topaz", "FWP": "freshwater pearl", "GARN": "garnet",
-	"CR": "laboratory-grown", "EMER": "emerald", "AQ": "aquamarine", "KZ": "kunzite", "MORG": "morganite", `"halo"`: "diamond",
+	"CR": "laboratory-grown", "EMER": "emerald", "AQ": "aquamarine", "KZ": "kunzite", "MORG": "morganite",
 }
 
 // shorthandList returns a made-up list, the words that each row's bill must have, and the edits that some rows need.
@@ -33,7 +34,7 @@ func shorthandList(count int) (list string, bills map[string][]string, edits map
 		carats := fmt.Sprintf(".%02d", 10+random.IntN(90))
 		stones, gems := pick(carats+"TW DIA=natural diamond 0"+carats+" ct", "=", "CZ=imitation", "SAPP=natural sapphire", "LG DIA 1.00CTW=laboratory-grown diamond 1.00 ct",
 			"AMY=natural amethyst", "BT=natural topaz", "FWP=cultured freshwater", "RUBY & DIA "+carats+"TDW=natural ruby;natural diamond 0"+carats+" ct", "GARN=natural garnet",
-			"CR SAPP=laboratory-grown sapphire", "EMER=natural emerald", "HALO=natural diamond", "AQ=natural aquamarine", "MORG=natural morganite", "KZ=natural kunzite")
+			"CR SAPP=laboratory-grown sapphire", "EMER=natural emerald", "DIA HALO=natural diamond", "AQ=natural aquamarine", "MORG=natural morganite", "KZ=natural kunzite")
 		style, _ := pick("", "", "", "HEART", "BYPASS", "AURORA", "MILANO", "BELLA", "KIMMY", "SAVOY", "TUXEDO")
 		article, _ := pick("RING", "PEND", "ER", "BRAC", "BAND", "NECK", "STUDS", "ENG RING", "HOOPS")
 		if n%160 == 80 {
@@ -53,48 +54,34 @@ func TestShorthandListByClicks(t *testing.T) {
 	d := newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
 	b := &counter{Browser: browsertest.New(t), pageDealer: d}
 	d.open("--passphrase-file=passphrase")
-	list, bills, edits := shorthandList(800)
-	b.Open(d.Address)
-	b.Click("Import a list")
-	b.Choose("Stock list", "made-up.csv", []byte(list))
-	b.Click("Look at it")
-
-	decisions := 0
-	for screen := 0; !strings.Contains(b.Text(), "Review your list"); screen++ {
-		causes := browsertest.Eval[[]string](b.Browser, `() => [...document.querySelectorAll('.cause legend')].map(e => e.innerText)`)
-		if len(causes) == 0 {
-			answers := []string{"natural", "cultured", "already in stock", "USD"}
-			buttons := browsertest.Eval[[]string](b.Browser, `() => [...document.querySelectorAll('.choices button')].map(e => e.innerText)`)
-			if slices.Contains(buttons, "cultured") {
-				answers = answers[1:]
-			}
-			b.Click(answers[slices.IndexFunc(answers, func(answer string) bool { return slices.Contains(buttons, answer) })])
-			decisions++
-			continue
-		}
-		if screen == 0 {
-			b.Inspect("shop-import-causes")
-			b.Check("Remember these words")
-			decisions++
-		}
-		for n, text := range causes {
-			word, _, _ := strings.Cut(text, ",")
-			meaning := shopWords[word]
-			if meaning == "" {
-				meaning = "none"
-			}
-			browsertest.Eval[bool](b.Browser, `(n, meaning) => {
-				const choice = [...document.getElementsByName('cause-' + n)].find(e => e.value === meaning);
-				if (choice) choice.click(); else document.getElementsByName('own-' + n)[0].value = meaning;
-				return true;
-			}`, n, meaning)
-			decisions++
-		}
-		b.Click("Continue")
+	list, bills, edits := shorthandList(150)
+	upload := func(list string) {
+		b.Open(d.Address + "do/import")
+		b.Choose("Stock list", "made-up.csv", []byte(list))
+		b.Click("Look at it")
 	}
 
-	b.Click("Back to the questions", "Continue") // every answer is still there
+	// The first screen has the columns.
+	upload(list)
+	answerImport(b.Browser, "nature", "natural")
+	decisions := 1
+	if len(importKeys(b.Browser, "[data-due]")) > 0 {
+		answerImport(b.Browser, "currency", "USD")
+		decisions++
+	}
+	b.Inspect("shop-import-1-columns")
+	b.Click("Continue")
 
+	// The second has the shorthand and the doubtful rows. An answer may raise another question there.
+	b.Inspect("shop-import-2-rows")
+	for range 2 {
+		for _, key := range importKeys(b.Browser, ".grid > .cause [data-key]") {
+			answerImport(b.Browser, key, cmp.Or(usualAnswers[key], shopWords[strings.ToUpper(strings.TrimPrefix(key, "word:"))], "none"))
+			decisions++
+		}
+		b.Click("Apply the answers")
+	}
+	b.Click("Back to the columns", "Continue") // every answer is still there
 	marked := browsertest.Eval[[]string](b.Browser, `() => [...document.querySelectorAll('.entry:has(.said-in-list strong)')].map(e => e.ariaLabel)`)
 	if len(marked) != len(edits) {
 		t.Fatalf("rows %v are marked, want those of %v", marked, edits)
@@ -105,12 +92,29 @@ func TestShorthandListByClicks(t *testing.T) {
 		b.Click("Replace")
 		decisions++
 	}
-	b.Click("Continue", "Yes")
-	b.Shows("Registered 800 lines")
-	if decisions += 2; decisions > 30 {
-		t.Errorf("took %d decisions, want at most 30", decisions)
+	b.Click("Continue")
+
+	// The third has the signature.
+	b.Fill("How did the new goods", "already in stock")
+	b.Inspect("shop-import-3-summary")
+	b.Click("Yes, sign")
+	b.Shows("Registered 150 lines")
+	if decisions += 2; decisions > 20 {
+		t.Errorf("took %d decisions, want at most 20", decisions)
 	}
 	t.Log(decisions, "decisions")
+
+	// After an undo, the same list needs no answer. Next month's list needs only the last screen too.
+	var recent struct{ Actions []struct{ ID string } }
+	sure(0, json.Unmarshal([]byte(d.types("undo", "-o", "json")), &recent))
+	d.types("undo", recent.Actions[0].ID, "--yes")
+	upload(list)
+	b.Click("Yes, sign")
+	b.Shows("Registered 150 lines")
+	upload(list + "J-2000,SS AMY PEND,1,$90,2026-04-02\nJ-2001,14KW CR SAPP BELLA RING,1,$400,2026-04-02\n")
+	b.Fill("How did the new goods", "bought from a supplier")
+	b.Click("Yes, sign")
+	b.Shows("Registered 2 lines")
 
 	d.file("made-up.csv", list)
 	var again struct {
@@ -121,7 +125,7 @@ func TestShorthandListByClicks(t *testing.T) {
 		}
 		Unchanged int
 	}
-	if err := json.Unmarshal([]byte(d.types("import", "made-up.csv", "--answer=word:halo=diamond", "--check", "--rows", "-o", "json")), &again); err != nil {
+	if err := json.Unmarshal([]byte(d.types("import", "made-up.csv", "--check", "--rows", "-o", "json")), &again); err != nil {
 		t.Fatal(err)
 	}
 	if again.Causes != nil || len(again.Rows) != len(bills) || again.Unchanged != len(bills) {

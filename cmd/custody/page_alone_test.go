@@ -25,10 +25,7 @@ func TestShopAlone(t *testing.T) {
 	lost.chooseFile("Stock list", []byte("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Supplier\n"+
 		"R-1,Halo ring,18K,4.5,1.00,8,Example Makers\nR-2,Eternity ring,14K,3.5,0.50,12,Example Makers\n"))
 	lost.Click("Look at it")
-	for lost.clicks < 20 && !strings.Contains(lost.Text(), "Yes, sign") {
-		lost.Click(browsertest.Eval[string](b, `() => [...document.querySelectorAll('main button:not([hidden])')]
-			.find(button => /^(natural|one piece|Continue$)/.test(button.innerText)).innerText`))
-	}
+	lost.answersUntil("Yes, sign")
 	lost.Click("Yes, sign", "Declaration")
 	lost.comesTo("By material and origin")
 	if t.Logf("%d clicks to a declaration", lost.clicks); lost.clicks > 12 {

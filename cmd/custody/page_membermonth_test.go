@@ -174,7 +174,7 @@ func (m *memberMonth) meet() {
 	m.north.Click("Save")
 }
 
-func (c *clickedComputer) imports(list string, answers ...string) {
+func (c *clickedComputer) imports(list string) {
 	c.t.Helper()
 	c.today()
 	c.Click("Import a list")
@@ -182,14 +182,7 @@ func (c *clickedComputer) imports(list string, answers ...string) {
 	c.Choose("Stock list", "made-up.csv", []byte(list))
 	c.pick("How the new goods", "already in stock")
 	c.Click("Look at it")
-	for _, answer := range answers {
-		c.comesTo(answer)
-		c.Click(answer)
-	}
-	if strings.Contains(c.Text(), "Review your list") {
-		c.Click("Continue")
-	}
-	c.comesTo("Register")
+	c.answersUntil("Yes, sign")
 	c.Click("Yes")
 	c.comesTo("Back to today")
 }
@@ -214,7 +207,7 @@ func (m *memberMonth) importJewelry() {
 J-1,Ring,Plain band,14k gold,4.1 g,600 USD
 J-2,Earrings,Ball studs,14k gold,1.8 g,250 USD
 J-3,Chain,Curb chain,sterling silver,12 g,90 USD
-`, "one piece", "Continue")
+`)
 	m.shop.hasInStock("stock number", "J-", 3)
 }
 

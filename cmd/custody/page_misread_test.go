@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"io/fs"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -23,10 +22,7 @@ func TestPageCorrectsMisreadOrigins(t *testing.T) {
 	shop.Click("Import a list")
 	shop.chooseFile("Stock list", []byte("SKU,Name,Metal,Stone,Stone Origin\nN-1,Necklace 18 in,14K,Natural ruby,India\nN-2,Pendant 16 in,14K,Natural ruby,India\n"))
 	shop.Click("Look at it")
-	for shop.clicks < 20 && !strings.Contains(shop.Text(), "Yes, sign") {
-		shop.Click(browsertest.Eval[string](b, `() => [...document.querySelectorAll('main button:not([hidden])')]
-			.find(button => /^(natural|one piece|Continue$)/.test(button.innerText)).innerText`))
-	}
+	shop.answersUntil("Yes, sign")
 	shop.Click("Yes, sign")
 	shop.comesTo("Declaration")
 

@@ -163,14 +163,8 @@ func (c *clickedComputer) uploads(name string, content []byte) {
 // answersUntil gives the usual answers to an import's questions until the page shows a text.
 func (c *clickedComputer) answersUntil(text string) {
 	c.t.Helper()
-	for range 12 {
-		if strings.Contains(c.Text(), text) {
-			return
-		}
-		c.Click(browsertest.Eval[string](c.Browser, `() => [...document.querySelectorAll('main button:not([hidden])')]
-			.find(button => /^(natural|one piece|of each|bought from|Continue$|Skip$)/.test(button.innerText))?.innerText ?? 'a usual answer'`))
-	}
-	c.Shows(text)
+	answers := continueImport(c.Browser, c, text)
+	c.clicks += answers
 }
 
 func (c *clickedComputer) importsRows(rows string) {

@@ -49,16 +49,11 @@ func TestImportPreviewIsShort(t *testing.T) {
 		b.Choose("Stock list", "made-up.csv", []byte(list))
 		b.Fill("How the new goods", "bought from a supplier")
 		b.Click("Look at it")
-		for range 9 {
-			if strings.Contains(b.Text(), "Yes, sign") {
-				break
-			}
-			if strings.Contains(b.Text(), "so correct the record") {
-				b.Check("The list is right")
-			}
-			b.Click(browsertest.Eval[string](b, `() => [...document.querySelectorAll('main button:not([hidden])')]
-				.find(button => /^(natural|one piece|.*each|Continue$|Skip$)/.test(button.innerText)).innerText`))
+		if name == "corrected" {
+			continueImport(b, b, "so correct the record")
+			b.Check("The list is right")
 		}
+		continueImport(b, b, "Yes, sign")
 		b.Inspect("import-" + name)
 		wantShort(name, browsertest.Eval[string](b, `() => {
 			const tables = [...document.querySelectorAll('main table')]

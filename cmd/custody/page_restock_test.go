@@ -70,7 +70,7 @@ func TestRestockByPageAndCommand(t *testing.T) {
 		if strings.Contains(d.replies(job), `id="grid"`) {
 			d.post(job+"/grid", "continue=yes")
 		} else {
-			d.replies(job, "answer=")
+			d.replies(job, "continue=yes")
 		}
 	}
 	wantText(t, d.replies(job, "all=delivery&row-1=correction", "choice=yes"), "among them: 1", "Corrected 1 line")

@@ -149,14 +149,8 @@ func (s *screenTour) importAndAsk() {
 	s.Choose("Stock list", "made-up.csv", []byte("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Supplier\n"+
 		"R-1,Halo ring,18K,4.5,1.00,8,Harbour & Sons\nR-2,Eternity ring,14K,3.5,0.50,12,Harbour & Sons\n"))
 	s.Fill("How the new goods", "bought from a supplier")
-	s.see("import-question", "Look at it")
-	for range 5 {
-		if text := s.Text(); strings.Contains(text, "Passphrase") {
-			break
-		}
-		s.Click(browsertest.Eval[string](s.Browser, `() => [...document.querySelectorAll('main button:not([hidden])')]
-			.find(button => /^(natural|one piece|Continue$)/.test(button.innerText)).innerText`))
-	}
+	s.see("import-columns", "Look at it")
+	continueImport(s.Browser, s, "Passphrase")
 	s.Fill("Passphrase", "mistyped")
 	s.see("passphrase", "Unlock")
 	s.Fill("Passphrase", pagePassphrase)

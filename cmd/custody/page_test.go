@@ -210,7 +210,7 @@ NG-2,Round,1.01,G,VS1,GIA,2300000025,6180 EUR,Canada
 `))
 	d.Click("Look at it")
 	d.Inspect("shop-question")
-	d.Click("natural")
+	continueImport(d.Browser, d, "Passphrase")
 	d.Fill("Passphrase", "mistyped")
 	d.Click("Unlock")
 	d.Shows("not the passphrase")

@@ -41,6 +41,9 @@ or description gives are confirmed in groups, or row by row with --review and
 about once for all rows, as in --answer 'word:SS=sterling silver'; 'custody book
 words' keeps such words for every list.
 
+On a terminal, a list with new headers first shows a table of its columns, which you
+change by column number. --save-mapping keeps that table for scripts.
+
 Without a terminal nothing is asked: look first with --check, and confirm the
 groups with --confirm-materials. Lines count as your own, held before joining, and
 loose stones as polished diamonds. A column that may say otherwise refuses the

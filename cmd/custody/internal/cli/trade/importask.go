@@ -19,6 +19,14 @@ import (
 
 func (i *listImport) askQuestions(ctx context.Context) (err error) {
 	stated := len(i.NewWords())
+	if i.asks {
+		if err := i.confirmColumns(ctx); err != nil {
+			return err
+		}
+		if err := i.decideColumns(ctx); err != nil {
+			return err
+		}
+	}
 	for {
 		var q *stockimport.ImportQuestion
 		if i.asks {

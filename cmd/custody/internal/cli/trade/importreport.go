@@ -120,8 +120,8 @@ func (r *importReport) writePreview(w io.Writer, i *stockimport.Import) {
 	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })
 	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
 	r.writeColumns(w)
-	writeFirst(w, r, answersShown, "As you answered for the last list with these headers (--ask-again to change):", r.Remembered,
-		func(key string) string { return words.OneLine(key + " = " + r.Answers[key]) })
+	writeFirst(w, r, answersShown, "As you answered for the last list with these headers (--ask-again to change):",
+		i.RememberedTexts(), words.OneLine)
 }
 
 func (r *importReport) writeTotals(w io.Writer, compared bool) {

@@ -23,6 +23,8 @@ import (
 //	row:ID           the same for an Entry
 //	word:WORD        what a shop's own word stands for; see [parse.Glossary]
 //	MEANING.decimal  point or comma
+//
+// Further keys hold a [Mapping].
 type Answers map[string]string
 
 // Keys of answers. The first eight hold for rows that do not say it themselves.
@@ -68,7 +70,8 @@ const (
 
 // HoldsForOneList reports whether an answer says nothing of the next list with the same headers.
 func HoldsForOneList(key string) bool {
-	return WordsOf(key) != nil || key == KeySilver || key == KeyUnnamedMetal || key == KeyUnderPlating
+	return WordsOf(key) != nil || key == KeySilver || key == KeyUnnamedMetal || key == KeyUnderPlating ||
+		key == KeyListOrigin || key == KeyListTreatment
 }
 
 // LeftOut is the meaning of a column that is neither read nor kept.
@@ -96,6 +99,10 @@ func (a Answers) Validate() error {
 	}
 	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(a)) {
+		if IsMappingKey(key) {
+			problems = append(problems, checkMappingAnswer(key, a[key]))
+			continue
+		}
 		choices, known := permitted[key]
 		for _, word := range WordsOf(key) {
 			problems = append(problems, CheckWord(word, words.OneLine(a[key])))
@@ -149,7 +156,20 @@ type Question struct {
 	// Labels has plain words for choices that need them.
 	Labels map[string]string `json:"labels,omitempty"`
 
+	// Column is the number in the Mapping of the column that the question is about, or 0.
+	Column int `json:"-"`
+
 	findings []finding
+}
+
+// isOfList reports whether the question is about the whole list or a column, and not about the words of some rows.
+func (q *Question) isOfList() bool { return !strings.Contains(q.Key, ":") }
+
+// optional returns a copy of the question that may stay open.
+func (q *Question) optional() *Question {
+	with := *q
+	with.Optional = true
+	return &with
 }
 
 // Label returns a choice as people read it.

@@ -65,6 +65,9 @@ func (b *bill) gather() {
 			b.propose()
 		}
 		b.placeUnnamed(unnamed, stones)
+		if i == 0 {
+			b.placeTotalWeight()
+		}
 		b.readWeights(isRepeated, b.metals[metals:], b.stones[stones:])
 		b.readSources(b.metals[metals:], b.stones[stones:])
 		if i > 0 {
@@ -77,10 +80,13 @@ func (b *bill) gather() {
 	}
 	b.readRemarks()
 	b.readPassedOver()
+	b.dropMovement()
 	b.settleMetals()
 	b.readTextWeights()
 	b.checkClaims()
 	b.checkPlaces()
+	b.dropSharedAmounts()
+	b.checkOtherCells()
 }
 
 // readMetals reads the columns that are there to name metals.
@@ -96,7 +102,7 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 		if text == "" || isRepeated(c) || !c.plays("metal", "fineness", "materials", "metal-weight") {
 			continue
 		}
-		if c.role.alloy != nil && (isYes(text) || !isYesNo(text)) {
+		if c.role.alloy != nil && (isYes(text) || !isYesNo(text)) && !b.describesNamedMetal(c) {
 			mentions = append(mentions, *c.role.alloy)
 		}
 		switch found := c.metalsIn(text); {
@@ -111,6 +117,7 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 			mentions, odd = append(mentions, found...), c
 		case found == nil && c.plays("fineness"):
 			b.askRole(c, "a fineness such as 14K, 585 or 925", "unknown")
+		case found == nil && b.describesNamedMetal(c): // such as "Two tone"
 		case found == nil && c.role.alloy == nil && strings.HasPrefix(c.key, "metal") && !isYesNo(text) && c.hasUnknownWord(c.gloss(text).text):
 			b.askRole(c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
 		case found != nil && parse.OtherThanMetals(c.gloss(text).text) != nil:
@@ -214,15 +221,17 @@ var askMetal = &Question{Key: KeyMetal, Text: "The list does not name the metal.
 // settleMetals fills in what the dealer answered, and doubts gold that may be only a colour.
 func (b *bill) settleMetals() {
 	if b.metals == nil && (b.anyMetal != 0 || b.fine != 0 || b.assay != 0 || b.form == single || b.form == bulk) {
-		for _, alloy := range parse.MergeMetals(parse.Metals(b.list.answers[KeyMetal])) {
+		for _, alloy := range parse.MergeMetals(parse.Metals(b.metalOfList())) {
 			b.metals = append(b.metals, &metalLine{Alloy: alloy})
 		}
 		if b.metals == nil {
 			b.blocking = append(b.blocking, askMetal)
 		}
 	}
-	b.namesNoMetal = len(b.metals) == 0 && b.form == finished && len(b.problems) == 0 && !b.isExported() &&
-		!b.saysLoose() && (len(b.stones) == 0 || slices.ContainsFunc(b.names(), namesJewelry)) && !b.anyClaim(b.mayNameMetal)
+	b.fillFineness()
+	b.namesNoMetal = !b.meantLoose && !b.hasUnread("metal", "fineness", "materials") &&
+		len(b.metals) == 0 && b.form == finished && len(b.problems) == 0 && !b.isExported() &&
+		!b.saysLoose() && (len(b.stones) == 0 || b.mapping != nil || slices.ContainsFunc(b.names(), namesJewelry)) && !b.anyClaim(b.mayNameMetal)
 	if b.namesNoMetal {
 		b.addAnsweredMetal(KeyUnnamedMetal, "where no metal is named")
 	}
@@ -318,7 +327,9 @@ func (b *bill) readWeights(isRepeated func(*column) bool, metals []*metalLine, s
 			b.fine += b.mass(c)
 		case "carat":
 			if len(stones) == 1 {
-				stones[0].Micrograms = b.carats(c)
+				stones[0].Micrograms, stones[0].mayShare = b.carats(c), !b.isLong
+			} else {
+				b.doubtCell(UnclearAmount, c)
 			}
 		case "metal-weight":
 			if ofMetal == nil || areDifferentMetals(ofMetal, c) {
@@ -341,6 +352,11 @@ func areDifferentMetals(a, b *column) bool {
 
 // askRivals blocks the list until only one of two columns gives a value.
 func (b *bill) askRivals(first, second *column) {
+	if b.mapping != nil { // the row records neither
+		b.fail(first, "the same weight as in "+second.name())
+		b.fail(second, "the same weight as in "+first.name())
+		return
+	}
 	if b.table.stated(first) != "" {
 		first, second = second, first
 	}
@@ -375,7 +391,7 @@ var weighsLabels = map[string]string{
 }
 
 func askWeighs(c *column, choices ...string) *Question {
-	return &Question{Key: KeyWeighs, Text: fmt.Sprintf("Which weight is in column %q?", c.name()), Choices: choices, Labels: weighsLabels}
+	return &Question{Key: KeyWeighs, Column: c.number, Text: fmt.Sprintf("Which weight is in column %q?", c.name()), Choices: choices, Labels: weighsLabels}
 }
 
 // weighs returns the role that a column called just "weight" has in this row, and asks if that is open.
@@ -420,6 +436,8 @@ func (b *bill) mass(c *column) uint64 {
 	}
 	style := c.roleStyle
 	switch style.Unit = b.unitOf(c); {
+	case style.Unit == unknownAnswer:
+		return 0
 	case style.Unit == parse.AnyOunce && answer == "" && (b.form == single || b.form == bulk):
 		style.Unit = "ozt"
 		b.assume(KeyMetalUnit, "ounces are troy ounces", "as is usual for bars and coins", nil)
@@ -434,11 +452,23 @@ func (b *bill) mass(c *column) uint64 {
 		if style.Unit == parse.AnyOunce {
 			choices = goodsUnits[2:4]
 		}
-		b.blocking = append(b.blocking, &Question{Key: KeyMetalUnit, Text: fmt.Sprintf("In which unit is %q?", c.name()), Choices: choices, Labels: unitsLabels})
+		b.blocking = append(b.blocking, b.askMassUnit(c, choices))
 		mass, err = parse.Mass(b.text(c), parse.Style{Decimal: anyStyle.Decimal, Unit: "ozt"}) // so that no other error is made up
 	}
 	b.accept(c, err)
 	return mass
+}
+
+// askMassUnit asks for the unit of a weight. With a Mapping, each column has its own.
+func (t *table) askMassUnit(c *column, choices []string) *Question {
+	q := &Question{Key: KeyMetalUnit, Text: fmt.Sprintf("In which unit is %q?", c.name()), Choices: choices, Labels: unitsLabels}
+	if t.mapping != nil {
+		if c.plays("weight") {
+			choices = append(slices.Clip(choices), "ct")
+		}
+		q.Key, q.Column, q.Choices, q.Labels = UnitKey(c.number), c.number, append(slices.Clip(choices), unknownAnswer), unitNames
+	}
+	return q
 }
 
 // siblingUnit returns the one unit that other headers give for the weights of pieces and metal, or "".
@@ -461,7 +491,14 @@ func (b *bill) carats(c *column) uint64 {
 	} else if !strings.Contains(c.key, "ct") {
 		b.assume(KeyUnit, "weights of stones in carats", "as is usual", nil)
 	}
-	mass, err := parse.Mass(b.text(c), style)
+	read := parse.Mass
+	switch style.Unit {
+	case unknownAnswer:
+		return 0
+	case "pt":
+		read = parse.Weight
+	}
+	mass, err := read(b.text(c), style)
 	b.accept(c, err)
 	return mass
 }

@@ -20,6 +20,7 @@ type stoneLine struct {
 	proposed bool // its kind, or something else of it, comes from a description
 	// originProposed says that its countries come from a name or description.
 	originProposed bool
+	mayShare       bool     // its weight or count is from a column that does not say of which stones
 	rivals         []string // the origins of texts that disagree
 	// amountsFrom is set while texts may give its weight and count.
 	amountsFrom *parse.Statement
@@ -54,6 +55,7 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 	if b.isExported() {
 		return nil
 	}
+	listed := len(b.stones)
 	for _, slot := range b.slots {
 		line := &stoneLine{slot: slot}
 		named, present := b.readSlot(line)
@@ -64,6 +66,7 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 			}
 			if line.Micrograms != 0 {
 				b.warn("one weight for several kinds of stone is kept in your private book only", "")
+				b.mark(UnclearAmount, sharedAmount)
 			}
 		case len(named) == 1:
 			named[0].Micrograms, named[0].Count = cmp.Or(line.Micrograms, named[0].Micrograms), cmp.Or(line.Count, named[0].Count)
@@ -73,7 +76,25 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 			unnamed = append(unnamed, line)
 		}
 	}
+	if b.mapping != nil && len(b.more) == 0 {
+		b.dropRepeatedStones(listed)
+	}
 	return unnamed
+}
+
+// dropRepeatedStones removes those of the first lines, from a column of materials, that only name the stones of a group.
+func (b *bill) dropRepeatedStones(listed int) {
+	ofGroups := slices.Clone(b.stones[listed:])
+	kept := slices.DeleteFunc(b.stones[:listed], func(s *stoneLine) (isRepeated bool) {
+		for _, other := range ofGroups {
+			if !hasAmount(s.Part) && other.SameKind(s.Part) {
+				isRepeated = true
+				b.refine(other, s.Part, claim{rank: inColumn})
+			}
+		}
+		return isRepeated
+	})
+	b.stones = append(kept, ofGroups...)
 }
 
 // repeatedHeader matches the number that programs add to a header that occurs again, as in "Count.1".
@@ -95,6 +116,9 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 	var weighed *column
 	for _, c := range b.columns {
 		text := b.text(c)
+		if slices.Contains(b.unread, c) && c.role.slot == line.slot && c.plays("carat", "pieces") && !slices.Contains(b.unreadGroups, line.slot) {
+			present, implied = true, cmp.Or(implied, c.role.stone) // the stones are there, although their amount is unknown
+		}
 		if text == "" || c.role.slot != line.slot || !c.plays("stones", "carat", "pieces") {
 			continue
 		}
@@ -138,6 +162,12 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 		}
 		present, implied = true, cmp.Or(implied, c.role.stone)
 	}
+	line.mayShare = implied == nil && hasAmount(line.Part)
+	if weighed != nil && weighed.use.Unit == caratsEach {
+		if line.Micrograms = scale(line.Micrograms, uint64(line.Count), 1); line.Count == 0 {
+			b.doubtCell(UnclearAmount, weighed)
+		}
+	}
 	if implied != nil && named == nil {
 		named = []parse.Part{*implied}
 	} else if implied != nil && len(named) == 1 {
@@ -159,22 +189,30 @@ func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
 			continue
 		case len(lacks) == 1:
 			s := lacks[0]
+			s.mayShare = line.mayShare
 			s.Micrograms, s.Count, s.slot = cmp.Or(line.Micrograms, s.Micrograms), cmp.Or(line.Count, s.Count), cmp.Or(s.slot, line.slot)
 			continue
 		case len(lacks) > 1, len(own) > 0 && line.slot == "":
 			b.warn("a weight or count that may be of several kinds of stone is kept in your private book only", "")
+			if !accountsFor(own, line) {
+				b.mark(UnclearAmount, sharedAmount)
+			}
 			continue
 		case len(own) == 0 && b.anyClaim(func(k claim) bool { return k.rank <= inName && k.Hedged != nil }):
 			continue
 		case len(own) == 0 && from > 0:
 			last := b.stones[from-1].Part
 			line.Material, line.Species, line.Name, line.Nature = last.Material, last.Species, last.Name, last.Nature
-		case len(own) == 1 && own[0].proposed:
+		case len(own) == 1 && own[0].proposed && (b.mapping == nil || own[0].Material == diamond):
 			line.Material, line.Species, line.Name, line.Nature, line.proposed = own[0].Material, own[0].Species, own[0].Name, own[0].Nature, true
 		case b.stone.Material != 0 || b.stone.Species != "" || b.material == diamond:
 			line.Material, line.Species = cmp.Or(b.stone.Material, b.material, gem), b.stone.Species
 		case b.slotIsGraded(line.slot):
 			line.Material, line.proposed = diamond, true
+		case b.mapping != nil:
+			b.doubt(UnnamedParts, "stones whose kind no cell names")
+			b.questions = append(b.questions, askGroupStone(line.slot))
+			continue
 		default:
 			line.Material = diamond
 			b.blocking = append(b.blocking, askStone)
@@ -213,6 +251,8 @@ func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
 			continue
 		}
 		switch {
+		case c.plays("origin") && c.statesNature(text):
+			b.describeStones(c, stones)
 		case c.plays("origin") && (typedgoods.CultivationPrefix.MatchString(text) || typedgoods.CultivationPrefix.MatchString(c.text)):
 			b.describeStones(c, stones)
 		case c.plays("metal-origin"), c.plays("origin") && len(stones) == 0 && !c.role.ofStone && (b.isLong || c.role.mined && c.role.slot == ""):
@@ -253,6 +293,7 @@ func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
 	})
 	if len(metals) > 1 && c.role.alloy == nil {
 		b.keepPrivately(c, "the piece has several metals")
+		b.doubtUnplaced(c)
 		return
 	}
 	origin := b.statedOrigin(c)
@@ -269,21 +310,34 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 		named := c.role.stone
 		return s.Material == custodyv1.Material_MATERIAL_OTHER || c.role.slot != "" && s.slot != c.role.slot && (named == nil || !s.SameKind(*named))
 	})
-	if c.role.slot == "" && len(subjects) > 1 && !c.plays("nature", "is-lab-grown", "is-natural") {
+	meaning := c.role.meaning
+	if meaning == "origin" && c.statesNature(text) {
+		meaning = "nature"
+	}
+	// A band's only stones are its side stones too. That is enough to call them grown, and not to give them a country.
+	if len(subjects) == 0 && len(stones) == 1 && stones[0].slot == "" && meaning == "nature" && c.saysNotNatural(text) &&
+		slices.ContainsFunc(c.stonesIn(text), stones[0].SameKind) {
+		subjects = stones
+	}
+	if c.role.slot == "" && len(subjects) > 1 && meaning != "nature" && !c.plays("is-lab-grown", "is-natural") {
 		subjects = slices.DeleteFunc(subjects, func(s *stoneLine) bool {
 			return s.slot != "" && slices.Contains(b.slots, "") && slices.ContainsFunc(stones, func(o *stoneLine) bool { return o.slot == "" && o.byName }) ||
 				c.plays("treatment") && s.Material == diamond || c.plays("color", "clarity") && s.Material != diamond
 		})
 		if len(subjects) > 1 {
 			b.keepPrivately(c, "the piece has several kinds of stone, and this does not say which is meant")
+			b.doubtUnplaced(c)
 			return
 		}
 	}
 	if len(subjects) == 0 && c.plays("origin") && !c.isEmpty(text) {
 		b.keepPrivately(c, "no stone was read that this could be about")
 	}
+	if len(subjects) == 0 {
+		b.doubtUnplaced(c)
+	}
 	for _, s := range subjects {
-		switch c.role.meaning {
+		switch meaning {
 		case "origin":
 			s.originColumn, s.originRow = c, b.cells.Cells
 		case "mine":
@@ -333,6 +387,7 @@ func (b *bill) readStoneNature(c *column, s *stoneLine, isSole bool) {
 	switch {
 	case err != nil || kind.Nature == 0:
 		b.askRole(c, "natural, laboratory-grown, cultured, imitation or composite", "natural", "laboratory-grown", "unknown")
+	case s.Nature > natural && kind.Nature == natural && c.plays("origin"):
 	case s.Nature > natural && kind.Nature == natural && isSole && s.Name == "":
 		b.fail(c, "one nature: the row's other cells say that the stones are not natural; correct one of the two")
 	case s.Nature > natural, (s.Material == pearl) != (kind.Nature == custodyv1.Nature_NATURE_CULTURED) && kind.Nature != custodyv1.Nature_NATURE_IMITATION && (s.Material == pearl || kind.Nature > labGrown):

@@ -37,6 +37,7 @@ const (
 	bareMetal                     // "gold" may be a color
 	unnamedMetal                  // no subject
 	underPlating                  // no subject
+	cellText                      // what a cell says; the subject is the key of its question
 	rivalColumn                   // names materials that the others lack
 	plainWords                    // all unknown words of a row with no other doubt, with commas between
 )
@@ -85,7 +86,9 @@ func (r *reading) causes() (found []cause) {
 		}
 	}
 	for _, c := range r.rivals {
-		found = append(found, cause{rivalColumn, c.name()})
+		if r.mapping == nil {
+			found = append(found, cause{rivalColumn, c.name()})
+		}
 	}
 	if others == 0 && plain != nil {
 		slices.Sort(plain)
@@ -126,12 +129,25 @@ func (l *List) countCauses(r *reading) {
 	}
 }
 
+// countCellQuestion adds a row to the cause that a question about one of its cells is.
+func (l *List) countCellQuestion(r *reading, q *Question) {
+	key := cause{cellText, strings.ToLower(q.Key)}
+	c := l.causes[key]
+	if c == nil {
+		c = &Cause{Question: q.optional()}
+		l.causes[key] = c
+	}
+	if c.Lines++; c.Lines <= causeExamples {
+		c.Examples = append(c.Examples, Example{r.Place, r.excerpt(key)})
+	}
+}
+
 // excerptWords is how many words an example has on each side of its subject.
 const excerptWords = 6
 
 // excerpt returns the row's stock number and name, and the words around the subject if the name lacks it.
 func (r *reading) excerpt(key cause) string {
-	name := words.OneLine(fmt.Sprintf("%s %.70s", r.Stock, r.wording))
+	name := words.OneLine(fmt.Sprintf("%s %.70s", r.Stock, cmp.Or(r.wording, r.Name)))
 	word, _, _ := strings.Cut(strings.ReplaceAll(key.subject, " ", ","), ",")
 	hasWord := func(text string) bool { return slices.Contains(parse.Words(text), word) }
 	for _, cell := range r.Materials.Source {
@@ -152,7 +168,12 @@ func (l *List) askCauses() {
 	l.gatherPlainWords()
 	p := l.Preview
 	for key, c := range l.causes {
-		if c.Lines < max(2, p.Lines/200) {
+		if key.kind == cellText {
+			p.Causes = append(p.Causes, c)
+			continue
+		}
+		isUsualShorthand := l.Mapping != nil && key.kind == shortWord && l.suggestions(key.subject) != nil
+		if c.Lines < max(2, p.Lines/200) && !isUsualShorthand {
 			continue
 		}
 		if c.Question = l.questionOf(key, telling.Count(c.Lines, "line")); l.answers[c.Key] == "" {

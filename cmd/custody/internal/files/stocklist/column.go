@@ -15,6 +15,23 @@ import (
 
 // decideColumns gives each column its meaning, and asks where header and cells leave it open.
 func (t *table) decideColumns() {
+	if t.mapping != nil {
+		t.obey()
+	} else {
+		t.guessFields()
+	}
+	t.decideStyles()
+	t.completeRoles()
+	t.preferShipped()
+	t.decidePrice()
+	t.surveyKinds()
+	t.findCaptions()
+	t.checkAbove()
+	t.checkEncoding()
+}
+
+// guessFields decides by headers and cells what the columns say of loose stones.
+func (t *table) guessFields() {
 	for _, c := range t.columns {
 		switch stated := t.stated(c); {
 		case stated == "" && c.preset != "":
@@ -36,9 +53,11 @@ func (t *table) decideColumns() {
 		t.keepBest(f)
 	}
 	t.checkWeightColumn()
-	t.decideStyles()
-	t.completeRoles()
-	t.decidePrice()
+	t.splitRepeatedGroups()
+}
+
+// surveyKinds notes which kinds of stones the table has.
+func (t *table) surveyKinds() {
 	for _, c := range slices.Concat(t.byField["species"], t.byField["kind"]) {
 		t.hasGems = t.hasGems || c.share(func(s string) bool { return parse.Mentions(s).Species != "" }) > 0
 	}
@@ -46,9 +65,6 @@ func (t *table) decideColumns() {
 	t.namesGems = t.column("name") != nil && t.column("name").share(namesOtherStone) > 0
 	t.hasRoughHeader = t.hasHeader(parse.Stage)
 	t.hasDiamonds = t.column("color") != nil && t.column("color").share(isDiamondColour) >= 50
-	t.findCaptions()
-	t.checkAbove()
-	t.checkEncoding()
 }
 
 // notWestern matches what other scripts look like in a Western code page.
@@ -292,7 +308,7 @@ func (t *table) checkWeightColumn() {
 	}
 	if c.topics.Has(parse.Metal | parse.Jewelry) {
 		t.refuseStones(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
-	} else if c.unit == "" && (c.topics.Has(parse.OtherUnit) || c.candidates == nil && unitInHeader.MatchString(c.text)) {
+	} else if c.mayNameOtherUnit() {
 		t.stonePreview().block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
 	}
 	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
@@ -310,6 +326,11 @@ func (t *table) checkWeightColumn() {
 		t.stonePreview().block(&Question{Key: KeyUnit, Choices: []string{"ct", "g"},
 			Text: c.text + " is often a web shop's shipping weight. If it is the weight of the stones, in which unit?"})
 	}
+}
+
+// mayNameOtherUnit reports whether the header of a weight may have a unit that is not understood.
+func (c *column) mayNameOtherUnit() bool {
+	return c.unit == "" && (c.topics.Has(parse.OtherUnit) || c.candidates == nil && unitInHeader.MatchString(c.text))
 }
 
 var unitInHeader = lazyregexp.New(`[(\[（]|(?i: (in|en) )`)

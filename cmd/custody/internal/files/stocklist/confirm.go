@@ -99,7 +99,9 @@ func (l *List) use(key string) string {
 
 // confirm applies the shop's answer for the row, or else for its group.
 func (b *bill) confirm() {
-	b.id = b.rowID()
+	if b.id == "" { // edited loose stones have theirs already
+		b.id = b.rowID()
+	}
 	group := ""
 	if b.isProposed() {
 		group = b.groupKey()

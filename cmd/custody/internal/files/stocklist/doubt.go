@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // concern is something that an unread cell may say against what is assumed of its row.
@@ -168,6 +169,13 @@ const roundingMicrograms = 10_000
 
 // askColumn blocks the list until the column has a meaning. A remark concerns its own row only.
 func (r *reading) askColumn(c *column, k concern) {
+	if r.mapping != nil {
+		// Only checkOwnerHints gets here. The shop has decided a column that is usually filled, but may have missed an odd cell.
+		if !r.isMany(c.filled) || isYes(r.text(c)) {
+			r.captions = append(r.captions, caption{source: "the cell", text: c.name() + " " + words.OneLine(r.text(c)), topics: k.topics})
+		}
+		return
+	}
 	q := c.question(k, r.cells.Cell(c.index))
 	if k.topics.Has(parse.Stage) && c.topics.Has(parse.Stage) && hasDigit(r.text(c)) {
 		q = askStage.because(fmt.Sprintf("Column %q %s.", c.name(), k.text))

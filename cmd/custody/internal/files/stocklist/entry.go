@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// Entry is a row of jewelry or metal for review. Rows with the same ID share one.
+// Entry is a row for review: any jewelry or metal, or doubtful loose stones. Rows with the same ID share one.
 type Entry struct {
 	Place
 	ID, Stock string
@@ -39,7 +39,7 @@ func (e *Entry) fill(r *reading) {
 	e.Proposed = r.proposal != nil
 	e.Bill, e.ShortBill = "", ""
 	e.Problem = ""
-	if r.trial != nil && len(r.problems) == 0 && r.blocking == nil {
+	if r.trial != nil && r.goods && len(r.problems) == 0 && r.blocking == nil {
 		r.checkGoodsRules()
 	}
 	switch {
@@ -52,6 +52,9 @@ func (e *Entry) fill(r *reading) {
 		e.Bill = format.Bill(named)
 		e.ShortBill = format.ShortBill(named, "")
 		e.Pieces = r.Register.GetCount()
+		if !format.IsJewelryOrMetal(r.Register) {
+			e.ShortBill, e.Pieces = r.looseText(), 0
+		}
 	}
 }
 
@@ -64,7 +67,7 @@ func (l *List) noteAnswer(r *reading) {
 	case len(r.problems) > 0 && r.answer != Skip:
 	case r.answer != "":
 		l.RowAnswers[r.id] = r.answer
-	case r.proposal != nil && r.proposal.Answer != "":
+	case r.proposal != nil && r.proposal.Answer != "", r.proposal == nil && r.mapping != nil && l.Reviewed && !r.Materials.Sure():
 		l.Accepted = append(l.Accepted, r.id)
 	}
 	if !l.Reviewed {
@@ -77,6 +80,9 @@ func (l *List) noteAnswer(r *reading) {
 	e := Entry{Place: r.Place, ID: r.id, Stock: r.Stock}
 	e.start = r.table.restart(r.cells, r.more, r.heading, r.captions)
 	e.fill(r)
+	if r.mapping == nil && r.answer == "" {
+		e.Materials.Doubts = slices.Concat(e.Materials.Doubts, r.unconfirmedCells())
+	}
 	l.entryIndex[e.ID] = len(l.Entries)
 	l.Entries = append(l.Entries, e)
 }

@@ -25,6 +25,12 @@ func (t *table) groups(yield func([]sheet.Row) bool) {
 			}
 			continue
 		}
+		if group != nil && row.Copied != nil {
+			// The further parts of a piece do not repeat the weights and counts that are merged over its rows.
+			if own := t.withoutCopiedAmounts(row); t.continues(group, own) {
+				row = own
+			}
+		}
 		if group != nil && (len(group) == billRowsMax || !t.continues(group, row)) {
 			if !yield(group) {
 				return
@@ -51,6 +57,9 @@ func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 	if !repeatsKey && row.Cell(key.index) != "" {
 		return false
 	}
+	if t.mapping != nil && repeatsKey && key.plays("name") && !t.isLong {
+		return false // many pieces are called "Halo ring"
+	}
 	hasPart := false
 	for _, c := range t.columns {
 		text := row.Cell(c.index)
@@ -72,7 +81,7 @@ func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 func (t *table) marksGoods(row sheet.Row) bool {
 	return slices.ContainsFunc(t.columns, func(c *column) bool {
 		text := row.Cell(c.index)
-		if c.isEmpty(text) {
+		if c.isEmpty(text) || c.plays("description") && t.isNamedLoose(row) {
 			return false
 		}
 		marks, _ := c.marksGoods.read(text, func(text string) (bool, error) {
@@ -84,7 +93,9 @@ func (t *table) marksGoods(row sheet.Row) bool {
 			case c.plays("metal", "materials"):
 				return namesMetal(text) && !strings.Contains(strings.ToLower(text), "sheen") || namesJewelry(text), nil
 			case c.plays("name", "kind"), c.plays("description") && t.byRole["name"] == nil:
-				return namesJewelry(text), nil
+				return namesJewelry(text) || len(text) >= nameBytesMax && describesJewelry(text), nil
+			case c.plays("description"):
+				return opensWithJewelry(text), nil
 			}
 			return false, nil
 		})
@@ -110,7 +121,11 @@ func (r *reading) isGoods() bool {
 
 var looseWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
 
-func (r *reading) saysLoose() bool { return slices.ContainsFunc(r.names(), looseWord.MatchString) }
+// saysLoose reports whether the row calls its goods loose stones. A "melee ring" is a ring.
+func (r *reading) saysLoose() bool {
+	names := r.names()
+	return slices.ContainsFunc(names, looseWord.MatchString) && !slices.ContainsFunc(names, describesJewelry)
+}
 
 // labels returns the cells with some roles, as plain text.
 func (r *reading) labels(meanings ...string) (texts []string) {
@@ -142,7 +157,7 @@ var forms = map[string]custodyv1.Form{"piece": finished, "finding": component, "
 
 var (
 	barWord     = lazyregexp.New(`(?i)\b(bars?|coins?|ingots?|bullion|kilobars?|barren|münzen?)\b|^rounds?$`)
-	grainWord   = lazyregexp.New(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder)\b`)
+	grainWord   = lazyregexp.New(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder|sizing stock)\b`)
 	findingName = lazyregexp.New(`(?i)\b(findings?|mountings?|jump ?rings?|split rings?|spring rings?|ear ?wires?|ear ?nuts?|earring (backs?|posts?))\b`)
 	findingWord = lazyregexp.New(`(?i)\b(clasps?|settings?|heads?|shanks?|bails?|posts?|castings?|motifs?|components?|bezels?|spacers?)\b`)
 	noJewelry   = lazyregexp.New(`(?i)^\W*(\S+ ){0,2}(gift ?(cards?|certificates?|vouchers?|wrap(ping)?)|(polishing|cleaning) (cloth|kit)|cleaner|ring sizer|jewel(le)?ry box)\W*$`)
@@ -164,6 +179,9 @@ func (r *reading) form() custodyv1.Form {
 		return form
 	}
 	labels := r.names()
+	if slices.ContainsFunc(labels, isSizingStock) { // whatever its category is, and also as "ring sizing stock"
+		return bulk
+	}
 	// A path in a web shop's tree of categories is less exact than the shop's own words.
 	slices.SortStableFunc(labels, func(a, b string) int { return falseFirst(strings.Contains(a, ">"), strings.Contains(b, ">")) })
 	for _, text := range labels {
@@ -189,6 +207,8 @@ func (r *reading) form() custodyv1.Form {
 	}
 	return cmp.Or(forms[r.list.answers[KeyForm]], finished)
 }
+
+func isSizingStock(text string) bool { return strings.Contains(strings.ToLower(text), "sizing stock") }
 
 var exportedForms = map[string]custodyv1.Form{"single": single, "counted-parcel": single, "bulk": bulk, "part": component, "piece": finished}
 
@@ -228,9 +248,10 @@ func (r *reading) readGoods() {
 	isProse := func(text string) bool { return len(text) >= nameBytesMax }
 	r.wording = words.OneLine(cmp.Or(strings.Join(slices.DeleteFunc(r.labels("name", "description"), isProse), ", "), r.Name))
 	b := &bill{reading: r, form: r.form()}
+	b.obeyRowKind()
 	b.gather()
 	b.readVariations()
-	b.loose = b.mayBeLoose() && r.saysLoose()
+	b.settleLoose()
 	b.noteSource()
 	b.confirm()
 	r.Materials.Text = b.materialsText()
@@ -259,6 +280,7 @@ func (r *reading) readQuantity() uint32 {
 	}
 	for _, c := range r.byRole["quantity"] {
 		text := r.cells.Cell(c.index)
+		r.checkShipped(c)
 		switch count, err := parse.Count(text); {
 		case r.isLong && !c.means("in-stock"):
 		case strings.HasPrefix(text, "-") && hasDigit(text), err == nil && count == 0:
@@ -284,7 +306,8 @@ func (b *bill) isEach() bool {
 	}
 	q := &Question{
 		Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: map[string]string{"each": "of each", "all": "of all together"},
-		Text: "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
+		Column: c.number,
+		Text:   "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
 	}
 	if b.hasOnlyTextWeights() {
 		b.dropWeights()

@@ -30,6 +30,7 @@ var (
 // readKind settles material, species and nature. What the row says comes before the dealer's
 // answers, and an answer is not applied to a row that hints at something else.
 func (r *reading) readKind() {
+	r.useGroupFacts()
 	said := r.withCaptions(r.withName(r.statedKind()))
 	r.said = said
 	g := r.Register
@@ -55,8 +56,10 @@ func (r *reading) readKind() {
 			r.assume(KeyNature, words.InFull(g.Nature), asAnswered, nil)
 		}
 	}
-	r.checkMentions(said)
-	r.checkPassedOver()
+	if r.mapping == nil { // otherwise askAboutGrowth and checkLooseWords ask about single cells
+		r.checkMentions(said)
+		r.checkPassedOver()
+	}
 	if g.Description.Species == "other" {
 		r.GemNames = r.GemNames.With(g.Material, "other", g.Nature, r.gemName())
 	}
@@ -99,6 +102,9 @@ func (r *reading) checkPearl() {
 // withName adds the species of a name such as "Blue Sapphire Oval", if every word of it is understood.
 // Emerald is left out, because it is a shape too.
 func (r *reading) withName(said parse.Kind) parse.Kind {
+	if r.mapping != nil {
+		return r.withNamedStone(said)
+	}
 	c, text := r.cell("name")
 	if text == "" || said.Species != "" || r.material == diamond || r.gradedAsDiamond() {
 		return said
@@ -154,16 +160,23 @@ func (r *reading) statedKind() (said parse.Kind) {
 	for _, name := range []string{"material", "nature", "species", "kind", "is-lab-grown", "is-natural"} {
 		for _, c := range r.byField[name] {
 			text, _ := r.raw(c)
+			if r.mapping != nil {
+				text = c.gloss(text).text
+			}
 			kind, err := c.kinds.read(text, c.readKind)
 			if err != nil && namesJewelry(text) {
 				r.jewelry = true
 				continue
 			}
+			if err != nil && r.mayBeRareGem(c, text) {
+				r.takeForOtherGem(c)
+				kind, err = parse.Kind{Material: gem, Species: "other"}, nil
+			}
 			if err != nil && !errors.Is(err, parse.ErrNoWord) {
 				r.askKind(c, err)
 				continue
 			}
-			if c.namesUnknownStone(text, kind) {
+			if c.namesUnknownStone(text, kind) && (r.mapping == nil || !c.means("kind")) {
 				r.askCell(c, "a kind of stone that is known", "other gem", "other laboratory-grown gem", "diamond")
 				continue
 			}
@@ -212,6 +225,11 @@ func (c *column) readKind(text string) (parse.Kind, error) {
 		return parse.Kind{}, nil
 	}
 	kind, err := parse.ReadKind(text)
+	if c.use.Meaning != "" && kind.Material == 0 && !kind.Jewelry && !parse.Negated(text) && !strings.Contains(text, "?") {
+		if parts := c.stonesIn(text); len(parts) == 1 && parts[0].Material != otherMaterial { // such as "LG dia"
+			kind.Material, kind.Species, kind.Nature, err = parts[0].Material, parts[0].Species, max(kind.Nature, parts[0].Nature), nil
+		}
+	}
 	if name == "kind" && err != nil && parse.Mentions(text).Nature <= natural {
 		return parse.Kind{Jewelry: parse.Mentions(text).Jewelry}, parse.ErrNoWord // a shop's own category
 	}
@@ -228,7 +246,7 @@ func (r *reading) assumedNature() custodyv1.Nature {
 		}
 		return choice(r.list.answers, KeyHeading, r.nature)
 	}
-	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) {
+	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) || r.mapping != nil && isGrown(origin) {
 		kind, _ := parse.ReadKind(origin)
 		return kind.Nature
 	}
@@ -236,7 +254,7 @@ func (r *reading) assumedNature() custodyv1.Nature {
 		r.blocking = append(r.blocking, askNature)
 	}
 	if r.nature == natural && r.hasGrown {
-		r.warn("read as natural, while other rows say laboratory-grown; a merged cell counts for its first row only", "")
+		r.warn("read as natural, while other rows say laboratory-grown", "")
 	}
 	if r.nature == labGrown && r.heading.Nature == natural {
 		r.warn("read as laboratory-grown, under a title that says natural", "")

@@ -101,6 +101,13 @@ type List struct {
 	Accepted   []string          // ids of the rows that only KeyConfirm confirms
 	Stated     typedgoods.Stated // by the good rows
 
+	// Mapping is the one that the list was read with, or nil.
+	Mapping *Mapping
+	// HasNewColumns says that the answers had no meaning for a filled column, so that its meaning is only proposed.
+	HasNewColumns bool
+	Tally         Tally
+
+	assumed []Assumption // also while the preview is blocked
 	answers Answers
 	named   parse.Kind // what the file's name mentions
 	tables  []*table
@@ -131,6 +138,9 @@ func (f *File) Read(answers Answers) (*List, error) {
 	maps.Copy(l.glossary, answers.Glossary())
 	l.named = parse.Mentions(filepath.Base(f.Name))
 	l.chooseTables()
+	if err := l.applyMapping(); err != nil {
+		return nil, err
+	}
 	for _, t := range l.tables {
 		t.decideColumns()
 	}
@@ -143,6 +153,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	if err := l.checkRowAnswers(); err != nil {
 		return nil, err
 	}
+	l.assumed = l.Preview.Assumptions
 	if l.Preview.Blocked {
 		l.Preview.Assumptions = nil
 	}
@@ -150,7 +161,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
 	l.askCauses()
 	for _, t := range l.tables {
-		if t.readCount > 0 {
+		if t.readCount > 0 && t.mapping == nil {
 			t.checkUnreadColumns()
 		}
 	}

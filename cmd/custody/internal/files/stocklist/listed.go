@@ -38,7 +38,7 @@ func (r *reading) addListing(row *Row) {
 	var materials []string
 	goods := []string{r.list.answers[KeyNature]}
 	for _, c := range r.columns {
-		if c.ignored || c.field == nil && c.plays("") || c.means(priceFields...) ||
+		if c.ignored || c.isCharge || c.field == nil && c.plays("") || c.means(priceFields...) ||
 			c.plays("stock", "quantity", "supplier", "supplier-stock", "invoice", "purchased", "cost") ||
 			c.means("stock", "in-stock", "customer", "status", "available", "sold", "discount") {
 			continue

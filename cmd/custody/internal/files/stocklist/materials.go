@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// Materials is how the materials of a row of jewelry or metal were read. It is zero for a list's loose stones.
+// Materials is how the materials of a row of jewelry or metal were read. Loose stones have it only if they need a look.
 type Materials struct {
 	// Text is the editable form, such as "gold 585; 12 diamond 0.5 ct; other parts unknown".
 	Text   string          `json:"text"`
@@ -34,27 +34,35 @@ type DoubtCode string
 
 // The codes of a MaterialDoubt.
 const (
-	UnknownWords   DoubtCode = "unknown-words"
-	Hedged         DoubtCode = "hedged"
-	Competing      DoubtCode = "competing"
-	UnnamedParts   DoubtCode = "unnamed-parts"
-	MayBeColor     DoubtCode = "may-be-color"
-	UnclearNature  DoubtCode = "unclear-nature"
-	UnclearAmount  DoubtCode = "unclear-amount"
-	UnclearOrigin  DoubtCode = "unclear-origin"
-	NoMetalIsNamed DoubtCode = "no-metal"
+	UnknownWords     DoubtCode = "unknown-words"
+	Hedged           DoubtCode = "hedged"
+	Competing        DoubtCode = "competing"
+	UnnamedParts     DoubtCode = "unnamed-parts"
+	MayBeColor       DoubtCode = "may-be-color"
+	UnclearNature    DoubtCode = "unclear-nature"
+	UnclearAmount    DoubtCode = "unclear-amount"
+	UnclearOrigin    DoubtCode = "unclear-origin"
+	NoMetalIsNamed   DoubtCode = "no-metal"
+	UnusedCell       DoubtCode = "unused-cell"
+	UnclearTreatment DoubtCode = "unclear-treatment"
+	UnlikelySize     DoubtCode = "unlikely-size"
+	OtherKind        DoubtCode = "other-kind"
 )
 
 var doubtTexts = map[DoubtCode]string{
-	UnknownWords:   "words that are not understood",
-	Hedged:         "named, but may not be in the piece",
-	Competing:      "the row's cells disagree",
-	UnnamedParts:   "there may be parts that are not named",
-	MayBeColor:     "may be a color or plating",
-	UnclearNature:  "may not be natural",
-	UnclearAmount:  "a weight or count is unclear",
-	UnclearOrigin:  "a place that is not recorded as the origin",
-	NoMetalIsNamed: "no metal is known",
+	UnknownWords:     "words that are not understood",
+	Hedged:           "named, but may not be in the piece",
+	Competing:        "the row's cells disagree",
+	UnnamedParts:     "there may be parts that are not named",
+	MayBeColor:       "may be a color or plating",
+	UnclearNature:    "may not be natural",
+	UnclearAmount:    "a weight or count is unclear",
+	UnclearOrigin:    "a place that is not recorded as the origin",
+	NoMetalIsNamed:   "no metal is known",
+	UnusedCell:       "not recorded",
+	UnclearTreatment: "may be treated in a way that is not recorded",
+	UnlikelySize:     "size and weight do not agree",
+	OtherKind:        "may be another kind of goods",
 }
 
 // MaterialDoubt is one reason for a look, with the words concerned.
@@ -77,13 +85,13 @@ func (b *bill) doubt(code DoubtCode, concerned ...string) {
 }
 
 // mark asks for a look at the row.
-func (b *bill) mark(code DoubtCode, concerned ...string) {
-	at := slices.IndexFunc(b.Materials.Doubts, func(d MaterialDoubt) bool { return d.Code == code })
+func (r *reading) mark(code DoubtCode, concerned ...string) {
+	at := slices.IndexFunc(r.Materials.Doubts, func(d MaterialDoubt) bool { return d.Code == code })
 	if at < 0 {
-		at = len(b.Materials.Doubts)
-		b.Materials.Doubts = append(b.Materials.Doubts, MaterialDoubt{Code: code})
+		at = len(r.Materials.Doubts)
+		r.Materials.Doubts = append(r.Materials.Doubts, MaterialDoubt{Code: code})
 	}
-	d := &b.Materials.Doubts[at]
+	d := &r.Materials.Doubts[at]
 	for _, word := range concerned {
 		if len(d.Words) < doubtWordsMax && !slices.Contains(d.Words, word) {
 			d.Words = append(d.Words, word)
@@ -207,7 +215,7 @@ func (b *bill) setMaterials(text string) error {
 	b.metals = metals
 	b.stones = stones
 	b.incomplete = open
-	b.loose = b.loose && b.mayBeLoose()
+	b.loose = (b.loose || b.meantLoose) && b.mayBeLoose()
 	b.Materials.Doubts = nil
 	b.addBaseMetal()
 	return nil

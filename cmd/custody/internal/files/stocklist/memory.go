@@ -36,6 +36,13 @@ func (l *List) Overruled() map[string]string {
 }
 
 func (t *table) overruledIn(c caption, add func(key, text string)) {
+	if t.mapping != nil && c.kind.Nature > natural {
+		for group, facts := range t.mapping.Groups {
+			if facts.nature() == natural {
+				add(groupNaturePrefix+group, words.Of(c.kind.Nature))
+			}
+		}
+	}
 	if c.kind.Nature != 0 && c.kind.Nature != t.nature {
 		add(KeyNature, words.Of(c.kind.Nature))
 		add(KeyHeading, c.text)

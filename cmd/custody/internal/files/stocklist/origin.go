@@ -21,6 +21,9 @@ func (r *reading) readOrigin() {
 	if r.Register.Nature == labGrown {
 		origin.Kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 	}
+	if countries := r.countriesBesideColumn(); countries != nil {
+		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
+	}
 	if c := r.column("origin"); c != nil {
 		origin = cmp.Or(r.statedOrigin(c), origin)
 	}

@@ -18,7 +18,7 @@ func (t *table) isPassedOver(c *column) bool {
 
 // passedOverText returns a cell that is passed over, or for "yes" its header. It is "" for any other column.
 func (r *reading) passedOverText(c *column) string {
-	if !r.isPassedOver(c) {
+	if !r.isPassedOver(c) && !(slices.Contains(r.unread, c) && c.plays(partMeanings...)) {
 		return ""
 	}
 	return r.remarkText(c)

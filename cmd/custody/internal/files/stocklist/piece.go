@@ -20,12 +20,17 @@ const calculated = custodyv1.MassBasis_MASS_BASIS_CALCULATED
 
 // register turns the bill into a registration: metal if it is one known alloy and no finished piece, else a piece.
 func (b *bill) register() {
-	count := b.readQuantity()
+	count := b.readAmount()
 	if b.loose {
 		b.registerLoose(count)
 		return
 	}
-	if b.form == bulk {
+	if b.meantLoose && b.mapping != nil && b.mapping.Rows.isLoose() && len(b.metals) == 0 && len(b.problems) == 0 {
+		b.fail(nil, "one kind of stone with its weight, since these are loose stones")
+		return
+	}
+	if b.form == bulk && count > 1 {
+		b.doubtCell(UnclearAmount, b.quantityColumn)
 		count = 1
 	}
 	if count > 1 {
@@ -66,7 +71,7 @@ func (b *bill) registerLoose(quantity uint32) {
 		}
 		s.Count = uint32(min(uint64(max(s.Count, 1))*uint64(quantity), ledger.PiecesMax+1))
 	}
-	if s.Count == 0 && !slices.ContainsFunc(b.names(), parse.Several) {
+	if s.Count == 0 && !b.maySpeakOfSeveral() {
 		s.Count = 1
 		b.assume("pieces", "one stone a line", unsaid, nil)
 	}
@@ -85,6 +90,7 @@ func (b *bill) registerLoose(quantity uint32) {
 	if g.Origin == nil {
 		g.Origin = []*custodyv1.OriginComponent{{Micrograms: g.Mass.Micrograms, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}
 	}
+	b.describeLoose()
 }
 
 func (b *bill) hasWeights() bool {
@@ -144,6 +150,11 @@ func (b *bill) weighMetal() {
 	switch {
 	case b.gross == 0:
 	case known > b.gross+rounding(b.gross), known >= b.gross && sole != nil && sole.Micrograms == 0:
+		if b.mapping != nil && !IsTyped(b.answer) {
+			b.mark(UnclearAmount, "parts of "+grams(known)+" in a piece of "+grams(b.gross))
+			b.dropWeights()
+			return
+		}
 		b.fail(nil, "parts that weigh no more than the whole piece, "+grams(b.gross)+"; check the weights and their units").Got = "parts of " + grams(known)
 	case sole != nil && sole.Micrograms == 0 && unknown == 1 && !b.incomplete:
 		sole.Micrograms, sole.calculated = b.gross-known, known > 0
@@ -157,6 +168,9 @@ func (b *bill) weighMetal() {
 		}
 	case known+rounding(b.gross) < b.gross:
 		b.incomplete = true
+		if b.mapping != nil && !IsTyped(b.answer) {
+			b.mark(UnnamedParts, "the parts weigh less than the piece")
+		}
 		b.warn("the parts weigh less than the piece, so its list of materials is marked as incomplete", grams(known)+" of "+grams(b.gross))
 	case known != b.gross && sole != nil && known-sole.Micrograms < b.gross:
 		sole.Micrograms, sole.calculated = b.gross-(known-sole.Micrograms), true
@@ -344,7 +358,9 @@ func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 	if s.Material == custodyv1.Material_MATERIAL_OTHER {
 		return line
 	}
+	b.addListTreatment(s)
 	b.settleNature(s)
+	b.addListOrigin(s)
 	line.Nature, line.NatureUnknown = s.Nature, s.Nature == 0
 	if s.Material != pearl && s.Nature <= labGrown {
 		if line.Stage = polished; s.Rough {
@@ -413,6 +429,10 @@ func (b *bill) settleNature(s *stoneLine) {
 	case s.Species == "zircon":
 		if s.Nature = choice[custodyv1.Nature](answers, KeyZircon, 0); s.Nature == 0 {
 			b.assume(KeyZircon, "zircon: not known whether natural", "it often stands for cubic zirconia", b.unanswered(askZircon))
+		}
+	case b.groupFacts(s.slot).Nature != "" && (!s.Doubtful || b.groupFacts(s.slot).nature() > natural):
+		if s.Nature = b.groupFacts(s.slot).nature(); s.Nature != 0 {
+			b.assume(KeyNature, words.InFull(s.Nature), asAnswered, nil)
 		}
 	case s.Doubtful && b.nature != labGrown:
 		b.warn(natureInDoubt, quoted(b.Name))

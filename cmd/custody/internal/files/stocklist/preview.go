@@ -40,6 +40,7 @@ type Preview struct {
 	Unanswered int `json:"unconfirmed,omitempty"`
 
 	proposals map[string]*Proposal // by key
+	raised    map[string]int       // how many rows raised the question about a column, by its key
 }
 
 // Column says what a column was taken for.
@@ -87,6 +88,12 @@ func (p *Preview) warn(place Place, text, found string) *Warning {
 }
 
 func (p *Preview) ask(q *Question) {
+	if q.Header != "" {
+		if p.raised == nil {
+			p.raised = map[string]int{}
+		}
+		p.raised[q.Key]++
+	}
 	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
 	if at := slices.IndexFunc(p.Questions, func(other *Question) bool { return strings.EqualFold(other.Key, q.Key) }); at >= 0 {
 		for _, f := range q.findings {
@@ -116,9 +123,11 @@ func (l *List) describeColumns() {
 			column := Column{Sheet: t.sheet.Name, Header: c.name(), Why: c.why, Examples: c.examples()}
 			if c.ignored {
 				column.Meaning = LeftOut
-			} else if c.preset == "note" && t.stated(c) == "" && t.shop.Use(c.index) != "" {
+			} else if t.shop != nil && c.preset == "note" && t.stated(c) == "" && t.shop.Use(c.index) != "" {
 				column.Meaning = c.preset
 				column.Label = t.shop.Use(c.index)
+			} else if c.means("shipped") {
+				column.Meaning, column.Label = c.field.name, c.field.label
 			} else if c.plays(sourceMeanings...) || t.hasGoods && c.role.meaning != "" && (c.field == nil || t.goodsCount*2 >= t.readCount) {
 				column.Meaning, column.Label, column.Why = c.role.meaning, c.role.label(), ""
 			} else if c.field != nil && (c.preset != "note" || t.stated(c) != "") && (!t.hasGoods || t.goodsCount < t.readCount || c.isCommon()) {

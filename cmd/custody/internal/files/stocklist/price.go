@@ -45,7 +45,7 @@ func (t *table) decidePrice() {
 			return !c.ignored && (strings.HasPrefix(c.key, "girdle") || strings.HasPrefix(c.key, "rap"))
 		})
 		if t.priceUnsure {
-			t.list.Preview.ask(&Question{Key: KeyPrice, Choices: []string{"per-carat", "total"}, Optional: true,
+			t.list.Preview.ask(&Question{Key: KeyPrice, Column: c.number, Choices: []string{"per-carat", "total"}, Optional: true,
 				Text: fmt.Sprintf("Is %s per carat, as on price networks, or the total? Without an answer it is kept%s.", c.text, AsListed)})
 		}
 		return
@@ -103,7 +103,7 @@ func (r *reading) readPrice() {
 		switch {
 		case cell.PerCarat || name == "price-per-carat":
 			r.Price += string(money.PerCarat)
-		case r.priceUnsure:
+		case r.priceUnsure, r.pricedByUnit:
 			r.Price += AsListed
 		case r.each:
 			r.Price += string(money.Each)

@@ -28,6 +28,8 @@ type prose struct {
 	ranks       []rank // by column
 	listsStones []bool // by column: it names stones in many rows, so a cell with metal alone means that there are none
 	order       []*column
+	// dismissed has the confirmed notes that name materials in many rows, as tags do. One odd cell still raises a doubt.
+	dismissed   []*column
 	boilerplate map[*parse.Statement]bool
 	costume     bool // some goods are plated, toned, or of base metal or plastic
 	sentences   memo[*parse.Statement]
@@ -68,6 +70,12 @@ func (t *table) surveyProse() *prose {
 		if p.order = append(p.order, c); own == inListing && len(t.list.glossary) > 0 {
 			c.glossary, p.cells[c.index] = t.list.glossary, nil
 		}
+		if own == inAside && c.use.Meaning == "note" && !c.isRemark() {
+			share := p.share(c, func(st *parse.Statement) bool { return st.Metals != nil || st.Parts != nil })
+			if t.isMany(share * c.filled / 100) {
+				p.dismissed = append(p.dismissed, c)
+			}
+		}
 		p.costume = p.costume || own < inAside && p.share(c, func(st *parse.Statement) bool {
 			return st.Toned || slices.ContainsFunc(parse.MergeMetals(st.Metals), isCheap) || slices.ContainsFunc(st.Parts, isCraftMaterial)
 		}) >= 20
@@ -94,7 +102,7 @@ func (p *prose) rankOf(c *column, stated string) rank {
 		return inDescription
 	case c.role.meaning != "" && !c.plays("color"), c.isCommon() && !c.means("note"), c.topics.Has(parse.Party):
 		return unread
-	case !c.hasOptions && !ofLooks.MatchString(c.key) && c.role.meaning == "" && !c.means("note") && len(c.samples) > 2 &&
+	case c.use.Meaning == "" && !c.hasOptions && !ofLooks.MatchString(c.key) && c.role.meaning == "" && !c.means("note") && len(c.samples) > 2 &&
 		p.share(c, func(st *parse.Statement) bool { return st.Listing && len(st.Hedged) == 0 }) >= 80:
 		return inListing
 	}
@@ -205,6 +213,7 @@ func (b *bill) checkClaims() {
 			case k.rank <= inListing, b.form == finished && slices.Contains(k.Suspect, word), mayBeNatural && slices.Contains(k.Brands, word):
 				b.doubt(UnknownWords, word)
 				b.suspects = append(b.suspects, word)
+			case b.meantLoose && !isAbbreviation(word): // a loose stone has no further parts that the word could name
 			case !settled && !b.prose.boilerplate[k.Statement] && !b.isMakersName(word):
 				b.doubtWord(word)
 			}
@@ -291,6 +300,9 @@ func (b *bill) lacks(word string) bool {
 
 // checkAside holds tags, remarks and the like against the bill.
 func (b *bill) checkAside(k claim) {
+	if slices.Contains(b.prose.dismissed, k.column) {
+		return
+	}
 	isLook := ofLooks.MatchString(k.column.key)
 	for _, a := range parse.MergeMetals(k.Metals) {
 		if !b.hasMetal(a) && b.form == finished && (!isLook || k.column.plays("color") && len(b.metals) > 0 && b.metals[0].proposed) {
@@ -322,7 +334,7 @@ func (b *bill) checkNatures() {
 	}
 	isExplained := b.hasStone(func(s *stoneLine) bool { return s.Nature > natural && s.Material != pearl })
 	isFine := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !isCheap(m.Alloy) })
-	isCostume := !isFine && (len(b.metals) > 0 || b.prose.costume) && !b.isWatch() && !b.saysLoose()
+	isCostume := !isFine && (len(b.metals) > 0 || b.prose.costume) && !b.isWatch() && !b.saysLoose() && !b.meantLoose
 	for _, s := range b.stones {
 		if s.Nature == natural && growth != nil && !isExplained {
 			s.Nature = 0

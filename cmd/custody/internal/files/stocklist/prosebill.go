@@ -261,7 +261,7 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 		s.Name = part.Name
 	}
 	switch {
-	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName:
+	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName && b.mapping == nil:
 		b.fail(nil, "one nature: a column says natural, but the name or description does not; correct one of the two")
 	case s.Nature != 0 && part.Nature != 0 && s.Nature != part.Nature:
 		b.doubt(Competing, partName(s.Part), partName(part))

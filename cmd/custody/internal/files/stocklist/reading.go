@@ -55,7 +55,18 @@ type reading struct {
 	rivals       []*column // that only raise doubts, and name materials that the bill lacks
 	namesNoMetal bool      // not even as a color or a choice
 
-	each      bool   // weight and price were listed for each of several stones
+	each bool // weight and price were listed for each of several stones
+	// nature and stone hold where the row does not say. For loose stones, those of their group outrank the table's.
+	nature custodyv1.Nature
+	stone  parse.Kind
+
+	looks        RowKind   // what the row's own cells suggest
+	meantLoose   bool      // the row is loose stones, even if it is read through the columns of set ones
+	pricedByUnit bool      // its price may be that of a dozen, a foot or a gram
+	unread       []*column // whose cells could not be read, and count as empty
+	unreadGroups []string  // stone groups whose kind of stone could not be read
+	cited        []*column // whose cells a doubt is about
+
 	skip      string // why the row is no stock
 	partly    []*column
 	problems  []*Problem
@@ -64,16 +75,35 @@ type reading struct {
 	blocking  []*Question // without which no row is imported
 }
 
-// read returns the row as loose stones or, if anything shows that it is not, as jewelry or metal.
+// read reads the row. With a Mapping, a cell that cannot be read makes the row doubtful instead of bad.
 func (start reading) read() *reading {
+	start.nature, start.stone = start.table.nature, start.table.stone
+	if start.mapping == nil {
+		return start.readOnce()
+	}
+	r := start.readLeniently()
+	if !r.goods {
+		r = r.withOwnAnswer(start)
+	}
+	return r
+}
+
+// readOnce returns the row as loose stones or, if anything shows that it is not, as jewelry or metal.
+func (start reading) readOnce() *reading {
+	start.jewelry = start.needsBill()
 	r := start
-	if r.jewelry = r.isGoods(); !r.jewelry {
+	if !r.jewelry {
 		r.readLoose()
+		if r.jewelry && r.mapping != nil && r.mapping.Rows.isLoose() {
+			r.jewelry = false // needsBill has found no kind of jewelry in the row
+		}
+		start.meantLoose = false
 	}
 	if r.jewelry {
 		r = start
 		r.readGoods()
 	}
+	r.warnOfCopiedAmounts()
 	r.applyLimits()
 	return &r
 }
@@ -91,24 +121,31 @@ func (r *reading) readLoose() {
 	r.readStock()
 	r.readWeight()
 	r.readPieces()
+	r.settleParcel()
 	r.readKind()
 	r.readGrades()
 	r.readOverallGrade()
 	r.readMeasurements()
 	r.readReport()
-	r.readOrigin()
 	r.readTreatments()
+	if r.mapping != nil {
+		r.takeNamedTreatments()
+		r.askAboutGrowth()
+	}
+	r.readOrigin()
+	r.checkSize()
 	r.readDescriptions()
 	r.readPrice()
 	r.readPurchase()
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
 	r.readStage()
-	if len(r.problems) == 0 {
-		r.checkStoneNames()
-	}
-	if len(r.problems) == 0 {
-		r.checkUnread()
+	if r.mapping != nil {
+		r.checkLooseWords()
+	} else if len(r.problems) == 0 {
+		if r.checkStoneNames(); len(r.problems) == 0 {
+			r.checkUnread()
+		}
 	}
 	r.readOwner()
 	typedgoods.SetStage(r.Register)
@@ -130,6 +167,12 @@ func (r *reading) checkStoneColumns() bool {
 // checkCells refuses a row whose cells may stand under the wrong headers.
 func (r *reading) checkCells() bool {
 	width := len(r.columns)
+	for _, index := range r.cells.Unsaved {
+		if index < width && !r.columns[index].ignored {
+			r.fail(r.columns[index], "a value; open the workbook in your spreadsheet program and save it").Got = "a formula without a saved result"
+			return false
+		}
+	}
 	switch extra := (sheet.Row{Cells: r.cells.Cells[min(width, len(r.cells.Cells)):]}); {
 	case r.cells.Broken > 0:
 		p := r.fail(nil, "the closing quote at the end of the cell, and quotes inside it doubled")
@@ -163,6 +206,9 @@ func (r *reading) hasSplitNumber() bool {
 
 // raw gives a cell as it stands, or as the dealer said to read it.
 func (r *reading) raw(c *column) (text string, answered bool) {
+	if r.unread != nil && r.isUnread(c) {
+		return "", false
+	}
 	text = r.cells.Cell(c.index)
 	if len(c.replaced) > 0 {
 		if answer, ok := c.replaced[strings.ToLower(words.OneLine(text))]; ok {
@@ -226,7 +272,7 @@ func (r *reading) accept(c *column, err error) bool {
 		return true
 	case errors.Is(err, parse.ErrAmbiguous):
 		r.ask(c, "a number that is not ambiguous: this mark may stand before decimals or between thousands", &Question{
-			Key: c.decimalKey, Choices: []string{"comma", "point"},
+			Key: c.decimalKey, Column: c.number, Choices: []string{"comma", "point"},
 			Text: fmt.Sprintf("%s has %s. Which mark stands before decimals there? With comma, 1.250 is 1250; with point, it is 1¼.", c.text, quoted(r.text(c))),
 		})
 	default:
@@ -290,7 +336,7 @@ var totalWeight = lazyregexp.New(`^tot|^gesamt|total$|^(lot|parcel)`)
 // That equal rings are weighed one by one says nothing of a parcel in the same list.
 func (r *reading) parcelWeight(quantity *column) (q *Question, answer string) {
 	q = &Question{
-		Key: KeyQuantity, Choices: []string{"all", "each"},
+		Key: KeyQuantity, Choices: []string{"all", "each"}, Column: quantity.number,
 		Text: fmt.Sprintf("Where %s is above 1, is the weight that of all stones together, or of each?", quantity.text),
 	}
 	if answer = r.list.answers[KeyQuantity]; r.hasGoods && answer != "all" {
@@ -304,7 +350,8 @@ func (r *reading) readPieces() {
 	count := value(r, "pieces", parse.Count)
 	for _, name := range []string{"quantity", "in-stock"} {
 		c := r.column(name)
-		quantity := value(r, name, parse.Count)
+		quantity := r.inPieces(c, value(r, name, parse.Count))
+		r.checkShipped(c)
 		if c != nil && quantity == 0 && strings.HasPrefix(r.cells.Cell(c.index), "0") && r.text(c) == "" {
 			r.skip = "none in stock"
 		}
@@ -314,6 +361,7 @@ func (r *reading) readPieces() {
 		switch question, answer := r.parcelWeight(c); {
 		case count > 1:
 			r.fail(c, fmt.Sprintf("1 or %d, as the row says elsewhere; give each parcel its own row", count))
+		case r.column("carat").use.Unit == caratsEach: // settleParcel multiplies the weight
 		case answer == "" && name == "in-stock" && totalWeight.MatchString(r.column("carat").key):
 			r.warn("several in stock: they become one parcel of the total weight", c.text+" "+r.text(c))
 		case answer == "each", answer == "" && name == "in-stock": // a shop describes one of what it sells
@@ -383,7 +431,8 @@ func (r *reading) withDetails() *Row {
 			continue
 		}
 		isKept := c.plays(sourceMeanings...) || r.goods && !r.isExported() && !c.means("stock", "customer") && !c.means(priceFields...) && text != row.Name
-		if isKept || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") || slices.Contains(r.partly, c) {
+		if isKept || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
+			slices.Contains(r.partly, c) || r.isUnread(c) || c.means("stones-per-carat", "quantity-unit") {
 			key := strings.TrimSuffix(c.text, AsListed)
 			if key == "" || row.Details[key] != "" {
 				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.index+1))

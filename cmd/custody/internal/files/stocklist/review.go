@@ -62,6 +62,9 @@ func (t *table) isNoteRow(row sheet.Row) bool {
 	if row.Filled() != 1 || len(t.columns) == 1 {
 		return false
 	}
+	if row.Unsaved != nil {
+		return parse.Total(rowText(row))
+	}
 	text := strings.ReplaceAll(strings.Join(row.Cells, ""), "\u00a0", " ")
 	return !strings.ContainsAny(text, "0123456789") || strings.Contains(text, " ") && !strings.ContainsAny(text, ";\t|") && strings.Count(text, ",") == strings.Count(text, ", ")
 }
@@ -133,7 +136,7 @@ func (v *review) check(r *reading) {
 	}
 	if len(r.problems) == 0 && r.goods && r.blocking == nil {
 		r.checkGoodsRules()
-	} else if len(r.problems) == 0 && r.Register.Nature != 0 {
+	} else if len(r.problems) == 0 && r.Register.Nature != 0 && r.mapping == nil { // readLeniently has checked the others
 		r.checkRules()
 	}
 	if line := v.before("stock", r.Stock, r); line > 0 && !(r.goods && r.isExported()) { // deliveries share a number
@@ -209,11 +212,18 @@ func (v *review) file(r *reading) {
 		r.questions = nil
 	}
 	v.countCauses(r)
+	if r.mapping != nil {
+		v.Tally.add(r)
+	}
 	for _, q := range r.blocking {
 		p.block(q)
 	}
 	for _, q := range r.questions {
-		p.ask(q)
+		if r.mapping == nil || q.isOfList() {
+			p.ask(q)
+		} else {
+			v.countCellQuestion(r, q)
+		}
 	}
 	if len(r.problems) > 0 {
 		slices.SortStableFunc(r.problems, func(a, b *Problem) int { return a.Column - b.Column })

@@ -184,7 +184,7 @@ func isGoodsHeader(text string) bool {
 
 // rolesOfFields maps what a column says of a loose stone to what it says of a piece.
 var rolesOfFields = map[string]string{
-	"species": "stones", "material": "materials", "mounting": "metal", "in-stock": "quantity", "is-lab-grown": "is-lab-grown",
+	"species": "stones", "material": "materials", "mounting": "metal", "in-stock": "quantity", "shipped": "quantity", "is-lab-grown": "is-lab-grown",
 	"is-natural": "is-natural", "nature": "nature", "treatment": "treatment", "shape": "shape", "color": "color", "clarity": "clarity",
 	"lab": "lab", "report": "report", "name": "name", "kind": "kind", "quantity": "quantity", "origin": "origin",
 }
@@ -212,7 +212,8 @@ func (t *table) decideRoles() {
 		}
 		t.hasGoods = t.hasGoods || c.showsGoods(t.stated(c))
 	}
-	t.hasGoods = t.hasGoods || t.material == custodyv1.Material_MATERIAL_METAL || t.list.answers[KeyMetal] != "" || t.list.answers[KeyForm] != ""
+	t.weighsInNames = !t.mayHaveWeights() && slices.ContainsFunc(t.columns, (*column).namesWeighedStones)
+	t.hasGoods = t.hasGoods || t.weighsInNames || t.material == custodyv1.Material_MATERIAL_METAL || t.list.answers[KeyMetal] != "" || t.list.answers[KeyForm] != ""
 }
 
 // isInventoryNumber reports whether "Inv No" is the stock number: each row has its own, and no column a supplier or another such number.
@@ -271,7 +272,7 @@ func (c *column) showsGoods(stated string) bool {
 	case c.plays("metal", "materials"):
 		return c.share(namesMetal) > 0 || c.share(namesJewelry) > 0
 	case c.plays("name", "kind", "description"):
-		return c.share(namesJewelry) > 0
+		return slices.ContainsFunc(c.samples, namesJewelry) || slices.ContainsFunc(c.samples, describesJewelry)
 	}
 	return stated == "" && c.preset == "" && (c.mayMean("mounting") || (c.mayMean("name") || c.mayMean("kind")) && c.share(namesJewelry) > 0)
 }
@@ -288,7 +289,7 @@ func (t *table) completeRoles() {
 		if c.plays("brand") && !slices.ContainsFunc(t.columns, func(o *column) bool { return o.plays("serial") }) {
 			c.role = role{}
 		}
-		c.isUnreadPart = c.role.meaning == "" && t.stated(c) == "" && !c.isCommon() && c.mayBePart()
+		c.isUnreadPart = t.mapping == nil && c.role.meaning == "" && t.stated(c) == "" && !c.isCommon() && c.mayBePart()
 		if c.role.meaning != "" {
 			t.byRole[c.role.meaning] = append(t.byRole[c.role.meaning], c)
 			t.decideRoleStyle(c)
@@ -296,7 +297,7 @@ func (t *table) completeRoles() {
 		if c.plays("name", "kind", "description", "metal", "materials", "stones") {
 			c.glossary = t.list.glossary
 		}
-		if c.plays("carat", "pieces", "stones") && !slices.Contains(t.slots, c.role.slot) {
+		if c.plays("carat", "total-carat", "pieces", "stones") && !slices.Contains(t.slots, c.role.slot) {
 			t.slots = append(t.slots, c.role.slot)
 		}
 		if c.plays("metal", "fineness", "materials", "name") && c.share(namesPlating) > 0 {

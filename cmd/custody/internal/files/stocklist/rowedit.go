@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	typedSource = lazyregexp.New(`(?i)\brecycled\b|\b(from|(?:mined|farmed|grown) in) (.+)$`)
+	typedSource = lazyregexp.New(`(?i)\b(?:100 ?% )?recycled\b|\b(from|(?:mined|farmed|grown) in) (.+)$`)
 	typedWeight = lazyregexp.New(`(?i)\d ?(g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?) *(,|$)`)
 )
 

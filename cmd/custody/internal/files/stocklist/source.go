@@ -38,7 +38,7 @@ func (r *reading) readPurchase() {
 		}
 	}
 	// The cost of loose stones may be per carat.
-	if c, text := r.roleCell("cost"); text != "" && r.goods {
+	if c, text := r.roleCell("cost"); text != "" && r.goods && !r.pricedByUnit {
 		cell, err := parse.Price(text, parse.Style{
 			Decimal: c.decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.decimal, parse.Point),
 		})

@@ -54,6 +54,11 @@ type table struct {
 	stoneIssues   Preview
 	countQuestion *Question
 
+	// mapping is nil unless the shop has confirmed one. Without it, headers and cells decide what the columns mean.
+	mapping       *Mapping
+	mainGroup     string // the stone group whose columns describe a loose stone
+	weighsInNames bool   // no column has weights, and the names are those of weighed stones
+
 	// What holds where a row does not say.
 	nature      custodyv1.Nature
 	material    custodyv1.Material
@@ -66,15 +71,19 @@ type table struct {
 // column is one column of a table.
 type column struct {
 	header
-	candidate    // the chosen one; no field if the ledger has no use for the column
-	index        int
-	text         string // of the header
-	ignored      bool   // by the dealer's wish
-	why          string // it has this meaning, where the header alone does not say
-	preset       string // its meaning in a web shop's export
-	unitBelow    string // in a row of its own under the header
+	candidate // the chosen one; no field if the ledger has no use for the column
+	index     int
+	text      string    // of the header
+	ignored   bool      // by the dealer's wish
+	why       string    // it has this meaning, where the header alone does not say
+	preset    string    // its meaning in a web shop's export
+	unitBelow string    // in a row of its own under the header
+	number    int       // in the Mapping, from 1
+	use       ColumnUse // zero without a Mapping
+
 	role         role
 	namesStone   bool // its header does, and it is kept as a note
+	isCharge     bool // its numbers are a maker's costs, whatever its header names
 	hasOptions   bool // its cells are what a customer may order
 	isUnreadPart bool // it has no role, but its header speaks of stones, metal or weight
 
@@ -106,6 +115,7 @@ type column struct {
 	stones     memo[[]parse.Part]
 	remarks    memo[remark]
 	notNatural memo[bool]
+	treated    memo[bool]
 }
 
 // name returns the header, or the position of a column that has none.
@@ -195,6 +205,7 @@ func newTable(l *List, s *sheet.Sheet) *table {
 	if shop != nil {
 		t.applyProfile()
 	}
+	t.presetAmounts()
 	t.decideRoles()
 	return t
 }
@@ -273,7 +284,7 @@ func (t *table) readings(yield func(*reading) bool) {
 	var headings []caption
 	for group := range t.groups {
 		row := group[0]
-		start := reading{table: t, cells: row, more: group[1:], heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
+		start := reading{table: t, cells: t.fillSpans(row), more: group[1:], heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
 		start.captions = slices.Concat(t.titles, headings)
 		r := start.read()
 		if r.isNote() && !t.footnoteLines[row.Line] {

@@ -21,9 +21,11 @@ type interview struct {
 	passed map[string]bool                // keys of questions left unanswered
 	stale  bool                           // the answers have changed since the list was read
 
-	answered    []AnsweredCause
-	causesEnded bool           // a whole round of them was passed
-	kept        parse.Glossary // by KeepWords
+	listQuestions []ListQuestion
+	expired       []string // keys of the answers that held only for the last list with these headers
+	answered      []AnsweredCause
+	causesEnded   bool           // a whole round of them was passed
+	kept          parse.Glossary // by KeepWords
 }
 
 // ImportQuestion is something that a list leaves open.
@@ -151,7 +153,7 @@ func (i *Import) Answer(q *stocklist.Question, text string) error {
 	i.Answers[key] = text
 	i.stale = true
 	i.queue = slices.DeleteFunc(slices.Clone(i.queue), func(other *stocklist.Question) bool { return other == q })
-	if q.Header != "" || q.Key == stocklist.KeySpecies { // the remaining questions may no longer apply
+	if q.Header != "" || q.Key == stocklist.KeySpecies || q.Key == stocklist.KeyWeighs { // the remaining questions may no longer apply
 		i.queue = nil
 	}
 	return nil
@@ -175,17 +177,14 @@ type AnsweredCause struct {
 	key string // of the answer
 }
 
-// AnsweredCauses returns the causes that were asked about. Answer changes what was said to them.
-func (i *Import) AnsweredCauses() []AnsweredCause { return slices.Clone(i.answered) }
-
 // noteCause takes back the earlier answer to a question that is a cause, and notes the new one.
 func (i *Import) noteCause(q *stocklist.Question, key, text string) {
 	if at := slices.IndexFunc(i.answered, func(c AnsweredCause) bool { return c.Question == q }); at >= 0 {
 		delete(i.Answers, i.answered[at].key)
 		i.answered[at].key, i.answered[at].Text = key, text
 		i.stale = true
-	} else if at := slices.IndexFunc(i.causes, func(c *stocklist.Cause) bool { return c.Question == q }); at >= 0 {
-		i.answered = append(i.answered, AnsweredCause{i.causes[at], text, key})
+	} else if at := slices.IndexFunc(i.List.Preview.Causes, func(c *stocklist.Cause) bool { return c.Question == q }); at >= 0 {
+		i.answered = append(i.answered, AnsweredCause{i.List.Preview.Causes[at], text, key})
 	}
 }
 

@@ -3,6 +3,7 @@ package stockimport
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"maps"
 	"slices"
@@ -51,7 +52,7 @@ type ImportRequest struct {
 
 // Import is a stock list on its way to the ledger. It is not safe for concurrent use.
 //
-//	ReadImport → Question, Answer → Refusal → PlanImport → CommitImport → Close
+//	ReadImport → ProposeMapping, Change → Question, Answer → Refusal → PlanImport → CommitImport → Close
 //
 // It streams its rows and bypasses the outbox: importing the list again finishes an interrupted import.
 type Import struct {
@@ -119,9 +120,18 @@ func (i *Import) recall() error {
 	if err == nil {
 		err = i.recallRows(last)
 	}
+	if err != nil {
+		return err
+	}
 	if i.Attended {
 		delete(last, stocklist.KeyAcquired) // it changes from list to list
 	}
+	recalled, err := i.recallMapping()
+	if err != nil {
+		return err
+	}
+	maps.Copy(recalled, last)
+	last = recalled
 	if i.Answers[stocklist.KeyMaterial]+i.Answers[stocklist.KeySpecies] != "" {
 		delete(last, stocklist.KeyMaterial)
 		delete(last, stocklist.KeySpecies)
@@ -136,7 +146,7 @@ func (i *Import) recall() error {
 			i.Remembered = append(i.Remembered, key)
 		}
 	}
-	return err
+	return nil
 }
 
 // overruledSuffix follows a layout to name the book's record of what its answers were given for.
@@ -160,14 +170,16 @@ func (i *Import) remember() error {
 	if err := i.book.SaveWords(i.kept); err != nil {
 		return err
 	}
-	answers := i.generalAnswers()
-	maps.DeleteFunc(answers, func(key, _ string) bool { return key == stocklist.KeyConfirm || stocklist.HoldsForOneList(key) })
-	return i.book.Remember(l.Layout, answers, l.Preview.Format)
+	return i.rememberAnswers()
 }
 
 // read reads the list without those recalled answers that would overrule words they were not given for.
 func (i *Import) read() error {
 	list, err := i.File.Read(i.Answers)
+	if errors.Is(err, stocklist.ErrOtherHeaders) && slices.Contains(i.Remembered, stocklist.KeyHeaders) {
+		i.forgetMapping()
+		return i.read()
+	}
 	if err != nil {
 		return err
 	}

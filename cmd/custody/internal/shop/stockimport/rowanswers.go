@@ -94,7 +94,7 @@ func (i *Import) Mapping() stocklist.Answers {
 	return answers
 }
 
-// SaveEdits stores answers by row id in the book, which the import must have. The next Question reads the list with them.
+// SaveEdits stores answers by row id in the book, which the import must have. Reread reads the list with them.
 func (i *Import) SaveEdits(answers map[string]string) error {
 	err := i.book.SaveRowAnswers(answers)
 	if err == nil && len(answers) > 0 {

@@ -2,6 +2,7 @@ package shop
 
 import (
 	"cmp"
+	"errors"
 	"net/url"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -20,43 +22,70 @@ import (
 type gridPrompt struct {
 	*stockimport.Grid
 	*stocklist.Preview
-	File      string
-	HasCauses bool
+	File  string
+	Error string
+
+	Asked          []askedField // about the whole list
+	Open, Answered []askedCause
+	Remember       bool // the shop's words, for its next lists
 }
 
-// reviewMaterials waits until the person leaves the grid.
-func (t *task) reviewMaterials(i *stockimport.Import) error {
+// reviewRows shows the second screen of an import until the person goes on.
+func (t *task) reviewRows(i *stockimport.Import) error {
+	seen := keysOf(i.ListQuestions())
+	g := &gridPrompt{Remember: i.KeepsWords() || len(i.NewWords()) == 0}
+	g.addQuestions(i, nil, seen)
 	for {
-		answer, err := t.askGrid(i)
-		if err != nil || !answer.Has("back") {
+		form, err := t.askGrid(i, g)
+		if err != nil {
 			return err
 		}
-		if err := t.reviewCauses(i, i.AnsweredCauses()); err != nil {
+
+		// Take the answers, and read the list with them and with the edited rows.
+		next := &gridPrompt{Remember: form.Has("remember") || g.Remember && g.Open == nil && g.Answered == nil}
+		rejected := g.applyAnswers(i, form)
+		changes, invalid := changedAnswers(form)
+		if err := errors.Join(invalid, i.Change(changes)); err != nil {
+			next.Error = site.Sentence(err.Error())
+		}
+		if err := i.Reread(); err != nil {
+			return fault.At("list", err)
+		}
+		if err := i.KeepWords(next.Remember); err != nil {
 			return err
 		}
-		if err := t.askQuestions(i); err != nil || !stockimport.NeedsGrid(i.List) {
-			return err
+
+		if form.Has("back") {
+			if err := t.confirmColumns(i); err != nil {
+				return err
+			}
+			seen = keysOf(i.ListQuestions())
 		}
+		if next.addQuestions(i, rejected, seen); form.Has("continue") && !next.asksMoreThan(g) {
+			// The person has seen the bad lines, and the summary lists them as left out.
+			i.SkipBadLines = i.List.Preview.BadCount < i.List.Preview.Lines
+			return nil
+		}
+		g = next
 	}
 }
 
-func (t *task) askGrid(i *stockimport.Import) (url.Values, error) {
-	g := stockimport.NewGrid(i.List, i.SaveEdits)
+func keysOf(questions []stockimport.ListQuestion) (keys []string) {
+	for _, q := range questions {
+		keys = append(keys, q.Key)
+	}
+	return keys
+}
+
+func (t *task) askGrid(i *stockimport.Import, g *gridPrompt) (url.Values, error) {
+	g.Grid, g.Preview, g.File = stockimport.NewGrid(i.List, i.SaveEdits), i.List.Preview, i.File.Name
 	defer g.Close()
 	for {
-		answer, err := t.ask(t.Ctx, prompt{Grid: &gridPrompt{g, i.List.Preview, i.File.Name, len(i.AnsweredCauses()) > 0}})
+		answer, err := t.ask(t.Ctx, prompt{Grid: g})
 		if err == nil || t.Ctx.Err() != nil || !g.Used() { // only an idle review times out
 			return answer, err
 		}
 	}
-}
-
-func gridOf(p site.Progress) *gridPrompt {
-	if p.Prompt == nil {
-		return nil
-	}
-	detail, _ := p.Prompt.Detail.(prompt)
-	return detail.Grid
 }
 
 type gridPage struct {
@@ -175,7 +204,7 @@ func (v *visit) editGrid() error {
 		return stockimport.ErrClosed
 	}
 	progress, _ := j.Progress()
-	g := gridOf(progress)
+	g := promptOf(progress).Grid
 	if v.Phone {
 		return site.ErrNoPage
 	} else if g == nil {
@@ -190,7 +219,10 @@ func (v *visit) editGrid() error {
 	}
 	to := url.Values{"page": {cmp.Or(form.Get("to"), form.Get("page"))}, "find": {form.Get("found")}}
 	switch rejectedOn := g.Page("", 1).RejectedOn; {
-	case form.Has("cancel"), form.Has("back"), form.Has("continue") && rejectedOn == 0:
+	case form.Has("cancel"), form.Has("back"), form.Has("continue") && rejectedOn == 0, g.hasAnswers(form):
+		if rejectedOn > 0 {
+			form.Del("continue")
+		}
 		form.Set("question", progress.Prompt.ID)
 		return v.AnswerJob()
 	case form.Has("continue"):

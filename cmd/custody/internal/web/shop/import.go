@@ -37,13 +37,8 @@ func importList(t *task) error {
 		return fault.At("list", err)
 	}
 	defer i.Close()
-	if err := t.askQuestions(i); err != nil {
+	if err := t.confirmReading(i); err != nil {
 		return err
-	}
-	if stockimport.NeedsGrid(i.List) {
-		if err := t.reviewMaterials(i); err != nil {
-			return err
-		}
 	}
 	locks := t.server.Locks.Load()
 	for confirmed := false; !confirmed; {
@@ -76,30 +71,29 @@ func (t *task) readList() (*stockimport.Import, error) {
 	}.Read(t.Dealer.Intake)
 }
 
-func (t *task) askQuestions(i *stockimport.Import) error {
-	for {
-		q, err := i.Question()
-		if err != nil {
-			return fault.At("list", err)
-		}
-		if q == nil {
-			return nil
-		}
-		if q.Causes != nil {
-			err = t.askCauses(i, q.Causes)
-		} else {
-			err = t.askQuestion(i, q)
-		}
-		if err != nil {
+// confirmReading shows the first two screens, as far as the list needs them. A list with remembered headers and no new
+// doubts needs neither.
+func (t *task) confirmReading(i *stockimport.Import) error {
+	isFirst := i.List.Mapping == nil
+	isNew, err := i.ProposeMapping()
+	if err != nil {
+		return fault.At("list", err)
+	}
+	if isNew || i.NeedsAnswers() {
+		if err := t.confirmColumns(i); err != nil {
 			return err
 		}
 	}
+	if i.NeedsReview() || isFirst && stockimport.NeedsGrid(i.List) {
+		return t.reviewRows(i)
+	}
+	return nil
 }
 
-// planImport asks what is open and, unless the list is refused, plans it.
+// planImport plans the list unless it is refused, and asks about the rows that differ from the stock.
 func (t *task) planImport(i *stockimport.Import) error {
-	if err := t.askQuestions(i); err != nil || i.Refusal() != nil {
-		return err
+	if i.Refusal() != nil {
+		return nil
 	}
 	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil {
 		return err
@@ -108,23 +102,6 @@ func (t *task) planImport(i *stockimport.Import) error {
 		return err
 	}
 	return t.askChoices(i)
-}
-
-func (t *task) askQuestion(i *stockimport.Import, q *stockimport.ImportQuestion) error {
-	p := prompt{Question: q.Question}
-	if q.Rejected != "" {
-		p.Error = fmt.Sprintf("%q was not understood.", q.Rejected)
-	}
-	for {
-		answer, err := t.ask(t.Ctx, p)
-		if err != nil {
-			return err
-		}
-		if err = i.Answer(q.Question, cmp.Or(answer.Get("choice"), words.OneLine(answer.Get("answer")))); err == nil {
-			return nil
-		}
-		p.Error = site.Sentence(err.Error())
-	}
 }
 
 func (t *task) askDoubts(plan *stockimport.Plan) (err error) {
@@ -160,7 +137,12 @@ func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
 	}
 	switch choice := answer.Get("choice"); {
 	case choice == "edit" && preview.MayEdit:
-		return false, t.reviewMaterials(i)
+		return false, t.reviewRows(i)
+	case choice == "columns":
+		if err := t.confirmColumns(i); err != nil || !i.NeedsReview() {
+			return false, err
+		}
+		return false, t.reviewRows(i)
 	case choice == "skip":
 		i.SkipBadLines = true
 		return false, nil
@@ -168,9 +150,25 @@ func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
 		for _, update := range answer["update"] {
 			i.Plan.Updates = append(i.Plan.Updates, stockimport.Update(update))
 		}
+		if preview.Acquisition != nil {
+			return t.planWithAcquisition(i, answer.Get("acquired"))
+		}
 		return true, nil
 	}
 	return false, cmp.Or(err, site.ErrDeclined)
+}
+
+// planWithAcquisition adds the answer that came with the signature, and reports whether the plan is still the one shown.
+func (t *task) planWithAcquisition(i *stockimport.Import, how string) (isSame bool, err error) {
+	shown := i.Plan
+	if err := i.Change(stocklist.Answers{stocklist.KeyAcquired: how}); err != nil || how == "" || i.Refusal() != nil {
+		return false, err
+	}
+	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil || !i.Plan.Adopt(shown) {
+		return false, err
+	}
+	_, err = t.Dealer.Intake.PlanCorrections(t.Ctx, i)
+	return err == nil, err
 }
 
 func (t *task) commitImport(i *stockimport.Import) error {

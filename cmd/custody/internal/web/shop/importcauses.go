@@ -2,7 +2,7 @@ package shop
 
 import (
 	"cmp"
-	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -13,13 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
-// causesPrompt has the questions that settle most rows of a list.
-type causesPrompt struct {
-	Causes []askedCause
-	// HasWords offers to remember the answers, and Remember checks that box.
-	HasWords, Remember bool
-}
-
+// askedCause is a question that stands above the rows that its answer settles.
 type askedCause struct {
 	*stocklist.Cause
 	OfSeveralWords bool
@@ -27,49 +21,78 @@ type askedCause struct {
 	Error          string // why that was not understood
 }
 
-// askCauses asks about causes for the first time.
-func (t *task) askCauses(i *stockimport.Import, causes []*stocklist.Cause) error {
-	var open []stockimport.AnsweredCause
-	for _, c := range causes {
-		open = append(open, stockimport.AnsweredCause{Cause: c})
+// addQuestions gives the grid its questions. rejected has the answers that were not understood, by key. seen has the
+// keys of the questions about the whole list that the first screen has shown.
+func (g *gridPrompt) addQuestions(i *stockimport.Import, rejected map[string]askedCause, seen []string) {
+	for _, q := range i.ListQuestions() {
+		if q.IsDue() || !slices.Contains(seen, q.Key) { // the meaning of "FWP" raises the question about pearls
+			g.Asked = append(g.Asked, askedField{q.Question, q.Answer})
+		}
 	}
-	return t.reviewCauses(i, open)
-}
-
-// reviewCauses asks on one screen, and then again for the answers that were not understood.
-func (t *task) reviewCauses(i *stockimport.Import, causes []stockimport.AnsweredCause) error {
-	p := &causesPrompt{Remember: i.KeepsWords()}
-	for _, c := range causes {
-		all := stocklist.WordsOf(c.Key)
-		asked := askedCause{Cause: c.Cause, OfSeveralWords: len(all) > 1, Typed: c.Text}
+	for _, c := range i.RowQuestions() {
+		asked := askedCause{Cause: c.Cause, OfSeveralWords: len(stocklist.WordsOf(c.Key)) > 1, Typed: c.Text}
 		if slices.Contains(c.Choices, c.Text) {
 			asked.Chosen, asked.Typed = c.Text, ""
 		}
-		p.Causes = append(p.Causes, asked)
-		p.HasWords = p.HasWords || slices.ContainsFunc(all, parse.IsUnknown)
-	}
-	for len(p.Causes) > 0 {
-		answer, err := t.ask(t.Ctx, prompt{Causes: p})
-		if err != nil {
-			return err
+		if r, ok := rejected[c.Key]; ok {
+			g.Open = append(g.Open, r)
+		} else if c.Text == "" {
+			g.Open = append(g.Open, asked)
+		} else {
+			g.Answered = append(g.Answered, asked)
 		}
-		next := &causesPrompt{HasWords: p.HasWords, Remember: answer.Has("remember")}
-		for n, c := range p.Causes {
-			chosen, typed := answer.Get(fmt.Sprint("cause-", n)), words.OneLine(answer.Get(fmt.Sprint("own-", n)))
-			if typed == c.Typed && chosen != "" { // a new choice outranks the text that was shown
-				typed = ""
-			}
-			if err := i.Answer(c.Question, cmp.Or(typed, chosen)); err != nil {
-				c.Chosen, c.Typed, c.Error = "", typed, site.Sentence(err.Error())
-				next.Causes = append(next.Causes, c)
+	}
+}
+
+// answerIn returns the answer that a form gives, and whether that differs from what the form showed.
+func (c askedCause) answerIn(form url.Values) (text string, isChanged bool) {
+	chosen, typed := form.Get("cause-"+c.Key), words.OneLine(form.Get("own-"+c.Key))
+	isChosen := form.Has("cause-" + c.Key)
+	if !isChosen && !form.Has("own-"+c.Key) { // the form saves a single row
+		return "", false
+	}
+	if typed == c.Typed && isChosen { // a new choice outranks the text that was shown
+		typed = ""
+	}
+	text = cmp.Or(typed, chosen)
+	return text, text != cmp.Or(c.Typed, c.Chosen) || c.Error != ""
+}
+
+// hasAnswers reports whether a form changes the answer to any question.
+func (g *gridPrompt) hasAnswers(form url.Values) bool {
+	changes, invalid := changedAnswers(form)
+	return len(changes) > 0 || invalid != nil || slices.ContainsFunc(slices.Concat(g.Open, g.Answered), func(c askedCause) bool {
+		_, isChanged := c.answerIn(form)
+		return isChanged
+	})
+}
+
+// applyAnswers answers the causes, and returns those whose answer was not understood.
+func (g *gridPrompt) applyAnswers(i *stockimport.Import, form url.Values) (rejected map[string]askedCause) {
+	rejected = map[string]askedCause{}
+	for _, c := range slices.Concat(g.Open, g.Answered) {
+		if text, isChanged := c.answerIn(form); isChanged {
+			if err := i.Answer(c.Question, text); err != nil {
+				c.Chosen, c.Typed, c.Error = "", text, site.Sentence(err.Error())
+				rejected[c.Key] = c
 			}
 		}
-		p = next
 	}
-	if !p.HasWords {
-		return nil
+	return rejected
+}
+
+// asksMoreThan reports whether the answers to an earlier grid have raised a question, or left one that is due.
+func (g *gridPrompt) asksMoreThan(earlier *gridPrompt) bool {
+	for _, f := range g.Asked {
+		isNew := !slices.ContainsFunc(earlier.Asked, func(old askedField) bool { return old.Key == f.Key })
+		if f.Answer == "" && (isNew || !f.Optional) {
+			return true
+		}
 	}
-	return i.KeepWords(p.Remember)
+	shown := slices.Concat(earlier.Open, earlier.Answered)
+	return g.Error != "" || slices.ContainsFunc(g.Open, func(c askedCause) bool {
+		return c.Error != "" || !slices.ContainsFunc(shown, func(old askedCause) bool { return old.Key == c.Key })
+	})
 }
 
 var wordsForm = &form{

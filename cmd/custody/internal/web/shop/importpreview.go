@@ -30,9 +30,13 @@ type importPreview struct {
 	Problems            site.Excerpt[*stocklist.Problem]
 	Remedies            []stocklist.Remedy
 
-	Refusal string // if set, there is no plan
-	MaySkip bool
-	MayEdit bool
+	Refusal     string // if set, there is no plan
+	MaySkip     bool
+	MayEdit     bool
+	HasMapping  bool
+	Kinds       string // such as "8 finished pieces, 6 single stones"
+	Doubtful    int
+	Acquisition *stocklist.Question // is answered with the signature
 
 	ToRegister, Unchanged int
 	BookOnly              bool
@@ -61,9 +65,8 @@ func newImportPreview(i *stockimport.Import) *importPreview {
 			p.Private = append(p.Private, c.Header)
 		}
 	}
-	for _, key := range i.Remembered {
-		p.Remembered = append(p.Remembered, key+" = "+i.Answers[key])
-	}
+	p.Remembered = i.RememberedTexts()
+	p.HasMapping, p.Kinds, p.Doubtful = i.List.Mapping != nil, stocklist.CountKinds(i.List.Tally.Kinds), i.List.Tally.Doubtful
 	for _, problem := range p.Bad {
 		p.offer(problem.Remedy)
 	}
@@ -110,6 +113,10 @@ func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.GoneCount, p.LeftCount = len(i.Plan.Gone), len(i.Plan.Left)
 	p.Partial = i.Plan.Partial
 	p.OpenAssumptions, p.OtherAssumptions = stockimport.SplitAssumptions(p.Preview)
+	if p.Acquisition = i.AcquisitionQuestion(); p.Acquisition != nil {
+		p.Remedies = slices.DeleteFunc(p.Remedies, func(r stocklist.Remedy) bool { return r.Key == stocklist.KeyAcquired })
+	}
+	p.OpenAssumptions = slices.DeleteFunc(p.OpenAssumptions, func(a stocklist.Assumption) bool { return a.Question == p.Acquisition })
 	changed := slices.DeleteFunc(slices.Concat(i.Plan.Changes(), i.Plan.Outdated), func(c *stockimport.Change) bool {
 		return c.Decision == stockimport.Another
 	})

@@ -5,7 +5,6 @@ import (
 	"maps"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
@@ -56,8 +55,7 @@ type prompt struct {
 
 	Choice   *choice
 	Grid     *gridPrompt
-	Question *stocklist.Question
-	Causes   *causesPrompt
+	Columns  *columnsPrompt
 	Doubt    *stockimport.Change
 	Choices  *importChoices
 	Preview  *importPreview
@@ -67,6 +65,14 @@ type prompt struct {
 	Asker    *askerChoice
 	Orders   *ordersView
 	Shipment *shipping.ShipmentPlan
+}
+
+// promptOf returns the shop's part of the prompt that a job waits at, or zero.
+func promptOf(p site.Progress) (detail prompt) {
+	if p.Prompt != nil {
+		detail, _ = p.Prompt.Detail.(prompt)
+	}
+	return detail
 }
 
 // choice asks whether to go on despite warnings.
@@ -125,8 +131,11 @@ func (v *visit) showJob() error {
 	}
 	w := j.Work.(*work)
 	p := jobPage{JobPage: v.FollowJob(j)}
-	if g := gridOf(p.Progress); g != nil && !v.Phone {
+	if g := promptOf(p.Progress).Grid; g != nil && !v.Phone {
 		return v.showGrid(j.ID, g)
+	}
+	if c := promptOf(p.Progress).Columns; c != nil && !v.Phone {
+		return v.Render("columns", "Check how your list is read", columnsPage{columnsPrompt: c, Job: j.ID, PromptID: p.Prompt.ID})
 	}
 	p.Form = filled{Filled: p.JobPage.Form, subject: w.subject}
 	if p.Ended {

@@ -17,6 +17,9 @@ var assets embed.FS
 //go:embed assets/grid.css
 var gridStyle string
 
+//go:embed assets/import.css
+var importStyle string
+
 var templateCache sync.Map // by locale and offer
 //go:embed assets/goods.css
 var goodsStyle string
@@ -36,6 +39,7 @@ func templatesFor(l format.Locale, o offer) *template.Template {
 
 func parseTemplates(l format.Locale, o offer) *template.Template {
 	funcs := template.FuncMap{"picture": pictureOf, "prev": prevOf, "rows": rowsOf, "subject": subjectOf, "tagIn": tagIn}
+	funcs["importStyle"] = func() template.CSS { return template.CSS(importStyle) }
 	funcs["gridStyle"] = func() template.CSS { return template.CSS(gridStyle) }
 	maps.Copy(funcs, scopeFuncs(o))
 	funcs["goodsStyle"] = func() template.CSS { return template.CSS(goodsStyle) }

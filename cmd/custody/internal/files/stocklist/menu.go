@@ -1,0 +1,212 @@
+package stocklist
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// This file has what a person can choose for a Mapping, in a shop's words.
+
+// Option is one entry of a menu.
+type Option struct{ Value, Label string }
+
+// Section is a part of the menu of meanings. The columns with these meanings are shown together under its title.
+type Section struct {
+	Title   string
+	Group   string // of stones
+	Options []Option
+}
+
+func (s Section) values() (all []string) {
+	for _, o := range s.Options {
+		all = append(all, o.Value)
+	}
+	return all
+}
+
+// Has reports whether a use belongs to the section.
+func (s Section) Has(use ColumnUse) bool { return s.Group == use.Group && s.labelOf(use.Meaning) != "" }
+
+func (s Section) labelOf(meaning string) string {
+	for _, o := range s.Options {
+		if o.Value == meaning {
+			return o.Label
+		}
+	}
+	return ""
+}
+
+var (
+	itemMeanings = Section{Title: "The item", Options: []Option{
+		{"stock", "Stock number"}, {"name", "Name"}, {"kind", "Kind of goods"}, {"description", "Description"},
+		{"quantity", "Quantity"}, {"in-stock", "Quantity (weights are of each)"}, {"shipped", "Quantity shipped"},
+		{"quantity-unit", "Unit of the quantity"}, {"materials", "Metals and stones"}, {"metal", "Metal and karat"},
+		{"fineness", "Karat or fineness"}, {"gross-weight", "Whole item weight"}, {"metal-weight", "Metal weight"},
+		{"fine-weight", "Pure metal weight"}, {"total-carat", "Total weight of all stones"}, {"weight", "Weight (we ask of what)"},
+		{"weight-unit", "Unit of the weight"}, {"metal-origin", "Metal origin"}, {"made-in", "Country where it was made"},
+		{"mounting", "Filled in only for jewelry"},
+	}}
+	stoneMeanings = Section{Options: []Option{
+		{"stones", "kind"}, {"carat", "weight"}, {"pieces", "count"}, {"nature", "natural or grown"},
+		{"is-lab-grown", "grown, yes or no"}, {"is-natural", "natural, yes or no"}, {"origin", "origin"}, {"treatment", "treatment"},
+		{"shape", "shape"}, {"color", "color"}, {"clarity", "clarity"}, {"measurements", "size in mm"},
+		{"lab", "laboratory"}, {"report", "report no."}, {"mine", "mine"}, {"producer", "producer"},
+	}}
+	looseGrades = Section{Title: "Loose stones only", Options: []Option{
+		{"cut", "Cut grade"}, {"x", "Length in mm"}, {"y", "Width in mm"}, {"z", "Height in mm"}, {"depth", "Depth in %"},
+		{"table", "Table in %"}, {"stones-per-carat", "Stones per carat"}, {"stage", "Rough or polished"},
+		{"fancy-color", "Fancy color"}, {"fancy-intensity", "Fancy intensity"}, {"fancy-overtone", "Fancy overtone"},
+		{"fancy-secondary", "Second fancy color"}, {"grade", "Premium or standard"}, {"inscription", "Inscription"},
+		{"cultivated", "Farmed or grown in"},
+	}}
+	barMeanings = Section{Title: "Bars and refiners", Options: []Option{
+		{"serial", "Serial of a bar"}, {"brand", "Brand of a bar"}, {"refiner", "Refiner"}, {"refiner-id", "Refiner’s RMI number"},
+	}}
+	stateMeanings = Section{Title: "Whether and how you have it", Options: []Option{
+		{"status", "Status"}, {"available", "In stock, yes or no"}, {"sold", "Sold, yes or no"}, {"owner", "Whose it is"},
+		{"acquired", "How it came to you"}, {"basis", "How it was weighed"},
+	}}
+	privateMeanings = Section{Title: "Private or ignored", Options: []Option{
+		{"price", "Price"}, {"total-price", "Tag or total price"}, {"price-per-carat", "Price per carat"}, {"cost", "Cost"},
+		{"currency", "Currency"}, {"discount", "Discount"}, {"supplier", "Supplier"}, {"supplier-stock", "Supplier’s own number"},
+		{"invoice", "Supplier’s invoice"}, {"purchased", "Day of purchase"}, {"customer", "Customer"},
+		{"note", "Keep as a note"}, {LeftOut, "Ignore this column"},
+	}}
+)
+
+// IsOfStones reports whether a column with the meaning belongs to a stone group.
+func IsOfStones(meaning string) bool { return stoneMeanings.labelOf(meaning) != "" }
+
+func isMoney(meaning string) bool { return meaning == "cost" || slices.Contains(priceFields, meaning) }
+
+func groupTitle(group string) string {
+	switch {
+	case group == "":
+		return "Stones"
+	case group == "center":
+		return "Center stone"
+	case group == "side", group == "colored":
+		group += " stones"
+	case isCount(group):
+		return "Stone group " + group
+	}
+	return strings.ToUpper(group[:1]) + group[1:]
+}
+
+// Label returns the meaning and the group as the menu has them.
+func (use ColumnUse) Label() string {
+	if label := stoneMeanings.labelOf(use.Meaning); label != "" {
+		return groupTitle(use.Group) + ": " + label
+	}
+	for _, s := range []Section{itemMeanings, looseGrades, barMeanings, stateMeanings} {
+		if label := s.labelOf(use.Meaning); label != "" {
+			return label
+		}
+	}
+	return privateMeanings.labelOf(use.Meaning)
+}
+
+// Menu returns all meanings that a column can have. It offers the stone groups in use, the usual ones, and a new one.
+func (m *Mapping) Menu() []Section {
+	groups := []string{"", "center", "side"}
+	for _, number := range slices.Sorted(maps.Keys(m.Columns)) {
+		groups = words.AppendOnce(groups, m.Columns[number].Group)
+	}
+	unused := 2
+	for slices.Contains(groups, strconv.Itoa(unused)) {
+		unused++
+	}
+	menu := []Section{itemMeanings}
+	for _, group := range append(groups, strconv.Itoa(unused)) {
+		s := Section{Title: groupTitle(group), Group: group}
+		for _, meaning := range stoneMeanings.values() {
+			s.Options = append(s.Options, Option{meaning, ColumnUse{Meaning: meaning, Group: group}.Label()})
+		}
+		menu = append(menu, s)
+	}
+	menu[len(menu)-1].Title = "Start another stone group"
+	return append(menu, looseGrades, barMeanings, stateMeanings, privateMeanings)
+}
+
+// caratsEach is the unit of a column that weighs one stone of several.
+const caratsEach = "ct-each"
+
+var unitNames = map[string]string{
+	"ct": "Carats", caratsEach: "Carats, each stone", "pt": "Points", "g": "Grams", "momme": "Momme", "dwt": "Pennyweights",
+	"ozt": "Troy ounces", "avdp": "Ordinary ounces", "kg": "Kilograms", "mg": "Milligrams", "lb": "Pounds", "tola": "Tolas",
+	unknownAnswer: "I don’t know",
+}
+
+var (
+	currencies    = strings.Fields("USD EUR GBP INR HKD CHF CAD AUD CNY JPY AED THB")
+	natureChoices = []string{"natural", "laboratory-grown", "imitation", unknownAnswer}
+)
+
+// unitsOf returns the units that a column with the meaning can have.
+func unitsOf(meaning string) []string {
+	switch meaning {
+	case "carat":
+		return []string{"ct", caratsEach, "pt", "g", "momme"}
+	case "total-carat":
+		return []string{"ct", "pt", "g"}
+	case "weight", "gross-weight", "metal-weight", "fine-weight":
+		return []string{"g", "dwt", "ozt", "avdp", "kg", "mg", "lb", "tola", "momme", "ct", unknownAnswer}
+	}
+	if isMoney(meaning) {
+		return currencies
+	}
+	return nil
+}
+
+// askGroupStone asks for the kind of the stones that a group only weighs or counts.
+func askGroupStone(group string) *Question {
+	if group == "" {
+		return askStone.optional()
+	}
+	return &Question{
+		Key: groupStonePrefix + group, Text: groupTitle(group) + ": which stones are these, where no cell says?",
+		Choices: []string{"diamond", "cubic zirconia", "moissanite"}, Open: true, Optional: true,
+	}
+}
+
+// FactsOfGroup returns what a person can state for all stones of a named group.
+func FactsOfGroup(group string) []*Question {
+	stone := askGroupStone(group)
+	stone.Text = "Stone, if not named"
+	return []*Question{stone, {Key: groupNaturePrefix + group, Text: "Nature, if not marked", Choices: natureChoices}}
+}
+
+var eachOrAll = map[string]string{"each": "of each", "all": "of all together"}
+
+// FactsOfList returns what a person can state for all rows that do not say it themselves.
+func (l *List) FactsOfList() []*Question {
+	facts := []*Question{
+		{Key: KeySpecies, Text: "Kind of stone", Choices: askStone.Choices, Open: true},
+		{Key: KeyNature, Text: "Natural or grown", Choices: natureChoices},
+		{Key: KeyPearls, Text: "Pearls", Choices: pearlChoices},
+		{Key: KeyStage, Text: "Loose stones: polished or rough", Choices: askStage.Choices},
+		{Key: KeyListTreatment, Text: "Treatment of the stones", Choices: []string{"heated", "oiled", "untreated"}, Open: true},
+		{Key: KeyListOrigin, Text: "Mining country of the stones", Open: true},
+		{Key: KeyLab, Text: "Laboratory of the reports", Choices: askLab.Choices, Open: true},
+		{Key: KeyUnnamedMetal, Text: "Metal and karat", Choices: []string{"14K gold", "18K gold", "sterling silver", "platinum 950"}, Open: true},
+		{Key: KeyQuantity, Text: "Weights, if the quantity is above 1", Choices: []string{"each", "all"}, Labels: eachOrAll},
+		{Key: KeyCurrency, Text: "Currency", Choices: currencies, Open: true},
+	}
+	// These matter to few lists, so they appear only to let a person change an earlier answer.
+	for _, q := range []*Question{
+		{Key: KeyWeighs, Text: "The weight is", Choices: slices.Sorted(maps.Keys(weighsLabels)), Labels: weighsLabels},
+		{Key: KeyParcels, Text: "Weights of several loose stones", Choices: []string{"each", "all"}, Labels: eachOrAll},
+		{Key: KeyPrice, Text: "The price is", Choices: []string{"total", "per-carat"}},
+		{Key: KeySheet, Text: "Sheet", Open: true},
+		askOrigin, askSources, askGold, askZircon, askMetal, askUnit, askUncounted, askVariants,
+	} {
+		if l.answers[q.Key] != "" {
+			facts = append(facts, q)
+		}
+	}
+	return facts
+}

@@ -1,0 +1,344 @@
+package stocklist
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// ErrOtherHeaders is returned for a Mapping that was confirmed for other columns.
+var ErrOtherHeaders = errors.New("the mapping is for a list with other headers; check this list's columns, and save its own mapping")
+
+// numberColumns gives each column its position in a Mapping. Sheets with the same headers share their numbers.
+func (l *List) numberColumns() (hash string, count int) {
+	sum := sha256.New()
+	offsets := map[string]int{}
+	for _, t := range l.tables {
+		var headers strings.Builder
+		for _, c := range t.columns {
+			headers.WriteString(strings.ToLower(c.text) + "\n")
+		}
+		offset, isKnown := offsets[headers.String()]
+		if !isKnown {
+			offset, offsets[headers.String()] = count, count
+			count += len(t.columns)
+			fmt.Fprintln(sum, headers.String())
+		}
+		for _, c := range t.columns {
+			c.number = offset + c.index + 1
+		}
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:8]), count
+}
+
+// mappedColumns yields one column for each position in a Mapping.
+func (l *List) mappedColumns(yield func(*table, *column) bool) {
+	last := 0
+	for _, t := range l.tables {
+		for _, c := range t.columns {
+			if c.number <= last {
+				continue
+			}
+			if last = c.number; !yield(t, c) {
+				return
+			}
+		}
+	}
+}
+
+// takesMapping is false until the sheet is chosen, and for this program's own export, whose columns are fixed.
+func (l *List) takesMapping() bool {
+	asksSheet := slices.ContainsFunc(l.Preview.Questions, func(q *Question) bool { return q.Key == KeySheet })
+	return !asksSheet && !l.tables[0].isExport()
+}
+
+// applyMapping gives the tables the Mapping in the answers. A column that the answers leave out gets its proposed use.
+func (l *List) applyMapping() error {
+	headers, count := l.numberColumns()
+	m := l.answers.mapping()
+	if m == nil || !l.takesMapping() {
+		return nil
+	}
+	if m.Headers != "" && m.Headers != headers {
+		return fmt.Errorf("%s: %w", l.Name, ErrOtherHeaders)
+	}
+	m.Headers = headers
+	for number := range m.Columns {
+		if number > count {
+			return fmt.Errorf("%s has no column %d; its last column is %d", l.Name, number, count)
+		}
+	}
+	var proposed map[int]ColumnUse
+	for t, c := range l.mappedColumns {
+		use := m.Columns[c.number]
+		if use.Meaning == "" && (c.filled > 0 || l.answers[KeyHeaders] == "") {
+			if proposed == nil {
+				guessed, err := l.Read(l.answers.WithoutMapping())
+				if err != nil {
+					return err
+				}
+				proposed, l.HasNewColumns = guessed.proposeColumns(), true
+			}
+			p := proposed[c.number]
+			use = ColumnUse{Meaning: p.Meaning, Unit: cmp.Or(use.Unit, p.Unit), Group: cmp.Or(use.Group, p.Group)}
+		}
+		if unit := l.answers[UnitKey(c.number)]; unit != "" && use.normal().Unit == "" {
+			return fmt.Errorf("column %d (%s) means %s, which cannot be in %s", c.number, c.name(), use.Meaning, unit)
+		}
+		use.Meaning = cmp.Or(t.stated(c), use.Meaning) // a flag that names the header outranks the mapping
+		m.Columns[c.number] = use.normal()
+	}
+	l.Mapping = m
+	for _, t := range l.tables {
+		t.mapping = m
+	}
+	return nil
+}
+
+// obey gives each column the role and the field that its use stands for.
+func (t *table) obey() {
+	t.hasGoods = t.mapping.Rows == Pieces || t.mapping.Rows == Metal || t.material == metal
+	for _, c := range t.columns {
+		c.use = t.mapping.Columns[c.number]
+		c.use.Meaning = cmp.Or(c.use.Meaning, "note")
+		t.obeyRole(c)
+		t.hasGoods = t.hasGoods || t.mapping.Rows == Mixed && c.showsGoods(c.use.Meaning)
+	}
+	weight := t.looseWeightColumn()
+	if weight != nil {
+		t.mainGroup = weight.use.Group
+	}
+	for _, c := range t.columns {
+		name := t.fieldOf(c, weight)
+		c.candidate = candidate{field: fieldNamed(name)}
+		if at := slices.IndexFunc(c.candidates, func(option candidate) bool { return option.field == c.field }); at >= 0 && t.stated(c) == "" {
+			c.rank = c.candidates[at].rank
+		}
+		if t.stated(c) != "" {
+			c.why = asAnswered
+		}
+		if c.field != nil {
+			t.byField[name] = append(t.byField[name], c)
+		}
+		c.ignored = c.use.Meaning == LeftOut
+		if c.field == nil && growthFlag.MatchString(c.key) {
+			c.topics |= parse.Growth
+		}
+		c.hasJewelry = c.means("kind") && c.share(namesJewelry) > 0
+		isState := c.means("status", "quantity", "in-stock")
+		c.saysAvailable = c.means("available") || isState && availableHeader.MatchString(c.key)
+		c.saysUnavailable = c.means("sold") || isState && unavailableHeader.MatchString(c.key)
+	}
+	if weight != nil {
+		t.obeyWeightUnit(weight)
+	}
+}
+
+// obeyRole sets what a column says of jewelry and metal. Of the header, only a named metal, stone or unit still counts.
+func (t *table) obeyRole(c *column) {
+	use, guessed := c.use, c.role
+	meaning := cmp.Or(rolesOfFields[use.Meaning], use.Meaning)
+	if isCurrency(use.Unit) {
+		c.currency = use.Unit
+	}
+	if slices.Contains(withoutRole, use.Meaning) || slices.Contains(looseGrades.values(), use.Meaning) {
+		c.role = role{}
+		return
+	}
+	c.hasOptions = false
+	c.role = role{meaning: meaning, slot: use.Group, massUnit: guessed.massUnit, ofStone: guessed.ofStone || use.Group != ""}
+	// Under a bare "Origin", a list of jewelry may have the country of manufacture, which is asked.
+	c.role.mined = guessed.mined || use.Group != "" || t.mapping.Rows.isLoose() || guessed.meaning != "origin" && !c.mayMean("origin")
+	if use.Unit != "" && !isMoney(use.Meaning) {
+		c.role.massUnit = strings.TrimSuffix(use.Unit, "-each")
+	}
+	if !IsOfStones(use.Meaning) && use.Meaning != "total-carat" {
+		c.role.alloy = guessed.alloy
+		return
+	}
+	c.role.stone = guessed.stone
+	name := t.groupFacts(use.Group).Stone
+	if name == "" && use.Group != guessed.slot {
+		name = use.Group // such as "diamond"
+	}
+	if named := parse.Stones(name); len(named) == 1 {
+		c.role.stone = &named[0]
+	}
+}
+
+// withoutRole are the meanings that say nothing of what a piece is made of.
+var withoutRole = []string{LeftOut, "note", "mounting", "currency", "acquired", "basis", "discount", "measurements"}
+
+// looseWeightColumn returns the column that weighs loose stones, or nil.
+func (t *table) looseWeightColumn() *column {
+	weighs := t.list.answers[KeyWeighs]
+	for _, fits := range []func(*column) bool{
+		func(c *column) bool { return c.plays("carat") && c.use.Group == "" },
+		func(c *column) bool { return c.plays("carat") },
+		func(c *column) bool { return c.plays("total-carat") },
+		func(c *column) bool {
+			return c.plays("weight") && (weighs == "stones" || t.shop == nil && weighs != "shipping")
+		},
+	} {
+		if at := slices.IndexFunc(t.columns, func(c *column) bool { return c.filled > 0 && fits(c) }); at >= 0 {
+			return t.columns[at]
+		}
+	}
+	return nil
+}
+
+func (t *table) obeyWeightUnit(c *column) {
+	unit := strings.TrimSuffix(c.use.Unit, "-each")
+	if c.plays("weight") && t.hasGoods {
+		unit = "" // the unit is that of the pieces, and assumeUnit deals with the stones among them
+	}
+	if answer := t.list.answers[KeyUnit]; !t.hasGoods || c.plays("weight") || answer != "g" {
+		unit = cmp.Or(unit, answer)
+	}
+	switch {
+	case slices.Contains(weightUnits, unit):
+		c.unit = unit
+	case t.hasGoods:
+	case c.mayNameOtherUnit(), unit != "", c.key == "productswt" && c.unit == "", c.unit != "" && !slices.Contains(weightUnits, c.unit):
+		t.list.Preview.block(&Question{
+			Key: UnitKey(c.number), Column: c.number, Choices: weightUnits, Labels: unitNames,
+			Text: fmt.Sprintf("In which unit is %q? If it is none of these, convert the column first.", c.name()),
+		})
+	}
+}
+
+// fieldOf returns what a column says of loose stones, or "".
+func (t *table) fieldOf(c, weight *column) string {
+	has := func(meaning string) bool {
+		return slices.ContainsFunc(t.columns, func(other *column) bool { return other.use.Meaning == meaning })
+	}
+	switch meaning := c.use.Meaning; {
+	case c == weight:
+		return "carat"
+	case c.use.Group != "" && c.use.Group != t.mainGroup, meaning == "carat":
+		return ""
+	case meaning == "stones":
+		return "species"
+	case meaning == "materials":
+		return "material"
+	case meaning == "description" && !has("name"):
+		return "name"
+	case meaning == "serial" && c.mayMean("stock") && !has("stock"):
+		return "stock"
+	case meaning == "quantity" && t.hasGoods && c.mayMean("pieces") && !has("pieces"):
+		return "pieces" // "Pcs" counts rings in one row and the stones of a parcel in the next
+	case meaning == "origin" && t.hasGoods && !c.role.mined && !c.mayMean("origin") && t.list.answers[KeyOrigin] != "mined":
+		return ""
+	case t.stated(c) != "", meaning == c.preset:
+		return meaning
+	case meaning == "note", c.plays("description", "cost", "metal", "made-in", "gross-weight", "weight", "supplier", "total-carat"):
+		return "" // a loose stone keeps these cells in the private book
+	default:
+		return meaning
+	}
+}
+
+// groupFacts returns what the shop has said of all stones of a group.
+func (t *table) groupFacts(group string) GroupFacts {
+	if t.mapping == nil {
+		return GroupFacts{}
+	}
+	return t.mapping.Groups[group]
+}
+
+// useGroupFacts applies to loose stones what holds for the group whose columns they use.
+func (r *reading) useGroupFacts() {
+	if r.mapping == nil {
+		return
+	}
+	if named := r.column("carat").role.stone; named != nil && (named.Material != gem || named.Species != "") {
+		r.stone = parse.Kind{Material: named.Material, Species: named.Species}
+		r.nature = cmp.Or(named.Nature, r.nature)
+	}
+	r.nature = cmp.Or(r.groupFacts(r.mainGroup).nature(), r.nature)
+}
+
+// metalOfList returns the metal of rows that weigh metal and name none.
+func (t *table) metalOfList() string {
+	if t.mapping == nil {
+		return t.list.answers[KeyMetal]
+	}
+	return cmp.Or(t.list.answers[KeyMetal], t.list.answers[KeyUnnamedMetal])
+}
+
+// describesNamedMetal reports whether a column has only the purity or color of the metal that another column names.
+// "Gold purity" then has the 950 of a platinum ring too.
+func (b *bill) describesNamedMetal(c *column) bool {
+	isColor := func(c *column) bool { return strings.Contains(c.key, "color") }
+	return b.mapping != nil && (c.plays("fineness") || isColor(c)) && slices.ContainsFunc(b.byRole["metal"], func(other *column) bool {
+		return other.role.alloy == nil && !isColor(other) && other.metalsIn(b.text(other)) != nil
+	})
+}
+
+// fillFineness gives "yellow gold" in a column of metals the karat that the shop has stated for the whole list.
+func (b *bill) fillFineness() {
+	if b.mapping == nil || b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness") {
+		return
+	}
+	m, stated := b.metals[0], parse.MergeMetals(parse.Metals(b.metalOfList()))
+	if len(stated) == 1 && stated[0].Metal == m.Metal && isBare(m.Alloy) && !m.proposed && !b.hasPlated {
+		m.Fineness = stated[0].Fineness
+		b.assume(KeyMetal, words.OneLine(b.metalOfList())+" where no fineness is named", asAnswered, nil)
+	}
+}
+
+// hasCell reports whether the row has any text, readable or not, in a column with a role.
+func (r *reading) hasCell(meaning string) bool {
+	return slices.ContainsFunc(r.byRole[meaning], func(c *column) bool { return r.cells.Cell(c.index) != "" })
+}
+
+// listTreatments returns the codes that the shop has stated for the whole list, unless the row speaks of treatment.
+func (r *reading) listTreatments() []string {
+	answer := r.list.answers[KeyListTreatment]
+	if answer == "" || r.hasCell("treatment") || slices.ContainsFunc(r.cells.Cells, anyTreatment.MatchString) || r.treatedCell() != nil {
+		return nil
+	}
+	r.assume(KeyTreatment, words.OneLine(answer), asAnswered, nil)
+	codes, _ := parse.Treatments(answer) // Validate has checked it
+	return strings.Fields(codes)
+}
+
+// anyTreatment also matches denials, such as "unheated" and "no oil".
+var anyTreatment = lazyregexp.New(`(?i)heat|treat|\boil|\bnh\b|unhtd`)
+
+// listCountries returns the countries that the shop has stated for the whole list, unless the row speaks of origin.
+func (r *reading) listCountries(stone parse.Part) []string {
+	answer := r.list.answers[KeyListOrigin]
+	if answer == "" || r.hasCell("origin") || stone.Places != nil {
+		return nil
+	}
+	countries, _ := parse.Countries(answer) // Validate has checked it
+	r.assume(KeyOrigin, "mined in "+typedgoods.CountryNames(countries), asAnswered, nil)
+	return countries
+}
+
+// hasOneKindOfStone reports whether a fact about "the stones" can mean only one kind in this piece.
+func (b *bill) hasOneKindOfStone(s *stoneLine) bool {
+	return !b.hasStone(func(other *stoneLine) bool { return other.Material != otherMaterial && !other.SameKind(s.Part) })
+}
+
+func (b *bill) addListTreatment(s *stoneLine) {
+	if b.mapping != nil && s.Treatments == nil && b.hasOneKindOfStone(s) {
+		s.Treatments = b.listTreatments()
+	}
+}
+
+func (b *bill) addListOrigin(s *stoneLine) {
+	if b.mapping != nil && s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s) {
+		s.Countries = b.listCountries(s.Part)
+	}
+}

@@ -1,0 +1,285 @@
+package stocklist
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// RowKind is what the rows of a list are.
+type RowKind string
+
+// The kinds of rows. In a Mixed list, each row is what its own cells suggest.
+const (
+	Pieces  RowKind = "pieces"
+	Stones  RowKind = "stones"
+	Parcels RowKind = "parcels"
+	Metal   RowKind = "metal"
+	Mixed   RowKind = "mixed"
+)
+
+// RowKinds lists them all.
+var RowKinds = []RowKind{Pieces, Stones, Parcels, Metal, Mixed}
+
+func (k RowKind) isLoose() bool { return k == Stones || k == Parcels }
+
+// Noun returns what one row of the kind is called.
+func (k RowKind) Noun() string {
+	return map[RowKind]string{Pieces: "finished piece", Stones: "single stone", Parcels: "parcel", Metal: "metal item"}[k]
+}
+
+func kindOfGoods(g *custodyv1.ItemRegister) RowKind {
+	switch {
+	case g.Form == finished || g.Form == component || g.Material == 0:
+		return Pieces
+	case g.Material == metal:
+		return Metal
+	case g.Form == single:
+		return Stones
+	}
+	return Parcels
+}
+
+var (
+	jewelryNouns = strings.Fields("ring earring stud pendant necklace bracelet bangle brooch cufflink anklet locket choker tiara wristwatch")
+	// recommendation matches sales talk that suggests what a loose stone could become.
+	recommendation = lazyregexp.New(`(?i)\b(for|into|makes?|making|suits?|(be|to|when) (set|mount|use)\w*|` +
+		`(perfect|ideal|great|beautiful|stunning|lovely|well) (set )?(in|as|on))\b( +[^\s.]+){1,8}|\b(ring|pendant) (size[ d]+)?(gem)?stones?\b`)
+	unsetWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted)\b`)
+)
+
+func hasJewelryNoun(text string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc(jewelryNouns, func(noun string) bool { return strings.Contains(lower, noun) }) && // much faster
+		slices.ContainsFunc(parse.Words(text), func(word string) bool { return slices.Contains(jewelryNouns, strings.TrimSuffix(word, "s")) })
+}
+
+// describesJewelry reports whether a text of any length names a kind of jewelry as what the goods are.
+func describesJewelry(text string) bool {
+	if !hasJewelryNoun(text) || !strings.Contains(text, " ") && parse.Link(text) {
+		return false
+	}
+	text = plainText(text)
+	if unset := unsetWord.FindStringIndex(text); unset != nil { // "18K ring, no loose stones" is a ring
+		text = text[:unset[0]]
+		return hasJewelryNoun(text) && isMetalAndNoColor(text)
+	}
+	return hasJewelryNoun(recommendation.ReplaceAllString(text, "")) || isMetalAndNoColor(endOfSentence.Split(text, 2)[0])
+}
+
+// opensWithJewelry is describesJewelry for the first sentence. Beside a name, later sentences may be about other goods.
+func opensWithJewelry(text string) bool {
+	return hasJewelryNoun(text) && describesJewelry(endOfSentence.Split(strings.TrimSpace(plainText(text)), 2)[0])
+}
+
+func (t *table) isNamedLoose(row sheet.Row) bool {
+	return slices.ContainsFunc(t.byRole["name"], func(c *column) bool { return unsetWord.MatchString(row.Cell(c.index)) })
+}
+
+// namesWeighedStones reports whether most cells are like "3.40 ct round amethyst".
+func (c *column) namesWeighedStones() bool {
+	return c.plays("name", "description") && c.share(func(text string) bool { return weightInName(text) > 0 }) >= 50
+}
+
+// weightInName returns the weight in a text that names one kind of stone, or 0.
+func weightInName(text string) (micrograms uint64) {
+	parts := parse.Stones(text)
+	for _, p := range parts {
+		isVague := p.Material == gem && p.Species == "" // the "gemstone" of "amethyst, loose gemstone"
+		if !p.SameKind(parts[0]) && !isVague || micrograms != 0 && p.Micrograms != 0 {
+			return 0
+		}
+		micrograms += p.Micrograms
+	}
+	return micrograms
+}
+
+// needsBill decides what the row is, and reports whether it is read as a list of materials. That is so for jewelry and
+// metal, and for loose stones that the main columns of stones do not describe.
+func (r *reading) needsBill() bool {
+	switch {
+	case r.meantLoose: // the shop has edited loose stones
+		return true
+	case r.mapping == nil:
+		r.meantLoose = r.weighsInNames && !r.marksGoods(r.cells)
+		return r.isGoods()
+	}
+	if r.looks = Pieces; r.looksLoose() {
+		r.looks = Stones
+	}
+	switch kind := r.mapping.Rows; {
+	case kind == Pieces, kind == Metal, kind == Mixed && r.looks == Pieces:
+		return true
+	case r.looks == Pieces && r.isSurelyJewelry():
+		r.mark(OtherKind, "it names jewelry or metal, so it is not recorded as a loose stone")
+		return true
+	}
+	r.meantLoose = true
+	if other := r.otherWords(); other != nil && r.mapping.Rows == Mixed && !r.saysLoose() {
+		r.mark(OtherKind, other...)
+	}
+	weight, carats := r.cell("carat")
+	hasOtherGroup := slices.ContainsFunc(r.columns, func(c *column) bool {
+		return c.field == nil && r.text(c) != "" && (c.plays("stones", "pieces", "carat") || c.plays("total-carat") && r.text(c) != carats)
+	})
+	return weight == nil || hasOtherGroup || carats == "" && (r.hasGoods || r.namedWeight() > 0)
+}
+
+func (r *reading) namedWeight() (micrograms uint64) {
+	for _, c := range slices.Concat(r.byRole["name"], r.byRole["description"]) {
+		if text := r.text(c); text != "" {
+			return weightInName(plainText(c.gloss(text).text))
+		}
+	}
+	return 0
+}
+
+// looksLoose reports whether the row's own cells suggest stones without a setting.
+func (r *reading) looksLoose() bool {
+	if len(r.more) > 0 || r.material == metal || r.marksGoods(r.cells) {
+		return false
+	}
+	if r.saysLoose() || !r.hasGoods && r.column("carat") != nil && len(r.slots) < 2 {
+		return true
+	}
+	for _, c := range r.columns {
+		if c.plays("metal", "gross-weight") && !c.isEmpty(r.cells.Cell(c.index)) {
+			return false
+		}
+	}
+	impliesPiece := func(name string) bool { return wornWord.MatchString(name) || settingWord.MatchString(name) }
+	if slices.ContainsFunc(r.names(), impliesPiece) || r.list.answers[KeyForm] != "" {
+		return false
+	}
+	_, carats := r.cell("carat")
+	return carats != "" || r.label("carat")+r.label("total-carat") != "" || r.namedWeight() > 0 && r.otherWords() == nil
+}
+
+// otherWords returns the words of a name that describe no stone. Among jewelry, they may be what the piece is.
+func (r *reading) otherWords() []string {
+	c, name := r.cell("name")
+	if name == "" || !r.hasGoods {
+		return nil
+	}
+	return slices.DeleteFunc(parse.Leftover(c.gloss(name).text), func(word string) bool {
+		return word == "item" || parse.Stones(word) != nil || parse.GrownCode(word) || readBy(parse.Treatments)(word) // "item" is a glossed name
+	})
+}
+
+var settingWord = lazyregexp.New(`(?i)\b(solitaire|halo|cluster|pav[eé]|engagement|setting|semi[ -]?mount|neck|er|s/?s)\b`)
+
+// isSurelyJewelry reports whether the row is no loose stone, even in a list of loose stones.
+func (r *reading) isSurelyJewelry() bool {
+	isPiece := func(text string) bool { return describesJewelry(text) || namesJewelry(text) && isMetalAndNoColor(text) }
+	if r.byRole["name"] == nil && slices.ContainsFunc(r.labels("description"), isPiece) {
+		return true
+	}
+	return slices.ContainsFunc(r.labels("name", "kind"), isPiece) || slices.ContainsFunc(r.labels("description"), opensWithJewelry) ||
+		slices.ContainsFunc(r.labels("metal"), namesMetal) || r.labels("metal-weight", "fine-weight", "fineness") != nil
+}
+
+// obeyRowKind makes the form that the row's words suggest yield to the kind of rows that the shop has confirmed.
+func (b *bill) obeyRowKind() {
+	if b.meantLoose {
+		b.form = finished // the "round" of a stone is no coin
+	}
+	if b.mapping == nil {
+		return
+	}
+	isMetal := b.form == single || b.form == bulk
+	if isMetal {
+		b.looks = Metal
+	}
+	switch {
+	case b.mapping.Rows == Pieces && isMetal:
+		b.form = finished
+		b.mark(OtherKind, "metal")
+	case b.mapping.Rows == Metal && b.form == finished && slices.ContainsFunc(b.names(), describesJewelry):
+		b.mark(OtherKind, "it names jewelry, so it is not recorded as metal")
+	case b.mapping.Rows == Metal && b.form == finished:
+		b.form = single
+	}
+}
+
+// settleLoose decides whether a row that was read as a list of materials is loose stones.
+func (b *bill) settleLoose() {
+	if b.mapping != nil && !b.meantLoose && b.mapping.Rows != Mixed {
+		return
+	}
+	if b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{}) {
+		b.stones = []*stoneLine{{Part: parse.Part{Material: cmp.Or(b.stone.Material, gem), Species: b.stone.Species}}}
+		b.checkNatures()
+	}
+	b.loose = b.mayBeLoose() && (b.meantLoose || b.saysLoose())
+	if b.loose && b.meantLoose && b.stones[0].Micrograms == 0 && !b.hasCell("carat") && b.suspects == nil {
+		// In the name of a piece, "9 ct" may be the karat of its gold. Here it can only be a weight.
+		if b.stones[0].Micrograms = b.namedWeight(); b.stones[0].Micrograms > 0 {
+			b.Materials.Doubts = slices.DeleteFunc(b.Materials.Doubts, func(d MaterialDoubt) bool {
+				return d.Code == UnclearAmount && len(d.Words) == 1 && parse.Karat(strings.TrimSuffix(d.Words[0], " ct")) != 0
+			})
+		}
+	}
+}
+
+var lotWord = lazyregexp.New(`(?i)\b(lots?|pcs|pieces|set of|strands?|beads)\b|[\d ]td?w\b`)
+
+// maySpeakOfSeveral reports whether uncounted loose stones may be more than one.
+func (b *bill) maySpeakOfSeveral() bool {
+	if slices.ContainsFunc(b.names(), parse.Several) {
+		return true
+	}
+	isPlural := b.anyClaim(func(k claim) bool { return k.Plural && k.column.plays("name") })
+	return b.meantLoose && (b.isParcelByList() || isPlural || slices.ContainsFunc(b.labels("name"), lotWord.MatchString))
+}
+
+// isParcelByList reports whether a row of loose stones without a count must not be taken for one stone.
+func (r *reading) isParcelByList() bool {
+	_, perCarat := r.cell("stones-per-carat")
+	return perCarat != "" || r.mapping != nil && r.mapping.Rows == Parcels || r.hasUnread("pieces", "quantity")
+}
+
+// settleParcel applies the kind of rows and the unit of the weight to loose stones whose count was read.
+func (r *reading) settleParcel() {
+	g, weight := r.Register, r.column("carat")
+	_, count := r.cell("pieces")
+	_, name := r.cell("name")
+	if g.Form == single && count == "" && r.mapping != nil && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones {
+		g.Form = bulk
+	}
+	if _, perCarat := r.cell("stones-per-carat"); r.looks == Stones && (g.Form != single || perCarat != "") {
+		r.looks = Parcels
+	}
+	if g.Form == single && count == "" && r.isParcelByList() {
+		g.Form = bulk
+	}
+	if weight.use.Unit == caratsEach {
+		if g.Mass.Micrograms = scale(g.Mass.Micrograms, uint64(max(g.Count, 1)), 1); g.Form == bulk {
+			r.fail(weight, "the number of stones too, since this is the weight of each")
+		}
+	}
+}
+
+// describeLoose adds what only loose stones have to a row that was read as a list of materials.
+func (b *bill) describeLoose() {
+	if b.mapping == nil {
+		return
+	}
+	g := b.Register
+	if b.looks == Stones && g.Form != single {
+		b.looks = Parcels
+	}
+	g.Description = cmp.Or(g.Description, &custodyv1.Description{})
+	g.Description.Cut = b.word("cut", parse.Cut)
+	b.readMeasurements()
+	b.checkSize()
+	if proto.Size(g.Description) == 0 {
+		g.Description = nil
+	}
+}

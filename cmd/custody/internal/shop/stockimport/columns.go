@@ -1,0 +1,261 @@
+package stockimport
+
+import (
+	"encoding/hex"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// ListQuestion is a question about the whole list or one of its columns. It stays listed once it is answered, so that
+// the person can change the answer.
+type ListQuestion struct {
+	*stocklist.Question
+	Answer string // empty while it is open
+
+	ofProposal bool // the list is read with a proposed answer meanwhile, and so does not raise the question again
+}
+
+// IsDue reports whether the import waits for the answer.
+func (q ListQuestion) IsDue() bool { return q.Answer == "" && !q.Optional }
+
+// ProposeMapping reads the list with a stocklist.Mapping from now on: the stated or remembered one, or else a proposal.
+// It reports whether a person has to confirm the columns. Call it only if a person is there.
+func (i *Import) ProposeMapping() (isNew bool, err error) {
+	if m := i.List.Mapping; m != nil {
+		m.AddTo(i.Answers)
+		return i.List.HasNewColumns && !i.List.IsKnownExport(), nil
+	}
+	m, questions, err := i.List.Propose()
+	if m == nil {
+		return false, err
+	}
+	for _, q := range questions {
+		i.listQuestions = append(i.listQuestions, ListQuestion{Question: q, ofProposal: true})
+	}
+	m.AddTo(i.Answers)
+	return !i.List.IsKnownExport(), i.read()
+}
+
+// ListQuestions returns the open questions about the list and its columns, and those that this import has answered.
+func (i *Import) ListQuestions() []ListQuestion {
+	raised := i.List.ListQuestions()
+	var all []ListQuestion
+	for _, q := range i.listQuestions {
+		if at := slices.IndexFunc(raised, func(open *stocklist.Question) bool { return open.Key == q.Key }); at >= 0 {
+			if q.Question = raised[at]; !q.Optional {
+				q.Answer = "" // it did not settle the question
+			}
+			raised = slices.Delete(raised, at, at+1)
+		} else if q.Answer == "" && !q.ofProposal {
+			continue // another answer has settled it
+		}
+		all = append(all, q)
+	}
+	for _, q := range raised {
+		all = append(all, ListQuestion{Question: q})
+	}
+	i.listQuestions = all
+	return slices.Clone(all)
+}
+
+// NeedsAnswers reports whether a question is due, or the last such list had a fact that holds for one list only.
+func (i *Import) NeedsAnswers() bool {
+	return slices.ContainsFunc(i.ListQuestions(), ListQuestion.IsDue) ||
+		slices.ContainsFunc(i.List.FactsOfList(), func(q *stocklist.Question) bool { return slices.Contains(i.expired, q.Key) })
+}
+
+// Change reads the list with other answers about itself and its columns. An empty value takes an answer back. After an
+// error, nothing has changed.
+func (i *Import) Change(changes stocklist.Answers) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	before, remembered := i.Answers, i.Remembered
+	isChanged := func(key string) bool { _, ok := changes[key]; return ok }
+	i.Answers = i.List.Change(before, changes)
+	i.Remembered = slices.DeleteFunc(slices.Clone(remembered), func(key string) bool { return isChanged(key) || i.Answers[key] == "" })
+	hasOtherHeaders := isChanged(stocklist.KeySheet) || isChanged(stocklist.KeyEncoding)
+	if hasOtherHeaders {
+		i.Answers = i.Answers.WithoutMapping()
+	}
+	if err := i.read(); err != nil {
+		i.Answers, i.Remembered = before, remembered
+		return err
+	}
+	for n, q := range i.listQuestions {
+		if isChanged(q.Key) || q.Answer != "" {
+			i.listQuestions[n].Answer = i.Answers[q.Key]
+		}
+	}
+	if !hasOtherHeaders {
+		return nil
+	}
+	i.listQuestions = slices.DeleteFunc(i.listQuestions, func(q ListQuestion) bool { return q.Column != 0 })
+	_, err := i.ProposeMapping()
+	return err
+}
+
+// RowQuestions returns the open questions that settle the doubts of some rows, and then those that were answered.
+func (i *Import) RowQuestions() (all []AnsweredCause) {
+	for _, c := range i.List.Preview.Causes {
+		if !slices.ContainsFunc(i.answered, func(a AnsweredCause) bool { return a.Key == c.Key }) {
+			all = append(all, AnsweredCause{Cause: c})
+		}
+	}
+	return append(all, i.answered...)
+}
+
+// NeedsReview reports whether a row is bad, or is doubtful and has not been reviewed as it is now read.
+func (i *Import) NeedsReview() bool {
+	return slices.ContainsFunc(i.List.Entries, func(e stocklist.Entry) bool { return sectionOf(e) == NeedsLook }) ||
+		slices.ContainsFunc(i.List.Preview.Causes, func(c *stocklist.Cause) bool { return slices.Contains(i.expired, c.Key) })
+}
+
+// Reread makes List reflect all answers and edits.
+func (i *Import) Reread() error {
+	if !i.stale {
+		return nil
+	}
+	return i.read()
+}
+
+// AcquisitionQuestion returns the question how the new goods of a planned list came to the shop, or nil.
+func (i *Import) AcquisitionQuestion() *stocklist.Question {
+	isOpeningStock := i.Plan.IsFirst() && !i.List.HasPurchases()
+	for _, a := range i.List.Preview.Assumptions {
+		if a.About == stocklist.KeyAcquired && i.Plan.New > 0 && !isOpeningStock {
+			return a.Question
+		}
+	}
+	return nil
+}
+
+// Records of the book, each named by a layout and a suffix. They are apart from the layout's own record, which older
+// releases read too.
+const (
+	mappingSuffix = " mapping"  // the answers that those releases do not know
+	oneListSuffix = " one list" // the answers that hold for one file, with its hash under fileKey
+	fileKey       = "file"
+)
+
+// recallMapping returns the remembered mapping and, if a person imports the very same file again, its other answers.
+func (i *Import) recallMapping() (stocklist.Answers, error) {
+	mapping, err := i.book.Answers(i.File.Layout + mappingSuffix)
+	if err != nil {
+		return nil, err
+	}
+	ofOneList, err := i.book.Answers(i.File.Layout + oneListSuffix)
+	if err != nil {
+		return nil, err
+	}
+	recalled := stocklist.Answers{}
+	if i.Answers[stocklist.KeyHeaders] == "" { // a saved mapping is whole
+		maps.Copy(recalled, mapping)
+	}
+	maps.DeleteFunc(recalled, i.Answers.Outranks)
+	isSameFile := ofOneList[fileKey] == hex.EncodeToString(i.File.SHA256[:])
+	delete(ofOneList, fileKey)
+	if isSameFile && i.Attended {
+		maps.Copy(recalled, ofOneList)
+	} else {
+		i.expired = slices.Collect(maps.Keys(ofOneList))
+	}
+	maps.DeleteFunc(recalled, func(key, answer string) bool { return stocklist.Answers{key: answer}.Validate() != nil }) // of a later release
+	return recalled, nil
+}
+
+// rememberAnswers sorts the answers that are about no particular rows into the book's three records.
+func (i *Import) rememberAnswers() error {
+	general, mapping := stocklist.Answers{}, stocklist.Answers{}
+	ofOneList := stocklist.Answers{fileKey: hex.EncodeToString(i.File.SHA256[:])}
+	for key, answer := range i.generalAnswers() {
+		switch defined := stocklist.WordsOf(key); {
+		case key == stocklist.KeyConfirm, defined != nil && i.kept[defined[0]] != "":
+		case stocklist.HoldsForOneList(key):
+			ofOneList[key] = answer
+		case key == stocklist.KeyAcquired: // a person is asked for each new file, and a script is not
+			general[key], ofOneList[key] = answer, answer
+		case stocklist.IsKnownToOlderReleases(key, answer):
+			general[key] = answer
+		default:
+			mapping[key] = answer
+		}
+	}
+	layout, saved := i.List.Layout, i.List.Preview.Format
+	if len(mapping) > 0 { // a script without a mapping does not make the shop confirm its columns again
+		if err := i.book.Remember(layout+mappingSuffix, mapping, saved); err != nil {
+			return err
+		}
+	}
+	if i.Attended {
+		if err := i.book.Remember(layout+oneListSuffix, ofOneList, saved); err != nil {
+			return err
+		}
+	}
+	return i.book.Remember(layout, general, saved)
+}
+
+// forgetMapping drops a remembered mapping, because the layout is the same and the columns are not.
+func (i *Import) forgetMapping() {
+	for _, key := range i.Remembered {
+		if stocklist.IsMappingKey(key) {
+			delete(i.Answers, key)
+		}
+	}
+	i.Remembered = slices.DeleteFunc(i.Remembered, stocklist.IsMappingKey)
+}
+
+// RememberedTexts words the recalled answers. The columns of a mapping count as one answer.
+func (i *Import) RememberedTexts() (texts []string) {
+	for _, key := range i.Remembered {
+		if key == stocklist.KeyHeaders {
+			texts = append(texts, "what the columns mean")
+		} else if !stocklist.IsColumnKey(key) {
+			texts = append(texts, words.OneLine(key+" = "+i.Answers[key]))
+		}
+	}
+	return texts
+}
+
+// TrialRow is a row as it would be registered, beside its cells.
+type TrialRow struct {
+	ImportRow
+	Kind   stocklist.RowKind
+	Cells  []stocklist.SourceCell
+	Doubts []stocklist.MaterialDoubt
+}
+
+// Parts returns what would be signed, one material or group of facts at a time.
+func (r TrialRow) Parts() []string {
+	r.Supplier, r.Invoice = "", "" // they are private
+	all := strings.Split(r.DetailsWithDay(""), "; ")
+	if r.Goods["carat"] != "" {
+		for code := range strings.SplitSeq(r.Goods["treatments"], " and ") {
+			if code != "" {
+				all = append(all, parse.TreatmentWords(code))
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(part string) bool { return part == "" })
+}
+
+// Trials returns the first row of each kind, and some more.
+func (i *Import) Trials() (first, more []TrialRow) {
+	for _, kind := range stocklist.RowKinds {
+		for n, trial := range i.List.Tally.Trials[kind] {
+			shown := importRows(slices.Values([]*stocklist.Row{&trial.Row}), 1)[0]
+			row := TrialRow{ImportRow: shown, Kind: kind, Cells: trial.Cells, Doubts: trial.Materials.Doubts}
+			if n == 0 {
+				first = append(first, row)
+			} else {
+				more = append(more, row)
+			}
+		}
+	}
+	return first, more
+}
