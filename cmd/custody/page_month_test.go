@@ -98,7 +98,7 @@ func (m *shopMonth) readScreen() {
 	}](m.shop.Browser, `() => {
 		const main = document.querySelector('.app main'), words = e => e.innerText.split(/\s+/).filter(w => /\w/.test(w)).length;
 		if (!main || location.pathname.includes('/start/')) return {};
-		const tables = [...main.querySelectorAll('table, .grid, [data-advice]')].filter(table => table.checkVisibility());
+		const tables = [...main.querySelectorAll('table, .grid, .column, .trial, [data-advice]')].filter(table => table.checkVisibility());
 		return {
 			Title: main.querySelector('.hero') ? 'Item' : main.querySelector('h1').innerText, Text: main.innerText,
 			Words: tables.reduce((rest, table) => rest - words(table), words(main)), Actions: main.querySelectorAll('.hero a').length,

@@ -164,6 +164,7 @@ var mappedCases = [][3]string{
 	{"SKU,Stone,Carat\nS,Hauyne,1", "", "S single 0.2 natural other #unused-cell"},
 	{"SKU,Materials,Dia Wt\nR,14K gold and diamonds,1", "", "R piece: gold 585 ?; natural diamond 1.00 ct"},
 	// A row earns sure.
+	{"Shape,Size (mm),Qty,Carats\nRound,2,30,0.9", "quantity=each", "bad:2:4"},
 	{"Shape,Size (mm),Carats\nRound,2,4.25", "rows=stones",
 		"bulk 0.85 natural diamond #unlikely-size"},
 	{"SKU,Metal,Dia Size,Dia Pcs,Dia Wt\nR,14K,2,30,0.03", "",

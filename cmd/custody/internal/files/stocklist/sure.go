@@ -266,6 +266,13 @@ func (r *reading) checkSize() {
 	if g.Form == bulk {
 		return
 	}
+	if r.each && !soMuch { // recording the multiplied weight would make stones out of nothing
+		q, _ := r.parcelWeight(c)
+		r.fail(r.column("carat"), "the weight of one stone of this size").Remedy = &Remedy{
+			When: "if it is the weight of all stones together", Statement: "The weights are of all stones together", Key: q.Key, Value: "all",
+		}
+		return
+	}
 	if r.mapping == nil {
 		if !soMuch && !r.isExported() {
 			r.fail(c, "a size that fits the weight, "+parse.FormatCarats(g.Mass.Micrograms)+" ct").Remedy = &Remedy{

@@ -1,10 +1,12 @@
 package features
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -60,5 +62,38 @@ func TestImportCountsItsProgress(t *testing.T) {
 	}}))
 	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {
 		t.Errorf("done and total were %v, and %+v at the end", counts, m.Read())
+	}
+}
+
+// Older releases share the book. Their answers must hold in a mapping, and they must find none that they refuse.
+func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
+	w := apitest.New(t)
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	s := m.Open(m.Dealer())
+	read := func(row string) *stockimport.Import {
+		file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Color,Heft,Whence\n"+row), nil))
+		return Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Attended: true, Recall: true}))
+	}
+	const oval = "A-1,Oval,F,72,Botswana\n"
+	layout, older := read(oval).File.Layout, map[string]string{"column:heft": "carat", "nature": "natural"}
+	Must(0, s.Book.Remember(layout, older, sheet.Format{}))
+
+	first := read(oval)
+	if !Must(first.ProposeMapping()) {
+		t.Error("the columns need no confirmation")
+	}
+	Must(0, first.Change(stocklist.Answers{stocklist.UnitKey(4): "pt", stocklist.MeaningKey(5): "origin"}))
+	Must(0, s.Intake.PlanImport(t.Context(), first, stockimport.ImportOptions{}))
+	Must(s.Intake.CommitImport(t.Context(), first, stockimport.ImportOptions{}))
+	if kept := Must(s.Book.Answers(layout)); !maps.Equal(kept, older) {
+		t.Errorf("older releases find %v", kept)
+	}
+
+	next := read("A-2,Round,G,50,Canada\n")
+	if Must(next.ProposeMapping()) || next.NeedsAnswers() {
+		t.Error("the next list is asked about again")
+	}
+	if goods := next.Rows(1)[0].Goods; goods["carat"] != "0.50" || goods["origin"] != "Canada" {
+		t.Errorf("the next list has %v", goods)
 	}
 }
