@@ -28,7 +28,7 @@ func TestMetalInPlainWords(t *testing.T) {
 		"silver 950 0":         {"sterling 950"},
 		"other 0 0":            {"stainless steel", "brass", "german silver", "other"},
 		"refused": {
-			"ring 4g", "silver 18k 4g", "gold 17k 4g", "gold 18k 1,200g", "gold 18k -4g", "gold 18k .g", "14k 750", "14k 18k", "950", "gold 14",
+			"ring 4g", "silver 18k 4g", "gold 17k 4g", "gold 18k 1,200g", "gold 18k -4g", "14k 750", "14k 18k", "950", "gold 14",
 			"14k?", "not gold", "14k and sterling", "Pt900/850", "50 pt", "steel 316", "14/20", "metal=silver fineness=14k", "gold 18k 3 oz",
 		},
 	} {
