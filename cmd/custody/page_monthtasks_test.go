@@ -130,6 +130,9 @@ func (m *shopMonth) importDeclaration(invoice, stock string) {
 	proof := m.maker.saves("Save the proof")
 	m.shop.Opened()
 	m.shop.uploads("proof.zip", proof)
+	if m.shop.has("[name=keep-labels]") { // the shop keeps the maker's tags on new goods
+		m.shop.Check("Keep the supplier")
+	}
 	m.shop.finishes("Sign and")
 	m.shop.hasInStock("stock number", stock, 1)
 	wantText(m.t, m.shop.says("show", stock), "Peru")

@@ -5,14 +5,89 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
+
+// declarationFlags are the flags of 'custody import' for a declaration or a reply.
+type declarationFlags struct {
+	matches []string
+	labels  string
+}
+
+func (f *declarationFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&f.matches, "match", nil,
+		"`THEIRS=OURS`: which lines of a declaration your goods are, as in A-1,A-2=LOT-7 or none=R-3; may be repeated")
+	cmd.Flags().StringVar(&f.labels, "labels", "",
+		"`whose` stock numbers and names a declaration's new goods get: own or supplier; default: as last time, or own")
+}
+
+func (f *declarationFlags) decision() (d transfer.Decision, err error) {
+	switch f.labels {
+	case "":
+	case "own", "supplier":
+		d.KeepLabels = new(f.labels == "supplier")
+	default:
+		return d, fault.New(fault.Invalid, "labels", "%.40q: expected own or supplier", f.labels)
+	}
+	d.Same, err = parseMatches(f.matches)
+	return d, err
+}
+
+// askForLines asks a person each question of an import. An empty answer leaves the question open.
+func askForLines(a *cli.App, s *shop.Service, p *transfer.Purchase, further bool) error {
+	for _, q := range p.Questions {
+		writeQuestion(a.Err, q)
+		err := askUntilValid(a, "The supplier's numbers for these goods, with commas between, or none", func(answer string) error {
+			same := []transfer.Match{{Theirs: answer, Ours: q.Item.String()}}
+			return s.Received.Decide(a.Context(), p, transfer.Decision{Same: same, Further: further})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// askUntilValid repeats a question until use takes the answer, or the answer is empty.
+func askUntilValid(a *cli.App, question string, use func(answer string) error) error {
+	for {
+		answer, err := a.Ask(question+" (Enter leaves it open)", "")
+		if err != nil || answer == "" {
+			return err
+		}
+		if err = use(answer); fault.CodeOf(err) != fault.Invalid {
+			return err
+		}
+		a.Warn(err)
+	}
+}
+
+func writeQuestion(w io.Writer, q transfer.Question) {
+	fmt.Fprintf(w, "Your %s. %s\n", q.Title(), q.Text())
+	writeComparison(w, "your "+q.Stock, q.Description, "their", q.Lines)
+}
+
+// writeComparison aligns the description of goods with those of the lines that they may be.
+func writeComparison(w io.Writer, name, description, whose string, lines []matching.Shown) {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(table, "    %s\t%s\n", name, description)
+	for _, l := range lines {
+		fmt.Fprintf(table, "    %s %s\t%s\n", whose, words.OneLine(l.Title()), l.Description)
+	}
+	table.Flush()
+}
 
 // takeDeclaration imports a declaration of another ledger, or a reply.
 func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
@@ -35,18 +110,33 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	if err != nil {
 		return err
 	}
-	same, err := parseMatches(f.matches)
-	if further := f.onDoubt == string(stockimport.Another); err == nil && (len(same) > 0 || further) {
-		err = s.Received.Decide(a.Context(), p, transfer.Decision{Same: same, Further: further})
-	}
+	decision, err := f.declarationFlags.decision()
 	if err != nil {
 		return err
 	}
+	decision.Further = f.onDoubt == string(stockimport.Another)
+	if decision.Same != nil || decision.Further || decision.KeepLabels != nil {
+		if err := s.Received.Decide(a.Context(), p, decision); err != nil {
+			return err
+		}
+	}
+	if i.asks && !s.DryRun && f.onDoubt != string(stockimport.Skip) {
+		if err := askForLines(a, s, p, decision.Further); err != nil {
+			return err
+		}
+	}
+	if p.Refusal() != nil {
+		if err := s.Received.KeepOpenNews(p); err != nil {
+			return err
+		}
+	}
 	r := &receivedResult{Purchase: p, Checked: s.DryRun, rows: f.rows}
 	i.show(r.writePreview)
-	skip := f.onBadLine == "skip" || f.onDoubt == string(stockimport.Skip) && p.Count(transfer.Refused) == len(p.Undecided())
+	skip := f.onBadLine == "skip" || f.onDoubt == string(stockimport.Skip) && p.Count(transfer.Refused) == p.Undecided()
 	if err := p.Refusal(); err != nil && p.Unmatched != nil && !(skip && p.HasWork()) {
 		return fmt.Errorf("%w. Say which with --match THEIRS=OURS, or --on-doubt new if these are further goods", err)
+	} else if fault.CodeOf(err) == transfer.MayHaveComeBack && !(skip && p.HasWork()) {
+		return fmt.Errorf("%w. Say --match THEIRS=OURS if it is, or --match none=OURS if it is not", err)
 	} else if err != nil && !skip && p.HasWork() {
 		return fmt.Errorf("%w. Import the others with --on-bad-line skip", err)
 	}
@@ -92,8 +182,19 @@ func (r *receivedResult) writePreview(w io.Writer) {
 		fmt.Fprintf(w, "  %d more; --rows shows all.\n", more)
 	}
 	writeSome(w, "", r.Notices, true)
-	if r.IsReply && r.Unmatched != nil {
-		fmt.Fprintf(w, "No line fits your %s. To say which does, import it again with --match THEIRS=OURS, or with --on-doubt new if none does.\n", words.Some(r.Unmatched, 5, "and"))
+	if r.Count(transfer.ToRegister) > 0 && !r.KeepsLabels {
+		fmt.Fprintln(w, "New goods get your own numbers, so that your customers do not see the supplier's numbers and names. --labels supplier keeps those.")
+	}
+	questions := slices.Concat(r.Questions, r.Revisable)
+	for n, q := range questions {
+		if n == rowsShown && !r.rows {
+			fmt.Fprintf(w, "%d more; --rows shows all.\n", len(questions)-n)
+			break
+		}
+		writeQuestion(w, q)
+	}
+	if len(questions) > 0 {
+		fmt.Fprintln(w, "To say which lines your goods are, import it again with --match THEIRS=OURS, or --match none=OURS if no line is.")
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -44,7 +45,11 @@ A customer's request goes to 'custody import' first. Members of your ledger need
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			name := strings.Join(args, " ")
-			chosen, err := parseMatches(matches)
+			pairs, err := parseMatches(matches)
+			chosen := map[string]string{}
+			for _, m := range pairs {
+				chosen[m.Theirs] = words.Join(",", chosen[m.Theirs], m.Ours)
+			}
 			switch {
 			case err != nil:
 				return err
@@ -70,20 +75,19 @@ A customer's request goes to 'custody import' first. Members of your ledger need
 	f := cmd.Flags()
 	f.StringVar(&to, "to", "", "the customer's e-mail `address`; it is remembered")
 	f.StringVar(&folder, "out", ".", "`folder` for the files; none is overwritten")
-	f.StringArrayVar(&matches, "match", nil, "`THEIRS=OURS`: only say which of your stock numbers or invoices the customer's number means; may be repeated")
+	f.StringArrayVar(&matches, "match", nil, "`THEIRS=OURS`: only say which of your stock numbers or invoices the customer's number means, or none; may be repeated")
 	f.BoolVar(&dismiss, "dismiss", false, "drop the customer's requests and news without a reply")
 	return cli.Everyday(cmd)
 }
 
 // parseMatches reads the values of --match.
-func parseMatches(values []string) (map[string]string, error) {
-	all := map[string]string{}
+func parseMatches(values []string) (all []transfer.Match, _ error) {
 	for _, value := range values {
 		theirs, ours, _ := strings.Cut(value, "=")
-		if theirs == "" || ours == "" || all[theirs] != "" {
-			return nil, fault.New(fault.Invalid, "match", "%.60q: expected their number once, = and yours, such as A-17=RG-101", value)
+		if theirs == "" || ours == "" {
+			return nil, fault.New(fault.Invalid, "match", "%.60q: expected their number, = and yours, such as A-17=RG-101", value)
 		}
-		all[theirs] = ours
+		all = append(all, transfer.Match{Theirs: theirs, Ours: ours})
 	}
 	return all, nil
 }
@@ -151,11 +155,37 @@ func (l customerList) Text(w io.Writer) {
 func writeCustomer(w io.Writer, c *relay.Customer) {
 	fmt.Fprintf(w, "%s: %s\n", c.Name, c.Status())
 	for _, u := range c.Unmatched[:min(len(c.Unmatched), rowsShown)] {
-		fmt.Fprintf(w, "  No sale to it fits %s\n", words.Join(": ", u.Number, u.Text))
+		writeUnmatched(w, u)
 	}
-	if len(c.Unmatched) > 0 {
+	for _, u := range c.Decided[:min(len(c.Decided), rowsShown)] {
+		var sales []string
+		for _, sale := range u.Sales {
+			sales = append(sales, sale.Title())
+		}
+		fmt.Fprintf(w, "  You have matched its %s with %s.\n", u.Key, cmp.Or(strings.Join(sales, ", "), "no sale"))
+	}
+	if len(c.Unmatched)+len(c.Decided) > 0 {
 		fmt.Fprintf(w, "  To say which you mean: custody reply %s --match THEIRS=OURS\n", words.Quote(c.Name))
 	}
+}
+
+func writeUnmatched(w io.Writer, u relay.Unmatched) {
+	fmt.Fprintf(w, "  No sale to it fits %s\n    %s.\n", words.Join(": ", u.Number, u.Text), telling.Capital(u.Reason.Text()))
+	writeComparison(w, "their "+u.Number, u.Description, "your", u.Sales)
+}
+
+// askForSales asks a person about the goods of a request that fit no sale, and returns the customer as it then stands.
+func askForSales(a *cli.App, s *shop.Service, c *relay.Customer) (*relay.Customer, error) {
+	for _, u := range c.Unmatched {
+		writeUnmatched(a.Err, u)
+		err := askUntilValid(a, "Your numbers for these goods, with commas between, or none", func(answer string) error {
+			return s.Relay.Match(c.Name, map[string]string{u.Key: answer})
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return s.Relay.Customer(a.Context(), c.Name)
 }
 
 // openRequest imports a customer's request.
@@ -176,6 +206,9 @@ func (i *listImport) openRequest(s *shop.Service, r *origin.Returned) error {
 		a.Warn(fmt.Errorf("the request is in the name of %s, and is compared with your sales to %s", asker, name))
 	}
 	c, err := s.Relay.Open(a.Context(), r.Table, name)
+	if err == nil && i.asks && !s.DryRun && c.Unmatched != nil {
+		c, err = askForSales(a, s, c)
+	}
 	if err == nil {
 		s.Relay.Exchange(a.Context())
 	}

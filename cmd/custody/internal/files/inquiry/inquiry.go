@@ -57,7 +57,7 @@ type Row struct {
 	Remarks  string
 
 	// What a supplier's program adds when it replies from its records. SoldOn and SoldAs are the invoice and the number
-	// under which its declaration has the goods; either may be Any.
+	// under which its declaration has the goods; either may be "(any)". SoldAs may have several, with commas between.
 	State          State
 	SoldOn, SoldAs string
 }

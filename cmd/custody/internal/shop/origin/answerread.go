@@ -8,14 +8,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Returned is the file of a request: one that a supplier sent back, or a customer's.
@@ -96,6 +98,9 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
 		}
 	}
+	if reader.registrations, err = s.registrationsOf(reader.materials); err != nil {
+		return nil, err
+	}
 	for _, row := range r.rows {
 		if err := reader.read(row); err != nil {
 			reader.Errors = append(reader.Errors, RowError{row.Line, err.Error()})
@@ -155,6 +160,8 @@ type answerReader struct {
 	spoiled   []inquiry.Row // with errors
 	asked     map[records.PartPlace]bool
 	invoices  map[[2]string]*rowReply // by the key of the number, and the material
+
+	registrations map[ledger.ItemID]*custodyv1.ItemRegister
 }
 
 type rowReply struct {
@@ -175,6 +182,9 @@ func (r *answerReader) read(row inquiry.Answered) error {
 	what := cmp.Or(asked.Stock, words.After("invoice ", asked.Invoice), "all") + ", " + asked.Material
 	if !asked.fits(row.Row) {
 		return fmt.Errorf("it was sent as %s, and now names other goods; some columns may have been sorted without the others", what)
+	}
+	if err := r.checkDescribes(asked, row.Row); err != nil {
+		return fmt.Errorf("%s: %w", what, err)
 	}
 	if !row.HasReply() { // the remark may be an exception to the invoice's answer
 		r.Remarks = append(r.Remarks, fmt.Sprintf("%s, which stays open: %.300s", what, row.Remarks))
@@ -217,15 +227,51 @@ func (r *answerReader) checkRow(o inquiry.Origin, rows []storedRow) error {
 
 // fits reports whether a row still has the cells that it was sent with.
 func (asked storedRow) fits(row inquiry.Row) bool {
-	same := func(sent, back string) bool {
-		// A spreadsheet program may turn 007, 1-2 or 1E5 in a text file into a number or a date.
-		mayChange := !strings.ContainsFunc(sent, func(r rune) bool { return unicode.IsLetter(r) && r != 'E' && r != 'e' })
-		isNumber := func(text string) bool {
-			return text != "" && text[0] != '0' && len(text) < 12 && strings.Trim(text, "0123456789") == ""
-		}
-		return back == "" || equalNames(sent, back) || sent != "" && mayChange && !(isNumber(sent) && isNumber(back))
+	return matching.SameCell(asked.Material, row.Material) && matching.SameCell(asked.Stock, row.Stock) &&
+		(asked.Invoice == "" || matching.SameCell(asked.Invoice, row.Invoice))
+}
+
+// checkDescribes returns an error if the supplier has answered for other goods than those behind the row's reference.
+// The supplier goes by its own number and by the quantity, so both must still be those of the goods.
+func (r *answerReader) checkDescribes(asked storedRow, row inquiry.Row) error {
+	const advice = "a column may have been sorted without the others, or your record was changed since; ask again"
+	m := r.materials[asked.About]
+	if m == nil || m.Name != asked.Material { // compare counts it as gone
+		return nil
 	}
-	return same(asked.Material, row.Material) && same(asked.Stock, row.Stock) && (asked.Invoice == "" || same(asked.Invoice, row.Invoice))
+	if m.SupplierStock != "" && !matching.SameCell(m.SupplierStock, row.SupplierStock) {
+		return fmt.Errorf("the row has the supplier's number %.40q, and your book has %.40q; %s", row.SupplierStock, m.SupplierStock, advice)
+	}
+	registered := r.registrations[asked.About.Item]
+	if row.Quantity == m.Quantity || registered == nil {
+		return nil
+	}
+	// The goods may have been sized or divided since the request, so the quantity as delivered counts too.
+	described := matching.ParseRow(m.Name, row.Quantity)
+	described.Nature = 0
+	today := matching.Facts{Form: matching.Pieces, Pieces: 1, Parts: []matching.Part{matching.ParseRow(m.Name, m.Quantity)}}
+	delivered := matching.Line{Facts: matching.OfRegistration(registered)}
+	if delivered.Facts.Form == matching.Pieces {
+		delivered.Earlier = []matching.Facts{today}
+	}
+	if !delivered.Covers(matching.OfRows(described)) {
+		return fmt.Errorf("the row is about %.40q, and your goods have %s; %s", row.Quantity, m.Quantity, advice)
+	}
+	return nil
+}
+
+// registrationsOf returns how the items of some materials were registered. For a part of a lot, it has that part.
+func (s *Suppliers) registrationsOf(materials map[records.PartPlace]*Material) (map[ledger.ItemID]*custodyv1.ItemRegister, error) {
+	var items []ledger.ItemID
+	for place := range materials {
+		items = append(items, place.Item)
+	}
+	rows, err := s.book.RowsByID(items)
+	all := make(map[ledger.ItemID]*custodyv1.ItemRegister, len(rows))
+	for id, row := range rows {
+		all[id] = cmp.Or(row.View.GetRegistration(), row.Goods)
+	}
+	return all, err
 }
 
 // spread gives each material its own reply or else that of its invoice, and collects the standing answers.

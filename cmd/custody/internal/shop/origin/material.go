@@ -5,21 +5,19 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -311,46 +309,12 @@ func materialName(m rules.Matter) string {
 }
 
 // IsAsked reports whether matter is precious.
-func IsAsked(m rules.Matter) bool {
-	switch m.Material {
-	case custodyv1.Material_MATERIAL_METAL:
-		main := provenance.MainMetal(m)
-		return main != 0 && main <= custodyv1.Metal_METAL_RUTHENIUM
-	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
-		return m.Nature != custodyv1.Nature_NATURE_IMITATION
-	}
-	return false
-}
+func IsAsked(m rules.Matter) bool { return matching.IsPrecious(m) }
 
 // LacksOrigin reports whether a supplier would be asked about a part, as about laboratory-grown stones without a country.
 func LacksOrigin(p summary.Part) bool {
 	return p.HasGap() || p.Matter.Nature == custodyv1.Nature_NATURE_LAB_GROWN &&
 		slices.ContainsFunc(p.Origins, func(o summary.Origin) bool { return o.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN })
-}
-
-// FitsQuantity reports whether the quantity in a request's row can be that of one of some parts, or of all. Weights may
-// differ by a fifth, and what cannot be read fits.
-func FitsQuantity(text string, parts []summary.Part) bool {
-	stones, weight, _ := strings.Cut(text, " stones, ")
-	count, err := strconv.ParseUint(stones, 10, 32)
-	if err != nil {
-		weight = text
-	}
-	asked, _ := typedgoods.Weighed(weight)
-	all := []rules.Matter{{}}
-	for _, p := range parts {
-		all[0].Count, all[0].Mass = all[0].Count+max(p.Matter.Count, 1), all[0].Mass+p.Matter.Mass
-		all = append(all, p.Matter)
-	}
-	return slices.ContainsFunc(all, func(m rules.Matter) bool {
-		return (count == 0 || m.Count == 0 || count == uint64(m.Count)) && FitsMass(m.Mass, asked.GetMicrograms())
-	})
-}
-
-// FitsMass reports whether two masses differ by at most a fifth, or one is not known.
-func FitsMass(a, b uint64) bool {
-	low, high := min(a, b), max(a, b)
-	return low == 0 || high-low <= high/5
 }
 
 func quantityOf(m rules.Matter) string {

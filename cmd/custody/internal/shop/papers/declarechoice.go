@@ -225,14 +225,18 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 	if first.WithMember() {
 		c.invoice.PartnerName = s.core.Names()[first.Partner]
 	}
-	numbers, numbersErr := s.book.Notes(book.SupplierStock)
+soldAs, err := s.book.NumbersAtSale(trades)
+if err != nil {
+return err
+}
+numbers, numbersErr := s.book.Notes(book.SupplierStock)
 	splits, err := s.book.Splits()
 	for i, t := range trades {
 		l := shipping.InvoiceLine{Item: t.Item, Entry: t.Entry}
 		if t.Purchase {
 			l.Stock = numbers[t.Item.String()]
 		} else {
-			l.Position = i + 1
+			l.Position, l.Stock = i+1, soldAs[t.Event]
 		}
 		c.lines[t.Item] = l
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -85,25 +84,28 @@ func (s *Service) customerNamed(name string) (*customer, error) {
 // sold is a line of an invoice.
 type sold struct {
 	book.Trade
-	row *book.Row
+	row    *book.Row
+	number string // what the invoice and its declaration call the goods
 }
 
-// number is what the business's declarations call the goods.
-func (l sold) number() string { return cmp.Or(l.row.Stock, l.Item.String()[:8]) }
-
 // soldTo returns what a customer has bought and not returned.
-func (s *Service) soldTo(c *customer) (all []sold, index *inquiry.Index[sold], _ error) {
+func (s *Service) soldTo(c *customer) (all []sold, _ error) {
 	var items []ledger.ItemID
 	for _, t := range c.sales {
 		items = append(items, t.Item)
 	}
 	rows, err := s.book.RowsByID(items)
-	index = &inquiry.Index[sold]{}
+	if err != nil {
+		return nil, err
+	}
+	numbers, err := s.book.NumbersAtSale(c.sales)
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range c.sales {
-		if l := (sold{t, rows[t.Item]}); l.row != nil && (c.isMember() || s.core.IsCustomers(l.row.View)) {
-			all = append(all, l)
-			index.Add(t.Invoice, l.number(), l)
+		if row := rows[t.Item]; row != nil && (c.isMember() || s.core.IsCustomers(row.View)) {
+			all = append(all, sold{t, row, cmp.Or(numbers[t.Event], t.Item.String()[:8])})
 		}
 	}
-	return all, index, err
+	return all, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -24,7 +25,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes of errors about replies.
@@ -90,7 +90,7 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 	}
 	var others []string
 	for _, l := range lines {
-		if l.sales != nil && l.isOtherPiece(declared) {
+		if l.sales == nil && l.goods.verdict.Named != nil {
 			others = words.AppendOnce(others, l.Theirs)
 		}
 	}
@@ -126,26 +126,31 @@ func (s *Service) Sent(r *Reply) error { return s.core.WriteNotes(r.notes...) }
 
 // invoicesToDeclare returns whole ones, since the customer may keep several of their lines as one lot.
 func (s *Service) invoicesToDeclare(c *customer, lines []*line) (invoices [][]sold, _ error) {
-	all, _, soldErr := s.soldTo(c)
+	all, soldErr := s.soldTo(c)
 	news, err := s.core.Unrecorded.CustomerNews()
 	wanted := map[string]bool{}
+	for _, l := range lines {
+		if l.isOpen() { // with the declaration, the customer can compare the goods itself
+			wanted[matching.InvoiceKey(l.Invoice)] = true
+		}
+	}
 	for _, group := range groupLines(lines) {
 		for _, sale := range group[0].sales {
-			wanted[words.Lower(sale.Invoice)] = true
+			wanted[matching.InvoiceKey(sale.Invoice)] = true
 		}
 	}
 	for _, sale := range all {
 		if _, has := news[sale.Item]; has {
-			wanted[words.Lower(sale.Invoice)] = true
+			wanted[matching.InvoiceKey(sale.Invoice)] = true
 		}
 	}
 	at := map[string]int{}
 	for _, sale := range all {
-		key := words.Lower(sale.Invoice)
-		if _, has := at[key]; !has && wanted[key] {
+		key, isWanted := words.Lower(sale.Invoice), wanted[matching.InvoiceKey(sale.Invoice)]
+		if _, has := at[key]; !has && isWanted {
 			at[key], invoices = len(invoices), append(invoices, nil)
 		}
-		if wanted[key] {
+		if isWanted {
 			invoices[at[key]] = append(invoices[at[key]], sale)
 		}
 	}
@@ -222,31 +227,30 @@ func filledRows(lines []*line, declared map[ledger.ItemID]*declaration.Item) (ro
 	for _, group := range groupLines(lines) {
 		row := replyOn(group[0], declared)
 		for _, l := range group {
-			if filled[l] = row; l.isOtherPiece(declared) {
-				filled[l] = inquiry.Row{State: row.State, Remarks: "Our piece of this number has other stones or weights. Please check the number."}
-			}
+			filled[l] = row
 		}
 	}
 	for _, l := range lines {
-		row := filled[l]
-		if l.sales == nil {
+		row, verdict := filled[l], l.goods.verdict
+		switch {
+		case l.sales == nil && verdict.Named != nil:
+			row.State, row.Remarks = l.state, "Our goods of this number have other stones or weights. Please check the number."
+		case l.sales == nil:
 			row.State, row.Remarks = l.state, "We find no such sale to you. Please check the invoice and our number."
+		default:
+			row.SoldOn, row.SoldAs = verdict.Place.Invoice, verdict.Place.NumbersText()
+		}
+		if verdict.ByFacts() {
+			row.Remarks = words.Join(" ", row.Remarks, "Without our number, this holds for our goods of this material and quantity.")
+			if len(l.sales) == 1 { // an earlier release would otherwise file all lines of the invoice
+				row.SoldAs = l.sales[0].number
+			}
 		}
 		row.Reference, row.Invoice, row.Date, row.SupplierStock, row.Stock = l.Reference, l.Invoice, l.Date, l.Ours, l.Theirs
-		row.Goods, row.Material, row.Quantity, row.SoldOn, row.SoldAs = l.Goods, l.Material, l.Quantity, l.at.Invoice, l.at.Number
+		row.Goods, row.Material, row.Quantity = l.Goods, l.Material, l.Quantity
 		rows = append(rows, row)
 	}
 	return rows
-}
-
-// isOtherPiece reports whether a line fits one piece by its number, and not by its quantity.
-func (l *line) isOtherPiece(declared map[ledger.ItemID]*declaration.Item) bool {
-	item := declared[l.sales[0].Item]
-	if len(l.sales) > 1 || item == nil {
-		return false
-	}
-	_, goods := item.Goods()
-	return goods.Matter.Form == custodyv1.Form_FORM_PIECE && goods.Matter.Count <= 1 && !origin.FitsQuantity(l.Quantity, partsOf(goods, l.Material))
 }
 
 // replyOn leaves out an origin that, without the declaration, would make goods seem clean.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -44,17 +46,14 @@ type askedRow struct {
 	Quantity  string            `json:"quantity,omitzero"`
 }
 
-// place is an invoice and a number. Either may be inquiry.Any.
-type place struct {
-	Invoice string `json:"invoice"`
-	Number  string `json:"number"`
-}
+// key names the customer's goods on one invoice, for Service.Match.
+func (r askedRow) key() string { return words.Join(" ", r.Invoice, r.Theirs) }
 
 // line is a question, with the sales that it may be about.
 type line struct {
 	askedRow
 	came  time.Time
-	at    place
+	goods *askedGoods // nil in a member's letter, which cites the sale itself
 	sales []sold
 	state inquiry.State
 }
@@ -78,7 +77,7 @@ func (s *Service) Asker(t inquiry.Table) (name string, choices []string, _ error
 }
 
 // Open keeps a customer's request, and passes it on. The same request again changes nothing. Call Sync first.
-// A dry run only matches it.
+// A dry run keeps nothing.
 func (s *Service) Open(ctx context.Context, t inquiry.Table, name string) (*Customer, error) {
 	if len(t.Rows) > RowsMax {
 		return nil, fault.New(fault.Invalid, "", "the request has %d rows: expected at most %d; ask the customer to divide it", len(t.Rows), RowsMax)
@@ -101,7 +100,11 @@ func (s *Service) Open(ctx context.Context, t inquiry.Table, name string) (*Cust
 	}
 	slices.SortStableFunc(r.Rows, func(a, b askedRow) int { return a.Reference.Row - b.Reference.Row })
 	if s.core.DryRun {
-		lines, err := s.match(c, []request{r})
+		requests, err := s.requests()
+		if err != nil {
+			return nil, err
+		}
+		lines, err := s.passOn(ctx, c, append(requests[c.id()], r))
 		return standingOf(c, lines), err
 	}
 	if err := s.keep(c, r); err != nil {
@@ -114,14 +117,18 @@ func (s *Service) Open(ctx context.Context, t inquiry.Table, name string) (*Cust
 func (s *Service) keep(c *customer, r request, more ...book.Note) error {
 	question := book.JSONText(r.Lines)
 	for _, row := range r.Rows {
-		question += fmt.Sprint(row.Reference, " ", inquiry.InvoiceKey(row.Invoice), " ", inquiry.InvoiceKey(row.Ours))
+		question += fmt.Sprint(row.Reference, " ", matching.InvoiceKey(row.Invoice), " ", matching.InvoiceKey(row.Ours))
 	}
 	subject := fmt.Sprintf("%s %.8x", c.id(), sha256.Sum256([]byte(question)))
 	known, err := s.book.Note(requestNote, subject)
 	if err != nil {
 		return err
 	}
-	if known == "" && len(r.Rows)+len(r.Lines) > 0 {
+	// The customer may have corrected a weight or count, which changes neither the references nor the numbers.
+	var before request
+	sameQuantity := func(a, b askedRow) bool { return a.Quantity == b.Quantity }
+	isKnown := json.Unmarshal([]byte(known), &before) == nil && slices.EqualFunc(before.Rows, r.Rows, sameQuantity)
+	if !isKnown && len(r.Rows)+len(r.Lines) > 0 {
 		more = append(more, book.Note{Kind: requestNote, Subject: subject, Value: book.JSONText(r)})
 	}
 	return s.core.WriteNotes(append(more, book.Note{Kind: book.AskingCustomer, Subject: c.id(), Value: book.JSONText(c)})...)
@@ -140,98 +147,13 @@ func (s *Service) requests() (map[string][]request, error) {
 	return all, err
 }
 
-func matchSubject(c *customer, theirs string) string {
-	return fmt.Sprintf("%s %.8x", c.id(), sha256.Sum256([]byte(words.Lower(theirs))))
-}
-
-// match returns each of a customer's questions once. Those that fit no sale have their state.
-func (s *Service) match(c *customer, requests []request) (lines []*line, _ error) {
-	all, index, err := s.soldTo(c)
-	chosen, chosenErr := book.JSONNotes[place](s.book, matchNote)
-	byOffer := map[origin.SaleID][]sold{}
-	for _, l := range all {
-		byOffer[origin.SaleID(l.Event)] = []sold{l}
-	}
-	seen, fits := map[string]bool{}, map[string]bool{}
-	for _, r := range slices.Backward(requests) {
-		var added []*line
-		for _, row := range r.Rows {
-			key := fmt.Sprintf("%q %q %q %q", row.Invoice, row.Ours, row.Theirs, row.Material)
-			l := &line{askedRow: row, came: r.Came}
-			l.find(index, chosen[matchSubject(c, row.Theirs)])
-			isCorrected := l.sales == nil && fits[row.Theirs] // by a later request
-			if !seen[key+row.Reference.String()] && !seen[key] && !isCorrected {
-				seen[key+row.Reference.String()], added = true, append(added, l)
-			}
-		}
-		for _, l := range added { // one request may have several parts of a piece that are of one material
-			seen[fmt.Sprintf("%q %q %q %q", l.Invoice, l.Ours, l.Theirs, l.Material)] = true
-			fits[l.Theirs] = fits[l.Theirs] || l.sales != nil
-		}
-		for _, asked := range r.Lines {
-			if key := string(asked.Sale[:]) + asked.Material; !seen[key] && byOffer[asked.Sale] != nil {
-				seen[key], added = true, append(added, &line{askedRow: askedRow{Material: asked.Material}, came: r.Came, sales: byOffer[asked.Sale]})
-			}
-		}
-		lines = append(added, lines...)
-	}
-	return lines, cmp.Or(err, chosenErr)
-}
-
-// find looks for the goods by the business's own number, or else by the customer's. Without either they may be any of the invoice.
-func (l *line) find(index *inquiry.Index[sold], chosen place) {
-	invoice := cmp.Or(l.Invoice, inquiry.Any)
-	tries := []place{chosen, {invoice, cmp.Or(l.Ours, l.Theirs)}}
-	if l.Ours == "" && l.Invoice != "" {
-		tries = append(tries, place{invoice, inquiry.Any})
-	}
-	for _, l.at = range tries {
-		if l.sales = index.Find(l.at.Invoice, l.at.Number); l.sales != nil {
-			return
-		}
-	}
-	l.at, l.state = place{}, inquiry.StateNoSale
-}
-
-// Match says which sales a customer means. Each key is the customer's number in its request. Its value is the business's own
-// number or invoice, or both as "INVOICE NUMBER".
-func (s *Service) Match(name string, chosen map[string]string) error {
-	c, err := s.customerNamed(name)
-	if err != nil {
-		return err
-	}
-	_, index, indexErr := s.soldTo(c)
-	requests, err := s.requests()
-	if err := cmp.Or(indexErr, err); err != nil {
-		return err
-	}
-	var notes []book.Note
-	for _, theirs := range slices.Sorted(maps.Keys(chosen)) {
-		hasIt := func(r request) bool {
-			return slices.ContainsFunc(r.Rows, func(row askedRow) bool { return words.Lower(row.Theirs) == words.Lower(theirs) })
-		}
-		if !slices.ContainsFunc(requests[c.id()], hasIt) {
-			return fault.New(fault.Invalid, "match", "no request of %s has the number %.40q", c.Name, theirs)
-		}
-		ours := words.OneLine(chosen[theirs])
-		invoice, number, _ := strings.Cut(ours, " ")
-		tries := []place{{inquiry.Any, ours}, {ours, inquiry.Any}, {invoice, number}}
-		at := slices.IndexFunc(tries, func(p place) bool { return ours != "" && index.Find(p.Invoice, p.Number) != nil })
-		if at < 0 {
-			return fault.New(fault.Invalid, "match", "%.40q is no stock number or invoice of a sale to %s", ours, c.Name)
-		}
-		notes = append(notes, book.Note{Kind: matchNote, Subject: matchSubject(c, theirs), Value: book.JSONText(tries[at])})
-	}
-	return s.core.WriteNotes(notes...)
-}
-
 // Dismiss drops a customer's requests, and takes the news on its goods as told.
 func (s *Service) Dismiss(name string) error {
 	c, err := s.customerNamed(name)
 	if err != nil {
 		return err
 	}
-	all, _, soldErr := s.soldTo(c)
+	all, soldErr := s.soldTo(c)
 	news, newsErr := s.core.Unrecorded.CustomerNews()
 	var rows []*book.Row
 	for _, l := range all {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -24,8 +25,14 @@ import (
 // cacheSetting is a cache as JSON.
 const cacheSetting book.Setting = "customer requests"
 
+// cacheFormat is a part of the mark, so that the cache of an earlier release is made anew.
+const cacheFormat = "2"
+
 // passesMax bounds the passes of one update. Asking a member changes the states, and so does telling them.
 const passesMax = 3
+
+// summariesBatch bounds the summaries that are in memory at a time.
+const summariesBatch = 1024
 
 // unmatchedMax bounds the goods that a Customer names.
 const unmatchedMax = 50
@@ -45,16 +52,24 @@ type Customer struct {
 	Lines map[inquiry.State]int `json:"lines,omitempty"`
 	// Unmatched has the first of the goods that fit no sale.
 	Unmatched []Unmatched `json:"unmatched,omitempty"`
-	Replied   time.Time   `json:"replied,omitzero"`
+	// Decided has the first of the goods that a person has matched, or has said to be of no sale.
+	Decided []Unmatched `json:"matched_by_hand,omitempty"`
+	Replied time.Time   `json:"replied,omitzero"`
 	// News counts its goods whose origin, stops or warnings have changed. Bad counts those with a new stop or warning.
 	News int `json:"news,omitzero"`
 	Bad  int `json:"bad_news,omitzero"`
 }
 
-// Unmatched is goods as a customer describes them.
+// Unmatched is goods as a customer describes them, beside the sales that they may be.
 type Unmatched struct {
-	Number string `json:"number"` // the customer's
-	Text   string `json:"text"`
+	Number  string `json:"number"` // the customer's
+	Text    string `json:"text"`
+	Invoice string `json:"invoice,omitzero"`
+	// Key names the goods for Service.Match.
+	Key         string           `json:"key"`
+	Description string           `json:"description"`
+	Reason      matching.Reason  `json:"reason,omitzero"`
+	Sales       []matching.Shown `json:"sales,omitempty"`
 }
 
 // IsDue reports whether a reply would tell the customer something.
@@ -98,13 +113,47 @@ func standingOf(c *customer, lines []*line) *Customer {
 		if standing.Lines[cmp.Or(l.state, inquiry.StateAsked)]++; l.came.After(standing.Asked) {
 			standing.Asked = l.came
 		}
-		isListed := func(u Unmatched) bool { return u.Number == l.Theirs }
-		if l.sales == nil && len(standing.Unmatched) < unmatchedMax && !slices.ContainsFunc(standing.Unmatched, isListed) {
-			text := words.Join(", ", l.Goods, words.After("your number ", l.Ours), words.After("invoice ", l.Invoice), l.Date)
-			standing.Unmatched = append(standing.Unmatched, Unmatched{l.Theirs, text})
+		switch {
+		case l.goods == nil:
+		case l.goods.decided || l.goods.verdict.ByHand:
+			standing.Decided = l.appendTo(standing.Decided)
+		case l.sales == nil:
+			standing.Unmatched = l.appendTo(standing.Unmatched)
 		}
 	}
 	return standing
+}
+
+// appendTo adds the line's goods to a list, unless the list has them or is full.
+func (l *line) appendTo(list []Unmatched) []Unmatched {
+	if len(list) == unmatchedMax || slices.ContainsFunc(list, func(u Unmatched) bool { return u.Key == l.key() }) {
+		return list
+	}
+	u := Unmatched{
+		Number: l.Theirs, Invoice: l.Invoice, Key: l.key(), Description: l.goods.facts.String(),
+		Text: words.Join(", ", l.Goods, words.After("your number ", l.Ours), words.After("invoice ", l.Invoice), l.Date),
+	}
+	if l.sales != nil || !l.goods.decided {
+		u.Reason, u.Sales = l.goods.verdict.Reason, l.goods.index.Show(l.goods.verdict.Likely())
+	}
+	return append(list, u)
+}
+
+// isOpen reports whether a row fits no sale, although its invoice is one to this customer and nobody has ruled it out.
+func (l *line) isOpen() bool {
+	return l.sales == nil && !l.goods.decided && l.Invoice != "" && l.goods.index.Has(l.Invoice, matching.Any)
+}
+
+// withLikelySales adds a stand-in for each open line, with the sales that fit its description. The customer may
+// match such goods by itself, so their origins are asked for too.
+func withLikelySales(lines []*line) []*line {
+	all := slices.Clone(lines)
+	for _, l := range lines {
+		if l.isOpen() {
+			all = append(all, &line{askedRow: l.askedRow, came: l.came, sales: l.goods.index.salesOf(l.goods.verdict.Fitting)})
+		}
+	}
+	return all
 }
 
 // Customers returns those that have asked or have yet to hear some news: bad news first, and then those that wait.
@@ -177,7 +226,7 @@ func (s *Service) mark() (string, error) {
 	own, ownErr := s.book.MarkOfNotes(book.AskingCustomer, requestNote, matchNote, passOnNote, sentStatesNote)
 	news, newsErr := s.core.Unrecorded.CustomerNewsMark()
 	suppliers, err := s.supplier.NewsMark()
-	return own + " " + news + " " + suppliers, cmp.Or(ownErr, newsErr, err)
+	return cacheFormat + " " + own + " " + news + " " + suppliers, cmp.Or(ownErr, newsErr, err)
 }
 
 // update passes all requests on, and tells members the states of theirs. Unless something has changed, it does nothing.
@@ -256,15 +305,15 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 	if err != nil {
 		return nil, err
 	}
+	groups := groupLines(withLikelySales(lines))
 	var gaps map[goodsMaterial]bool
 	if !c.isMember() { // the book follows its goods
-		if gaps, err = s.gapsOf(lines); err != nil {
+		if gaps, err = s.gapsOf(groups); err != nil {
 			return nil, err
 		}
 	}
 	var questions []origin.Question
 	at := map[goodsMaterial]int{}
-	groups := groupLines(lines)
 	for _, group := range groups {
 		for _, sale := range group[0].sales {
 			key := goodsMaterial{sale.Event, group[0].Material}
@@ -273,7 +322,7 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 			}
 		}
 	}
-	states, err := s.supplier.PassOn(ctx, c.id(), questions)
+	states, err := s.statesOf(ctx, c, questions)
 	if err != nil {
 		return nil, err
 	}
@@ -294,6 +343,14 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 		}
 	}
 	return lines, nil
+}
+
+// statesOf passes questions on to suppliers. A dry run cannot, so it counts them all as still to ask.
+func (s *Service) statesOf(ctx context.Context, c *customer, questions []origin.Question) ([]inquiry.State, error) {
+	if s.core.DryRun {
+		return slices.Repeat([]inquiry.State{inquiry.StateAsked}, len(questions)), nil
+	}
+	return s.supplier.PassOn(ctx, c.id(), questions)
 }
 
 // groupLines groups the lines that have the same sales and material, and leaves out those without a sale.
@@ -322,16 +379,16 @@ type goodsMaterial struct {
 }
 
 // gapsOf says whether the origin of each asked material is unknown, if the goods have it. It has the book follow them.
-func (s *Service) gapsOf(lines []*line) (map[goodsMaterial]bool, error) {
+func (s *Service) gapsOf(groups [][]*line) (map[goodsMaterial]bool, error) {
 	asked, sales := map[ledger.ItemID][]string{}, map[ledger.ItemID]sold{}
-	for _, group := range groupLines(lines) {
+	for _, group := range groups {
 		for _, sale := range group[0].sales {
 			asked[sale.Item], sales[sale.Item] = words.AppendOnce(asked[sale.Item], group[0].Material), sale
 		}
 	}
 	gaps := map[goodsMaterial]bool{}
 	var known []book.Note
-	for items := range slices.Chunk(slices.Collect(maps.Keys(asked)), 1024) {
+	for items := range slices.Chunk(slices.Collect(maps.Keys(asked)), summariesBatch) {
 		summaries, err := s.core.Records.Summaries(items...)
 		if err != nil {
 			return nil, err
@@ -345,6 +402,9 @@ func (s *Service) gapsOf(lines []*line) (map[goodsMaterial]bool, error) {
 			}
 			known = append(known, unrecorded.ToldNote(sales[item].row, found.Summary))
 		}
+	}
+	if s.core.DryRun {
+		return gaps, nil
 	}
 	return gaps, s.book.Update(func(t *book.Tx) error {
 		for _, n := range known {

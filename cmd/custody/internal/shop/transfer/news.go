@@ -3,8 +3,10 @@ package transfer
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,13 +16,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -56,6 +61,11 @@ func (n newest) outdates(d *Declaration) bool {
 	return d.ProofDay < n.Day || known && d.Size <= size
 }
 
+// precedes reports whether a declaration is newer than all that were imported.
+func (n newest) precedes(d *Declaration) bool {
+	return !n.outdates(d) && d.Size != n.Sizes[shortLedger(d)]
+}
+
 func (n newest) noteWith(item ledger.ItemID, d *Declaration) book.Note {
 	sizes := map[string]uint64{}
 	maps.Copy(sizes, n.Sizes)
@@ -67,14 +77,12 @@ func (n newest) noteWith(item ledger.ItemID, d *Declaration) book.Note {
 // newsPlanner has what the book knows of the matched goods.
 type newsPlanner struct {
 	*planner
-	newest   map[string]newest
-	filed    map[ledger.ItemID][]book.FiledAnswer
-	archives map[string]bool // the hashes of the declarations that were imported
 	reach    map[ledger.ItemID]*lineage.Reach
 	amended  map[ledger.ItemID]bool
 	numbers  book.LineNumbers
 	lateNews bool // the nodes pass it on
 	parts    map[*Line][]*declaredPart
+	said     map[*Line]string // see saidBy
 	sold     map[ledger.ItemID]bool
 }
 
@@ -83,29 +91,18 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	if len(matches) == 0 {
 		return nil
 	}
-	n := &newsPlanner{
-		planner: r, filed: map[ledger.ItemID][]book.FiledAnswer{}, archives: map[string]bool{},
-		parts: map[*Line][]*declaredPart{}, sold: map[ledger.ItemID]bool{},
-	}
+	n := &newsPlanner{planner: r, parts: map[*Line][]*declaredPart{}, said: map[*Line]string{}, sold: map[ledger.ItemID]bool{}}
 	var items []ledger.ItemID
 	for _, m := range matches {
 		items = append(items, m.own.ID)
 	}
 	var errs [4]error
-	n.newest, errs[0] = book.JSONNotes[newest](r.book, newestNote)
+	errs[0] = r.loadFilings()
 	n.reach, errs[1] = r.core.Lineage.ReachOf(items...)
 	n.amended, errs[2] = r.book.FixedItems()
 	n.numbers, errs[3] = r.book.LineNumbers()
-	filings, filingsErr := r.book.FiledAnswers()
-	files, err := r.book.Files()
-	if err := cmp.Or(cmp.Or(errs[:]...), filingsErr, err); err != nil {
+	if err := cmp.Or(errs[:]...); err != nil {
 		return err
-	}
-	for _, f := range filings {
-		n.filed[wire.ItemID(f.Attest.Item)] = append(n.filed[wire.ItemID(f.Attest.Item)], f)
-	}
-	for _, f := range files {
-		n.archives[f.SHA256] = strings.HasPrefix(f.Name, keptPrefix)
 	}
 	n.lateNews = r.core.Records.PassesLateNews(ctx, items[0])
 	step := meter.Begin(ctx, "Comparing the declaration with your goods", len(matches))
@@ -125,17 +122,109 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	return nil
 }
 
-func (n *newsPlanner) plan(ctx context.Context, m *match) error {
-	first, before := m.lines[0], n.newest[m.own.ID.String()]
-	for _, l := range m.lines {
+// loadFilings reads the answers that the business has filed, once.
+func (r *planner) loadFilings() error {
+	if r.filed != nil {
+		return nil
+	}
+	filings, err := r.book.FiledAnswers()
+	if err != nil {
+		return err
+	}
+	files, err := r.book.Files()
+	if err != nil {
+		return err
+	}
+	r.filed, r.archives = map[ledger.ItemID][]book.FiledAnswer{}, map[string]bool{}
+	for _, f := range filings {
+		r.filed[wire.ItemID(f.Attest.Item)] = append(r.filed[wire.ItemID(f.Attest.Item)], f)
+	}
+	for _, f := range files {
+		r.archives[f.SHA256] = strings.HasPrefix(f.Name, keptPrefix)
+	}
+	return nil
+}
+
+func (n *newsPlanner) partsOf(l *Line) []*declaredPart {
+	if n.parts[l] == nil {
+		goods, _ := toldGoods(l.item)
+		n.parts[l] = n.filerFor(l.from, goods).declaredParts(goods)
+	}
+	return n.parts[l]
+}
+
+// saidBy returns a text that is equal for lines which would file and propose the same.
+func (n *newsPlanner) saidBy(l *Line) string {
+	if n.said[l] == "" {
+		said := sha256.New()
+		fmt.Fprintln(said, l.from.Fingerprint, book.JSONText(n.declaration.proposals[l.item.ID]), l.inherited, n.isSuperseded(l))
+		for _, p := range n.partsOf(l) {
+			fmt.Fprintln(said, p.name, p.stones, p.unlisted, p.documents)
+		}
+		n.said[l] = string(said.Sum(nil))
+	}
+	return n.said[l]
+}
+
+// condense gives the lines of a match their goods, and keeps one line of all those that say the same.
+func (n *newsPlanner) condense(m *match) {
+	if m.lines != nil && !m.same { // other goods have the same group
+		return
+	}
+	for _, l := range m.all {
 		if l.Item == (ledger.ItemID{}) {
 			l.Item, l.Outcome = m.own.ID, map[bool]Outcome{true: Known, false: Unchanged}[m.same]
 			l.ours = m.own.Stock
 		}
 	}
-	if first.Outcome != ToUpdate && slices.ContainsFunc(m.lines, func(l *Line) bool { return before.outdates(l.from) }) {
-		for _, l := range m.lines {
-			l.Outcome = Outdated
+	if len(m.all) == 1 {
+		m.lines = m.all
+		return
+	}
+	seen := map[string]bool{}
+	for _, l := range m.all {
+		if said := n.saidBy(l); !seen[said] {
+			seen[said], m.lines = true, append(m.lines, l)
+		}
+	}
+}
+
+// planUnmatching withdraws the origins that declarations gave to goods which, by a person's word, are none of their lines.
+func (n *newsPlanner) planUnmatching(ctx context.Context, m *match) error {
+	l := &Line{
+		Stock: n.core.RowLabel(m.own), Item: m.own.ID, What: "your goods, which no line is", Outcome: ToUpdate,
+		Origins: "the declared origins are withdrawn", Concerns: []telling.Concern{}, from: n.declaration,
+	}
+	m.lineGroup, n.parts[l] = groupOf(l), []*declaredPart{}
+	u := &update{match: m}
+	targets, err := n.targets(u)
+	if err != nil {
+		return err
+	}
+	for _, row := range targets {
+		if err := n.planOn(ctx, u, row, true); err != nil {
+			return err
+		}
+	}
+	if u.plans != nil {
+		u.retry = nil
+		n.Lines, n.updates = append(n.Lines, l), append(n.updates, u)
+	}
+	return nil
+}
+
+func (n *newsPlanner) plan(ctx context.Context, m *match) error {
+	if m.lineGroup == nil {
+		return n.planUnmatching(ctx, m)
+	}
+	n.condense(m)
+	first := m.lines[0]
+	before, wasImported := n.newest[m.own.ID.String()]
+	// Goods without an import of their own may replace a voided record that had a newer one.
+	isOutdated := func(l *Line) bool { return before.outdates(l.from) || !wasImported && n.isSuperseded(l) }
+	if slices.ContainsFunc(m.lines, isOutdated) {
+		if n.settled[m.own.ID] = false; first.Outcome != ToUpdate {
+			m.mark(Outdated)
 		}
 		return nil
 	}
@@ -162,9 +251,7 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 	if u.plans == nil {
 		return nil
 	}
-	for _, l := range m.lines {
-		l.Outcome = ToUpdate
-	}
+	m.mark(ToUpdate)
 	n.countSold(ctx, m)
 	u.alone = !n.lateNews
 	n.updates = append(n.updates, u)
@@ -228,7 +315,7 @@ func (n *newsPlanner) planOn(ctx context.Context, u *update, row *book.Row, byLi
 	for _, f := range filed {
 		switch {
 		case f.Withdrawn || f.Attest.Part != nil:
-		case byLine && u.fit >= 0 && n.withdraws(u.match, row, f, wanted):
+		case byLine && (u.amount != matching.Less || u.revised) && n.withdraws(u.match, row, f, wanted):
 			steps = append(steps, about.Step(&custodyv1.AttestWithdraw{
 				Item: row.ID[:], Attestation: f.Event[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
 			}, row.ID))
@@ -245,7 +332,19 @@ func (n *newsPlanner) planOn(ctx context.Context, u *update, row *book.Row, byLi
 		news = append(news, lacking(wanted[line], known, line)...)
 	}
 	n.remarkOnConflicts(u.lines[0], own, news, steps != nil)
-	filings, err := n.filings(about, row.ID, news, u.lines[0].from)
+	n.remarkOnLifted(u.match, filed, wanted)
+	var bill []rules.Matter
+	if byLine && row.ID == u.own.ID && row.View.GetRegistration() != nil && n.numbers.Removed(row.ID) == nil {
+		bill = rules.Registered(row.ID, row.View.Registration).Bill
+	}
+	for _, l := range u.lines {
+		inherited, err := n.inheritedFilings(about, row.ID, bill, l)
+		if err != nil {
+			return err
+		}
+		steps = append(steps, inherited...)
+	}
+	filings, err := n.filings(about, row.ID, news, u.lines[0].from.sum)
 	if steps = append(steps, filings...); err != nil || len(steps) == 0 {
 		return err
 	}
@@ -297,22 +396,17 @@ func (n *newsPlanner) ownParts(row *book.Row) (own []ownPart, _ error) {
 // wanted returns the documents that should stand on an item, by line. What no line is of is only named, on the whole.
 func (n *newsPlanner) wanted(m *match, row *book.Row, own []ownPart) map[uint32][]*custodyv1.Attest {
 	first, used := m.lines[0], map[*declaredPart]bool{}
-	for _, l := range m.lines {
-		if n.parts[l] == nil {
-			goods, _ := toldGoods(l.item)
-			n.parts[l] = n.filerFor(l.from, goods).declaredParts(goods)
-		}
-	}
 	label := n.core.RowLabel(row)
 	inOrder := m.same && n.hasSameBill(first, row)
 	wanted := map[uint32][]*custodyv1.Attest{}
 	for _, p := range own {
 		var parts []*declaredPart
-		short := m.fit < 0
+		short := m.amount == matching.Less
 		for _, l := range m.lines {
-			found, lacks := counterparts(p, own, n.parts[l], inOrder)
-			parts, short = append(parts, found...), short || lacks && len(found) > 0 && m.fit == 0
-			n.noteIfGrown(first, row, p, n.parts[l], found)
+			found, lacks := counterparts(p, own, n.partsOf(l), inOrder)
+			// The origin of the other lines does not hold for a line that does not list this material.
+			parts, short = append(parts, found...), short || len(found) == 0 || lacks && m.amount == matching.Equal
+			n.noteIfGrown(first, row, p, n.partsOf(l), found)
 		}
 		for _, d := range parts {
 			used[d] = true
@@ -320,7 +414,7 @@ func (n *newsPlanner) wanted(m *match, row *book.Row, own []ownPart) map[uint32]
 		if len(parts) == 0 {
 			continue
 		}
-		documents := joinParts(parts, short, m.fit > 0)
+		documents := joinParts(parts, short, m.amount == matching.More)
 		last := documents[len(documents)-1]
 		if last.OriginKind == 0 && p.HasGap() && slices.ContainsFunc(parts, (*declaredPart).hasOrigin) {
 			first.remark(map[bool]string{
@@ -334,7 +428,7 @@ func (n *newsPlanner) wanted(m *match, row *book.Row, own []ownPart) map[uint32]
 		wanted[p.line] = documents
 	}
 	for _, l := range m.lines {
-		for _, d := range n.parts[l] {
+		for _, d := range n.partsOf(l) {
 			for _, document := range d.documents {
 				if !used[d] && len(facts(Mention(document))) > 0 {
 					wanted[0] = slices.Insert(wanted[0], 0, Mention(document))
@@ -386,7 +480,7 @@ func (n *newsPlanner) withdraws(m *match, row *book.Row, f book.FiledAnswer, wan
 			cmp.Or(d.Producer, w.Producer) == w.Producer && cmp.Or(d.Refiner, w.Refiner) == w.Refiner
 	}
 	documents, isDeclared := wanted[d.BillLine]
-	isReplaced := d.OriginKind != 0 && isDeclared && !slices.ContainsFunc(documents, stillSays)
+	isReplaced := d.OriginKind != 0 && (isDeclared || m.revised) && !slices.ContainsFunc(documents, stillSays)
 	if isReplaced {
 		n.Notices = words.AppendOnce(n.Notices, "It replaces the origin that an earlier declaration gave: "+
 			telling.Finding(summary.FindingOf(provenance.Stated(d)))+". Its countries still count in screening. "+
@@ -404,6 +498,28 @@ func (n *newsPlanner) withdraws(m *match, row *book.Row, f book.FiledAnswer, wan
 	reach := n.reach[m.own.ID]
 	sales, _ := n.book.TradesAbout(slices.Concat(reach.Lot, reach.Sold), book.Sales) // without them, the stop stays
 	return isReplaced || slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Entry < f.Entry })
+}
+
+// remarkOnLifted says that a stop or warning which an earlier declaration brought is no longer declared, as after a
+// dismissal on the supplier's ledger. Withdrawing its document would not end it: by the rules, only a dismissal does.
+func (n *newsPlanner) remarkOnLifted(m *match, filed []book.FiledAnswer, wanted map[uint32][]*custodyv1.Attest) {
+	l, declared := m.lines[0], slices.Concat(slices.Collect(maps.Values(wanted))...)
+	for _, f := range filed {
+		for _, c := range f.Attest.Past.GetConcerns() {
+			if n.archives[hex.EncodeToString(f.Attest.DocumentSha256)] && !hasConcern(declared, c.Code) {
+				l.Lifted = words.AppendOnce(l.Lifted, c.Code)
+			}
+		}
+	}
+	if l.Lifted == nil {
+		return
+	}
+	remedy := n.core.Reader().Choose(" until two associations dismiss its document: send yours this file.", ", so show this file with their papers.")
+	if m.own.Place == book.Shelf && n.core.IsSelfKept() && l.item != nil {
+		remedy += " For a record without it, void these goods, and import the " + declaration.ArchiveFile + " of their invoice from this file."
+	}
+	l.remark("The supplier no longer declares a stop or warning that your " + n.core.RowLabel(m.own) + " got from an earlier declaration. " +
+		"Your record keeps a stop or warning" + remedy)
 }
 
 // remarkOnConflicts says where a new document differs from the business's own record, or names a listed country.

@@ -3,16 +3,15 @@ package transfer
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -22,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -71,25 +71,63 @@ func (s *Service) Plan(ctx context.Context, d *Declaration, bought origin.Bought
 }
 
 // Decide compares the declaration with the stock anew, with a person's decision, and with any new supplier and invoice of p.
+// After an error, p is as it was.
 func (s *Service) Decide(ctx context.Context, p *Purchase, d Decision) error {
-	same := map[string]string{}
-	maps.Copy(same, p.decision.Same)
-	maps.Copy(same, d.Same)
-	p.decision = Decision{same, d.Further}
-	return s.planLines(ctx, p, nil)
+	next := *p
+	next.answers = append(slices.Clip(p.answers), d.Same)
+	next.further, next.keepLabels = d.Further, cmp.Or(d.KeepLabels, p.keepLabels)
+	if err := s.planLines(ctx, &next, nil); err != nil {
+		return err
+	}
+	*p = next
+	return nil
 }
 
 // planner makes the lines of a purchase.
 type planner struct {
 	*Service
 	*Purchase
-	filer       Filer
-	screener    *screen.Screener
-	watch       stock.Watch
-	name        string                   // the business's own
-	secret      []byte                   // nil while the key is locked
-	numbers     map[string]bool          // the stock numbers that earlier lines got
-	unmatchedOn map[string]ledger.ItemID // one of Unmatched, by inquiry.InvoiceKey
+	filer      Filer
+	screener   *screen.Screener
+	watch      stock.Watch
+	name       string          // the business's own
+	secret     []byte          // nil while the key is locked
+	numbers    map[string]bool // the stock numbers that earlier lines got
+	lastNumber uint64          // see nextNumber
+
+	// What the book has of the supplier's goods.
+	entered   []origin.Purchased // typed in or read from a list
+	invoiceOf map[ledger.ItemID]string
+	invoices  map[string]bool // by matching.InvoiceKey
+	returned  map[ledger.ItemID]bool
+	soldAs    map[ledger.ItemID]string // the numbers of the goods that went to the supplier
+	departed  []*departed
+	newest    map[string]newest
+	linesSeen map[string]lineSeen
+	filed     map[ledger.ItemID][]book.FiledAnswer // nil until loadFilings
+	archives  map[string]bool                      // the hashes of the declarations that were imported; likewise
+
+	// What matching has found.
+	settled  map[ledger.ItemID]bool
+	unplaced map[ledger.ItemID][]string
+	noSale   []string // the unmatched goods that the supplier cannot find
+}
+
+// load reads what the book has on the supplier.
+func (r *planner) load() (err error) {
+	if r.newest, err = book.JSONNotes[newest](r.book, newestNote); err != nil {
+		return err
+	}
+	if r.linesSeen, err = book.JSONNotes[lineSeen](r.book, lineSeenNote); err != nil {
+		return err
+	}
+	if err := r.loadPurchases(); err != nil {
+		return err
+	}
+	if err := r.loadDeparted(); err != nil {
+		return err
+	}
+	return r.chooseLabels()
 }
 
 func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) error {
@@ -103,7 +141,10 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 		return err
 	}
 	d := p.declaration
-	r := &planner{Service: s, Purchase: p, name: own.Name, secret: secret, numbers: map[string]bool{}, unmatchedOn: map[string]ledger.ItemID{}}
+	r := &planner{
+		Service: s, Purchase: p, name: own.Name, secret: secret,
+		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID][]string{},
+	}
 	r.screener = screen.NewScreener(policy)
 	r.watch = s.core.Stock.WatchOnline(ctx)
 	r.filer = Filer{
@@ -114,13 +155,20 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 		},
 	}
 	p.Lines, p.Unmatched, p.updates, p.notes, p.Sold = nil, nil, nil, nil, 0
+	p.Questions, p.Revisable, p.openNews, p.seen = nil, nil, nil, nil
 	p.Notices = d.notices(p.signs, r.isBuyer(d))
+	if err := r.load(); err != nil {
+		return err
+	}
 	matches, unknown, err := r.describeLines(ctx)
 	if err != nil {
 		return err
 	}
 	bought, err := r.matchPurchases(unknown)
 	if err != nil {
+		return err
+	}
+	if bought, err = r.findRoundTrips(unknown, bought); err != nil {
 		return err
 	}
 	if err := r.planNews(ctx, append(matches, bought...)); err != nil {
@@ -137,16 +185,18 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 		}
 		step.Add(1)
 	}
-	if !slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.Code == Undecided || l.Outcome == Absent }) {
-		p.Unmatched = nil
-	}
 	if p.Count(ToRegister) > 0 && p.Count(ToUpdate) > 0 {
 		p.Notices = append(p.Notices, "The new goods and the news on the others are two actions, should you undo them.")
 	}
-	if p.Count(Outdated) > 0 {
-		return nil
+	r.noteSeen()
+	if err := r.noteUnplaced(); err != nil {
+		return err
 	}
-	return r.noteUnplaced()
+	if p.further { // that answers for the goods which no line fits
+		p.Unmatched = nil
+		p.Questions = slices.DeleteFunc(p.Questions, func(q Question) bool { return q.Kind == FitsNone })
+	}
+	return nil
 }
 
 // isBuyer reports whether a declaration names this business as the buyer.
@@ -168,7 +218,7 @@ func (r *planner) describeLines(ctx context.Context) (known []*match, unknown []
 			l := r.describe(d, item)
 			r.Lines = append(r.Lines, l)
 			archived, archivedErr := r.isArchived(l.identity)
-			own, err := r.imported(ctx, l.identity)
+			own, err := r.recordOf(ctx, l)
 			switch err := cmp.Or(archivedErr, err, ctx.Err()); {
 			case err != nil:
 				return nil, nil, err
@@ -176,7 +226,7 @@ func (r *planner) describeLines(ctx context.Context) (known []*match, unknown []
 				l.Outcome = Known
 				l.Remarks = []string{"It is in your old records only. Import the declaration there to see any news."}
 			case own != nil:
-				known = append(known, &match{own: own, lines: []*Line{l}, same: true})
+				known = append(known, &match{own: own, lineGroup: groupOf(l), same: true})
 			case !l.refuse(d.checkSold(item)):
 				unknown = append(unknown, l)
 			}
@@ -191,14 +241,15 @@ func (r *planner) describe(d *Declaration, item *declaration.Item) *Line {
 	l := &Line{
 		Stock: words.OneLine(item.Label), What: item.What, Origins: originsOf(item), Outcome: ToRegister,
 		Concerns: telling.ConcernsIn(goods, goods.Concerns.Public().Adverse()),
-		identity: d.Ledger + " " + item.ID, from: d, item: item, matter: goods.Matter, invoice: cmp.Or(r.Invoice, d.Declarant.Shipment.Invoice),
+		identity: d.Ledger + " " + item.ID, from: d, item: item, invoice: cmp.Or(r.Invoice, d.Declarant.Shipment.Invoice),
+		SupplierStock: words.OneLine(item.Label), facts: matching.OfSummary(goods), gist: gistOf(goods), isBad: r.hasBadNews(goods),
 	}
 	for _, c := range item.Corrections() {
 		l.Remarks = append(l.Remarks, declaration.CorrectionText("supplier", goods, c))
 	}
 	if figures := item.Figures(); figures != nil {
 		if told, ok := toldGoods(item); ok {
-			l.What, l.matter = telling.NameOf(told, ""), told.Matter
+			l.What, l.facts = telling.NameOf(told, ""), matching.OfSummary(told)
 		}
 		c := summary.Concern{Code: summary.CorrectedInBook, Changes: figures}
 		l.Remarks = append(l.Remarks, words.OneLine(declaration.CorrectionText("supplier", goods, c)))
@@ -215,7 +266,10 @@ func (r *planner) planUnknown(ctx context.Context, l *Line) (err error) {
 	case l.Outcome != ToRegister:
 	case r.IsReply:
 		l.Outcome = Absent
-	case r.Unmatched != nil && !r.decision.Further:
+	case r.isSuperseded(l):
+		err = fault.New(Superseded, "", "you have imported a newer declaration or reply that says something else of it; "+
+			"import the %s that came with that one, or ask the supplier for a current declaration", declaration.ArchiveFile)
+	case r.Unmatched != nil && !r.further:
 		err = fault.New(Undecided, "", "it may be one of %s that you have from this invoice under other numbers (%s)",
 			telling.Count(len(r.Unmatched), "item"), words.Some(r.Unmatched, 3, "and"))
 	default:
@@ -246,10 +300,19 @@ func (r *planner) planNotes() error {
 	if before != signer.Value {
 		r.notes = append(r.notes, signer)
 	}
-	if noSale := r.replied.NoSale; noSale != nil {
+	if noSale := r.noSale; noSale != nil {
 		r.Notices = append(r.Notices, "The supplier finds no sale of "+words.Some(noSale, 5, "and")+". Check their invoice and the supplier's number, and ask again.")
 	}
-	r.notes = slices.Concat(r.replied.Notes, r.notes)
+	// That the supplier does not know an origin says nothing of goods which its line does not fit.
+	inQuestion := map[ledger.ItemID]bool{}
+	for _, q := range r.Questions {
+		inQuestion[q.Item] = true
+	}
+	states := slices.DeleteFunc(slices.Clone(r.replied.Notes), func(n book.Note) bool {
+		place, err := records.ParsePartPlace(n.Subject)
+		return err == nil && inQuestion[place.Item] && n.Value != ""
+	})
+	r.notes = slices.Concat(states, r.notes)
 	return err
 }
 
@@ -311,7 +374,8 @@ func (r *planner) reference(identity string) []byte {
 }
 
 // imported returns the goods that an earlier import registered, or nil if there are none or that was undone.
-func (r *planner) imported(ctx context.Context, identity string) (*book.Row, error) {
+func (r *planner) imported(ctx context.Context, l *Line) (*book.Row, error) {
+	identity := l.identity
 	rows, rowsErr := r.book.Rows(book.WithReference(ledger.Reference(r.reference(identity))))
 	noted, err := r.book.Note(book.ReceivedItem, identity)
 	if err := cmp.Or(rowsErr, err); err != nil {
@@ -329,6 +393,7 @@ func (r *planner) imported(ctx context.Context, identity string) (*book.Row, err
 	}
 	found, err := r.core.Client.GetItem(ctx, item, client.Linearizable)
 	if wire.RefusedFor(err, client.ReasonNotFound) || found.GetItem().GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+		l.voided = item
 		return nil, nil
 	}
 	return &book.Row{Copy: book.Copy{ID: item, Place: book.Gone, View: found.GetItem(), Goods: found.GetItem().GetRegistration()}}, err
@@ -378,8 +443,12 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 		l.Remarks = append(l.Remarks, "Your record keeps the warning of an amendment. Only the filed declaration keeps the earlier values.")
 	}
 	slot := r.lineSlot(l.Stock)
-	l.theirs = l.Stock
-	if err := r.chooseStock(l); err != nil {
+	label, err := r.labelFor(l)
+	if err != nil {
+		return err
+	}
+	l.Stock, l.ours = label.Stock, label.Stock
+	if err := r.inheritFromVoided(l); err != nil {
 		return err
 	}
 	body.Reference = r.reference(l.identity) // Commit plans again with the secret
@@ -391,15 +460,20 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 		Trade:   &book.Trade{Purchase: true, Name: r.Supplier, Invoice: r.Invoice, At: at},
 		NotedAt: book.Slot{Kind: book.ReceivedItem, Subject: l.identity},
 	}
-	steps, err := r.filings(p, ledger.ItemID{}, goods.Documents, l.from)
+	steps, err := r.filings(p, ledger.ItemID{}, goods.Documents, l.from.sum)
 	if err != nil {
 		return err
 	}
 	// On the registration itself, the stock number would become the reference.
-	steps[0].Change().Label = business.Label{Stock: l.Stock, Name: words.OneLine(item.PlainName())}
+	steps[0].Change().Label = label
 	steps[0].Change().NotedAt = slot
+	inherited, err := r.inheritedFilings(p, ledger.ItemID{}, rules.Registered(ledger.ItemID{}, body).Bill, l)
+	if err != nil {
+		return err
+	}
+	steps = append(inherited, steps...)
 	p.Then(steps...)
-	r.updates = append(r.updates, &update{match: &match{lines: []*Line{l}}, plans: []*planning.Plan{p}, bytes: sizeOf(append(steps, p))})
+	r.updates = append(r.updates, &update{match: &match{lineGroup: groupOf(l)}, plans: []*planning.Plan{p}, bytes: sizeOf(append(steps, p))})
 	return nil
 }
 
@@ -427,26 +501,11 @@ func (r *planner) checkNumbers(ctx context.Context, l *Line, goods *custodyv1.It
 	return err
 }
 
-// chooseStock keeps the supplier's stock number, with a suffix if the business has used it.
-func (r *planner) chooseStock(l *Line) error {
-	theirs := l.Stock
-	for n := 2; ; n++ {
-		if key := strings.ToLower(l.Stock); !r.numbers[key] {
-			r.numbers[key] = true
-			rows, err := r.book.Rows(book.WithStock(l.Stock))
-			if err != nil || !slices.ContainsFunc(rows, stands) {
-				return err
-			}
-		}
-		l.Stock = fmt.Sprintf("%s-%d", theirs, n)
-	}
-}
-
 // filings returns the steps that file documents on an item. The ledger gets the supplier only as a salted hash.
-func (r *planner) filings(p *planning.Plan, item ledger.ItemID, documents []*custodyv1.Attest, from *Declaration) (steps []*planning.Plan, _ error) {
+func (r *planner) filings(p *planning.Plan, item ledger.ItemID, documents []*custodyv1.Attest, file [sha256.Size]byte) (steps []*planning.Plan, _ error) {
 	for _, d := range documents {
 		d.Item = item[:]
-		d.DocumentSha256 = from.sum[:]
+		d.DocumentSha256 = file[:]
 		step := p.Step(d, item)
 		if err := step.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", r.Supplier); err != nil {
 			return nil, err

@@ -8,10 +8,9 @@ import (
 	"maps"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -105,35 +104,33 @@ func (l *Line) bearsOut(c proposal.Change) bool {
 	if len(l.item.Answers()) > 0 {
 		return true
 	}
+	c.Reverts = false
+	declared := l.asRegistration()
+	return declared != nil && c.IsIn(declared)
+}
+
+// asRegistration returns the declared goods in the form that changes are compared with, or nil if they have none.
+func (l *Line) asRegistration() *custodyv1.ItemRegister {
 	_, goods := l.item.Goods()
 	parts := make([]part, len(goods.Parts))
 	for i, p := range goods.Parts {
 		parts[i] = part{Part: p}
 	}
 	declared := &Restated{}
-	c.Reverts = false
-	err := declared.register(goods, parts, custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER)
-	return err == nil && c.IsIn(declared.Registration)
+	if declared.register(goods, parts, custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER) != nil {
+		return nil
+	}
+	return declared.Registration
 }
 
-// mayBeCorrected is like mayBe, but also takes a line that differs from the goods only by what the reply corrects.
-func (r *planner) mayBeCorrected(p origin.Purchased) func(*Line) bool {
-	fitsAsRegistered := mayBe(p.ID, p.View.Registration)
-	return func(l *Line) bool {
-		if fitsAsRegistered(l) {
-			return true
-		}
-		values := typedgoods.Values{}
-		for _, c := range r.declaration.proposals[l.item.ID] {
-			before := proposal.Change{Line: c.Line, Material: c.Material, Now: c.Was}
-			if lacking, _ := c.Against(p.View.Registration); c.Adds() || c.Drops() || before.IsIn(p.View.Registration) {
-				maps.Copy(values, lacking.Values())
-			}
-		}
-		if len(values) == 0 {
-			return false
-		}
-		corrected, _, err := typedgoods.Restate(p.View.Registration, values, nil)
-		return err == nil && mayBe(p.ID, corrected)(l)
+// earlierFacts describes a line as it was before the corrections that come with it.
+func (r *planner) earlierFacts(l *Line) (earlier []matching.Facts) {
+	if changes := r.declaration.proposals[l.item.ID]; len(changes) > 0 {
+		earlier = matching.BeforeChanges(l.asRegistration(), changes)
 	}
+	if l.item.Figures() != nil { // only the supplier's book has those corrections
+		_, recorded := l.item.Goods()
+		earlier = append(earlier, matching.OfSummary(recorded))
+	}
+	return earlier
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -13,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -33,19 +33,28 @@ type Purchase struct {
 	IsReply bool `json:"reply,omitzero"`
 	// OtherSigner says that the supplier's earlier declarations had another ledger or signer.
 	OtherSigner bool `json:"other_signer,omitzero"`
-	// Unmatched has the business's goods of the invoice that no line fits, if some line fits none either.
+	// Unmatched has the business's goods of the invoice that no line fits.
 	Unmatched []string `json:"your_unmatched_goods,omitempty"`
 	Sold      int      `json:"reaches_sold_items,omitzero"`
+	// Questions need a person's answer. Revisable has the matches that a person may want to change.
+	Questions []Question `json:"questions,omitempty"`
+	Revisable []Question `json:"revisable_matches,omitempty"`
+	// KeepsLabels says that new goods get the supplier's stock numbers and names.
+	KeepsLabels bool `json:"keeps_labels,omitzero"`
 
 	declaration *Declaration
 	signs       format.Locale
 	files       []book.File
 	replied     *origin.Replied
-	decision    Decision
+	answers     [][]Match // of each Decision
+	further     bool
+	keepLabels  *bool
 	unsynced    bool // the book may lack the work of other computers
 	shown       bool // a preview was made before
 	updates     []*update
 	notes       []book.Note // that need no event
+	openNews    []book.Note // see KeepOpenNews
+	seen        []book.Note // see lineSeenNote
 }
 
 // Outcome is what becomes of a line.
@@ -79,21 +88,30 @@ type Line struct {
 	Remarks  []string          `json:"remarks,omitempty"`
 	// Conflicts are those of the remarks which say that the news contradicts the record or an earlier document.
 	Conflicts []string `json:"-"`
+	// Lifted has the codes of the stops and warnings that an earlier declaration had, and this one no longer has.
+	Lifted []string `json:"no_longer_declared,omitempty"`
+	// SupplierStock is the supplier's number. Stock is the business's own for goods that an import registers.
+	SupplierStock string `json:"supplier_stock,omitempty"`
 
-	identity        string
-	from            *Declaration
-	item            *declaration.Item
-	matter          rules.Matter
-	invoice, theirs string // the supplier's numbers
-	ours            string // the stock number of Item, if the book had it
+	identity      string
+	from          *Declaration
+	item          *declaration.Item
+	facts         matching.Facts
+	invoice       string
+	ours          string // the stock number of Item
+	gist          string // see lineSeen
+	isBad         bool   // see planner.hasBadNews
+	isBoughtAgain bool
+	voided        ledger.ItemID // the record of an earlier import, if that is void
+	inherited     []legacy
 }
 
-// Numbers returns the line's stock number, with the business's own if that differs.
+// Numbers returns the supplier's stock number, with the business's own if that differs.
 func (l *Line) Numbers() string {
-	if l.ours == "" || l.ours == l.Stock {
+	if l.ours == "" || l.ours == l.SupplierStock {
 		return l.Stock
 	}
-	return l.Stock + " (your " + l.ours + ")"
+	return l.SupplierStock + " (your " + l.ours + ")"
 }
 
 func (l *Line) remark(text string) { l.Remarks = words.AppendOnce(l.Remarks, text) }
@@ -101,7 +119,7 @@ func (l *Line) remark(text string) { l.Remarks = words.AppendOnce(l.Remarks, tex
 // refuse reports whether an error is about the line alone, and if so takes it as its outcome.
 func (l *Line) refuse(err error) bool {
 	code := fault.CodeOf(err)
-	if !slices.Contains([]fault.Code{NotBought, InStock, CannotRestate, Undecided}, code) {
+	if !slices.Contains([]fault.Code{NotBought, InStock, CannotRestate, Undecided, MayHaveComeBack, Superseded}, code) {
 		return false
 	}
 	l.Outcome, l.Code, l.Remarks = Refused, code, []string{telling.Capital(err.Error()) + "."}
@@ -158,16 +176,16 @@ func (p *Purchase) Count(outcome Outcome) (count int) {
 func (p *Purchase) HasWork() bool { return p.Count(ToRegister)+p.Count(ToUpdate) > 0 }
 
 // HasNotes reports whether Commit would change the book in another way.
-func (p *Purchase) HasNotes() bool { return len(p.notes) > 0 }
+func (p *Purchase) HasNotes() bool { return len(p.notes)+len(p.openNews)+len(p.seen) > 0 }
 
-// Undecided returns the lines that may be some of Unmatched.
-func (p *Purchase) Undecided() (lines []*Line) {
+// Undecided counts the lines that are refused until a question is answered.
+func (p *Purchase) Undecided() (count int) {
 	for _, l := range p.Lines {
-		if p.Unmatched != nil && (l.Code == Undecided || l.Outcome == Absent) {
-			lines = append(lines, l)
+		if l.Code == Undecided || l.Code == MayHaveComeBack {
+			count++
 		}
 	}
-	return lines
+	return count
 }
 
 // Summary counts the lines by outcome, as a sentence.

@@ -8,7 +8,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // lineSlot returns the note for the item that a line of the invoice became. It outlasts a supplier's change of ledger.
@@ -41,4 +43,54 @@ func (r *planner) isArchived(identity string) (bool, error) {
 	}
 	archived, err := r.book.Note(book.ArchivedItem, noted)
 	return archived != "", err
+}
+
+// lineSeenNote is JSON by Line.seenSubject: the newest declaration of a supplier's item. It outlasts undo and void.
+const lineSeenNote book.Kind = "declared item seen"
+
+type lineSeen struct {
+	Day  string `json:"day"`
+	Size uint64 `json:"size"`
+	Gist string `json:"gist"` // a hash of its origins, listed countries and concerns
+}
+
+func (seen lineSeen) isAfter(d *Declaration) bool {
+	return d.ProofDay <= seen.Day && d.Size < seen.Size
+}
+
+func (l *Line) seenSubject() string { return fmt.Sprintf("%.16x", sha256.Sum256([]byte(l.identity))) }
+
+func gistOf(goods *summary.Summary) string {
+	var said []string
+	for _, p := range goods.Parts {
+		said = append(said, policies.Listed(p)...)
+		for _, o := range p.Origins {
+			said = append(said, fmt.Sprint(o.Kind, " ", o.Countries, " ", o.Producer))
+		}
+	}
+	for _, c := range goods.Concerns.Public().Adverse() {
+		said = append(said, string(c.Code))
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, set(said))))
+}
+
+// isSuperseded reports whether the book has seen a newer declaration that says something else of a line.
+func (r *planner) isSuperseded(l *Line) bool {
+	if seen, has := r.linesSeen[l.seenSubject()]; has {
+		return seen.isAfter(l.from) && seen.Gist != l.gist
+	}
+	return r.newest[l.voided.String()].outdates(l.from) // an earlier release kept only this
+}
+
+// noteSeen has the book keep how recent each line is, also if it is filed on nothing.
+func (r *planner) noteSeen() {
+	for _, l := range r.Lines {
+		if l.item == nil || l.Outcome == Outdated || l.Code == Superseded {
+			continue
+		}
+		now := lineSeen{l.from.ProofDay, l.from.Size, l.gist}
+		if before := r.linesSeen[l.seenSubject()]; before != now && !before.isAfter(l.from) {
+			r.seen = append(r.seen, book.Note{Kind: lineSeenNote, Subject: l.seenSubject(), Value: book.JSONText(now)})
+		}
+	}
 }

@@ -24,6 +24,9 @@ const (
 	OtherSigner   fault.Code = "other-signer"
 	Undecided     fault.Code = "invoice-has-other-goods"
 
+MayHaveComeBack fault.Code = "may-have-come-back"
+Superseded fault.Code = "declaration-outdated"
+
 	CutShort       fault.Code = "file-cut-short"
 	OutlookFile    fault.Code = "outlook-file"
 	NotImported    fault.Code = "attachment-not-imported"

@@ -217,7 +217,7 @@ func (c *chain) send(from *bench, file []byte) []byte {
 
 // up takes the shop's question to the caster. The distributor only syncs.
 func (c *chain) up() (toCaster []byte) {
-	c.wholesaler.open(c.send(c.shop, c.shop.request("Wholesale Hall")))
+WantEqual(c.T, "unmatched", len(c.wholesaler.open(c.send(c.shop, c.shop.request("Wholesale Hall"))).Unmatched), 0)
 	c.distributor.Fresh()
 	c.maker.open(c.send(c.importer, c.importer.request("Makerworks")))
 	return c.send(c.maker, c.maker.request(caster))
@@ -227,11 +227,11 @@ func (c *chain) up() (toCaster []byte) {
 func (c *chain) down() (toImporter, toShop []byte) {
 	WantEqual(c.T, "the maker's customers", fmt.Sprint(c.maker.waiting()), "[Importing House]")
 	toImporter = c.send(c.maker, c.maker.reply("Importing House"))
-	c.importer.takeReply(toImporter)
+WantEqual(c.T, "questions to the importer", len(c.importer.takeReply(toImporter).Questions), 0)
 	c.distributor.Fresh()
 	WantEqual(c.T, "the wholesaler's customers", fmt.Sprint(c.wholesaler.waiting()), "[Corner Shop "+secondShop+"]")
 	toShop = c.send(c.wholesaler, c.wholesaler.reply("Corner Shop"))
-	c.shop.takeReply(toShop)
+WantEqual(c.T, "questions to the shop", len(c.shop.takeReply(toShop).Questions), 0)
 	return toImporter, toShop
 }
 
@@ -405,7 +405,7 @@ func TestDeclarationDoesNotDoubleStock(t *testing.T) {
 	Must(0, d.Write(&archive, declaration.ArchiveFile))
 	purchase := p.shop.planReply(archive.Bytes())
 	WantEqual(t, "before a decision", fault.CodeOf(p.shop.Received.Commit(t.Context(), purchase, false)), transfer.Undecided)
-	Must(0, p.shop.Received.Decide(t.Context(), purchase, transfer.Decision{Same: map[string]string{"008": "S-2"}}))
+	Must(0, p.shop.Received.Decide(t.Context(), purchase, transfer.Decision{Same: []transfer.Match{{Theirs: "008", Ours: "S-2"}}}))
 	Must(0, p.shop.Received.Commit(t.Context(), purchase, false))
 	WantEqual(t, "origins", originsOf(p.shop.summaryOf(own[0]))+originsOf(p.shop.summaryOf(own[1])), "[CA MZ recycled][BW MZ recycled]")
 	WantEqual(t, "again", p.shop.takeReply(archive.Bytes()).Count(transfer.Unchanged), 2)
@@ -482,7 +482,7 @@ func TestBadNewsOnOtherGoodsOfTheSameNumberWaitsForADecision(t *testing.T) {
 	WantEqual(t, "warning", Must(shop.Received.Warnings())[0].Code, transfer.UnplacedNews)
 
 	p := shop.planReply(reply)
-	Must(0, shop.Received.Decide(t.Context(), p, transfer.Decision{Same: map[string]string{"P": "S-1"}}))
+	Must(0, shop.Received.Decide(t.Context(), p, transfer.Decision{Same: []transfer.Match{{Theirs: "P", Ours: "S-1"}}}))
 	Must(0, shop.Received.Commit(t.Context(), p, false))
 	WantEqual(t, "the line names the ring", strings.Contains(p.Lines[0].Numbers(), "S-1"), true)
 	WantEqual(t, "recalled, and warnings", fmt.Sprint(shop.summaryOf(ring).Concerns.Has(summary.Recalled), len(Must(shop.Received.Warnings()))), "true 0")
@@ -499,7 +499,7 @@ func TestMatchOverrulesTheNumbersOfTheRequest(t *testing.T) {
 		WantEqual(t, "the workbook's origin of other goods", row.Countries, "")
 	}
 	purchase := p.shop.planReply(reply)
-	Must(0, p.shop.Received.Decide(t.Context(), purchase, transfer.Decision{Same: map[string]string{"007": "S-1"}}))
+	Must(0, p.shop.Received.Decide(t.Context(), purchase, transfer.Decision{Same: []transfer.Match{{Theirs: "007", Ours: "S-1"}}}))
 	Must(0, p.shop.Received.Commit(t.Context(), purchase, false))
 	p.shop.takeReply(reply)
 	WantEqual(t, "origins", originsOf(p.shop.summaryOf(ring)), "[CA MZ recycled]")

@@ -127,6 +127,11 @@ func PaperName(name string, goods *summary.Summary) string {
 		bareMetalsHold(metals, goods) && placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
 		return name
 	}
+return KindOfPiece(name)
+}
+
+// KindOfPiece returns the word in a name that says what a piece is, such as "ring", or "".
+func KindOfPiece(name string) string {
 	if kinds := kindOfPiece.FindAllString(name, -1); kinds != nil {
 		return strings.ToLower(kinds[len(kinds)-1])
 	}

@@ -15,8 +15,8 @@ func takeAnswerFile(c *call, in AnswerRequest) (r AnswerResult, err error) {
 		return r, invalid("file", errNoRequest)
 	case count == 1:
 		r, err = takeEnclosure(c, contents.Enclosures[0], in)
-	case in.Supplier != "" || in.Invoice != "":
-		return r, invalid("file", fmt.Errorf("the file has %d answers; leave out supplier and invoice, which are for one", count))
+	case in.Supplier != "" || in.Invoice != "" || len(in.Matches) > 0:
+		return r, invalid("file", fmt.Errorf("the file has %d answers; leave out supplier, invoice and matches, which are for one", count))
 	default:
 		r, err = takeSeveral(c, contents, in)
 	}
@@ -74,5 +74,6 @@ func (r *AnswerResult) add(other AnswerResult) {
 	r.Unchanged += other.Unchanged
 	r.Sold += other.Sold
 	r.Withheld = append(r.Withheld, other.Withheld...)
+r.Questions = append(r.Questions, other.Questions...)
 	r.BadRows = append(r.BadRows, other.BadRows...)
 }

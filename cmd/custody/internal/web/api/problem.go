@@ -53,6 +53,7 @@ type Problem struct {
 	Items    []string      `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
 	Import   *ImportResult `json:"import,omitempty" doc:"What a refused list lacks."`
 	Others   *AnswerResult `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
+MatchQuestions []MatchQuestion `json:"match_questions,omitempty" doc:"What keeps a declaration from being imported."`
 
 	cause error // the service's error that the problem rewords; may be nil
 }

@@ -2,7 +2,8 @@ package shop
 
 import (
 	"cmp"
-	"fmt"
+	"net/url"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
@@ -35,18 +36,25 @@ func (t *task) takeDeclaration(d *transfer.Declaration, field string) error {
 	return nil
 }
 
+// declarationReview is the preview of an import, with what was wrong about the person's last answer.
+type declarationReview struct {
+	*transfer.Purchase
+	Mistake string
+}
+
 // decideOn asks until the person confirms the lines as they are shown.
 func (t *task) decideOn(p *transfer.Purchase) error {
+	mistake, further := "", false
 	for {
-		answer, err := t.ask(t.Ctx, prompt{Received: p})
-		if choice := answer.Get("choice"); choice != "yes" && choice != "match" && choice != "further" {
-			return cmp.Or(err, site.ErrDeclined)
-		}
-		decision := transfer.Decision{Same: map[string]string{}, Further: answer.Get("choice") == "further" || p.Undecided() == nil}
-		for n, l := range p.Undecided() {
-			if ours := answer.Get(fmt.Sprint("same-", n)); ours != "" {
-				decision.Same[l.Stock] = ours
+		if p.Refusal() != nil { // the person may never get as far as signing
+			if err := t.Dealer.Received.KeepOpenNews(p); err != nil {
+				return err
 			}
+		}
+		answer, err := t.ask(t.Ctx, prompt{Received: &declarationReview{p, mistake}})
+		choice := answer.Get("choice")
+		if choice != "yes" && choice != "match" && choice != "further" {
+			return cmp.Or(err, site.ErrDeclined)
 		}
 		before, edited := p.Summary(), false
 		if supplier := words.OneLine(answer.Get("supplier")); supplier != "" {
@@ -55,14 +63,36 @@ func (t *task) decideOn(p *transfer.Purchase) error {
 				return err
 			}
 			edited = bought.Supplier != p.Supplier || bought.Invoice != p.Invoice
-			p.Supplier, p.Invoice, decision.Further = bought.Supplier, bought.Invoice, decision.Further && !edited
+			p.Supplier, p.Invoice = bought.Supplier, bought.Invoice
 		}
-		confirmed := answer.Get("choice") == "yes" && len(decision.Same) == 0
-		if confirmed && !edited {
+		decision := transfer.Decision{Same: matchesIn(answer, p), Further: (further || choice == "further") && !edited}
+		if keep := answer.Has("keep-labels"); p.Count(transfer.ToRegister) > 0 && (keep != p.KeepsLabels || edited) {
+			decision.KeepLabels = &keep
+		}
+		confirmed := choice == "yes" && decision.Same == nil
+		if confirmed && !edited && decision.KeepLabels == nil && mistake == "" {
 			return nil
 		}
-		if err := t.Dealer.Received.Decide(t.Ctx, p, decision); err != nil || confirmed && p.Summary() == before {
+		err = t.Dealer.Received.Decide(t.Ctx, p, decision)
+		if fault.CodeOf(err) == fault.Invalid {
+			mistake = site.Sentence(err.Error())
+			continue
+		}
+		if err != nil || confirmed && p.Summary() == before {
 			return err
 		}
+		mistake, further = "", decision.Further
 	}
+}
+
+// matchesIn returns the lines that the person has ticked or typed for each question.
+func matchesIn(answer url.Values, p *transfer.Purchase) (all []transfer.Match) {
+	for _, q := range slices.Concat(p.Questions, p.Revisable) {
+		for _, theirs := range answer["lines-"+q.Item.String()] {
+			if words.OneLine(theirs) != "" {
+				all = append(all, transfer.Match{Theirs: theirs, Ours: q.Item.String()})
+			}
+		}
+	}
+	return all
 }

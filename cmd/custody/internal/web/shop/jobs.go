@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -60,7 +59,7 @@ type prompt struct {
 	Choices  *importChoices
 	Preview  *importPreview
 	Answer   *answerReview
-	Received *transfer.Purchase
+	Received *declarationReview
 	Cutting  string // the doubt whether diamonds were mined in a country
 	Asker    *askerChoice
 	Orders   *ordersView

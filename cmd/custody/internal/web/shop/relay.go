@@ -26,6 +26,7 @@ var relayForms = []*form{
 		Note:   "You get an e-mail to send yourself, with a declaration of this customer's invoices. It names none of your suppliers.",
 		Fields: []site.Field{chosenCustomer, {Name: "to", Label: "E-mail address, if it is new", Example: "shop@example.org", Wide: true}}},
 	{Name: "match-sale", Title: "Which sale is meant?", Button: "Save", run: matchSale,
+Note: "Put commas between several numbers, or type none if you did not sell these goods. The match holds for this invoice only.",
 		Fields: []site.Field{
 			chosenCustomer, {Name: "theirs", Label: "Its number", Type: "hidden", Required: true},
 			{Name: "ours", Label: "Your stock number or invoice", Required: true, Wide: true},

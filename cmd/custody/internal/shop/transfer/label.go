@@ -1,0 +1,87 @@
+package transfer
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// A business's stock numbers and names of goods are on its invoices and declarations. A supplier's would tell
+// customers who that supplier is, so imported goods get their own unless the business chooses otherwise.
+
+// keepsLabelsNote is by book.SupplierID: "yes" if the goods of that supplier keep its numbers and names.
+const keepsLabelsNote book.Kind = "keeps labels"
+
+// seriesPrefix begins the stock numbers that an import gives.
+const seriesPrefix = "S-"
+
+// chooseLabels sets KeepsLabels by the person's choice, or else by the last choice for this supplier.
+func (r *planner) chooseLabels() error {
+	if r.keepLabels != nil {
+		r.KeepsLabels = *r.keepLabels
+		return nil
+	}
+	noted, err := r.book.Note(keepsLabelsNote, book.SupplierID(r.Supplier))
+	r.KeepsLabels = noted != ""
+	return err
+}
+
+// labelsNote returns the note that remembers the choice.
+func (p *Purchase) labelsNote() book.Note {
+	note := book.Note{Kind: keepsLabelsNote, Subject: book.SupplierID(p.Supplier)}
+	if p.KeepsLabels {
+		note.Value = "yes"
+	}
+	return note
+}
+
+// labelFor returns the stock number and name of a line that is registered.
+func (r *planner) labelFor(l *Line) (label business.Label, err error) {
+	if r.KeepsLabels {
+		label.Name = words.OneLine(l.item.PlainName())
+		label.Stock, err = r.unusedLike(l.SupplierStock)
+		return label, err
+	}
+	label.Name = format.KindOfPiece(l.item.PlainName())
+	label.Stock, err = r.nextNumber()
+	return label, err
+}
+
+// nextNumber continues the series after the highest number that the book has.
+func (r *planner) nextNumber() (string, error) {
+	if r.lastNumber == 0 {
+		err := r.book.Items(func(item book.Item) error {
+			digits, isInSeries := strings.CutPrefix(strings.ToUpper(item.Stock), seriesPrefix)
+			if number, err := strconv.ParseUint(digits, 10, 63); isInSeries && err == nil {
+				r.lastNumber = max(r.lastNumber, number)
+			}
+			return nil
+		})
+		if err != nil {
+			return "", err
+		}
+	}
+	r.lastNumber++
+	return fmt.Sprintf("%s%04d", seriesPrefix, r.lastNumber), nil
+}
+
+// unusedLike returns the supplier's stock number, with a suffix if the business has used it.
+func (r *planner) unusedLike(theirs string) (string, error) {
+	number := theirs
+	for n := 2; ; n++ {
+		if key := strings.ToLower(number); !r.numbers[key] {
+			r.numbers[key] = true
+			rows, err := r.book.Rows(book.WithStock(number))
+			if err != nil || !slices.ContainsFunc(rows, stands) {
+				return number, err
+			}
+		}
+		number = fmt.Sprintf("%s-%d", theirs, n)
+	}
+}
