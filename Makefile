@@ -25,7 +25,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-shop bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-revisions chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-shop bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-origins chaos-revisions chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-long test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -137,6 +137,9 @@ chaos-processes: ## inject faults into real nodes for DURATION, on Linux; ARGS='
 
 chaos-shops: ## search for faults on the dealer's side for DURATION; ARGS='-seed 5' repeats one life
 	$(GO) test ./cmd/custody/internal/shoptest/shoplives -count 1 -timeout 0 -v -run '^TestShopLives$$' -search $(DURATION) $(ARGS)
+
+chaos-origins: ## search for answers that land on the wrong goods, for DURATION; ARGS='-seed 5' repeats one story
+	$(GO) test ./cmd/custody/internal/shoptest/origins -count 1 -timeout 0 -v -run '^TestNoWrongOrigin$$' -search $(DURATION) $(ARGS)
 
 chaos-washing: ## search for ways to wash bad news out of goods, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./cmd/custody/internal/shoptest/washing -count 1 -timeout 0 -v -run '^TestNothingWashes$$' -search $(DURATION) $(ARGS)

@@ -3,6 +3,7 @@
 // model follows the matter. After each step, in lists and in a fresh screening:
 //
 //  1. Whoever owns tainted matter, or sold it to a customer, never sees it clear and without a stop or warning.
+//     A treatment that was found may instead be stated in the record itself.
 //  2. Honest goods are clear, and have no stop or warning, whatever strangers file on them.
 //
 // The model makes two exceptions to the first rule, both of which the design calls a note: what a buyer finds on its own

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // lot is the matter of one registration.
@@ -180,6 +181,8 @@ func (w *world) judge(g *goods, l *stock.Item, r *screen.Report) {
 		w.done[checkedHonest]++
 	case p.isHonest():
 		fail("honest goods are accused")
+	case p.isDisclosedIn(l.RawSummary().Summary):
+		w.done[checkedTainted]++
 	case isScreenedCalm:
 		fail("washed (" + taints + ")")
 	case isListedCalm:
@@ -187,6 +190,15 @@ func (w *world) judge(g *goods, l *stock.Item, r *screen.Report) {
 	default:
 		w.done[checkedTainted]++
 	}
+}
+
+// isDisclosedIn reports whether the only bad news is a filling, and the record itself now says that the stones are filled.
+func (p past) isDisclosedIn(s *summary.Summary) bool {
+	isOtherNews := func(taint string) bool { return !strings.HasPrefix(taint, "found-treatment") }
+	lacksFilling := func(part summary.Part) bool {
+		return telling.IsStone(part.Matter.Material) && !slices.Contains(part.Matter.Treatments, "F")
+	}
+	return !slices.ContainsFunc(p.taints, isOtherNews) && !slices.ContainsFunc(s.Parts, lacksFilling)
 }
 
 // namesBanned reports whether goods have a banned country. A list gives no warning if that is one of several in a mix.

@@ -36,6 +36,7 @@ var operations = []step{
 	{"return", 6, (*world).giveBack},
 	{"sell-to-customer", 4, (*world).sellToCustomer},
 	{"trade-in", 3, (*world).tradeIn},
+	{"round-trip", 3, (*world).roundTrip},
 	{"void", 2, (*world).voidAndRegister},
 	{"own-answer", 4, (*world).ownAnswer},
 	{"good-answer", 1, (*world).goodAnswer},

@@ -224,7 +224,10 @@ func (w *world) recallLot() {
 // recallItem taints one item, and what was sold out of it. The rest of its lot stays honest.
 func (w *world) recallItem() {
 	need(w.first != nil)
-	g := w.honest(func(g *goods) bool { return !g.back })
+	w.recallGoods(w.honest(func(g *goods) bool { return !g.back }))
+}
+
+func (w *world) recallGoods(g *goods) {
 	w.recall(oversight.Recall{Item: g.item})
 	for _, reached := range w.goods {
 		if reached == g || slices.Contains(reached.sources, g.item) {

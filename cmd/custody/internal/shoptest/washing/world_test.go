@@ -79,6 +79,7 @@ type world struct {
 	traders           []*trader // on a self-kept ledger, only the shop
 	rival, laboratory *trader   // nil on a self-kept ledger
 	first, second     *Shop     // associations; likewise
+	outside           *trader   // on another ledger; nil until it is needed
 
 	lots     []*lot
 	goods    []*goods
