@@ -380,7 +380,7 @@ func (m *memberMonth) sell() {
 	c.enter("Customer", "A Customer")
 	c.Click("Continue")
 	c.comesTo("A Customer for")
-	c.Click("Yes", "Certificate", "Make it", "Open")
+	c.Click("Yes", "Print certificate", "Open")
 	c.Shows("Corner Shop", "A Customer", "4.30 g", "Canada")
 	m.ringLink = browsertest.Eval[string](c.Browser, `() => document.querySelector('a').href`)
 	if sales := c.says("sales", "--csv"); strings.Count(sales, "A Customer") != 1 {

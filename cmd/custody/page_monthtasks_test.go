@@ -200,7 +200,7 @@ func (m *shopMonth) sellOneOfALot() {
 	c := m.shop
 	c.does("L-1", "Sell", "Customer", "Customer A", "Price", "3000")
 	c.finishes("Continue")
-	c.Click("Certificate", "Make it", "Open")
+	c.Click("Print certificate", "Open")
 	c.Shows("Customer A", "ecycled")
 	c.finds("L-1")
 	c.Shows("2 pieces")

@@ -292,7 +292,7 @@ func (d *shopDay) printCertificate() {
 	sure(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 900, 1600))))
 	d.Click("Oval", "Change name")
 	d.Choose("Photo", "made-up.png", photo.Bytes())
-	d.Click("Save", "Certificate", "Make it")
+	d.Click("Save", "Print certificate")
 	d.Inspect("shop-paper")
 	d.Click("Open")
 	d.Shows("Corner Shop", "1 Example Street", "Oval diamond 0.72 ct F VS2, GIA 2300000017", browsertest.HostileShown)

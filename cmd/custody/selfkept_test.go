@@ -54,7 +54,7 @@ func newReader(t *testing.T) *pageDealer {
 	return d
 }
 
-func newSelfKeptShop(t *testing.T, name string) *pageDealer {
+func newSelfKeptShop(t *testing.T, name string, flags ...string) *pageDealer {
 	d := newReader(t)
 	t.Cleanup(func() {
 		d.types("lock")
@@ -63,7 +63,7 @@ func newSelfKeptShop(t *testing.T, name string) *pageDealer {
 		}
 	})
 	programtest.Path(t, "custodyd") // beside custody
-	d.types("start", "--name", name, "--country=US", "--work-factor=4")
+	d.types(append([]string{"start", "--name", name, "--country=US", "--work-factor=4"}, flags...)...)
 	return d
 }
 

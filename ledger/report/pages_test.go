@@ -73,7 +73,7 @@ func TestPapers(t *testing.T) {
 	c := certificate.New(g.Subjects[0], certificate.Details{Letterhead: head, Name: "ring", Buyer: "A Customer", Link: link, LinkExpires: w.Now})
 	printed := show("certificate", 1, c.HTML)
 	b.Shows("Ring, 18K gold, oval diamond 0.72 ct F VS2, GIA 2300000017", "to A Customer", head.Address,
-		"Mined in Botswana", "A Kimberley certificate of Made-up Authority", "Document on file, not verified", "Gold Unknown")
+		"Mined in Botswana", "A Kimberley certificate of Made-up Authority", "not been independently checked", "18K gold 4.20 g Origin unknown")
 
 	label := certificate.Label{StockNumber: browsertest.Hostile, Name: "oval diamond 0.72 ct F VS2", Report: "GIA 2300000017", Link: link}
 	sheets := show("labels", 2, func(w io.Writer) error { return certificate.Labels(w, slices.Repeat([]certificate.Label{label}, 42)) })

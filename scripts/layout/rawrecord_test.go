@@ -31,6 +31,8 @@ var provers = []string{
 	"shop/papers/declare*.go",  // the facts in a declaration's archive follow the signed summaries
 	"shop/papers/linkproof.go", // verifies the record before a link to it is signed
 	"shop/papers/since.go",     // completes a bundle by signed summaries
+
+	"shop/papers/shipmentrecords.go", // verifies the summaries of sold goods, of which the book has no item
 }
 
 // rawTypes matches the types that hold a raw record, or that give one out.

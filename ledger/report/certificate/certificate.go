@@ -8,7 +8,6 @@ import (
 	"html/template"
 	"io"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -43,6 +42,8 @@ type Details struct {
 	Link        string
 	LinkExpires uint64 // unix milliseconds
 	SoldOn      string // the day in the book of the shop, in the form of telling.DayIn
+	IssuedOn    string // today, in the same form
+	Size        string // of a ring or chain, from the book
 	Country     string // the shop's, for the form of dates and for the route
 
 	// Summary is computed if it is nil. Its private concerns are left out.
@@ -68,8 +69,14 @@ type Certificate struct {
 	Route      summary.Route     `json:"route"`
 	Checked    string            `json:"checked"` // "signatures" or "entries"
 
-	details Details
-	piece   telling.Piece
+	// Listed is set by a caller that knows the import rules; see ListingsOf.
+	Listed Listings `json:"listed_countries,omitempty"`
+	// Calm has those of the caller's own Warnings that only tell of a correction or a repair, and raise no alarm.
+	Calm []string `json:"-"`
+
+	inCaveat []string // the Notes that the page leaves to its one caveat
+	details  Details
+	piece    telling.Piece
 }
 
 // New makes the certificate of an item from its entries, and says what those may lack.
@@ -130,7 +137,11 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 		c.Notes = append(c.Notes, "That it is "+string(d.Layer)+" is the shop's word.")
 	}
 	if telling.RestsOnAnswer(s) {
-		c.Notes = append(c.Notes, telling.AnswerNote)
+		c.Notes = append(c.Notes, AnswerLegend)
+	}
+	c.inCaveat = []string{AnswerLegend}
+	if !slices.ContainsFunc(s.Parts, hasNotableGrading) {
+		c.inCaveat = append(c.inCaveat, atMost(telling.GradingsOf(s), "notes on grades")...)
 	}
 	if s != d.Summary {
 		c.Notes = append(c.Notes, fmt.Sprintf("This describes one of %d equal pieces, which share a record. Its weights are their average.", d.Summary.Matter.Count))
@@ -174,6 +185,12 @@ func advice(s *summary.Summary) string {
 
 func gradedBySeller(stone summary.Part) bool {
 	return telling.GradingOf(stone) != "" && stone.Grading.Grades.Basis < provenance.BasisIssuer
+}
+
+// hasNotableGrading reports whether there is more to say of a stone's grades than that a seller stated them.
+func hasNotableGrading(stone summary.Part) bool {
+	g := stone.Grading
+	return g.Regraded || max(g.Grades.Basis, g.Number.Basis) > provenance.BasisSeller
 }
 
 // objections keeps a reader from taking an issuer that confirmed one claim, and found against another, for a guarantor.
@@ -222,29 +239,10 @@ func (c *Certificate) Text(w io.Writer) {
 	for _, concern := range c.warnings() {
 		write("", concern.Ranked())
 	}
-	write("", c.Advice, c.Sale, c.Origin, c.Notice)
+	write("", c.Listed.String(), c.Advice, c.Sale, c.Origin, c.Notice)
 	write("Treatment: ", c.Treatments)
 	write("Route: ", c.piece.Route)
 	write("", c.Notes...)
 	write("Ledger fingerprint: ", c.Ledger)
 	write("", c.Link)
-}
-
-// HTML writes one page for A4, Letter and phones that needs nothing else. Many concerns make it longer.
-func (c *Certificate) HTML(w io.Writer) error {
-	s := c.piece.Summary
-	main := slices.Concat(telling.StonesOf(s), s.Parts)[0]
-	shape := main.Description.GetShape()
-	pictures := slices.Compact([]look.Picture{look.Drawn(main.Matter, shape, ""), look.Drawn(main.Matter, shape, c.details.Name)})
-	if c.details.Photo != (look.Picture{}) {
-		pictures = []look.Picture{c.details.Photo}
-	}
-	_, site, _ := strings.Cut(c.Link, "//")
-	site, _, _ = strings.Cut(site, "/")
-	facts := FactsIn(s, telling.Tag{Scale: true, Layer: c.details.Layer})
-	facts.Add("Our number", c.details.StockNumber)
-	return look.Render(w, templates(), "certificate", map[string]any{
-		"C": c, "D": c.details, "Pictures": pictures, "Facts": facts, "Site": site,
-		"Warnings": c.warnings(), "Route": c.piece.Route,
-	})
 }

@@ -21,15 +21,15 @@ var withoutSeparators = strings.NewReplacer(".", "", " ", "")
 func KindsFor(destination string, s *summary.Summary, hsCode string) (kinds []Kind) {
 	code := withoutSeparators.Replace(cmp.Or(hsCode, s.HSCode))
 	for _, kind := range Kinds {
-		if kind.destination() == destination && slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return kind.needed(p, code) }) {
+		if kind.Destination() == destination && slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return kind.needed(p, code) }) {
 			kinds = append(kinds, kind)
 		}
 	}
 	return kinds
 }
 
-// destination returns "" for a form that is not for customs.
-func (k Kind) destination() string {
+// Destination returns "US", "EU" or "UK", or "" for a form that is not for customs.
+func (k Kind) Destination() string {
 	switch k {
 	case USLoose, USJewelry, USGrandfathered:
 		return "US"
@@ -60,7 +60,7 @@ func (k Kind) needed(p summary.Part, hsCode string) bool {
 		return k == USJewelry
 	case industrial(p, hsCode):
 		return false
-	case strings.HasPrefix(hsCode, "710210") && k.destination() == "US": // unsorted
+	case strings.HasPrefix(hsCode, "710210") && k.Destination() == "US": // unsorted
 		return k == USJewelry
 	}
 	return slices.ContainsFunc(originsOf(p), func(o summary.Origin) bool {

@@ -23,7 +23,7 @@ const euText = "DRAFT, in place of the official wording in question 23 of the Eu
 const LighterStones = "the statement is asked for from 0.5 ct a stone, and the average stone is lighter"
 
 func (d *Document) eu() {
-	d.Title, d.Statement = "DRAFT: Due diligence statement on diamond origin (European Union)", euText
+	d.Statement = euText
 	d.importerStatement()
 }
 

@@ -37,7 +37,7 @@ func (e Exemption) Text() string {
 func Exemptions(destination string, s *summary.Summary, hsCode string) (reasons []Exemption) {
 	code := withoutSeparators.Replace(cmp.Or(hsCode, s.HSCode))
 	for _, p := range s.Parts {
-		lists := func(k Kind) bool { return k.destination() == destination && k.Lists(p.Matter) }
+		lists := func(k Kind) bool { return k.Destination() == destination && k.Lists(p.Matter) }
 		switch {
 		case !naturalDiamond(p.Matter) && !UKGrown.Lists(p.Matter):
 		case !slices.ContainsFunc(Kinds, lists):
@@ -46,7 +46,7 @@ func Exemptions(destination string, s *summary.Summary, hsCode string) (reasons 
 			reasons = append(reasons, ExemptSet)
 		case industrial(p, code):
 			reasons = append(reasons, ExemptIndustrial)
-		case destination == EUOrigin.destination() && p.Matter.Stage == custodyv1.Stage_STAGE_ROUGH:
+		case destination == EUOrigin.Destination() && p.Matter.Stage == custodyv1.Stage_STAGE_ROUGH:
 			reasons = append(reasons, ExemptRough)
 		default:
 			reasons = append(reasons, ExemptLight)

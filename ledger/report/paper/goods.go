@@ -26,6 +26,7 @@ type goods struct {
 type part struct {
 	*summary.Part
 	about      Point
+	route      PartRoute
 	wasDiamond bool                   // before an amendment
 	components []provenance.Component // nil without the entries
 }
@@ -42,8 +43,8 @@ func (d *Document) addGoods(item Goods) {
 		entries = item.entries.Parts()
 	}
 	d.parts = slices.Grow(d.parts, len(s.Parts))
-	for i := range s.Parts {
-		p := part{Part: &s.Parts[i], wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
+	for i, route := range RoutesOf(s) {
+		p := part{Part: &s.Parts[i], route: route, wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
 		p.about = Point{Item: id, Subject: d.itemName(item.ID), Concern: summary.Concern{Part: i + 1}}
 		if i < len(entries) {
 			p.about.Subject = d.name(entries[i])
@@ -134,8 +135,8 @@ func (d *Document) sum(micrograms uint64, unweighed bool) string {
 
 func (d *Document) line(p part) Line {
 	m := p.Matter
-	l := Line{Item: p.about.Subject, Treatments: telling.TreatmentWords(p.Treatments()), Route: telling.Route(p.Route)}
-	if l.Route != "" && p.Derived && d.Kind.destination() != "" {
+	l := Line{Item: p.about.Subject, Treatments: telling.TreatmentWords(p.Treatments()), Route: p.route.String()}
+	if l.Route != "" && p.Derived && d.Kind.Destination() != "" {
 		l.Route += " (in no order, and including what the goods were made of, such as the rough)"
 	}
 	l.Numbers = strings.Join(telling.NumbersOf(p.Numbers), ", ")

@@ -34,8 +34,12 @@ func (d *Document) HTML(w io.Writer) error {
 		General, Below        []Field
 		Sides                 []side
 		Stopped, Warned, Foot string
+		Remarks               []string
+		HowToFile             string
 	}{Document: d, Letterhead: d.details.Letterhead, Below: d.Fields[d.signing():], Warned: warned, Foot: d.foot()}
 	view.Stopped = d.stopped()
+	view.Remarks = d.remarks()
+	view.HowToFile = HowToFile(d.Kind.Destination())
 	for _, f := range d.Fields[:d.signing()] {
 		role, label, ofParty := strings.Cut(f.Label, ": ")
 		switch last := len(view.Sides) - 1; {

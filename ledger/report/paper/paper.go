@@ -74,6 +74,11 @@ type Document struct {
 	Source    string      `json:"wording_source,omitempty"` // of an official Statement
 	Warnings  []string    `json:"warnings"`                 // all Points as text, advice included
 
+	// OwnWording means that Statement is Details.Wording.
+	OwnWording bool `json:"own_wording,omitempty"`
+	// UnknownOrigin is how much of the diamonds under a statement on Russia has no recorded country, in words.
+	UnknownOrigin string `json:"unknown_origin,omitempty"`
+
 	Points   []Point              `json:"points"` // the most serious first
 	Concerns telling.ItemConcerns `json:"concerns"`
 
@@ -134,6 +139,8 @@ type Details struct {
 	StockNumbers map[ledger.ItemID]string
 	// Summaries are used where given. Their private concerns are left out.
 	Summaries summary.Known
+	// Wording replaces the form's statement, and is marked as the business's own. It may have several lines.
+	Wording string
 }
 
 // Make fills a form for items of a graph. From is by default the one who holds the
@@ -208,6 +215,8 @@ func (r Record) Fill(kind Kind, details Details) (*Document, error) {
 	if slices.ContainsFunc(d.goods, func(g goods) bool { return g.EndsAtSale }) {
 		d.fill("Record", telling.EndsAtSale)
 	}
+	d.settleWording()
+	d.measureUnknown()
 	d.orderPoints()
 	return d, nil
 }
@@ -253,7 +262,6 @@ func (d *Document) party(role string, id ledger.PartyID, customer string) {
 }
 
 func (d *Document) transfer(p Parties) {
-	d.Title = "Chain of custody: transfer document"
 	d.fill("Date", d.details.Date)
 	d.blanks("Document number")
 	d.party("Issuer", p.From, "")
@@ -366,7 +374,6 @@ func hasFirstOwner(p summary.Part) bool {
 }
 
 func (d *Document) warranty(p Parties) {
-	d.Title = "Warranty of diamonds, for an invoice or memo"
 	d.fill("Date", d.details.Date)
 	d.fill("Invoice or memo number", d.details.Invoice)
 	d.party("Seller", p.From, "")
@@ -419,13 +426,10 @@ func (d *Document) us() {
 	check := d.notRussian
 	switch d.Kind {
 	case USLoose:
-		d.Title = "Self-certification: loose diamonds (United States)"
 		d.Statement, d.Source = usLooseText, usLooseSource
 	case USJewelry:
-		d.Title = "DRAFT: Self-certification: diamond jewelry and unsorted diamonds (United States)"
 		d.Statement = usJewelryText
 	case USGrandfathered:
-		d.Title = "DRAFT: Self-certification: grandfathered diamonds (United States)"
 		d.Statement = usGrandfatheredText
 		check = d.oldStock
 	}

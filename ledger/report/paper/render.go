@@ -83,11 +83,25 @@ func (d *Document) Text(w io.Writer) {
 		fmt.Fprintf(w, "  %-12s %16s %16s %16s %16s %16s\n", m.Metal, m.Mined, m.ByProduct, m.Recycled, m.Grandfathered, m.LessIsKnown)
 	}
 	fmt.Fprintf(w, "\n%s\n", d.Statement)
+	for _, remark := range d.remarks() {
+		fmt.Fprintln(w, remark)
+	}
 	writePoints(w, warned, d.Filed())
 	fmt.Fprintln(w)
 	fields(w, d.Fields[split:])
 	fmt.Fprintf(w, "\n%s\n", d.foot())
 	writePoints(w, advised, d.Advice())
+}
+
+// remarks returns the sentences that stand directly below the statement.
+func (d *Document) remarks() (list []string) {
+	if d.OwnWording {
+		list = append(list, OwnWordingNote)
+	}
+	if d.UnknownOrigin != "" {
+		list = append(list, UnknownOriginLead+d.UnknownOrigin+".")
+	}
+	return list
 }
 
 func writePoints(w io.Writer, heading string, points []Point) {

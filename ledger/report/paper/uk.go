@@ -12,10 +12,8 @@ const (
 )
 
 func (d *Document) uk() {
-	d.Title = "DRAFT: Statement on the origin of natural diamonds (United Kingdom)"
 	d.Statement = ukOriginText
 	if d.Kind == UKGrown {
-		d.Title = "DRAFT: Statement on the origin of laboratory-grown diamonds (United Kingdom)"
 		d.Statement = ukGrownText
 	}
 	d.importerStatement()

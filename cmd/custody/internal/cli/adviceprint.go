@@ -25,10 +25,10 @@ var printAdvice = advice{
 	papers.RecordMisread:   "Run 'custody correct --misread', which amends the record where it still can. Then declare again.",
 	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
 		"and ask your customs broker whether you may sign with it. Or leave these goods out.",
-	papers.ConcernPrivate:        "It is from your private book or since a sale, and is not in the files. Settle it, or leave these goods out.",
+	papers.ConcernPrivate:        "Only you see this warning: the declaration does not show it. Clear it up before you sign, or leave these goods out.",
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it with 'custody attest'.",
-	papers.StatementUnofficial:   "Ask your customs broker whether it will do.",
+	papers.StatementUnofficial:   "Ask your customs broker for the right text, and enter it with 'custody business --form FORM --wording TEXT'.",
 	papers.StatementWaived:       "Check the code: diamonds for jewelry are 7102.31 or 7102.39.",
 	papers.RuleFlags:             "Ask your customs broker or a lawyer before these goods go there.",
 	papers.RuleUndecided:         "Get the missing facts from your supplier, or ask your customs broker.",

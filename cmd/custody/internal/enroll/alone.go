@@ -161,7 +161,7 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 	c := shop.Client
 	_, request, err := NewRequest(client.AdmissionConfig{
 		Ledger: c.LedgerID(), Association: c.Genesis().Associations[0].AssociationID(), Governance: governance.Public(),
-		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: applicant.Country, Role: custodyv1.Role_ROLE_DEALER},
+		Applicant: client.Applicant{Scopes: ledger.ScopesAll, Country: applicant.Country, Role: cmp.Or(applicant.role, custodyv1.Role_ROLE_DEALER)},
 		Now:       s.Now(), Random: s.Random,
 	}, applicant.Name, key.Private, recovery)
 	if err != nil {

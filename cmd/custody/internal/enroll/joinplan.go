@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -70,10 +71,14 @@ type Applicant struct {
 	RecoveryKey string // from the sheet; see JoinPlan.Again
 	// OnRules4 starts a shop on its own under rules version 4, whose proofs older releases can verify.
 	OnRules4 bool
+	// OwnRole is the role of a shop on its own: one of declaration.Roles, or "" for a dealer.
+	OwnRole string
+
+	role custodyv1.Role // OwnRole, once check has read it
 }
 
-// check validates and normalizes the name and the country.
-func (applicant *Applicant) check() error {
+// check validates and normalizes the name, the country and the role.
+func (applicant *Applicant) check() (err error) {
 	applicant.Name = strings.Join(strings.Fields(applicant.Name), " ")
 	if applicant.Name == "" {
 		return fault.New(fault.Missing, "name", "your legal name is missing; give it as in the trade register")
@@ -87,7 +92,8 @@ func (applicant *Applicant) check() error {
 			"%q is not a country that this program knows; give its name or its two letters, such as BE", applicant.Country)
 	}
 	applicant.Country = country
-	return nil
+	applicant.role, err = declaration.ParseRole(applicant.OwnRole)
+	return err
 }
 
 // PlanJoin checks an invitation at its node. Call FindJoin first, in case this computer has used it already.

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -25,6 +26,9 @@ func (h *host) mayLeave() error {
 	return nil
 }
 
+// Roles returns those that a business can start with.
+func (*startVisit) Roles() []string { return declaration.Roles }
+
 func (v *startVisit) startAlone() (string, error) {
 	key, err := v.newKeyOptions()
 	if err := cmp.Or(err, v.host.mayLeave()); err != nil {
@@ -32,7 +36,7 @@ func (v *startVisit) startAlone() (string, error) {
 	}
 	a := v.newAccount()
 	defer a.Close()
-	applicant := enroll.Applicant{Name: v.Value("name"), Country: v.Value("country"), Key: key}
+	applicant := enroll.Applicant{Name: v.Value("name"), Country: v.Value("country"), OwnRole: v.Value("role"), Key: key}
 	resumed, err := enroll.StartAlone(v.host.ctx, a, applicant, nil)
 	if err != nil {
 		return "", err

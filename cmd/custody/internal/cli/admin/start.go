@@ -11,7 +11,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -50,17 +52,19 @@ You choose a passphrase and get a recovery sheet. 'custody import' and 'custody 
 	}
 	cmd.Flags().StringVar(&applicant.Name, "name", "", "your legal name")
 	cmd.Flags().StringVar(&applicant.Country, "country", "", "where you are registered, such as Belgium or BE")
+	cmd.Flags().StringVar(&applicant.OwnRole, "role", "", "your `role` in the trade: "+telling.List(declaration.Roles, "or")+"; default: dealer")
 	cmd.Flags().StringVar(&applicant.SheetFile, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
 	cmd.Flags().StringVar(&today, "today", "", "go on after a long pause: today's `date`, such as 2026-03-01")
 	cmd.Flags().Uint32Var(&rules, "rules", ledger.RulesVersionNewest, "rules `version`; with 4, release 0.5.0 can verify your proofs")
 	cmd.MarkFlagsMutuallyExclusive("today", "name")
 	cmd.MarkFlagsMutuallyExclusive("today", "rules")
+	cmd.MarkFlagsMutuallyExclusive("today", "role")
 	cli.WorkFactorFlag(cmd, &applicant.Key.WorkFactor)
 	return cmd
 }
 
 func hasOwnFlags(cmd *cobra.Command) bool {
-	return slices.ContainsFunc([]string{"name", "country", "sheet", "rules", "today"}, cmd.Flags().Changed)
+	return slices.ContainsFunc([]string{"name", "country", "role", "sheet", "rules", "today"}, cmd.Flags().Changed)
 }
 
 func startAlone(a *cli.App, applicant enroll.Applicant) error {

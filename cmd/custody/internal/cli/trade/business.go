@@ -10,30 +10,75 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Business is 'custody business'.
 func Business(a *cli.App) *cobra.Command {
 	var change book.Business
+	var invoiceText, role, form, wording string
 	cmd := &cobra.Command{
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
 		Short: "Show or change your own name and address, for printouts and your card",
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
+		Long: `Show or change your name and address, and your own texts on papers.
+
+--invoice-text is printed at the foot of your invoices and memos from today on, such as a
+warranty. --form with --wording replaces the statement of a form, for example with the
+text that your customs broker asks for. An empty text ("") removes either.`,
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, _ []string) error {
+			var texts papers.SettingsChange
+			if cmd.Flags().Changed("invoice-text") {
+				texts.InvoiceText = &invoiceText
+			}
+			if cmd.Flags().Changed("role") {
+				texts.Role = &role
+			}
+			if cmd.Flags().Changed("wording") {
+				texts.Wordings = map[paper.Kind]string{paper.Kind(form): wording}
+			}
+			if err := s.Papers.ChangeSettings(texts); err != nil {
+				return err
+			}
 			own, err := s.Settings.SetLetterhead(change)
-			return a.Show(letterhead(own), err)
+			if err != nil {
+				return err
+			}
+			settings, err := s.Papers.Settings()
+			return a.Show(letterhead{own, settings}, err)
 		}),
 	}
 	cmd.Flags().StringVar(&change.Name, "name", "", "your name on printouts")
 	cmd.Flags().StringVar(&change.Address, "address", "", "street and town")
 	cmd.Flags().StringVar(&change.Telephone, "telephone", "", "your telephone `number`")
+	cmd.Flags().StringVar(&invoiceText, "invoice-text", "", "`text` for the foot of invoices and memos")
+	cmd.Flags().StringVar(&role, "role", "", "on your own, your `role` on declarations: "+telling.List(declaration.Roles, "or"))
+	cmd.Flags().StringVar(&form, "form", "", "the `form` that --wording is for, such as us-jewelry; see 'custody paper --help'")
+	cmd.Flags().StringVar(&wording, "wording", "", "your own `text` for the statement of that form")
+	cmd.MarkFlagsRequiredTogether("form", "wording")
 	return cli.Everyday(cmd)
 }
 
-type letterhead book.Business
+type letterhead struct {
+	book.Business
+	papers.Settings
+}
 
 func (l letterhead) Text(w io.Writer) {
 	fmt.Fprintf(w, "name       %s\naddress    %s\ntelephone  %s\ncountry    %s\n", l.Name, l.Address, l.Telephone, telling.Country(l.Country))
+	if l.Role != "" {
+		fmt.Fprintf(w, "role       %s, by your own statement\n", l.Role)
+	}
+	if l.InvoiceText != "" {
+		fmt.Fprintf(w, "\nAt the foot of invoices and memos:\n%s\n", l.InvoiceText)
+	}
+	for _, kind := range paper.Kinds {
+		if text := l.Wordings[kind]; text != "" {
+			fmt.Fprintf(w, "\nYour wording of %s:\n%s\n", kind, text)
+		}
+	}
 }
 
 // Card is 'custody card'.

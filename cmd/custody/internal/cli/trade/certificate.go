@@ -16,7 +16,7 @@ func certificateCommand(a *cli.App) *cobra.Command {
 	var html, buyer string
 	cmd := &cobra.Command{
 		Use:   "certificate ITEM --html FILE",
-		Short: "One page for a customer, with a picture and a QR code that checks the piece",
+		Short: "One page for a customer, with the origins and a QR code that checks the piece",
 		Long: `Write the certificate of a piece, before or after its sale. Open the file in a browser to
 print it or save it as PDF. Its QR code is a link as 'custody share-link' makes it.
 

@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -188,6 +189,9 @@ func (d declared) Text(w io.Writer) {
 	}
 	if d.Basis == proof.BySignatures || d.Unsummarized > 0 {
 		fmt.Fprintf(w, "\n%s\n", d.RestsOn())
+	}
+	if how := paper.HowToFile(string(d.Declarant.For)); how != "" && len(d.Statements) > 0 {
+		fmt.Fprintf(w, "\nThe statement is at the end of the document. %s\n", how)
 	}
 	fmt.Fprintf(w, "\nWrote %s to %s. Read it before you sign.\n", telling.List(d.Files, "and"), d.Folder)
 }

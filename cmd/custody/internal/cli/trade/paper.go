@@ -35,9 +35,9 @@ func Paper(a *cli.App) *cobra.Command {
 
 Names, address and invoice come from your private book; what nobody has recorded
 stays a blank line. Stops, warnings and facts against the statement stand above the
-signature. What is only stated or unknown is advice to you, and is not printed on the page.
+signature. So does the weight of diamonds of unknown origin. Other notes are not printed.
 Whoever signs answers for it; a wording that is marked DRAFT is our own, in place of
-the official text.
+the official text. 'custody business --form FORM --wording TEXT' puts in your broker's.
 
 The goods are an item, fetched and verified, or all items of a bundle.`,
 		Args: cobra.ArbitraryArgs,

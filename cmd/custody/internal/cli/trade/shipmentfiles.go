@@ -22,7 +22,7 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 		if packingList {
 			what = "the packing list of " + what
 		}
-		return what, s.Shipping.PrintShipment(w, sh.ID, packingList)
+		return what, s.Papers.PrintShipment(a.Context(), w, sh.ID, packingList)
 	})
 	cmd.Use = "print SHIPMENT"
 	cmd.Short = "Write a shipment's invoice, memo or packing list, to print from a browser"

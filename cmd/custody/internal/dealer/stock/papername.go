@@ -21,14 +21,17 @@ func (item *Item) PaperName() string {
 		return ""
 	}
 	item = item.WithGoods()
-	return format.PaperName(item.Name, item.outline(item.correctedParts()))
+	return format.PaperName(item.NameWithoutOldSize(), item.outline(item.correctedParts()))
 }
+
+// NameWithoutOldSize returns the shop's name for the goods, without a size that they no longer have.
+func (item *Item) NameWithoutOldSize() string { return format.WithoutOldSize(item.Name, item.Details) }
 
 // NameSurvives reports whether papers would give as much of the shop's name if the item had other goods.
 func (item *Item) NameSurvives(goods *custodyv1.ItemRegister) bool {
 	fixed := *item.correctedParts()
 	fixed.Goods = goods
-	return len(format.PaperName(item.Name, item.outline(&fixed))) >= len(item.PaperName())
+	return len(format.PaperName(item.NameWithoutOldSize(), item.outline(&fixed))) >= len(item.PaperName())
 }
 
 // InvoiceName returns PaperName for a line of an invoice, followed by the figures that the book corrects.

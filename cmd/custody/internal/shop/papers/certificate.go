@@ -12,11 +12,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // CertificateRequest asks for the page that a customer gets with a piece.
@@ -40,6 +42,10 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		Name: link.piece, Layer: layerOf(link.line), StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.claim.Summary,
 	}
+	d.IssuedOn = format.Locale(own.Country).Day(s.core.Now())
+	if d.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
+		d.Size = format.SizeIn(link.line.Details)
+	}
 	soldAt, err := s.addSale(&d, link.line)
 	if err != nil {
 		return nil, nil, err
@@ -53,7 +59,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	var shown bool
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
-		warnings = append(warnings, business.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
+		warnings = append(warnings, business.Warning{Code: UnusablePhoto, Message: "the certificate has no photo, because not every browser shows its format"})
 	}
 	if link.claim.isOwnRecord {
 		if err := link.line.Unseal(d.Summary); err != nil {
@@ -69,12 +75,16 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		c = certificate.New(link.record.Entries, d)
 	}
 	c.Notice = s.notice()
+	c.Listed = certificate.ListingsOf(d.Summary, policies.Listed)
+	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {
 		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's word.")
 	}
 	c.Warnings = slices.Concat(c.Warnings, link.repairs, link.claim.caveats)
 	if link.claim.corrected && link.claim.linkable && c.Notice == "" {
-		c.Warnings = append(c.Warnings, "The QR code still shows what was recorded.")
+		const text = "The QR code still shows what was recorded."
+		c.Warnings = append(c.Warnings, text)
+		c.Calm = append(c.Calm, text)
 	}
 	switch hasCode := c.Notice == ""; {
 	case link.claim.contradicted && hasCode:

@@ -203,6 +203,9 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err := s.addShipment(ctx, r, goods, batches, &own); err != nil {
 		return nil, err
 	}
+	if err := s.addSettings(&own); err != nil {
+		return nil, err
+	}
 	if own.Reservations, err = s.reservations(); err != nil {
 		return nil, err
 	}
@@ -441,6 +444,9 @@ func (s *Service) addOwnWord(
 			return nil, err
 		}
 		if err := finder.addMembers(ctx, own, b, describe); err != nil {
+			return nil, err
+		}
+		if err := finder.markAdditions(ctx, own, b); err != nil {
 			return nil, err
 		}
 		builder := s.core.Stock.Builder()

@@ -200,7 +200,7 @@ func (d *Declared) adviseOnOrigins() {
 }
 
 func (d *Declared) adviseOnStatements() {
-	if slices.ContainsFunc(d.Statements, func(s *declaration.Statement) bool { return strings.HasPrefix(s.Text, "DRAFT") }) {
+	if slices.ContainsFunc(d.Statements, (*declaration.Statement).IsDraft) {
 		d.addNote(StatementUnofficial, "A statement marked DRAFT is not in the official wording.")
 	}
 	for _, s := range d.Statements {

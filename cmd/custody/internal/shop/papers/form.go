@@ -34,6 +34,7 @@ func (s *Service) FormFiller(ctx context.Context, item ledger.ItemID) (FormFille
 type summaryFormFiller struct {
 	record    paper.Record
 	details   paper.Details
+	wordings  map[paper.Kind]string
 	locale    format.Locale
 	countryOf func(ledger.PartyID) string
 }
@@ -55,6 +56,10 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
+	settings, err := s.Settings()
+	if err != nil {
+		return nil, err
+	}
 	goods := paper.Goods{ID: item, Summary: known.Summary}
 	own, businessErr := b.Business()
 	label, labelErr := b.PrivateOf(item)
@@ -65,7 +70,8 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 			Parties: s.partiesOf(now.Item), Self: b.Party, Names: s.core.Names(), StockNumbers: map[ledger.ItemID]string{item: label.Stock},
 			Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
 		},
-		locale: format.Locale(own.Country),
+		wordings: settings.Wordings,
+		locale:   format.Locale(own.Country),
 		countryOf: func(party ledger.PartyID) string {
 			response, _ := c.GetParty(ctx, party, client.Linearizable) // a failure leaves a blank
 			return response.GetParty().GetCountry()
@@ -101,6 +107,7 @@ func (s *Service) partiesOf(view *custodyv1.ItemView) paper.Parties {
 func (f *summaryFormFiller) Form(r FormRequest) (*paper.Document, error) {
 	d, record := f.details, f.record
 	d.Date = f.locale.Day(r.Date)
+	d.Wording = f.wordings[r.Kind]
 	d.InWords = r.InWords
 	d.Customer = cmp.Or(words.OneLine(r.Customer), d.Customer)
 	if r.To != (ledger.PartyID{}) {

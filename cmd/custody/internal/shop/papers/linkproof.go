@@ -39,7 +39,7 @@ func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link item
 		link.repairs = p.repairs
 	}
 	if link.record.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
-		link.piece = words.OneLine(link.line.Name)
+		link.piece = words.OneLine(link.line.NameWithoutOldSize())
 	}
 	link.business, err = s.book.Business()
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -49,7 +50,7 @@ type ProductOrigin struct {
 
 func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin {
 	s := c.Summary
-	name := format.PaperName(l.Name, s)
+	name := format.PaperName(l.NameWithoutOldSize(), s)
 	s, _ = c.gems.Summary(s)
 	piece := layerOf(l).PieceOf(s, name, home)
 	p := ProductOrigin{
@@ -65,7 +66,7 @@ func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin 
 		texts = append(texts, telling.SellerLegend)
 	}
 	if telling.RestsOnAnswer(s) {
-		texts = append(texts, telling.AnswerNote)
+		texts = append(texts, certificate.AnswerLegend)
 	}
 	if p.Treatments != "" {
 		texts = append(texts, "Treatment: "+p.Treatments+".")

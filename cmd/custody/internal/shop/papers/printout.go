@@ -38,6 +38,7 @@ type Printout struct {
 	repairs      []string      // since the sale, as sentences
 	self         ledger.PartyID
 	letterhead   look.Letterhead
+	wordings     map[paper.Kind]string
 	locale       format.Locale
 	pieces       map[ledger.ItemID]string // the shop's names for them
 	stockNumbers map[ledger.ItemID]string
@@ -85,6 +86,11 @@ func (p *Printout) AddBook(s *Service) error {
 	if err != nil {
 		return err
 	}
+	settings, err := s.Settings()
+	if err != nil {
+		return err
+	}
+	p.wordings = settings.Wordings
 	p.self = b.Party
 	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
@@ -101,7 +107,7 @@ func (p *Printout) AddBook(s *Service) error {
 			}
 			p.stockNumbers[item.ID] = cmp.Or(label.Stock, p.stockNumbers[subject.ID])
 			if item.Matter.Form == custodyv1.Form_FORM_PIECE {
-				p.pieces[item.ID] = format.PaperName(label.Name, p.summaries.Of(item))
+				p.pieces[item.ID] = format.PaperName(format.WithoutOldSize(label.Name, label.Details), p.summaries.Of(item))
 			}
 		}
 	}
@@ -194,6 +200,7 @@ func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords, Summaries: p.summaries,
 	}
 	d.To = r.To
+	d.Wording = p.wordings[r.Kind]
 	if r.To == (ledger.PartyID{}) {
 		d.Customer = cmp.Or(words.OneLine(r.Customer), p.sale.Name)
 	}

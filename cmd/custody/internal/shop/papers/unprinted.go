@@ -30,7 +30,7 @@ func (u Unprinted) String() string {
 	case unrecorded.IsOfRepairPart(u.Concern.Concern):
 		text += " New papers give what the part's own record says. Links and proof files of the piece do not."
 	case u.Code == summary.CountryListed:
-		text += " Buyers see the country, but not this warning."
+		text += " Certificates and invoices warn of the country too. Links and other papers only name it."
 	case u.Private():
 		text += " Buyers do not see this."
 	}

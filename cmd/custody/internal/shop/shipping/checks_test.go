@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -143,7 +144,7 @@ func TestPrintedShipment(t *testing.T) {
 	Must(buyer.Settings.SetLetterhead(book.Business{Name: "Corner Shop", Address: "1 Example Street"}))
 	printed := func(s *Shop, id string) string {
 		var page strings.Builder
-		Must(0, s.Fresh().Shipping.PrintShipment(&page, id, false))
+		Must(0, s.Fresh().Papers.PrintShipment(t.Context(), &page, id, false))
 		_, body, _ := strings.Cut(page.String(), "<main")
 		return body
 	}
@@ -177,5 +178,18 @@ func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
 		WantEqual(t, "rest", strings.Join(rest.Prices, ""), "6000 USD")
 		WantEqual(t, "asked", seller.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer,
 			shipping.LineRequest{Item: item})).Lines[0].Price.String(), "6000 USD")
+	}
+}
+
+func TestInvoiceTextAppliesFromItsDay(t *testing.T) {
+	t.Parallel()
+	b := NewMarket(t).Trader("North Gems").Book
+	day := func(n int) time.Time { return time.Date(2026, time.March, n, 12, 0, 0, 0, time.UTC) }
+	Must(0, b.SetInvoiceText(day(2), "first"))
+	Must(0, b.SetInvoiceText(day(4), ""))
+	Must(0, b.SetInvoiceText(day(9), "from a clock that is ahead"))
+	Must(0, b.SetInvoiceText(day(5), "second"))
+	for n, want := range map[int]string{1: "", 2: "first", 3: "first", 4: "", 5: "second", 10: "second"} {
+		WantEqual(t, day(n).String(), Must(b.InvoiceTextOn(day(n))), want)
 	}
 }

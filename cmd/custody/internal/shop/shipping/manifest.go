@@ -49,6 +49,8 @@ type manifest struct {
 	Number   string         `json:"number,omitzero"`
 	Sender   book.Business  `json:"sender,omitzero"`
 	Lines    []manifestLine `json:"lines"`
+	// FootText is the sender's standing text for invoices and memos. Earlier releases ignore it.
+	FootText string `json:"foot_text,omitzero"`
 	// ReadsRequests announces that the sender takes requests for origins by mail. Earlier releases refuse those.
 	ReadsRequests bool `json:"reads_requests,omitzero"`
 	// Digest, in the receiver's book, is the hash of the letter that it came in.
@@ -155,6 +157,9 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 				return nil, err
 			}
 			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: listingOf(p).number, Sender: sender, ReadsRequests: true}
+			if byID[id].FootText, err = l.book.InvoiceTextOn(time.Time{}); err != nil {
+				return nil, err
+			}
 			all = append(all, byID[id])
 		}
 		line := listingOf(p).manifestLine
@@ -230,6 +235,7 @@ func (m *manifest) verified(offers []*book.Offer, rows map[ledger.ItemID]*book.R
 		Name: shortText(m.Sender.Name, textBytesMax), Address: shortText(m.Sender.Address, textBytesMax),
 		Telephone: shortText(m.Sender.Telephone, numberBytesMax),
 	}}
+	v.FootText = words.Paragraphs(words.CutText(m.FootText))
 	v.ReadsRequests = m.ReadsRequests
 	listed := m.byOffer()
 	for i, o := range offers {

@@ -2,15 +2,10 @@ package shipping
 
 import (
 	"cmp"
-	_ "embed"
-	"html/template"
-	"io"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -23,56 +18,46 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-//go:embed shipment.html
-var shipmentHTML string
-
-//go:embed shipment.css
-var shipmentStyle string
-
-var shipmentPage = sync.OnceValue(func() *template.Template {
-	page := look.New(shipmentStyle).Funcs(template.FuncMap{
-		"route": telling.Route, "ranked": format.Ranked,
-	})
-	return template.Must(page.Parse(shipmentHTML))
-})
-
 var shipmentHeadings = map[ShipmentKind]string{
 	SaleShipment: "Invoice", MemoSaleShipment: "Invoice", MemoShipment: "Memo", ServiceShipment: "Service order", ReturnShipment: "Return",
 	ScrapShipment: "Scrap for refining",
 }
 
-// PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices. It asks no node.
-func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error {
+// Sheet is what the book has for the printout of a shipment. Package papers adds the origins, and prints it.
+type Sheet struct {
+	*Shipment
+	Heading          string // such as "Invoice 26-1187"
+	Sender, Receiver book.Business
+	Day              string
+	Facts            look.Facts
+	Rows             []SheetRow    // the lines that stand
+	LeftOut          string        // says which lines do not
+	Totals           []money.Price // nil if the sheet has no prices
+	FootText         string        // the sender's standing text
+}
+
+// SheetRow is a line of a Sheet.
+type SheetRow struct {
+	*ShipmentLine
+	Position int           // a line keeps its number when others are declined, as on the declaration
+	Subject  ledger.ItemID // what the goods are today; for a part that is not accepted yet, the lot
+	Entry    uint64        // of the offer or release
+	// IsOpenPart and IsSentPart mark a part of a lot that is on offer, or that the receiver has taken from this business.
+	IsOpenPart, IsSentPart bool
+}
+
+// Sheet returns a shipment's invoice, memo or return. A packing list has no prices. It asks no node.
+func (s *Service) Sheet(id string, packingList bool) (*Sheet, error) {
 	sh, err := s.Shipment(id)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if sh.Partial {
-		return ErrPartial
+		return nil, ErrPartial
 	}
-	own, err := s.book.Business()
-	if err != nil {
-		return err
-	}
-	sender, receiver := own, book.Business{Name: sh.PartnerName}
-	if sh.Incoming {
-		sender, receiver = book.Business{Name: sh.PartnerName, Address: sh.sender.Address, Telephone: sh.sender.Telephone}, own
-	} else if sh.NonMember != nil {
-		receiver.Address = sh.NonMember.Address
-	} else if receiver.Address, err = s.addressOf(sh.Partner); err != nil {
-		return err
-	}
-	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
 	m, err := s.manifestOf(sh.ID)
 	if err != nil {
-		return err
-	}
-	var positions []int // a line keeps its number when others are declined, as on the declaration
-	listed := m.byOffer()
-	for i, l := range sh.Lines {
-		if !l.void() {
-			positions = append(positions, cmp.Or(listed[l.Offer].Position, i+1))
-		}
+		return nil, err
 	}
 	heading := shipmentHeadings[sh.Kind]
 	if sh.Credit {
@@ -81,23 +66,73 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	if packingList || heading == "" {
 		heading = "Packing list"
 	}
-	var facts look.Facts
-	facts.Add("To", receiver.Name)
-	facts.Add("Address", receiver.Address)
-	facts.Add("Date", s.core.Locale().Day(sh.At.In(s.core.Now().Location())))
-	if !sh.Until.IsZero() {
-		facts.Add("Due back", s.core.Locale().Day(sh.Until.UTC()))
+	sheet := &Sheet{
+		Shipment: sh, Heading: words.Join(" ", heading, sh.Number), Rows: sheetRows(sh, m), LeftOut: leftOutText(sh),
+		Day: s.core.Locale().Day(sh.At.In(s.core.Now().Location())),
 	}
-	facts.Add("Total weight", totalWeight(lines))
-	facts.Add("Shipment", sh.ID[:8])
-	return look.Render(w, shipmentPage(), "shipment", map[string]any{
-		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
-		"Letterhead": look.Letterhead{
-			Name: cmp.Or(sender.Name, s.book.Party.String()), Address: sender.Address, Telephone: sender.Telephone,
-		},
-		"Lines": lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
-		"Positions": positions, "NotInTotal": sh.NotInTotal(),
-	})
+	if sheet.Sender, sheet.Receiver, err = s.endsOf(sh); err != nil {
+		return nil, err
+	}
+	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
+	if !sh.Until.IsZero() {
+		sheet.Facts.Add("Due back", s.core.Locale().Day(sh.Until.UTC()))
+	}
+	sheet.Facts.Add("Total weight", totalWeight(lines))
+	sheet.Facts.Add("Shipment", sh.ID[:8])
+	if packingList {
+		return sheet, nil
+	}
+	sheet.Totals = alignCents(lines, sh.Total)
+	sheet.FootText, err = s.footText(sh, m)
+	return sheet, err
+}
+
+func sheetRows(sh *Shipment, m *manifest) (rows []SheetRow) {
+	listed := m.byOffer()
+	for i, l := range sh.Lines {
+		if l.void() {
+			continue
+		}
+		row := SheetRow{ShipmentLine: l, Position: cmp.Or(listed[l.Offer].Position, i+1), Subject: l.now(), Entry: l.released}
+		if l.offer != nil {
+			row.Entry = l.offer.Entry
+			row.IsOpenPart = l.offer.Part != nil && l.now() == l.Item
+			row.IsSentPart = l.offer.Part != nil && l.now() != l.Item && !sh.Incoming
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (s *Service) endsOf(sh *Shipment) (sender, receiver book.Business, err error) {
+	own, err := s.book.Business()
+	if err != nil {
+		return sender, receiver, err
+	}
+	own.Name = cmp.Or(own.Name, s.book.Party.String())
+	switch {
+	case sh.Incoming:
+		return book.Business{Name: sh.PartnerName, Address: sh.sender.Address, Telephone: sh.sender.Telephone}, own, nil
+	case sh.NonMember != nil:
+		return own, book.Business{Name: sh.PartnerName, Address: sh.NonMember.Address}, nil
+	}
+	address, err := s.addressOf(sh.Partner)
+	return own, book.Business{Name: sh.PartnerName, Address: address}, err
+}
+
+// footText returns the standing text that an invoice or memo was issued with. A later text, such as a new warranty,
+// never appears on an old invoice. m may be nil.
+func (s *Service) footText(sh *Shipment, m *manifest) (string, error) {
+	isInvoiceOrMemo := !sh.Credit && slices.Contains([]ShipmentKind{SaleShipment, MemoSaleShipment, MemoShipment}, sh.Kind)
+	switch {
+	case !isInvoiceOrMemo:
+		return "", nil
+	case m != nil && m.FootText != "":
+		return m.FootText, nil
+	case sh.Incoming:
+		return "", nil
+	}
+	return s.book.InvoiceTextOn(sh.At.In(s.core.Now().Location()))
 }
 
 // addressOf returns the address in the latest letterhead that a member sent, or "".

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -181,7 +182,7 @@ func (c Cut) weightPerMeter(spool *goods) uint64 {
 func labelOfLength(g *goods, part *custodyv1.Output, rate uint64, length Length) business.Label {
 	label := g.label
 	label.Price = priceOfPart(label.Price, part, g.MatterView)
-	key := detailKey(label, "length")
+	key := format.DetailKey(label.Details, "length")
 	label.Details = map[string]string{}
 	maps.Copy(label.Details, g.label.Details)
 	if label.Details[key] != "" {

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -93,22 +91,15 @@ func (s *Service) PlanSizing(ctx context.Context, t stock.Target, r Sizing) (*pl
 	if len(j.steps) == before {
 		return nil, fault.New(fault.Missing, "mass", "give the weight now, the metal taken off, or the metal added")
 	}
-	if r.Size != "" {
-		key := detailKey(piece.label, "size")
-		j.steps[len(j.steps)-1].Change().Label.Details = map[string]string{key: r.Size}
-		j.edits = []book.Edit{{Slot: book.Slot{Kind: book.Kind("detail " + key)}, Was: piece.label.Details[key], Now: r.Size}}
+	key, size := format.DetailKey(piece.label.Details, "size"), r.Size
+	if hadSize := piece.label.Details[key] != "" || format.NamesSize(piece.label.Name); hadSize {
+		size = cmp.Or(size, format.SizeNotNoted) // so that no paper gives the old size
+	}
+	if size != "" {
+		j.steps[len(j.steps)-1].Change().Label.Details = map[string]string{key: size}
+		j.edits = []book.Edit{{Slot: book.Slot{Kind: book.Kind("detail " + key)}, Was: piece.label.Details[key], Now: size}}
 	}
 	return j.finishTask(ctx, "Size", "Sized", words.Join(", ", piece.name()+words.After(" to ", words.OneLine(r.Size)), change), piece, piece)
-}
-
-// detailKey returns the name under which a label has a detail, such as an imported list's "Ring Size".
-func detailKey(l business.Label, name string) string {
-	for _, key := range slices.Sorted(maps.Keys(l.Details)) {
-		if slices.Contains([]string{name, "ring " + name, "finger " + name, "chain " + name}, strings.ToLower(key)) {
-			return key
-		}
-	}
-	return name
 }
 
 func (r Sizing) weight(micrograms uint64) string {

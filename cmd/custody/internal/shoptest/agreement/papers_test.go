@@ -26,7 +26,9 @@ import (
 func TestPapersAgreeWithTheRecord(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	b := newWorld(t).holder
+	w := newWorld(t)
+	b := w.holder
+	t.Run("owners and routes", func(t *testing.T) { try(t, "a ring with a new stone", func() { checkOwnersAndRoutes(t, w) }) })
 	count := 6
 	if suitetest.Wide() {
 		count = 36
@@ -174,14 +176,33 @@ func (r *randomGoods) checkPapers(t *testing.T) {
 
 	one := claims{of: s, onePiece: true, complete: true}
 	check("web shop", one, product.Name, product.Text)
-	check("certificate", one, textsOf(printed("paper", "certificate", r.stock, r.siteFlag(), "--html"), "main")...)
+	checkRows := func(paper string, of *summary.Summary, rows []string) {
+		if faults := mixedMaterials(of, rows); faults != nil {
+			t.Errorf("%s: %s\n%s", paper, r, strings.Join(faults, "\n"))
+		}
+	}
+	certificate := printed("paper", "certificate", r.stock, r.siteFlag(), "--html")
+	check("certificate", one, textsOf(certificate, "main")...)
+	checkRows("certificate", s, materialRows(certificate))
 	check("tag", claims{of: s, onePiece: true}, textsOf(printed("paper", "tags", r.stock, "--html"), "li")...)
 
 	folder := r.path("")
 	r.types("declare", r.stock, "--out", folder)
 	isMarked := func(text string) bool { return text == r.name } // the declaration's tests check its asterisk
 	check("declaration", claims{of: recorded, complete: true}, slices.DeleteFunc(textsOf(read(folder, "declaration.html"), "td", "th", "h3"), isMarked)...)
+	checkRows("declaration", recorded, tableRows(read(folder, "declaration.html"), "materials"))
 	check("workbook", claims{of: recorded, complete: true, exact: true}, recordedCells(filepath.Join(folder, "declaration.xlsx"))...)
+
+	// Both copies of a memo to a member, and then an invoice to a business outside the ledger.
+	memo := "M" + r.stock
+	r.prospect.types("inbox") // it opens the mailbox
+	r.record("shipment", "send", r.stock+"=100EUR", "--to", r.prospect.dealer.Party().String(), "--number", memo, "--kind=memo", "--until=14d", "--yes")
+	for _, side := range []*company{r.company, r.prospect} {
+		page := side.printShipment(memo)
+		check("memo", claims{of: s, complete: true, exact: true}, textsOf(page, "td")...)
+		checkRows("memo", s, materialRows(page))
+	}
+	r.record("shipment", "withdraw", memo, "--yes")
 
 	send := []string{"send", r.stock, "--to=Example Gallery", "--non-member", "--mode=sale", "--price=100EUR", "--invoice=I" + r.stock, "--yes"}
 	part := s.Matter.Form == custodyv1.Form_FORM_PIECE && s.Matter.Count > 1 && r.IntN(2) == 0
@@ -189,7 +210,9 @@ func (r *randomGoods) checkPapers(t *testing.T) {
 		send = append(send, "--part=1")
 	}
 	r.record(send...)
-	check("invoice", claims{of: s, onePiece: part, exact: true}, textsOf(printed("shipment", "print", "I"+r.stock, "--out"), "td")...)
+	invoice := r.printShipment("I" + r.stock)
+	check("invoice", claims{of: s, onePiece: part, complete: true, exact: true}, textsOf(invoice, "td")...)
+	checkRows("invoice", s, materialRows(invoice))
 }
 
 // textsOf returns the texts within elements, without drawings and the legal wording of statements.

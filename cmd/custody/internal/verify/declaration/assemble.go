@@ -31,6 +31,10 @@ func assemble(own Declarant, names plainNames, batches []*Batch, fingerprint str
 	if d.Notice = selfkept.NoticeOf(d.LedgerName); d.Notice != "" {
 		d.Limits = selfKeptLimits
 	}
+	if d.Notice == "" || !slices.Contains(Roles, own.Role) {
+		own.Role = ""
+		d.Declarant.Role = ""
+	}
 	for _, text := range []*string{&d.Declarant.Name, &d.Declarant.Address, &d.Declarant.Day} {
 		*text = oneLine(*text)
 	}
@@ -65,6 +69,7 @@ func assemble(own Declarant, names plainNames, batches []*Batch, fingerprint str
 	d.Counts, d.Totals, d.Refiners = count(items), totals(items), refiners(items)
 	d.Suppliers = suppliers(items, own, first.rulesVersion)
 	d.Statements = statements(items)
+	d.reword(own.Wordings)
 	if d.lines = groupLines(items, own.For); own.For != "" {
 		d.Lines = d.lines
 		d.fillStatements()
@@ -131,6 +136,7 @@ func (item *Item) addOwnWord(own Declarant) {
 	said := own.Items[item.ID]
 	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name), Line: said.Line, HSCode: oneLine(said.HSCode), MadeIn: oneLine(said.MadeIn)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
+	item.statedRole = own.Role
 	item.exportedFrom = oneLine(own.Shipment.ExportedFrom)
 	owned := slices.Contains(item.owners, own.Party)
 	if item.signed != nil {
@@ -146,6 +152,9 @@ func (item *Item) addOwnWord(own Declarant) {
 	}
 	var owners []string
 	for n, m := range item.Materials {
+		if m.Line > 0 && slices.Contains(own.Added[item.ID], m.part) {
+			m.markAdded()
+		}
 		m.WhoSays = m.sayer(own.Party)
 		if n > 0 && m.sharesOwnersWith(item.Materials[n-1]) {
 			m.owners = owners
@@ -161,6 +170,18 @@ func (item *Item) addOwnWord(own Declarant) {
 		}
 		m.owners = owners
 	}
+}
+
+// markAdded takes the owners and the supplier of a piece off a material that they never had.
+func (m *Material) markAdded() {
+	first := Step{Who: "added in the declarant's workshop" + ownMark + "; " + unrecordedOwners, Gap: true}
+	if len(m.Chains) == 1 && m.Chains[0][0].Earlier != nil { // a document names owners, and no word hides those
+		return
+	}
+	m.Particulars = new(*m.Particulars) // other materials share them
+	m.Chains = [][]Step{{first}}
+	m.lots = []Step{first}
+	m.Bought = nil
 }
 
 // sharesOwnersWith reports whether two materials have equal purchases, and the very same chains from a chainCache.
@@ -181,7 +202,10 @@ func (own Declarant) about(s Step) OwnStep {
 	case s.Party != "":
 		said.Name = own.Names[s.Party]
 	}
-	return OwnStep{Name: oneLine(said.Name), Invoice: oneLine(said.Invoice), Day: oneLine(said.Day)}
+	if s.Party == own.Party || isMemberRole(s.Role) || s.Pooled != nil {
+		said.Role = own.Role
+	}
+	return OwnStep{Role: said.Role, Name: oneLine(said.Name), Invoice: oneLine(said.Invoice), Day: oneLine(said.Day)}
 }
 
 func (p Purchase) inOneLine() Purchase {

@@ -122,6 +122,7 @@ func owners(names telling.Names, spans []provenance.Span) (steps []Step) {
 		step.Who = telling.List(who, "and")
 		if len(span.Title) == 1 && !step.Gap {
 			step.Party = span.Title[0].Owner.Party.String()
+			step.partyCountry = names.Graph.Parties[span.Title[0].Owner.Party].Country
 		}
 		if !slices.EqualFunc(last, span.Title, sameOwner) {
 			steps = append(steps, step)

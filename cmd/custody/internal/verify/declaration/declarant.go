@@ -18,6 +18,10 @@ type Declarant struct {
 	Bought map[string]map[int][]Purchase `json:"bought,omitempty"`
 	// NotOwned marks the items of such summaries that the declarant has sold, holds or is offered.
 	NotOwned map[string]bool `json:"not_owned,omitempty"`
+	// Added has, by item, the indexes of the parts that the declarant added at its bench without a record of their own.
+	Added map[string][]int `json:"added,omitempty"`
+	// Wordings replace the texts of statements.
+	Wordings []Wording `json:"wordings,omitempty"`
 
 	// Reservations are an input of New, which fills in the three fields below from them.
 	Reservations Reservations `json:"-"`
@@ -27,6 +31,12 @@ type Declarant struct {
 	Figures map[string]summary.Changes `json:"figures,omitempty"`
 	// Answers has, by item, what suppliers have said against the record.
 	Answers map[string][]Answer `json:"answers,omitempty"`
+}
+
+// Wording is the declarant's own text for a statement, such as the one that its customs broker asks for.
+type Wording struct {
+	Kind string `json:"kind"`
+	Text string `json:"text"`
 }
 
 // Heading says who declares what, and when.
@@ -39,6 +49,8 @@ type Heading struct {
 	LeftOut    int    `json:"left_out,omitempty"` // items in stock that others own
 	// Omitted names the chosen items whose records the declarant could not get.
 	Omitted []string `json:"omitted,omitempty"`
+	// Role is one of Roles. It counts only on a self-kept ledger.
+	Role string `json:"role,omitempty"`
 	// Moved means that the records of some goods continue on another ledger.
 	Moved bool `json:"moved,omitempty"`
 

@@ -123,6 +123,7 @@ type Item struct {
 	endsAtSale        bool
 	lateNews          bool
 	allLateNews       bool
+	statedRole        string // see Heading.Role
 	exportedFrom      string // the declarant's word
 	againstStatements []Cause
 	statements        []itemStatement
@@ -176,9 +177,9 @@ type Particulars struct {
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
 
-	natureMark     string // these three are of its part in a signed summary
+	natureMark     string // these two are of its part in a signed summary
 	kimberley      bool
-	processedIn    []string
+	route          paper.PartRoute
 	unit           custodyv1.Material // decides between carats and grams
 	originDisputed bool               // Disputed also covers its nature
 	late           bool               // see summary.Origin.Late
@@ -238,12 +239,14 @@ type Step struct {
 	// Own has what the declarant says of this step.
 	Own OwnStep `json:"own_word,omitzero"`
 
-	lot        string // set in the step before a registration
-	registrant string
+	lot          string // set in the step before a registration
+	registrant   string
+	partyCountry string
 }
 
 // OwnStep is the declarant's word about a step.
 type OwnStep struct {
+	Role    string `json:"role,omitempty"`
 	Name    string `json:"name,omitempty"`
 	Invoice string `json:"invoice,omitempty"`
 	Day     string `json:"day,omitempty"`
@@ -298,6 +301,11 @@ type Statement struct {
 	Warnings Causes        `json:"warnings"` // its notes are advice to the signer, and are not filed
 	Filled   []paper.Field `json:"filled,omitempty"`
 	Blanks   []string      `json:"blanks"` // to fill in by hand
+
+	// OwnWording means that Text is the declarant's.
+	OwnWording bool `json:"own_wording,omitempty"`
+	// UnknownOrigin is the share of Mass for which the record gives no country.
+	UnknownOrigin Mass `json:"unknown_origin,omitzero"`
 }
 
 // Limits says what no declaration shows.

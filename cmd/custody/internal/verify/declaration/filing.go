@@ -3,10 +3,13 @@ package declaration
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -117,10 +120,7 @@ func newFiling(d *Declaration) *filing {
 	f.Countries = lineRows(d.Items, (*Item).sanctionedCountries)
 	f.Listed = lineRows(d.Items, (*Item).listedSources)
 	f.Chains = ifFew(lineRows(d.Items, f.chainsOf))
-	f.Routes = ifFew(lineRows(d.Items, func(i *Item) []Cause { return []Cause{{Text: cmp.Or(sentence(i.route), "Not recorded.")}} }))
-	f.Missing = lineRows(d.Items, func(i *Item) []Cause {
-		return slices.DeleteFunc(slices.Clone(i.gaps), func(c Cause) bool { return slices.Contains(shownElsewhere, c.Code) })
-	})
+	f.Routes = ifFew(lineRows(d.Items, (*Item).routes))
 	causes := lineRows(d.Items, func(i *Item) []Cause { return i.printedCauses(d.Declarant.For) })
 	slices.SortStableFunc(causes, func(a, b *lineRow[Cause]) int { return cmp.Compare(b.Value.Rank, a.Value.Rank) })
 	for n, row := range causes {
@@ -137,7 +137,69 @@ func newFiling(d *Declaration) *filing {
 	for _, s := range d.Statements {
 		f.Pages = append(f.Pages, newStatementPage(s, d.Items))
 	}
+	f.addGaps()
 	return f
+}
+
+// addGaps lists the unknown origins first, and among them those under each statement. It needs the Pages.
+func (f *filing) addGaps() {
+	var names []string
+	origins := &lineRow[Cause]{}
+	for _, item := range f.Items {
+		for _, m := range item.Materials {
+			if m.Unknown() && !m.Alloying && !m.Unlisted {
+				names = words.AppendOnce(names, m.Material)
+				origins.add(item)
+			}
+		}
+	}
+	if names != nil {
+		origins.Value.Text = "Of unknown origin: " + words.Some(names, 6, "and") + "."
+		f.Missing = append(f.Missing, origins)
+	}
+	for _, page := range f.Pages {
+		for _, row := range page.Unknown {
+			isSame := func(other *lineRow[Cause]) bool {
+				return other.Value.Text == row.Value.Text && slices.Equal(other.items, row.items)
+			}
+			if !slices.ContainsFunc(f.Missing, isSame) {
+				f.Missing = append(f.Missing, row)
+			}
+		}
+	}
+	f.Missing = append(f.Missing, lineRows(f.Items, func(i *Item) []Cause {
+		return slices.DeleteFunc(slices.Clone(i.gaps), func(c Cause) bool { return slices.Contains(shownElsewhere, c.Code) })
+	})...)
+}
+
+// routes returns a sentence on the places that all parts of a piece share, and one on those of each material alone.
+func (item *Item) routes() (list []Cause) {
+	hasOnePart := item.Materials[len(item.Materials)-1].part == 0
+	if hasOnePart || item.route == "" {
+		return []Cause{{Text: cmp.Or(sentence(item.route), "Not recorded.")}}
+	}
+	if shared := item.Materials[0].route.SharedText(); shared != "" {
+		list = append(list, Cause{Text: sentence(shared)})
+	}
+	for _, m := range item.Materials {
+		if own := telling.Route(m.route.Own); own != "" && !m.Alloying {
+			list = append(list, Cause{Text: sentence(item.distinctName(m) + ": " + own)})
+		}
+	}
+	return list
+}
+
+// distinctName names a material. It gives the part instead if a part of the same material has another past.
+func (item *Item) distinctName(m *Material) string {
+	for _, other := range item.Materials {
+		if other.part == m.part || other.Material != m.Material || other.Alloying {
+			continue
+		}
+		if !slices.Equal(other.owners, m.owners) || !reflect.DeepEqual(other.route, m.route) {
+			return m.Part
+		}
+	}
+	return m.Material
 }
 
 func ifFew[T any](rows []T) []T {
@@ -167,6 +229,23 @@ func (f *filing) Long() bool { return len(f.lines) > detailMax }
 // Processed reports whether the table of materials knows a country of processing.
 func (f *filing) Processed() bool {
 	return slices.ContainsFunc(f.Sources, func(r *sourceRow) bool { return r.Value.ProcessedIn != "" })
+}
+
+// HasResoldBill reports whether a piece with a bill has had several owners on the ledger. The record then does not
+// show which of them added a line.
+func (f *filing) HasResoldBill() bool {
+	for m := range materials(f.Items) {
+		members := 0
+		for _, step := range slices.Concat(m.Chains...) {
+			if step.Party != "" || isMemberRole(step.Role) {
+				members++
+			}
+		}
+		if m.Line > 0 && members > 1 {
+			return true
+		}
+	}
+	return false
 }
 
 // Alloyed reports whether the table of goods leaves out a metal of an alloy.
@@ -202,11 +281,11 @@ func (f *filing) Legend() (rows []telling.OriginRow) {
 	return rows
 }
 
-// AnswerNote returns telling.AnswerNote if an origin rests on a supplier's answer.
+// AnswerNote explains supplier declarations if an origin rests on a supplier's answer.
 func (f *filing) AnswerNote() string {
 	for m := range materials(f.Items) {
 		if telling.IsFiledAnswer(m.word) {
-			return telling.AnswerNote
+			return certificate.AnswerLegend
 		}
 	}
 	return ""
@@ -252,7 +331,7 @@ func sourceOf(m *Material) source {
 	if s.Alloying = m.Alloying; m.Alloying {
 		s.Material += " in the alloy"
 	} else {
-		s.ProcessedIn = inWords.Countries(strings.Join(m.processedIn, " "), "and")
+		s.ProcessedIn = inWords.Countries(strings.Join(m.route.Own.ProcessedIn, " "), "and")
 	}
 	if !m.Unknown() {
 		s.Basis = m.Basis
@@ -287,7 +366,7 @@ func (f *filing) chainsOf(item *Item) (chains []chain) {
 			named.Bought = slices.DeleteFunc(slices.Clone(m.Bought), Purchase.hasStandIn)
 			owners = named.ownerLines()
 		}
-		chains = append(chains, chain{m.Material, owners})
+		chains = append(chains, chain{item.distinctName(m), owners})
 	}
 	return chains
 }

@@ -136,7 +136,7 @@ func (l *Line) key(to Destination) (key [sha256.Size]byte, masses []uint64) {
 	}
 	shares := make([]share, len(item.Materials))
 	for i, m := range item.Materials {
-		shares[i] = share{fmt.Sprintln(m.part, sourceOf(m), m.owners), m.Mass.Micrograms}
+		shares[i] = share{fmt.Sprintln(m.part, sourceOf(m), m.owners, m.route.Own), m.Mass.Micrograms}
 	}
 	slices.SortStableFunc(shares, func(a, b share) int { return strings.Compare(a.text, b.text) })
 	masses = append(masses, item.Mass.Micrograms)
@@ -181,8 +181,14 @@ func (l *Line) TariffText() string {
 	})
 }
 
-// MadeInText returns the country of manufacture.
-func (l *Line) MadeInText() string { return l.MadeIn.text(telling.Country) }
+// MadeInText returns the country of manufacture. Without one, it names the countries of any recorded work: that may
+// have been the manufacture, but also the cutting of a stone or a repair.
+func (l *Line) MadeInText() string {
+	if worked := l.first.Route.ProcessedIn; l.MadeIn.Value() == "" && len(worked) > 0 {
+		return "Not declared; some work was done in " + inWords.Countries(strings.Join(worked, " "), "and")
+	}
+	return l.MadeIn.text(telling.Country)
+}
 
 // Quantity returns the count, or "Bulk".
 func (l *Line) Quantity() string {

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -16,9 +17,11 @@ import (
 
 // addMaterials adds a line for each origin of each part.
 func (item *Item) addMaterials(s *summary.Summary) {
+	routes := paper.RoutesOf(s)
 	for n, part := range s.Parts {
 		blank := newMaterial(s, n)
 		blank.Of = item.ID
+		blank.route = routes[n]
 		if part.Matter.NatureUnknown() {
 			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
 		}

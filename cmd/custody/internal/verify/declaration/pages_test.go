@@ -115,3 +115,20 @@ func TestEqualPiecesShareALine(t *testing.T) {
 		t.Error("the document has micrograms")
 	}
 }
+
+// A member's role is its association's word, and a wording changes no fact.
+func TestOwnRoleAndWordingOfAMember(t *testing.T) {
+	w := newIssuer(pt.NewVersion4(t))
+	own := Declarant{
+		Heading:  Heading{Party: w.shop.ID.String(), Day: dayOf(w.Now), For: US, Role: "miner"},
+		Wordings: []Wording{{Kind: "us-jewelry", Text: "Made up.\x1b"}, {Kind: "of a later release", Text: "Other."}},
+	}
+	written := must(New(own, []*Batch{must(ExtractSummaries(w.summaries(w.ring("CA"))))}))
+	p := must(verifyWith(w.GenesisFile, fileOf(written, ArchiveFile)))
+	if s := p.Statements[0]; s.Text != "Made up." || !s.OwnWording || p.ArchivedJSON != Recomputed {
+		t.Errorf("the statement: %+v", s)
+	}
+	if p.Declarant.Role != "" || bytes.Contains(fileOf(p, DocumentFile), []byte("miner"+ownMark)) {
+		t.Error("a member has replaced its role")
+	}
+}

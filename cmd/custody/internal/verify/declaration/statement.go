@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -62,6 +63,9 @@ func (item *Item) addStatements(known *summary.Summary, to Destination) error {
 			return err
 		}
 		s := itemStatement{form: Statement{Kind: string(kind), Title: d.Title, Text: d.Statement, Source: d.Source, Mass: diamondsOf(known, kind)}}
+		if micrograms, unweighed := kind.UnknownOrigin(known); micrograms > 0 || unweighed > 0 {
+			s.form.UnknownOrigin.add(Mass{Micrograms: micrograms, Unweighed: unweighed}, custodyv1.Material_MATERIAL_DIAMOND)
+		}
 		for _, f := range d.Fields {
 			if f.Label == documentsField {
 				s.documents = f.Value
@@ -100,6 +104,9 @@ func statements(items []*Item) []*Statement {
 			points[item] = slices.Concat(s.points, item.ownObjections())
 			s.form.Items = append(joined.Items, item.Label)
 			s.form.Mass.add(joined.Mass, custodyv1.Material_MATERIAL_DIAMOND)
+			if joined.UnknownOrigin != (Mass{}) {
+				s.form.UnknownOrigin.add(joined.UnknownOrigin, custodyv1.Material_MATERIAL_DIAMOND)
+			}
 			*joined = s.form
 		}
 		if len(joined.Items) > 0 {
@@ -108,6 +115,31 @@ func statements(items []*Item) []*Statement {
 		}
 	}
 	return all
+}
+
+// reword puts the declarant's wordings in place of the built-in ones. What the record says against a statement stays.
+func (d *Declaration) reword(wordings []Wording) {
+	for _, s := range d.Statements {
+		at := slices.IndexFunc(wordings, func(w Wording) bool { return w.Kind == s.Kind })
+		if at < 0 {
+			continue
+		}
+		s.Title = paper.Kind(s.Kind).Title()
+		s.Text = words.Paragraphs(words.CutText(wordings[at].Text))
+		s.Source = ""
+		s.OwnWording = true
+	}
+}
+
+// IsDraft reports whether the text is neither an official one nor the declarant's.
+func (s *Statement) IsDraft() bool { return s.Source == "" && !s.OwnWording }
+
+// HowToFile says how the statements reach customs. It returns "" without a destination or without statements.
+func (d *Declaration) HowToFile() string {
+	if len(d.Statements) == 0 {
+		return ""
+	}
+	return paper.HowToFile(string(d.Declarant.For))
 }
 
 // addCustomsGaps sets NoStatement and LacksKimberley.

@@ -1,6 +1,11 @@
 package declaration
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
 
 // statementPage is filed alone, and its wording may speak of the whole shipment,
 // so it names the diamonds that it leaves out.
@@ -10,6 +15,7 @@ type statementPage struct {
 	Uncovered *lineRow[string]  // the other items with diamonds, or nil
 	Beside    string            // the labels of those that share a line with a covered item
 	Elsewhere []*lineRow[Cause] // their listed countries and names
+	Unknown   []*lineRow[Cause] // one row for the covered diamonds of unknown origin, if there are any
 	Against   Causes            // the stops and warnings of the covered items
 }
 
@@ -43,7 +49,34 @@ func newStatementPage(s *Statement, items []*Item) statementPage {
 		own, _ := item.statement(s.Kind)
 		return slices.Concat(own.printed, item.ownObjections())
 	}).Adverse()
+	page.Unknown = unknownRows(s, page.Covered.items)
 	return page
+}
+
+// unknownRows returns the row that both a statement and the list of gaps have.
+func unknownRows(s *Statement, covered []*Item) []*lineRow[Cause] {
+	amount := s.UnknownOrigin.String()
+	if s.UnknownOrigin.Micrograms == 0 {
+		amount = telling.Count(s.UnknownOrigin.Unweighed, "unweighed part")
+	}
+	gap := []Cause{{Text: paper.UnknownOriginLead + amount + "."}}
+	return lineRows(covered, func(item *Item) []Cause {
+		if own, _ := item.statement(s.Kind); own.form.UnknownOrigin == (Mass{}) {
+			return nil
+		}
+		return gap
+	})
+}
+
+// WordingNote says whose text the statement is, or returns "" for a draft.
+func (p statementPage) WordingNote() string {
+	switch {
+	case p.OwnWording:
+		return paper.OwnWordingNote
+	case p.Source != "":
+		return "Wording: " + p.Source + "."
+	}
+	return ""
 }
 
 func (item *Item) diamonds() []*Material {

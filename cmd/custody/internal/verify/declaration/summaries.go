@@ -196,9 +196,9 @@ func (item *Item) Declared() screen.Declared {
 	return screen.Declared{MadeIn: item.Own.MadeIn, ExportedFrom: item.exportedFrom, HSCode: item.Own.HSCode}
 }
 
-// WithPlaces adds the declarant's countries to a summary of the item.
+// WithPlaces adds the declarant's countries to a summary of the item, and the role that it states for itself.
 func (item *Item) WithPlaces(s *summary.Summary) *summary.Summary {
-	return s.WithPlaces(item.Own.MadeIn, item.exportedFrom)
+	return item.withStatedRole(s).WithPlaces(item.Own.MadeIn, item.exportedFrom)
 }
 
 // Summarized reports whether the proof has the item's signed summary, and so its later news.
@@ -224,7 +224,7 @@ func (item *Item) addSigned(s *signed.Summary, chains *chainCache) {
 	for _, m := range item.Materials {
 		part := s.Body.Parts[m.part]
 		m.Chains, m.lots = chains.steps(part.Chains)
-		m.natureMark, m.kimberley, m.processedIn = telling.NatureMark(part), part.Kimberley, part.Route.ProcessedIn
+		m.natureMark, m.kimberley = telling.NatureMark(part), part.Kimberley
 		if slices.Contains(part.Gaps, summary.GapMissing) {
 			item.addGap("custody", "The goods, or what they were made of, were missing for a time.")
 		}

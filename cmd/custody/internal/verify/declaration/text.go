@@ -102,7 +102,7 @@ func (m Mass) String() string {
 	}
 	text := telling.ScaleWeight(m.Micrograms, unit)
 	if m.Unweighed > 0 && m.Micrograms > 0 {
-		return fmt.Sprintf("more than %s (%d not weighed)", text, m.Unweighed)
+		return text + ", plus " + telling.Count(m.Unweighed, "unweighed part")
 	}
 	return text
 }
@@ -166,7 +166,7 @@ func (m *Material) ownerLines() (lines []string) {
 
 // String writes the step for a chain.
 func (s Step) String() string {
-	text, earlier := s.Who, unrecordedOwners
+	text, earlier := s.statedWho(), unrecordedOwners
 	if s.Earlier != nil {
 		earlier = "outside the ledger: " + telling.EarlierOwners(*s.Earlier)
 		text = earlier
@@ -176,7 +176,7 @@ func (s Step) String() string {
 	case s.Entry == 0:
 		return "[" + earlier + "] → [" + own + ownMark + ", outside the ledger]"
 	default:
-		text = own + ownMark + ", " + s.Who
+		text = own + ownMark + ", " + s.statedWho()
 	}
 	if text += words.After(", from ", s.Since); s.Gap {
 		return "[" + text + "]"

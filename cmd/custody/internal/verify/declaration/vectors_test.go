@@ -77,6 +77,9 @@ func TestVectors(t *testing.T) {
 			t.Errorf("got %v, want %v: %v", got, v, err)
 		}
 	}
+	delete(set, "Heading.Role")
+	delete(set, "Declarant.Added")
+	delete(set, "Declarant.Wordings")
 	delete(set, "Declarant.Figures")
 	delete(set, "Declarant.Answers")
 	delete(set, "Declarant.Corrections") // no part of the frozen format: other verifiers ignore it (SPEC.md 23.2)

@@ -143,7 +143,7 @@ func (d *Declaration) materialRows(yield func([]string) bool) {
 			row = append(row[:0],
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.OriginText(), m.countryCodes(),
 				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.owners, "\n"), item.ID,
-				telling.TreatmentWords(m.Treatments), item.route, strings.Join(adverse, "\n"),
+				telling.TreatmentWords(m.Treatments), m.route.String(), strings.Join(adverse, "\n"),
 			)
 			if !yield(row) {
 				return

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -76,14 +75,6 @@ func saveCost(t *task) error {
 		return t.Invalid
 	}
 	return t.Dealer.Retail.SetCost(r)
-}
-
-func saveLetterhead(t *task) error {
-	own, err := t.Dealer.Settings.SetLetterhead(book.Business{
-		Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"],
-	})
-	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone)
-	return err
 }
 
 func saveContacts(t *task) error {

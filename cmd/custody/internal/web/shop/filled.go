@@ -60,10 +60,6 @@ func (f *filled) suggest(d business.Data) error {
 	switch f.Name {
 	case "set-outside": // the piece is a new item
 		clear(f.Values)
-	case "business":
-		own, err := d.Settings.Letterhead()
-		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
-		return err
 	case "certificate":
 		buyer, err := d.Lookups.Buyer(f.Line.ID)
 		f.Values["to"] = buyer

@@ -130,7 +130,8 @@ var forms = []*form{
 		}},
 
 	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,
-		Note: "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals, Fields: []site.Field{buyer}},
+		Note:   "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals,
+		Fields: []site.Field{buyer, {Name: fromSale, Type: "carried"}}},
 	{Name: "label", Title: "Label", Button: "Make it", run: printLabels, scope: anItem, paper: true, Note: format.LinkReveals},
 	{Name: "labels", Title: "Print labels", Button: "Make them", run: printLabels, paper: true, Note: format.LinkReveals,
 		Fields: []site.Field{{Name: "search", Label: "For all stock, or only what has these words", Example: "oval", Wide: true}}},
@@ -161,11 +162,6 @@ var forms = []*form{
 	{Name: "cost", Title: "Cost and invoice", Button: "Save", run: saveCost, scope: anItem,
 		Note:   "An empty field keeps its value. " + ownBook,
 		Fields: []site.Field{{Name: "cost", Label: "Cost", Example: cost.Example}, invoice, {Name: "purchase", Type: "hidden"}}},
-	{Name: "business", Title: "Letterhead", Button: "Save", run: saveLetterhead, Note: ownBook,
-		Fields: []site.Field{
-			{Name: "name", Label: "Name of your business", Wide: true}, {Name: "address", Label: "Address", Wide: true},
-			{Name: "telephone", Label: "Telephone"},
-		}},
 	{Name: "contact", Title: "Add a dealer", Button: "Save", run: saveContacts,
 		Note:   "Ask the dealer for the line under My card on their page.",
 		Fields: []site.Field{{Name: "card", Label: "The dealer's card", Required: true, Wide: true}}},
@@ -180,7 +176,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 func allForms() []*form {
 	return slices.Concat(forms, supplierForms, relayForms, screeningForms, shipmentForms, backupForms, aloneForms, computerForms, orderForms,
 		benchForms, benchTaskForms, borderForms, correctionForms, proposalForms, noticeForms, draftForms, undoForms, declarationForms,
-		nonMemberForms, carryForms, []*form{addForm, wordsForm})
+		nonMemberForms, carryForms, letterheadForms, []*form{addForm, wordsForm})
 }
 
 // formNamed gives nil for an unknown name.

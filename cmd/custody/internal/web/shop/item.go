@@ -189,7 +189,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	// The copy has the origin as it was registered. The table of materials has today's.
 	p.Facts = slices.DeleteFunc(p.Facts, func(f struct{ Term, Value string }) bool { return f.Term == originTerm })
 	if isPiece {
-		p.Heading = telling.NameOf(s, format.PaperName(p.Name, known.Summary))
+		p.Heading = telling.NameOf(s, format.PaperName(p.NameWithoutOldSize(), known.Summary))
 		p.Facts.Add("Weight and parts", telling.Capital(p.Item.DescriptionIn(v.InUnit())))
 	}
 	p.Origin = telling.OriginOf(s)

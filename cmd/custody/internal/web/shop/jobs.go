@@ -31,6 +31,8 @@ type outcome struct {
 	Mails      []*mailOffer
 	Orders     *ordersView
 
+	PrintsAtOnce bool // the page opens the print dialog for Paper
+
 	Invitation *computerInvitation
 
 	Shipment     string // the id of the one that the job was about

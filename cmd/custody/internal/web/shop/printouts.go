@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -41,15 +42,32 @@ func (t *task) notify(warnings []business.Warning) {
 	}
 }
 
-func printCertificate(t *task) error {
+// fromSale is the field of the button that prints a sale's certificate at once, without the form.
+const fromSale = "from-sale"
+
+func printCertificate(t *task) (err error) {
+	buyer, atOnce := t.Values["to"], t.Values[fromSale] != ""
+	if atOnce && buyer == "" {
+		if buyer, err = t.Dealer.Lookups.Buyer(t.Line.ID); err != nil {
+			return err
+		}
+	}
 	c, warnings, err := t.Dealer.Papers.Certificate(t.Ctx, papers.CertificateRequest{
-		Item: t.Line.ID, Buyer: t.Values["to"], LinkTerms: t.linkFor(papers.CertificateDays),
+		Item: t.Line.ID, Buyer: buyer, LinkTerms: t.linkFor(papers.CertificateDays),
 	})
 	if err != nil {
 		return err
 	}
 	t.notify(warnings)
-	return t.printItem(c.HTML)
+	if err := t.printItem(c.HTML); err != nil {
+		return err
+	}
+	if atOnce && c.Link != "" { // the form would have said so
+		t.Text = format.LinkReveals
+	}
+	// The print dialog would cover what the seller has to read first.
+	t.PrintsAtOnce = atOnce && len(t.Notices)+len(t.Unprinted)+len(c.Warnings)+len(c.Listed) == 0
+	return nil
 }
 
 func printLabels(t *task) error {

@@ -101,10 +101,10 @@ var NextSteps = map[fault.Code]string{
 	papers.RecordMisread:   "Choose Correct them on Today, which amends the record where it still can. Then declare again.",
 	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
 		"and ask your customs broker whether you may sign with it. Or leave these goods out.",
-	papers.ConcernPrivate:        "It is from your private book or since a sale, and is not in the files. Settle it, or leave these goods out.",
+	papers.ConcernPrivate:        "Only you see this warning: the declaration does not show it. Clear it up before you sign, or leave these goods out.",
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it on the page of the goods.",
-	papers.StatementUnofficial:   "Ask your customs broker whether it will do.",
+	papers.StatementUnofficial:   "Ask your customs broker for the right text, and enter it under Wording of statements.",
 	papers.RuleFlags:             "Ask your customs broker or a lawyer before these goods go there.",
 	papers.RuleUndecided:         "Get the missing facts from your supplier, or ask your customs broker.",
 	papers.OriginMissing:         "You may say so. Under Suppliers you can ask those outside the ledger.",

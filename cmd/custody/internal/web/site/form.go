@@ -24,6 +24,7 @@ type Field struct {
 	Name, Label, Example string
 	// Type is that of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests
 	// the address book; or "carried", hidden and never set by a link. "heading", "fold" and "end-fold" only lay out others.
+	// "paragraphs" is a text that keeps its line breaks.
 	Type           string
 	Choices        []string
 	Required, Wide bool

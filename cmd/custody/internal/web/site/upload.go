@@ -49,6 +49,9 @@ func (v *Visit) ReadForm(f *Filled) (upload Uploads, err error) {
 		if field.Type == "checkboxes" {
 			value = words.Join(" ", v.R.PostForm[field.Name]...)
 		}
+		if field.Type == "paragraphs" {
+			value = words.Paragraphs(v.R.PostFormValue(field.Name))
+		}
 		if field.Type == "lines" {
 			value = joinLines(v.R.PostForm[field.Name])
 		}

@@ -12,6 +12,10 @@ const print = document.getElementById('print');
 if (print) {
   print.hidden = false;
   print.addEventListener('click', () => document.querySelector('iframe').contentWindow.print());
+  if (print.hasAttribute('data-at-once') && !history.state?.printed) {
+    history.replaceState({ printed: true }, ''); // coming back to the page does not print again
+    addEventListener('load', () => print.click());
+  }
 }
 
 document.querySelector('.skip').addEventListener('click', event => {

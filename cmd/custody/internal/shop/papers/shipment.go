@@ -1,0 +1,158 @@
+package papers
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"html/template"
+	"io"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/deploy/policies"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+var (
+	//go:embed shipment.html
+	shipmentHTML string
+	//go:embed shipment.css
+	shipmentStyle string
+
+	shipmentTemplates = sync.OnceValue(func() *template.Template {
+		return template.Must(look.New(shipmentStyle).Funcs(template.FuncMap{"ranked": format.Ranked}).Parse(shipmentHTML))
+	})
+)
+
+// shipmentPage is an invoice, memo, return or packing list. Its goods and prices are those that were sent. Its
+// origins and concerns are what the business may know of those goods today.
+type shipmentPage struct {
+	*shipping.Sheet
+	Printed []*printedLine
+	Today   string
+	Notice  string // of a self-kept ledger
+}
+
+type printedLine struct {
+	shipping.SheetRow
+	Materials []certificate.Material // nil if no record describes the goods as they were sent
+	Adverse   summary.Concerns
+	Listed    certificate.Listings
+	Caveats   []string
+	IsStale   bool // no node gave today's record
+	IsAltered bool // parts were or may have been exchanged since
+
+	item       *stock.Item // the book's; the rest of the lot if it lacks the part, and nil if it lacks both
+	record     *stock.Summary
+	cutOff     uint64 // the last entry that record describes
+	wasSized   bool   // the goods have lost some metal since
+	wasTreated bool   // loose goods have had a further treatment since
+}
+
+// PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices.
+// The caller syncs first. If no node answers, the page has what the book knows, and says so.
+func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, packingList bool) error {
+	sheet, err := s.shipping.Sheet(id, packingList)
+	if err != nil {
+		return err
+	}
+	page := &shipmentPage{Sheet: sheet, Today: s.core.Locale().Day(s.core.Now()), Notice: s.notice()}
+	var ids []ledger.ItemID
+	for _, row := range sheet.Rows {
+		ids = append(ids, row.Subject, row.Item)
+	}
+	items := s.core.Stock.ReadableItems(ids)
+	for _, row := range sheet.Rows {
+		page.Printed = append(page.Printed, &printedLine{SheetRow: row, item: cmp.Or(items[row.Subject], items[row.Item])})
+	}
+	if err := s.readRecords(ctx, page.Printed); err != nil {
+		return err
+	}
+	deliveries, err := retail.LoadDeliveries(s.core)
+	if err != nil {
+		return err
+	}
+	for _, line := range page.Printed {
+		if err := s.describeLine(ctx, line, deliveries); err != nil {
+			return err
+		}
+	}
+	return look.Render(w, shipmentTemplates(), "shipment", page)
+}
+
+// describeLine fills in what the line's record says.
+func (s *Service) describeLine(ctx context.Context, line *printedLine, deliveries *retail.Deliveries) error {
+	line.Adverse = line.Shown.Adverse().Public()
+	candidates := deliveries.OfPiece(line.Subject)
+	if line.record == nil || line.IsStale && len(candidates) > 1 {
+		return nil
+	}
+	if !line.IsStale {
+		line.Adverse = telling.ConcernsOf(line.record.Summary).Adverse()
+	}
+	if line.IsAltered {
+		return nil
+	}
+
+	// A piece that was sold without its tag gets only what holds for every delivery that it may be from.
+	told, err := s.claimOf(ctx, deliveries, line.Subject, candidates, knownSummaries{line.Subject: line.record})
+	if err != nil {
+		return err
+	}
+	var layer telling.Layer
+	if line.item != nil {
+		layer = layerOf(line.item)
+	}
+	goods, _ := told.gems.Summary(told.Summary)
+	line.Caveats = told.caveats
+	line.Listed = certificate.ListingsOf(goods, policies.Listed)
+
+	// A parcel may have shrunk since, so only the line's own text gives its count and weight.
+	isPiece := line.isPiece()
+	one := *goods.OnePiece()
+	if !isPiece {
+		one.Parts = slices.Clone(one.Parts)
+		one.Parts[0].Matter.Count = 0
+	}
+	line.Materials = certificate.MaterialsOf(&one, layer)
+	for i, m := range line.Materials {
+		if !isPiece || line.wasSized && !m.Origin.Stone {
+			line.Materials[i].Weight = ""
+		}
+		if line.wasTreated {
+			line.Materials[i].Treatments = line.Treatments
+		}
+	}
+	return nil
+}
+
+// Origins returns those of all materials, for the legend.
+func (p *shipmentPage) Origins() (rows []telling.OriginRow) {
+	for _, line := range p.Printed {
+		for _, m := range line.Materials {
+			rows = append(rows, m.Origin)
+		}
+	}
+	return rows
+}
+
+// IsLong reports whether the page needs a dense table.
+func (p *shipmentPage) IsLong() bool {
+	const roomyLinesMax = 8
+	return len(p.Printed) > roomyLinesMax
+}
+
+// HasPieces reports whether some weights are those of one piece.
+func (p *shipmentPage) HasPieces() bool {
+	return slices.ContainsFunc(p.Printed, func(line *printedLine) bool {
+		return slices.ContainsFunc(line.Materials, func(m certificate.Material) bool { return m.Weight != "" })
+	})
+}

@@ -1,0 +1,80 @@
+package certificate
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Listing says that the record of a material names a country that import rules list for it. It is no verdict.
+type Listing struct {
+	Countries []string `json:"countries"`
+	Text      string   `json:"text"` // a clause, such as "the diamond may be from Russia"
+}
+
+// Listings are those of one item.
+type Listings []Listing
+
+// ListingsOf returns the listings of some goods. listed returns the listed countries of a part.
+// A country that was only a typing error, and was put right before any sale, is left out.
+func ListingsOf(s *summary.Summary, listed func(summary.Part) []string) (all Listings) {
+	add := func(lead string, countries []string) {
+		text := lead + countriesInWords(countries, "or")
+		if len(countries) > 0 && !slices.ContainsFunc(all, func(l Listing) bool { return l.Text == text }) {
+			all = append(all, Listing{Countries: countries, Text: text})
+		}
+	}
+	for _, part := range s.OnePiece().Parts {
+		var asOrigin, onRoute []string
+		for _, country := range listed(part) {
+			isNamed := func(o summary.Origin) bool {
+				return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
+			}
+			isSlip := func(o summary.Origin) bool { return slices.Contains(o.Slips.Countries, country) }
+			switch {
+			case slices.ContainsFunc(part.Origins, isNamed):
+				asOrigin = append(asOrigin, country)
+			case !slices.ContainsFunc(part.Origins, isSlip) || slices.Contains(part.Route.Countries(), country):
+				onRoute = append(onRoute, country)
+			}
+		}
+		material := "the " + telling.QualifiedNoun(part.Matter)
+		if len(s.Parts) > 1 && part.Matter.Count > 1 && telling.IsStone(part.Matter.Material) {
+			material = "the " + materialName(part) // its count tells it from the other stones
+		}
+		leavesDoubt := func(o summary.Origin) bool {
+			return !o.Alloying && (o.Disputed || o.Unknown() || o.Countries != strings.Join(asOrigin, " "))
+		}
+		if slices.ContainsFunc(part.Origins, leavesDoubt) {
+			add(material+" may be from ", asOrigin)
+		} else {
+			add("the record says that "+material+" came from ", asOrigin)
+		}
+		add("the goods or their materials may have passed through ", onRoute)
+	}
+	return all
+}
+
+// Countries returns all listed countries, in ascending order.
+func (list Listings) Countries() (countries []string) {
+	for _, l := range list {
+		countries = append(countries, l.Countries...)
+	}
+	slices.Sort(countries)
+	return slices.Compact(countries)
+}
+
+// String returns a sentence for each listing, and one on why the countries matter. It returns "" for no listings.
+func (list Listings) String() string {
+	if len(list) == 0 {
+		return ""
+	}
+	var text strings.Builder
+	for _, l := range list {
+		text.WriteString(telling.Capital(l.Text) + ". ")
+	}
+	countries := countriesInWords(list.Countries(), "and")
+	return text.String() + "The import rules of the US, the EU or the UK list " + countries + " for such goods."
+}

@@ -1,0 +1,160 @@
+package certificate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AnswerLegend explains the term "supplier declaration". The record does not say in which form an answer came.
+const AnswerLegend = "A supplier declaration is a supplier's written or spoken answer, as its buyer recorded it."
+
+// Material is one stone, group of stones or metal, as a certificate or an invoice lists it.
+type Material struct {
+	Name       string // always with the nature of a stone: "12 natural diamonds", "18K gold"
+	Weight     string // empty if it is not known
+	Treatments string
+	Origin     telling.OriginRow // of this material alone
+
+	part summary.Part
+}
+
+// MaterialsOf returns one Material for each part of some goods: the stones, the heaviest first, and then the rest.
+func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
+	tag := telling.Tag{Scale: true}
+	materials := make([]Material, len(s.Parts))
+	for i, part := range s.Parts {
+		// The origin is worded from a summary of this part alone, so that nothing of another part can reach it.
+		alone := &summary.Summary{Matter: part.Matter, Parts: s.Parts[i : i+1], Concerns: s.Concerns.Public().OfPart(i + 1)}
+		for n := range alone.Concerns {
+			alone.Concerns[n].Part = 0
+		}
+		m := Material{
+			Name: materialName(part), Treatments: telling.TreatmentWords(part.Treatments()),
+			Origin: tag.OriginRows(alone)[0], part: part,
+		}
+		if telling.MayBePlatingOf(s, part) {
+			m.Name = layer.Noun()
+		}
+		if part.Matter.Mass > 0 && !part.Unlisted {
+			m.Weight = tag.WeightOf(part.Matter)
+		}
+		materials[i] = m
+	}
+	slices.SortStableFunc(materials, func(a, b Material) int { return cmp.Compare(b.prominence(), a.prominence()) })
+	return materials
+}
+
+// prominence is 0 for anything but stones, and grows with the weight of one stone.
+func (m Material) prominence() uint64 {
+	if !m.Origin.Stone {
+		return 0
+	}
+	return 1 + m.part.Matter.Mass/uint64(max(m.part.Matter.Count, 1))
+}
+
+func materialName(part summary.Part) string {
+	m := part.Matter
+	switch {
+	case part.Unlisted:
+		return telling.PartNameOf(part)
+	case m.Material == custodyv1.Material_MATERIAL_METAL:
+		return telling.AlloyName(m)
+	case !telling.IsStone(m.Material):
+		return cmp.Or(m.Species, "other material")
+	}
+	name := telling.QualifiedNoun(m) + telling.NatureMark(part)
+	if m.Nature == custodyv1.Nature_NATURE_NATURAL {
+		name = "natural " + name
+	}
+	if m.Count > 1 {
+		name = telling.Pieces(m) + " " + name
+	}
+	return name
+}
+
+// IsUnknown reports whether nobody has said where the material comes from.
+func (m Material) IsUnknown() bool {
+	return m.Origin.Basis == provenance.BasisNone && !m.Origin.Disputed
+}
+
+// IsManMade reports whether the material is a stone that a buyer must not take for a natural one.
+func (m Material) IsManMade() bool {
+	nature := m.part.Matter.Nature
+	return nature == custodyv1.Nature_NATURE_LAB_GROWN || nature == custodyv1.Nature_NATURE_IMITATION ||
+		nature == custodyv1.Nature_NATURE_COMPOSITE
+}
+
+// Place returns the origin as a heading: "mined in Canada", "origin unknown" or "disputed: may be from Russia".
+func (m Material) Place() string {
+	switch {
+	case m.IsUnknown():
+		return "origin unknown"
+	case m.rivalCountries() != nil:
+		return "disputed: may be from " + countriesInWords(m.rivalCountries(), "or")
+	case m.Origin.OnlyGrown():
+		return m.Origin.Place + ", country unknown"
+	}
+	return m.Origin.Place
+}
+
+// rivalCountries returns the countries that are named against a disputed origin.
+func (m Material) rivalCountries() (countries []string) {
+	for _, o := range m.part.Origins {
+		if m.Origin.Disputed && !o.Alloying {
+			countries = append(countries, o.AlsoNamed().Countries...)
+		}
+	}
+	slices.Sort(countries)
+	return slices.Compact(countries)
+}
+
+// Remarks returns sentences on what Place leaves out, such as a refiner or the sides of a dispute. It may return "".
+func (m Material) Remarks() string {
+	var sentences []string
+	if m.rivalCountries() != nil {
+		var places []string
+		for _, o := range m.part.Origins {
+			if place := (telling.Names{InWords: true}).Place(o); !o.Alloying && !slices.Contains(places, place) {
+				places = append(places, place)
+			}
+		}
+		sentences = append(sentences, "Recorded as "+telling.List(places, "and")+".")
+	}
+	if m.Origin.Notes != "" {
+		sentences = append(sentences, telling.Capital(m.Origin.Notes)+".")
+	}
+	return strings.Join(sentences, " ")
+}
+
+// whoSays returns a sentence on whose word the origin is, or "" if Remarks says all that is known.
+func (m Material) whoSays() string {
+	o := m.Origin
+	restsOnAnswer := slices.ContainsFunc(m.part.Origins, func(origin summary.Origin) bool {
+		return !origin.Alloying && telling.IsFiledAnswer(origin.Word) && len(origin.Word.Documents) == 1
+	})
+	switch {
+	case o.Disputed, m.IsUnknown() && o.Notes != "":
+		return ""
+	case m.IsUnknown():
+		return "We have no record of where this comes from."
+	case o.Basis == provenance.BasisIssuer:
+		return "Confirmed by " + o.Who + "."
+	case o.Basis == provenance.BasisCopy && restsOnAnswer:
+		return "A supplier's word, kept on file."
+	case o.Basis == provenance.BasisCopy:
+		return telling.Capital(cmp.Or(o.Who, "a document")) + ", kept on file."
+	case o.Who != "":
+		return "According to " + o.Who + "."
+	}
+	return "Our own or an earlier seller's word."
+}
+
+func countriesInWords(codes []string, conjunction string) string {
+	return telling.Names{InWords: true}.Countries(strings.Join(codes, " "), conjunction)
+}

@@ -1,0 +1,185 @@
+package certificate
+
+import (
+	"cmp"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// page is a certificate as it is printed.
+type page struct {
+	C *Certificate
+	D Details
+
+	Headline string
+	Alarms   []telling.Concern // above the letterhead
+	Sources  []source
+	Facts    look.Facts
+	Settled  []telling.Concern // warnings that only say how the record was put right
+	Notes    []string
+	Site     string
+}
+
+// source is the materials that have one name and origin.
+type source struct {
+	Material
+	WhoSays string
+	Amounts []string // of each material, if there are several
+}
+
+// HTML writes one page for A4, Letter and phones that needs nothing else. Many concerns or materials make it longer.
+func (c *Certificate) HTML(w io.Writer) error {
+	p := page{C: c, D: c.details, Headline: c.Title, Sources: c.sources(), Facts: c.particulars()}
+	if isDescriptive := strings.Contains(c.details.Name, " "); isDescriptive {
+		p.Headline = c.details.Name
+	}
+	for _, warning := range c.warnings() {
+		if isSettled(warning.Concern) || slices.Contains(c.Calm, warning.Text) {
+			p.Settled = append(p.Settled, warning)
+		} else {
+			p.Alarms = append(p.Alarms, warning)
+		}
+	}
+	p.Notes = slices.DeleteFunc(slices.Clone(c.Notes), func(note string) bool { return slices.Contains(c.inCaveat, note) })
+	_, address, _ := strings.Cut(c.Link, "//")
+	p.Site, _, _ = strings.Cut(address, "/")
+	return look.Render(w, templates(), "certificate", p)
+}
+
+// isSettled reports whether a warning is about a correction that leaves no doubt about the goods.
+func isSettled(c summary.Concern) bool {
+	if c.Code != summary.Upgraded {
+		return c.Code == summary.OriginCorrected || c.Code == summary.Downgraded
+	}
+	// Anybody can check a weight or a karat on the piece itself. A better grade or nature stays an alarm.
+	needsLaboratory := func(change summary.Change) bool {
+		return change.Field != summary.FieldWeight && change.Field != summary.FieldFineness
+	}
+	return c.Ground == summary.AfterDocument && len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, needsLaboratory)
+}
+
+// sources lists the materials. If they are many, those of one kind and origin share a row.
+func (c *Certificate) sources() (rows []source) {
+	materials := MaterialsOf(c.piece.Summary, c.details.Layer)
+	for _, m := range materials {
+		row := source{Material: m, WhoSays: m.whoSays(), Amounts: []string{strings.TrimSpace(m.Name + " " + m.Weight)}}
+		at := slices.IndexFunc(rows, row.isLike)
+		if at < 0 || len(materials) <= partsMax {
+			rows = append(rows, row)
+			continue
+		}
+		rows[at].Amounts = append(rows[at].Amounts, row.Amounts...)
+		rows[at].Name = row.kind()
+		rows[at].Weight = firstOf(rows[at].Amounts)
+	}
+	return rows
+}
+
+// kind names several materials like this one.
+func (s source) kind() string {
+	if !s.Origin.Stone {
+		return s.Name
+	}
+	several := s.part.Matter
+	several.Count = 2
+	return telling.QualifiedNoun(several) + telling.NatureMark(s.part)
+}
+
+func (s source) isLike(other source) bool {
+	return s.kind() == other.kind() && s.Place() == other.Place() && s.WhoSays == other.WhoSays && s.Remarks() == other.Remarks()
+}
+
+func (c *Certificate) particulars() look.Facts {
+	s := c.piece.Summary
+	facts := FactsIn(s, telling.Tag{Scale: true, Layer: c.details.Layer})
+	if c.Treatments == "" && len(telling.StonesOf(s)) > 0 && len(c.Warnings) == 0 { // a warning may report one
+		facts.Add("Treatment", "None reported")
+	}
+	facts.Add("Size of the piece", c.details.Size)
+	facts.Add("Route", telling.Capital(telling.RouteWithoutBusinesses(c.Route)))
+	return facts
+}
+
+// Alarm returns the worst news as a heading, or "" if there is none.
+func (p page) Alarm() string {
+	switch {
+	case len(p.Alarms) > 0 && p.Alarms[0].Rank == summary.Stop:
+		return "Stop: " + telling.Label(p.Alarms[0].Concern)
+	case len(p.C.Listed) > 0:
+		return "Warning: " + p.C.Listed[0].Text
+	case slices.ContainsFunc(p.Sources, func(s source) bool { return s.Origin.Disputed }):
+		return "Warning: the origin is disputed"
+	case len(p.Alarms) > 0:
+		return "Warning: " + cmp.Or(telling.Label(p.Alarms[0].Concern), "please read this first")
+	}
+	return ""
+}
+
+// Advice says what to do about the Alarm.
+func (p page) Advice() string { return advice(p.C.piece.Summary) }
+
+// IsCrowded reports whether the page needs smaller headings to fit on one sheet.
+func (p page) IsCrowded() bool {
+	const roomyRowsMax = 3
+	rows := len(p.Sources) + (len(p.Notes)+len(p.Settled))/2
+	if p.C.Link != "" { // its QR code takes the room of a row
+		rows++
+	}
+	return rows > roomyRowsMax || p.Alarm() != "" || p.D.Photo.Photo != ""
+}
+
+// Caveat returns the one reservation that holds for the whole page.
+func (p page) Caveat() string {
+	const asStated = "Origins and descriptions are as stated to us"
+	if p.C.Notice != "" {
+		return asStated + ". " + p.C.Notice
+	}
+	isConfirmed := func(s source) bool {
+		grading := s.part.Grading
+		return max(s.Origin.Basis, grading.Grades.Basis, grading.Number.Basis) == provenance.BasisIssuer
+	}
+	if slices.ContainsFunc(p.Sources, isConfirmed) {
+		return asStated + ", and have been independently checked only where this page says “confirmed”."
+	}
+	return asStated + ", and have not been independently checked."
+}
+
+// amendedWords has a customer's words for the values that an amendment can change. All others are the "description".
+var amendedWords = map[summary.Field]string{
+	summary.FieldFineness: "fineness", summary.FieldWeight: "weight", summary.FieldTotalWeight: "weight",
+	summary.FieldOrigin: "origin", summary.FieldCountries: "origin", summary.FieldTreatments: "treatment",
+	summary.FieldColor: "color", summary.FieldClarity: "clarity", summary.FieldNumbers: "number",
+}
+
+// Amendments returns one sentence on all slips that were put right, or "". It repeats no wrong value.
+func (p page) Amendments() string {
+	var values []string
+	for _, c := range p.C.piece.Concerns {
+		if c.Code != summary.Amended || c.Scope != "" {
+			continue
+		}
+		for _, change := range c.Changes {
+			value := "the " + cmp.Or(amendedWords[change.Field], "description")
+			if change.Field == summary.FieldFineness && change.Of == "gold" {
+				value = "the karat"
+			}
+			if change.Was != "" && !slices.Contains(values, value) { // filling in a blank corrects nothing
+				values = append(values, value)
+			}
+		}
+	}
+	if values == nil {
+		return ""
+	}
+	verb := " was"
+	if len(values) > 1 {
+		verb = " were"
+	}
+	return telling.Capital(telling.List(values, "and")) + verb + " corrected in the record before this certificate was issued."
+}
