@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -129,7 +130,8 @@ type inboxLine struct {
 	Alerts     []string          `json:"alerts,omitempty"`
 	Remarks    []string          `json:"remarks,omitempty"`
 	lineResult
-	line *stock.Item
+	line    *stock.Item
+	urgency stock.Urgency
 }
 
 func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
@@ -138,6 +140,7 @@ func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
 		Alerts: format.Alerts(n.ToCheck()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Item, names), line: n.Item,
 	}
 	l.Standing = n.Text
+	l.urgency = n.Urgency
 	if n.Offer != (ledger.EventID{}) {
 		l.Offer = n.Offer.String()
 	}
@@ -178,35 +181,16 @@ func foldRepeats(lines []inboxLine) (shown []inboxLine, more map[int]int) {
 	return shown, more
 }
 
+// Text prints the worst news first. The numbers of the lines follow the sections, as in the JSON.
 func (r *inbox) Text(w io.Writer) {
+	unnamed := cmp.Or(r.writeLines(w, stock.Stopped), r.writeLines(w, stock.Sanctioned))
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
 	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts)+len(r.Arrivals)+len(r.Customers)+len(r.Proposals) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
 	}
-	var unnamed ledger.PartyID
-	shown, more := foldRepeats(r.Lines)
-	for i, l := range shown {
-		number := strconv.Itoa(l.Number)
-		if l.Number == 0 {
-			number = r.shop.ShortID(l.line.ID)
-		}
-		if i == 0 || shown[i-1].Kind != l.Kind {
-			fmt.Fprintln(w, strings.ReplaceAll(headings[l.Kind], "%s", number))
-		}
-		title := l.line.Title()
-		if r.ids {
-			title = l.Item + " " + title
-		}
-		fmt.Fprintf(w, "%3s  %s: %s\n", number, title, words.Join("; ", standingOf(l.line, r.ids), format.Concerns(l.line.Advised())))
-		if more[i] > 0 {
-			fmt.Fprintf(w, "     and %d more like it ('custody list --contested' shows all)\n", more[i])
-		}
-		if l.WithName == "" {
-			unnamed = cmp.Or(unnamed, l.line.With)
-		}
-	}
+	unnamed = cmp.Or(r.writeLines(w, stock.Ordinary), unnamed)
 	writeDrafts(w, r.Drafts)
 	if len(r.Proposals) > 0 {
 		fmt.Fprintln(w, "Proposed corrections ('custody proposals --adopt ID' or 'custody proposals --decline ID')")
@@ -235,4 +219,30 @@ func (r *inbox) Text(w io.Writer) {
 	if unnamed != (ledger.PartyID{}) {
 		fmt.Fprintf(w, "To give that business a name: custody contact add NAME %s\n", r.shop.PartyName(unnamed))
 	}
+}
+
+// writeLines prints the lines of one urgency. It returns the first business in them that has no name, if any.
+func (r *inbox) writeLines(w io.Writer, urgency stock.Urgency) (unnamed ledger.PartyID) {
+	shown, more := foldRepeats(slices.DeleteFunc(slices.Clone(r.Lines), func(l inboxLine) bool { return l.urgency != urgency }))
+	for i, l := range shown {
+		number := strconv.Itoa(l.Number)
+		if l.Number == 0 {
+			number = r.shop.ShortID(l.line.ID)
+		}
+		if i == 0 || shown[i-1].Kind != l.Kind {
+			fmt.Fprintln(w, strings.ReplaceAll(headings[l.Kind], "%s", number))
+		}
+		title := l.line.Title()
+		if r.ids {
+			title = l.Item + " " + title
+		}
+		fmt.Fprintf(w, "%3s  %s: %s\n", number, title, words.Join("; ", standingOf(l.line, r.ids), format.Concerns(l.line.Advised())))
+		if more[i] > 0 {
+			fmt.Fprintf(w, "     and %d more like it ('custody list --contested' shows all)\n", more[i])
+		}
+		if l.WithName == "" {
+			unnamed = cmp.Or(unnamed, l.line.With)
+		}
+	}
+	return unnamed
 }

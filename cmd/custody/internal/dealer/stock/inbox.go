@@ -36,7 +36,8 @@ var sections = []Kind{Waiting, Late, Contested, ToCall, Out, Borrowed, InRepair,
 type Notice struct {
 	Kind Kind
 	*Item
-	Text string
+	Text    string
+	Urgency Urgency
 }
 
 // Inbox lists what needs the shop's attention, each item once: by section, and there by urgency and due date.
@@ -60,18 +61,22 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 				members = append(members, s.PartyName(member))
 			}
 			tell := words.After("tell ", words.Some(members, 5, "and"))
-			notices = append(notices, Notice{kind, item, words.Join("; ", item.Standing(), format.Concerns(item.Advised()), tell)})
+			notices = append(notices, Notice{
+				Kind: kind, Item: item, Urgency: urgencyOf(kind, item.unhandled(handled)),
+				Text: words.Join("; ", item.Standing(), format.Concerns(item.Advised()), tell),
+			})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
-		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), cmp.Compare(b.urgency(), a.urgency()),
+		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), cmp.Compare(b.Urgency, a.Urgency),
+			cmp.Compare(b.rank(), a.rank()),
 			a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
 	return notices, cmp.Or(linesErr, piecesErr, err, markErr)
 }
 
-// urgency orders the sections that are about concerns.
-func (n Notice) urgency() summary.Rank {
+// rank orders the sections that are about concerns.
+func (n Notice) rank() summary.Rank {
 	if n.Kind != Contested && n.Kind != ToCall {
 		return 0
 	}

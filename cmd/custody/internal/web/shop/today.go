@@ -29,6 +29,17 @@ type section struct {
 	Open    int // how many of them are not folded
 }
 
+// Why says what makes the section urgent, or returns "".
+func (s *section) Why() string {
+	switch s.Notices[0].Urgency {
+	case stock.Stopped:
+		return "with a stop"
+	case stock.Sanctioned:
+		return "that sanctions may concern"
+	}
+	return ""
+}
+
 // Halves returns the open notices and the folded ones.
 func (s *section) Halves() [2][]stock.Notice {
 	return [2][]stock.Notice{s.Notices[:s.Open], s.Notices[s.Open:]}
@@ -46,11 +57,21 @@ type day struct {
 	Customers  []*relay.Customer
 	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
+	Urgent     []*section                           // stand above everything else
 	Sections   []*section
 	Chart      chart
 	Step       nextStep
 	InStock    int
 }
+
+// pageSections is the argument of the template "day-sections".
+type pageSections struct {
+	Page     any
+	Sections []*section
+}
+
+// With pairs some sections with the page that shows them.
+func (day) With(page any, sections []*section) pageSections { return pageSections{page, sections} }
 
 func (v *visit) showDay() error {
 	d, err := v.readDay()
@@ -70,7 +91,9 @@ func (v *visit) readDay() (d day, err error) {
 	if err != nil {
 		return d, err
 	}
-	d.Jobs, d.Sections = v.Jobs.Asking(), sections(loose)
+	d.Urgent = slices.Concat(sections(loose, stock.Stopped), sections(loose, stock.Sanctioned))
+	d.Sections = sections(loose, stock.Ordinary)
+	d.Jobs = v.Jobs.Asking()
 	d.Working = v.Jobs.Working()
 	d.Drafts = v.drafts.waiting()
 	stock, err := v.Dealer.List(stock.Query{State: stock.InStock, Limit: 1})
@@ -123,8 +146,8 @@ func (d *day) groupShipments(shop *shop.Service, notices []stock.Notice) ([]stoc
 	}), err
 }
 
-// sections keeps the inbox's order, in which what is late comes before what is due.
-func sections(notices []stock.Notice) []*section {
+// sections sorts the notices of one urgency. It keeps the inbox's order, in which what is late comes before what is due.
+func sections(notices []stock.Notice, urgency stock.Urgency) []*section {
 	all := []*section{
 		{Title: "Waiting for you", Filter: string(stock.Waiting)},
 		{Title: "Out with others", Filter: string(stock.Out)},
@@ -136,6 +159,9 @@ func sections(notices []stock.Notice) []*section {
 		{Title: "For your information", Filter: string(stock.Remarked)},
 	}
 	for _, n := range notices {
+		if n.Urgency != urgency {
+			continue
+		}
 		state := n.State
 		switch {
 		case n.Kind == stock.Contested || n.Kind == stock.ToCall || n.Kind == stock.Remarked:
