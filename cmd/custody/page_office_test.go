@@ -298,7 +298,7 @@ func (d *officeDay) dismiss() {
 	d.sign("Sign and send")
 	d.countersign(d.second, "1.05")
 	d.Open(d.first.Address + "cases")
-	d.Hides("finds another nature")
+	d.Hides("whether the material is natural")
 
 	d.north.file("answer.pdf", "made up too")
 	var filed struct{ Event string }

@@ -165,9 +165,9 @@ func (s *Screener) weak(f *Facts) string {
 	case f.Kind == custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && f.Level < max(s.policy.Evidence, s.policy.Recycled):
 		return "it is said to be recycled, with nothing behind it; no ledger can see what was melted, so it may come from any mine"
 	case f.Level < s.policy.Evidence:
-		return fmt.Sprintf("the origin is only %s, the rule file asks for %s", telling.Level(f.Level), vocabulary.Word(s.policy.Evidence))
+		return fmt.Sprintf("the origin is only %s, but the screening rules require %s", telling.Level(f.Level), vocabulary.Word(s.policy.Evidence))
 	}
-	return fmt.Sprintf("the producer is only %s, the rule file asks for %s", telling.Level(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
+	return fmt.Sprintf("the producer is only %s, but the screening rules require %s", telling.Level(f.ProducerLevel), vocabulary.Word(s.policy.Evidence))
 }
 
 func (j *judged) countryText(f *Facts, face box, r *Reason) {
@@ -302,4 +302,12 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 
 func carats(micrograms uint64) string {
 	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT)
+}
+
+// identityProofs words how goods that came back were recognized.
+var identityProofs = map[custodyv1.Identity]string{
+	custodyv1.Identity_IDENTITY_STATED:         "their holder's statement",
+	custodyv1.Identity_IDENTITY_SEAL_INTACT:    "an intact seal",
+	custodyv1.Identity_IDENTITY_NUMBER_MATCHED: "a matching number",
+	custodyv1.Identity_IDENTITY_EXAMINED:       "an examination",
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -204,8 +203,8 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 		}
 	}
 	if past.Reentry != 0 && past.Reentry < s.policy.Reentry {
-		f.Doubts = []Doubt{{Text: fmt.Sprintf("it was outside the ledger and came back with its identity %s; the rule file asks for %s",
-			vocabulary.Word(past.Reentry), vocabulary.Word(s.policy.Reentry))}}
+		f.Doubts = []Doubt{{Text: fmt.Sprintf("the goods left the ledger and came back, and only %s shows that they are the same goods; "+
+			"the screening rules require %s, so have the goods examined", identityProofs[past.Reentry], identityProofs[s.policy.Reentry])}}
 	}
 	f.addConcerns(concerns)
 	f.setGoods(part.Matter, o, part.LargestStone(o), past.Tariff)

@@ -124,7 +124,7 @@ func testVersion3(t *testing.T, b *browsertest.Browser) {
 	show(ring)
 	b.Shows("Recalled", "mined in Peru, confirmed by Example Refinery", "refiner named: Example Refinery", "It does not count",
 		"accredited by a.example.org and b.example.org", "the record also names Botswana", "of unknown nature", "Parts not listed",
-		"downgraded by an owner: laboratory-grown", "In for repair with a retailer in Belgium", "Back with its owner",
+		"an owner has disclosed what the record left out: laboratory-grown", "In for repair with a retailer in Belgium", "Back with its owner",
 		"says that it has an earlier record", "Held by A private customer")
 	b.Hides("Verified", "0.00 ct", "0.00 g", "undefined", "NaN")
 	b.Inspect("check-eventful-ring")

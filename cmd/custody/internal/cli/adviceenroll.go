@@ -9,7 +9,7 @@ var enrollAdvice = advice{
 	enroll.RoleNotInvited:  "; leave out --role, or ask the association for one that is",
 	enroll.NotJoined:       "; join without it first, then ask for a second invitation",
 	enroll.JoinInProgress:  "; run 'custody join' to see how it stands",
-	enroll.JoinRefused:     "Call it. If it sends a new invitation, 'custody join LINK' takes the same keys.",
+	enroll.JoinRefused:     "Call your association. If it sends a new invitation, 'custody join LINK' takes the same keys.",
 
 	enroll.WrongCode:                 "; type the eight words that 'custody computer invite' showed",
 	enroll.ComputerInvitationExpired: "; make a new one with 'custody computer invite' on the first computer",

@@ -196,6 +196,13 @@ func (r *shownItem) Text(w io.Writer) {
 	for _, d := range r.Duplicates {
 		fmt.Fprintln(w, d.Text)
 	}
+	var steps []string
+	for _, c := range item.Concerns {
+		if step := format.NextStep(c.Concern); step != "" && !slices.Contains(steps, step) {
+			steps = append(steps, step)
+			fmt.Fprintln(w, "What to do:", step)
+		}
+	}
 	var private strings.Builder
 	line := func(name, value string) {
 		if value != "" {

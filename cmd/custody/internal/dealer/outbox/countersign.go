@@ -117,7 +117,7 @@ func (s *Drafts) received(draft *ledger.Draft, event *ledger.Event) (*planning.R
 func (s *Drafts) Countersign(d *planning.ReceivedDraft) (*planning.Plan, error) {
 	if s.core.DryRun {
 		if !slices.Contains(d.Draft.Signers, s.core.PublicKey()) {
-			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others",
+			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others, so ask the sender for a draft that names yours",
 				len(d.Draft.Signers))
 		}
 		return d.Plan(), nil

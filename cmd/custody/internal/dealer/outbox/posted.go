@@ -177,7 +177,7 @@ func (s *Drafts) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, e
 		return s.deliver(ctx, d.posted)
 	}
 	if !d.Ended.IsZero() {
-		return nil, fault.New(DraftEnded, "", "this draft has ended already: %s", d.Status)
+		return nil, fault.New(DraftEnded, "", "this draft needs no answer any more: %s", d.Status)
 	}
 	signer, at, err := s.signerOf(d)
 	if err != nil {

@@ -59,7 +59,7 @@ func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
 	if key == (planning.RequestKey{}) {
 		return nil, nil
 	}
-	reused := fault.New(RequestIDReused, "request-id", "%q was used for another request", key.ID)
+	reused := fault.New(RequestIDReused, "request-id", "%q was used for another request; give this request a new key", key.ID)
 
 	// The earlier request may still be pending.
 	requests, err := s.pending()

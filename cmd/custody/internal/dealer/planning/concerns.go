@@ -1,6 +1,7 @@
 package planning
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -91,9 +93,9 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 			if lacksRecord && s.expectsNoRecord(l) {
 				continue
 			}
-			tell := ""
+			tell := words.After(" ", format.NextStep(c))
 			if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
-				tell = receiverAdvice(c)
+				tell = cmp.Or(receiverAdvice(c), tell)
 			}
 			warnings = append(warnings, business.Warning{
 				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,

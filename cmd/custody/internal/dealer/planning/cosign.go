@@ -18,7 +18,7 @@ const (
 )
 
 // ErrOthersMustSign is returned by outbox.Outbox.Execute for a plan that needs a draft.
-var ErrOthersMustSign error = fault.New(OthersMustSign, "", "others have to sign this event")
+var ErrOthersMustSign error = fault.New(OthersMustSign, "", "others have to sign this event; save it as a draft, and send the draft to them")
 
 // cosigners are the other parties that sign a plan, and the scopes that their keys need.
 type cosigners struct {

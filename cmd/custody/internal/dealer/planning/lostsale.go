@@ -72,7 +72,7 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 		}
 		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
 		p.Warn(business.Warning{Code: business.SoldBefore, Message: fmt.Sprintf(
-			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Goods.Title(), to,
+			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale. Record the lost sale again before you do anything else with these goods.", p.Goods.Title(), to,
 			format.ISODay(sale.At))})
 	}
 }

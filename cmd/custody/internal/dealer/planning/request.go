@@ -171,7 +171,7 @@ func signRegistration(
 	goods = proto.CloneOf(goods)
 	if number != "" {
 		if by.Secret == nil {
-			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with")
+			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with; recover this computer with your recovery sheet, or leave the stock number out")
 		}
 		reference := client.StockReference(by.Secret, number)
 		goods.Reference = reference[:]

@@ -118,7 +118,7 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			return err
 		}
 		if len(item.News())+len(item.row.Advisories.All()) == 0 {
-			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning", item.Title())
+			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning, so there is nothing to mark as dealt with", item.Title())
 		}
 		for _, a := range item.row.Advisories.All() {
 			notes = append(notes, book.Note{Kind: handledNote, Subject: a.Handle.String(), Value: "yes"})

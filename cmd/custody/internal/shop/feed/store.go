@@ -64,7 +64,7 @@ func Open(path string, kept uint64) (*Store, error) {
 	s := &Store{lock: flock.New(path + ".lock"), kept: kept, grown: make(chan struct{})}
 	locked, err := s.lock.TryLock()
 	if !locked {
-		return nil, cmp.Or[error](err, fault.New(InUse, "", "another program on this computer serves this business already"))
+		return nil, cmp.Or[error](err, fault.New(InUse, "", "another program on this computer serves this business already; stop that program first"))
 	}
 	if s.db, err = sql.Open("sqlite", "file:"+url.PathEscape(path)+"?_pragma=journal_mode(wal)&_pragma=synchronous(full)"); err != nil {
 		return nil, errors.Join(err, s.lock.Unlock())

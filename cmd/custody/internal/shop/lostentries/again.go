@@ -67,7 +67,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 		return nil, err
 	}
 	if g == nil {
-		return nil, fault.New(fault.Invalid, "", "this entry is not missing any more")
+		return nil, fault.New(fault.Invalid, "", "this entry is not missing any more, so nothing needs to be done")
 	}
 	l := g.lines[0]
 	told := s.describeGroup(g)
@@ -138,7 +138,7 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 		}
 		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
 			p.Warn(business.Warning{Code: ChangedSince, Message: s.core.ItemName(wire.ItemID(ref.Item)) +
-				" has another history now than it had then. Check that this still holds."})
+				" has changed since the entry was lost. Check that the entry is still true before you record it again."})
 		}
 		ref.Prev = prev
 	}

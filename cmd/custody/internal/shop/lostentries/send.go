@@ -78,7 +78,7 @@ func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
 	case offer == nil: // a withdrawal
 		fits = len(goods.Raw().View.OpenOffers) > 0
 	case shipping.CheckPart(goods, offer.Part) != nil:
-		return fault.New(LossWaits, "", "Too little of it is left.")
+		return fault.New(LossWaits, "", "Too little of these goods is left to record the entry again. Check what was sold or used since.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
 		fits = goods.State == stock.Out && shipping.OtherSide(offer.Mode, goods.Raw().View) == wire.PartyID(offer.To)
 	case goods.State == stock.Borrowed || goods.State == stock.InRepair:
@@ -87,7 +87,7 @@ func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
 		fits = goods.State == stock.InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if !fits {
-		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status())
+		return fault.New(LossWaits, "", "The goods have changed since the entry was lost (%s). Check them, and enter the trade anew if it still holds.", goods.Status())
 	}
 	return nil
 }

@@ -96,7 +96,7 @@ func EmailNote(business, address string) book.Note {
 // An answer can be imported only after KeepInquiries.
 func (s *Suppliers) PlanInquiry(g *SupplierGaps, email string) (*Inquiry, error) {
 	if g.Supplier == "" {
-		return nil, fault.New(fault.Missing, "supplier", "these goods have no supplier to ask")
+		return nil, fault.New(fault.Missing, "supplier", "these goods have no supplier to ask; note from whom you bought them first")
 	}
 	q := &Inquiry{Supplier: g.Supplier, email: cmp.Or(email, g.Email)}
 	to, toErr := ParseEmail(q.email)

@@ -26,7 +26,7 @@ func (s *Documents) hideSupplier(ctx context.Context, p *planning.Plan, d Docume
 	for _, text := range d.Claims {
 		_, levelText, _ := strings.Cut(text, ":")
 		if level, _ := words.Parse[custodyv1.Evidence](levelText); level > custodyv1.Evidence_EVIDENCE_STATED {
-			return fault.New(NeedsPublicIssuer, "claims", "%s: a document whose issuer and number stay private counts only as stated", text)
+			return fault.New(NeedsPublicIssuer, "claims", "%s: a document whose issuer and number stay private counts only as stated; choose that level, or publish the issuer and number", text)
 		}
 	}
 	for _, claim := range body.Claims {

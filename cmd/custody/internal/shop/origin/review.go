@@ -111,7 +111,7 @@ func (r Review) describe(p *planning.Plan, f filing, name string) {
 	}
 	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) &&
 		r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
-		p.Warn(business.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
+		p.Warn(business.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours. Compare their contents before you answer."})
 	}
 }
 

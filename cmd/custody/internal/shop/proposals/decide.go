@@ -37,11 +37,11 @@ func (s *Service) find(ctx context.Context, id string, incoming bool) (*Proposal
 		return nil, fault.New(UnknownProposal, "",
 			"your book has no proposal %.40q; its seller may have changed or withdrawn it, so look at the proposals again", id)
 	case incoming && !all[at].Incoming:
-		return nil, fault.New(UnknownProposal, "", "only the buyer can decide on proposal %s", id)
+		return nil, fault.New(UnknownProposal, "", "only the buyer can decide on proposal %s; wait for the buyer, or withdraw the proposal", id)
 	case !incoming && !all[at].MayWithdraw:
-		return nil, fault.New(UnknownProposal, "", "proposal %s is not your own, or is withdrawn already", id)
+		return nil, fault.New(UnknownProposal, "", "proposal %s is not your own, or is withdrawn already; look at the list of proposals", id)
 	case all[at].State == Settled:
-		return nil, fault.New(registry.NothingToFix, "", "none of your records lacks what proposal %s says", id)
+		return nil, fault.New(registry.NothingToFix, "", "your records already agree with proposal %s, so there is nothing to adopt", id)
 	}
 	return all[at], nil
 }

@@ -72,7 +72,7 @@ func (s *Service) Take(m *mail.Message) (bool, error) {
 	}))
 }
 
-var errNotSold = fault.New(mail.Stranger, "", "a proposed correction is about goods that you have not bought from them")
+var errNotSold = fault.New(mail.Stranger, "", "a proposed correction is about goods that you have not bought from them; it was ignored, so call the sender if it should apply")
 
 // checkCameWith returns errNotSold unless an item is what was bought, or was set in it then.
 func (s *Service) checkCameWith(item ledger.ItemID, purchase book.Trade) error {

@@ -52,7 +52,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 	body.ExportedFrom = p.Country("exported-from", c.ExportedFrom)
 	if c.WithHolder {
 		if body.Holder = p.Goods.Raw().View.GetCustody().GetParty(); len(body.Holder) == 0 {
-			return nil, fault.New(HolderOutside, "", "the item is with somebody outside the ledger, who cannot countersign")
+			return nil, fault.New(HolderOutside, "", "the item is with somebody outside the ledger, who cannot countersign; take the item back first")
 		}
 		p.Cosign(ledger.ScopeReceive, wire.PartyID(body.Holder))
 	}

@@ -38,7 +38,7 @@ func (s *Service) PlanFixes(
 		return nil, nil, err
 	}
 	slices.SortFunc(items, stock.ByNumber)
-	refusal := fault.New(NothingToFix, "", "your book has none of these goods")
+	refusal := fault.New(NothingToFix, "", "your book has none of these goods; check their stock numbers")
 	fixed, warnings, err := planEach(items, func(item *stock.Item, planned []*record) (*record, error) {
 		return s.planAdoption(ctx, item.ID, fixes[item.ID], planned)
 	}, func(label string, reason error) string {

@@ -95,7 +95,7 @@ func (s *Service) keepKarats(ctx context.Context, r *record, values typedgoods.V
 		changes = append(changes, c.Change)
 		if now < was && len(r.keptWarnings) == 0 {
 			r.keptWarnings = []business.Warning{{Code: KeptInBook, Routine: true, Message: r.Goods.Label + ": its record cannot be changed, " +
-				"so your book keeps the correction. Papers give it as your word." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")}}
+				"so your book keeps the correction. Your papers give the correction as your own statement." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")}}
 		}
 	}
 	r.change = strings.Join(inTradeWords(changes), "; ")

@@ -170,11 +170,11 @@ func (x *itemFix) warnOfDocuments(keeps func(line int) bool) { x.warnOfLost(x.la
 
 func (x *itemFix) warnOfLost(lost []string) {
 	if len(lost) > 0 {
-		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
+		x.warn(DocumentsLapse, "these documents will no longer count as evidence for the goods: "+telling.List(lost, "and")+". Add them again if they fit the new values")
 	}
 	stays := func(c summary.Concern) bool { return records.IsChecked(c) && !x.ends(c) }
 	if len(x.Goods.RawSummary().Concerns.Filter(stays).Adverse()) > 0 {
-		x.warn(WarningsStay, "its stops and warnings stay, and so does all that documents found against it")
+		x.warn(WarningsStay, "this fix does not remove the stops and warnings of the goods, or what documents have found against them")
 	}
 }
 

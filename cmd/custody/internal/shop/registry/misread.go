@@ -55,7 +55,7 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 	}
 	items := request.Items
 	if at := slices.IndexFunc(items, func(item ledger.ItemID) bool { return misread[item] == nil }); at >= 0 {
-		return nil, fault.New(NothingToFix, "", "%s has no origin that waits for your word", s.core.ItemName(items[at]))
+		return nil, fault.New(NothingToFix, "", "%s has no doubtful origin for you to confirm, so nothing needs to be done", s.core.ItemName(items[at]))
 	}
 	if items == nil {
 		items = slices.Collect(maps.Keys(misread))
@@ -76,7 +76,7 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 		case request.Right:
 			x.keep(l, found, true)
 		case request.Items == nil && slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return m.Unsure }):
-			x.warn(OriginUnsure, l, found, "You may have given that country yourself, so it is left; check this item by itself.")
+			x.warn(OriginUnsure, l, found, "You may have given that country yourself, so it was not changed; check this item by itself.")
 			x.unsure = append(x.unsure, l.Label)
 		case len(x.amended) == amendmentsMax:
 			x.left++
@@ -263,7 +263,7 @@ func (x *misreadPlan) batch(isRight bool) (*planning.Batch, error) {
 	case count == 0 && x.unsure != nil:
 		return nil, fault.New(NothingToFix, "", "you may have given the origin of %s yourself; check each by itself", some(x.unsure))
 	case count == 0:
-		return nil, fault.New(NothingToFix, "", "no origin waits for your word")
+		return nil, fault.New(NothingToFix, "", "there is no doubtful origin for you to confirm, so nothing needs to be done")
 	}
 	b, err := planning.Several(x.plans, nil)
 	b.Warnings = append(x.warnings, b.Warnings...)

@@ -224,7 +224,7 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 		return fault.New(NotFixable, "", "you have fixed %s %d times, which is the limit; add a document with the right values",
 			x.Goods.Title(), view.Revisions)
 	case x.Goods.HasSetItems() && x.wanted.Count != x.goods.Count:
-		return fault.New(fault.Invalid, "count", "%s was made of items from your stock, so it stays one piece", x.Goods.Label)
+		return fault.New(fault.Invalid, "count", "%s was made of items from your stock, so it stays one piece; leave its count as it is, or take it apart", x.Goods.Label)
 	case !x.Goods.RawSummary().Current: // only the summary has the grades of lines
 		return fault.New(planning.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", x.Goods.Title())
 	}
@@ -279,7 +279,7 @@ func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
 	}
 	x.warnOfLost(lost)
 	if narrowed != nil {
-		x.warn(DocumentsLapse, "these no longer vouch for its identity, weight or fineness:  "+telling.List(narrowed, "and"))
+		x.warn(DocumentsLapse, "these documents no longer confirm the identity, weight or fineness of the goods:  "+telling.List(narrowed, "and"))
 	}
 }
 

@@ -46,7 +46,7 @@ func (s *Service) restock(ctx context.Context, p *planning.Plan, r Registration)
 		return t.Invoice == r.Purchase.Invoice && parse.Key(t.Name) == parse.Key(r.Purchase.Supplier) && all.Product(t.Item) == product
 	}) {
 		p.Warn(business.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(
-			"%.60q has a delivery with invoice %.60q already.", r.Stock, r.Purchase.Invoice)})
+			"%.60q has a delivery with invoice %.60q already. Check that you are not entering the same delivery twice.", r.Stock, r.Purchase.Invoice)})
 	}
 	return cmp.Or(firstErr, allErr, err)
 }

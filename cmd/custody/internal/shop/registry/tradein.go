@@ -76,9 +76,9 @@ func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registra
 	call := s.core.Reader().Choose(" Call your association", " Find out why") + " before you buy them."
 	switch {
 	case stolen:
-		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
+		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen. Do not buy them, and call the police." + call})
 	case lost:
-		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
+		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost. Ask the seller for proof of ownership before you buy them." + call})
 	case !checked:
 		p.Warn(business.Warning{
 			Code: EarlierUnchecked, Field: "earlier", Routine: true,

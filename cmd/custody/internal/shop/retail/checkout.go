@@ -72,7 +72,7 @@ func (s *Service) planQueuedCheckout(c Checkout) (*planning.Batch, error) {
 			return nil, err
 		}
 		if shelf == nil {
-			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock", c.Number)
+			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock; check the stock number, or enter the new delivery first", c.Number)
 		}
 	}
 	return s.planQueuedSale(c.Target.Item, c.Sale)

@@ -21,7 +21,7 @@ func (s *Service) CheckNeverLeft(ctx context.Context, v *custodyv1.ItemView) err
 		return err
 	}
 	if uint64(s.core.Now().UnixMilli()) > v.GetNeverLeftUntilMs() {
-		return fault.New(VoidTooLate, "", "the ledger records that goods never left only within 7 days of a sale from the shelf")
+		return fault.New(VoidTooLate, "", "the ledger records that goods never left only within 7 days of a sale from the shelf; enter a return instead")
 	}
 	return nil
 }

@@ -213,7 +213,7 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 	case records.Blocked(l.Raw().View, records.Selling) != "":
 		return nil, fault.New(fault.Invalid, "", "the ledger would refuse the sale of %s: %s", l.Title(), l.Standing())
 	case l.Queued > 0 && count > Pieces(l):
-		return nil, fault.New(fault.Invalid, "part", "the sales that wait leave only %d of %s", Pieces(l), l.Label)
+		return nil, fault.New(fault.Invalid, "part", "sales that are not recorded yet leave only %d of %s; sell fewer, or cancel one of those sales", Pieces(l), l.Label)
 	}
 	return l, nil
 }

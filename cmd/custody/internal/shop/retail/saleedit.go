@@ -186,7 +186,7 @@ func DescribeSale(signs format.Locale, sale book.Trade) string {
 func (s *Service) CheckDisclosure(o book.Opening) error {
 	switch sale, voided, err := s.book.Sale(o.Event); {
 	case voided:
-		return fault.New(fault.Invalid, "", "this sale was voided, so the file would show a buyer who bought nothing")
+		return fault.New(fault.Invalid, "", "this sale was voided, so the file would show a buyer who bought nothing; choose a sale that stands")
 	case sale.Name != "" && NameKey(sale.Name) != NameKey(o.Value):
 		return fault.New(fault.Invalid, "", "the buyer was corrected in your book, and the ledger can prove only the "+
 			"earlier name; show the invoice instead")

@@ -182,7 +182,7 @@ func (s *Service) warnOfMember(p *planning.Plan, to Sale) {
 			name = cmp.Or(name, customer)
 			p.Warn(business.Warning{
 				Code: planning.BuyerIsMember, Field: "to", Values: map[string]string{"party": name}, Routine: to.Purpose != "",
-				Message: name + " is a member, and would not get the item this way.",
+				Message: name + " is a member, and would not get the item this way. To put the item into their stock, send it to them as a dealer.",
 			})
 			return
 		}

@@ -186,7 +186,7 @@ func (s *Service) CancelWaitingSale(
 	chosen, err := chooseSales(trades, which, s.core.ItemName(item))
 	switch {
 	case len(sales) == 0:
-		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.core.ItemName(item))
+		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book; look at your sales", s.core.ItemName(item))
 	case err != nil:
 		return "", err
 	case len(chosen) > 1:

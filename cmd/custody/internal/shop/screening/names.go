@@ -74,7 +74,7 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 	case d.Finding != Same && d.Finding != Different && d.Finding != Undecided:
 		return nil, fault.New(fault.Missing, "finding", "say whether they are the same or different")
 	case len(d.Reason) > reasonBytesMax:
-		return nil, fault.New(fault.Invalid, "reason", "the reason has more than %d characters", reasonBytesMax)
+		return nil, fault.New(fault.Invalid, "reason", "the reason has more than %d characters; shorten it", reasonBytesMax)
 	case d.Finding == Different && d.Reason == "" && slices.ContainsFunc(matches, func(m screen.Match) bool { return m.Exact }):
 		return nil, fault.New(fault.Missing, "reason", "%s has exactly a listed name: give the reason why it is somebody else", d.Name)
 	}

@@ -56,7 +56,7 @@ func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPla
 		return nil, err
 	}
 	if len(sh.Returnable()) == 0 {
-		return nil, fault.New(NotReturnable, "", "%s has no goods that you bought and have not returned", sh.Title())
+		return nil, fault.New(NotReturnable, "", "%s has no goods that you bought and have not returned; choose another invoice", sh.Title())
 	}
 	lines, err := s.ticked(sh, r.Items, "returned for credit", LineAccepted)
 	if len(lines) == 0 {
@@ -219,11 +219,11 @@ func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (
 	rest, _ := sale.Net().Cents()
 	if cents, ok := l.Price.CentsIn(sale.Price.Currency()); !l.Price.IsZero() && (!ok || cents > rest) {
 		p.Warnings = append(p.Warnings, business.Warning{Code: CreditDiffers, Message: fmt.Sprintf(
-			"%s: they ask for a credit of %s, but its sale stands at %s in your book.", name, l.Price, cmp.Or(sale.Net().String(), "no price"))})
+			"%s: they ask for a credit of %s, but its sale stands at %s in your book. Agree on the amount with them before you accept.", name, l.Price, cmp.Or(sale.Net().String(), "no price"))})
 	}
 	if l.Item != sold.Received {
 		p.Warnings = append(p.Warnings, business.Warning{Code: CreditDiffers, Routine: true, Message: fmt.Sprintf(
-			"%s: that it comes out of your %s is the sender's word. Check the goods.", name, s.core.ItemName(item))})
+			"%s: only the sender says that these goods come from your %s. Check the goods before you accept them.", name, s.core.ItemName(item))})
 	}
 	label.Stock = own.Stock
 	if l.Item != item || l.Part != "" {

@@ -82,11 +82,11 @@ func (d *Disclosure) Check() (ledger.SignedEvent, *ledger.Event, error) {
 func (s *Service) keepDescription(item ledger.ItemID, content []byte) error {
 	d, ok, err := ParseDisclosure(content)
 	if !ok || err != nil {
-		return fault.New(NotADisclosure, "disclosure", "the file is not a disclosure")
+		return fault.New(NotADisclosure, "disclosure", "the file is not a disclosure; ask the sender for the file that its program wrote")
 	}
 	_, event, err := d.Check()
 	if err != nil || ledger.NewItemID(event.ID, 0) != item || d.Field != words.Of(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION) {
-		return fault.New(WrongDisclosure, "disclosure", "the file is not the description that was registered for this item")
+		return fault.New(WrongDisclosure, "disclosure", "the file is not the description that was registered for this item; ask the sender for the right file")
 	}
 	return s.book.SetNote(book.Sealed, item.String(), d.Value)
 }

@@ -76,7 +76,7 @@ func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, tick
 				kind := kindOf(f.SHA256, kinds[f.SHA256], p.Item, p.Goods.RawSummary())
 				goes, ticked := ticks[f.SHA256]
 				if goes && !fits {
-					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB",
+					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB; send this document by e-mail instead",
 						f.Name, p.Goods.Label, lineFilesMax, fileBytesMax>>20)
 				}
 				if !ticked {
@@ -95,7 +95,7 @@ func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, tick
 	}
 	for sum := range unknown {
 		if ticks[sum] {
-			return nil, fault.New(fault.Invalid, "documents", "the document %.8s belongs to none of these goods", sum)
+			return nil, fault.New(fault.Invalid, "documents", "the document %.8s belongs to none of these goods; leave it out", sum)
 		}
 	}
 	return files, nil

@@ -203,7 +203,7 @@ func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
 func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 	m, err := s.sentManifest(id)
 	if m == nil || m.From != s.book.Party {
-		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment"))
+		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment; try the computer that sent it"))
 	}
 	kept, err := s.book.Files()
 	sizes := map[string]int{}

@@ -34,7 +34,7 @@ func parseLetter(data []byte) (b letterBody, err error) {
 	}
 	text, ok := bytes.CutPrefix(data, []byte(letterFormat))
 	if !ok || json.Unmarshal(text, &b) != nil || !b.hasOneField() {
-		return letterBody{}, fault.New(ManifestAltered, "", "it is no list of goods that this version of the program can read")
+		return letterBody{}, fault.New(ManifestAltered, "", "it is no list of goods that this version of the program can read; update the program, or ask the sender for the file again")
 	}
 	tooLarge := func(l manifestLine) bool {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
@@ -76,7 +76,7 @@ func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*bo
 	case len(offers) == 0:
 		return nil, fault.New(ManifestStranger, "", "%w", errNoSuchOffers)
 	case offers[0].Event.Party != from || wire.PartyID(offers[0].To) != to:
-		return nil, fault.New(ManifestStranger, "", "it is about a shipment of another business")
+		return nil, fault.New(ManifestStranger, "", "it is about a shipment of another business; ask the sender for the right file")
 	}
 	return offers, nil
 }
@@ -98,13 +98,13 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 		return nil, err
 	}
 	if m.From != from || m.To != s.book.Party {
-		return nil, fault.New(ManifestReplayed, "", "it was written for another sender or receiver")
+		return nil, fault.New(ManifestReplayed, "", "it was written for another sender or receiver; ask the sender for the right file")
 	}
 	switch known, err := s.manifestOf(m.Shipment); {
 	case err != nil:
 		return nil, err
 	case known != nil && known.Digest != digest:
-		return nil, fault.New(ManifestReplayed, "", "this shipment has come with another list of goods already, which stays")
+		return nil, fault.New(ManifestReplayed, "", "this shipment has come with another list of goods already, which stays; call the sender if the first list is wrong")
 	case known != nil:
 		return known, nil
 	}
@@ -188,7 +188,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 	for i, info := range message.Files {
 		name, photoOf := names[info.Name], photos[info.Name]
 		if name == "" && photoOf == nil {
-			return fault.New(ManifestAltered, "", "it has a file that its list of goods does not name")
+			return fault.New(ManifestAltered, "", "it has a file that its list of goods does not name; ask the sender to send the list again")
 		}
 		data, err := message.ReadFile(i)
 		switch file := (book.File{Name: name, Data: data}); {
@@ -199,7 +199,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 				batch = append(batch, func(t *book.Tx) { t.FillPicture(photo, wire.ItemID(photoOf.Item.Item), photoOf.Received) })
 			}
 		case file.SHA256() != info.Name || len(data) == 0:
-			return fault.New(ManifestAltered, "", "the document %q does not match its hash", name)
+			return fault.New(ManifestAltered, "", "the document %q was changed or damaged on the way; ask the sender to send it again", name)
 		default:
 			batch = append(batch, func(t *book.Tx) { t.AddReceivedFile(file, supplier) })
 		}

@@ -87,7 +87,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 		return nil, err
 	}
 	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
-		return nil, fault.New(business.NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
+		return nil, fault.New(business.NamedTwice, "lines", "%s cannot be both returned and kept; choose one", back[at].Label)
 	}
 	p := &ShipmentPlan{service: s, Shipment: sh}
 	if sh.Incoming {
@@ -146,7 +146,7 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 		for _, l := range open {
 			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
 				p.Warnings = append(p.Warnings,
-					business.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
+					business.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s. Agree on the price with the sender before you accept.",
 						l.Label, next.Title(), cmp.Or(s.core.Signs().Price(l.Price), "no price"),
 						cmp.Or(s.core.Signs().Price(agreed[l.Item]), "no price"))})
 			}

@@ -108,7 +108,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		return "", nil, err
 	}
 	if slices.ContainsFunc(slices.Concat(old.Shipments, old.Invoices), func(n string) bool { return words.Lower(n) == words.Lower(number) }) {
-		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records."}}
+		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records. Choose another number, unless this is the same shipment."}}
 	}
 	numbers, err := s.sentNumbers()
 	for _, n := range numbers {
@@ -124,7 +124,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		case fault.CodeOf(err) != UnknownShipment:
 			return "", nil, err
 		}
-		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
+		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s. Choose another number, unless this shipment replaces that one.", number, what)}}
 	}
 	return number, reused, err
 }

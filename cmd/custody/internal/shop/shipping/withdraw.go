@@ -17,7 +17,7 @@ func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*Shipm
 		return nil, err
 	}
 	if sh.NonMember != nil {
-		return nil, fault.New(NothingToWithdraw, "", "%s needed no answer, so it is recorded already", sh.Title()).With("shipment", sh.ID[:8])
+		return nil, fault.New(NothingToWithdraw, "", "%s needed no answer, so it is recorded already; undo it instead of withdrawing it", sh.Title()).With("shipment", sh.ID[:8])
 	}
 	if !sh.CanWithdraw() {
 		return nil, fault.New(fault.Invalid, "", "%s has no line that you can withdraw: %s", sh.Title(), sh.Status())

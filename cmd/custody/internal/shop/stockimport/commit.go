@@ -67,7 +67,7 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (b
 	case err != nil || i.unlock != nil:
 		return signer, err
 	case signer.Secret == nil:
-		return signer, fault.New(planning.NoSecret, "", "your key has no secret to hide stock numbers with")
+		return signer, fault.New(planning.NoSecret, "", "your key has no secret to hide stock numbers with; recover this computer with your recovery sheet, or leave the stock number out")
 	case s.book.Absent():
 		return signer, s.book.Update(func(*book.Tx) error { return nil }) // says why
 	}

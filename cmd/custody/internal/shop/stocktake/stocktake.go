@@ -263,7 +263,7 @@ func (s *Service) UndoScan(code string) error {
 		return one.Code != words.OneLine(code) && (meant == nil || one.Line == nil || one.Line.ID != meant.ID)
 	})
 	if len(seen) == 0 {
-		return fault.New(fault.Invalid, "code", "%.60q is not among the scans", code)
+		return fault.New(fault.Invalid, "code", "%.60q is not among the scans; check the code", code)
 	}
 	return s.book.Update(func(t *book.Tx) error {
 		for _, one := range seen {

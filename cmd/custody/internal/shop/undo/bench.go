@@ -70,10 +70,10 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 	}
 	if notes != nil {
 		kept = "give it its earlier weight"
-		l.Caveat = "No entry can say that the work was not done, so your book keeps the weight. Papers give it as your word; " +
+		l.Caveat = "The ledger cannot erase bench work, so only your private book gets the earlier weight back. Your papers give that weight as your own statement; " +
 			"links and QR codes still show the record."
 		if r.core.KnownOnVersion5() {
-			l.Caveat = "Your book keeps the weight at first. Your inbox then offers to put it on the record, and says which documents that costs."
+			l.Caveat = "At first only your private book gets the earlier weight back. Your inbox then offers to correct the record too, and says which documents would stop counting."
 		}
 	}
 	if w.Weighed {

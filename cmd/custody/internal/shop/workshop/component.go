@@ -53,7 +53,7 @@ func BillOfOne(m *custodyv1.MatterView) []*custodyv1.BillLine {
 func (j *job) component(field, key string, fits func(custodyv1.Material) bool) (Component, error) {
 	all := j.Components(j.plan.Record(), fits)
 	if len(all) == 0 {
-		return Component{}, fault.New(fault.Invalid, "", "the record of %s lists no %s", j.plan.Goods.Title(), field)
+		return Component{}, fault.New(fault.Invalid, "", "the record of %s lists no %s; name another part, or correct the record first", j.plan.Goods.Title(), field)
 	}
 	var found []Component
 	var choices []string

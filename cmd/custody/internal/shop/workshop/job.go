@@ -91,7 +91,7 @@ func (s *Service) startOnPiece(ctx context.Context, t stock.Target) (*job, *good
 	case err != nil:
 		return nil, nil, err
 	case piece.Form != finished:
-		return nil, nil, fault.New(fault.Invalid, "", "%s is loose goods; this is for a finished piece", piece.line.Title())
+		return nil, nil, fault.New(fault.Invalid, "", "%s is loose goods; this is for a finished piece, so choose a piece", piece.line.Title())
 	case piece.Count > 1:
 		j.notes = append(j.notes, fmt.Sprintf("That is one of the %d pieces of %s; the others stay as they are.",
 			piece.Count, piece.line.Label))

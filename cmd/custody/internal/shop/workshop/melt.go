@@ -50,7 +50,7 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, e
 	b := &transformBuilder{body: &custodyv1.Transform{Process: custodyv1.Process_PROCESS_MELT}}
 	for i, g := range picked {
 		if g.Material != metal && g.Form != finished {
-			return nil, fault.New(fault.Invalid, "", "%s is no metal, and cannot be melted", g.line.Title())
+			return nil, fault.New(fault.Invalid, "", "%s is no metal, and cannot be melted; leave it out", g.line.Title())
 		}
 		if picked[i], err = j.take(g, r.Picks[i].Take, weighed); err != nil {
 			return nil, err
@@ -64,7 +64,7 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, e
 		r.Found = nil
 	}
 	if len(b.in) == 0 {
-		return nil, fault.New(fault.Invalid, "", "the record of these goods lists no metal")
+		return nil, fault.New(fault.Invalid, "", "the record of these goods lists no metal; choose other goods, or correct the record first")
 	}
 	if err := b.addAdditions(r.Add); err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (b *transformBuilder) pour(mass *custodyv1.Mass) error {
 	var in uint64
 	for _, s := range b.in {
 		if s.material != metal {
-			return fault.New(fault.Invalid, "add", "only metal is melted")
+			return fault.New(fault.Invalid, "add", "only metal is melted; leave the other materials out")
 		}
 		alloy = append(alloy, typedgoods.Share{Metal: s.metal, Parts: s.micrograms})
 		in += s.micrograms

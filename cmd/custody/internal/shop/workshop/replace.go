@@ -117,7 +117,7 @@ func (r Replacement) takesAll(m rules.Matter) (bool, error) {
 	recorded := telling.TagWeight(m.Mass, m.Material)
 	switch {
 	case !all && counted && r.Count > m.Count:
-		return false, fault.New(fault.Invalid, "count", "the piece has only %d of these", max(m.Count, 1))
+		return false, fault.New(fault.Invalid, "count", "the piece has only %d of these; enter that number or fewer", max(m.Count, 1))
 	case m.Mass == 0:
 	case all && r.Mass != nil && !rules.WithinTolerance(m.Mass, r.Mass.Micrograms):
 		return false, fault.New(fault.Invalid, "mass", "what comes out is recorded with %s, and keeps that; leave the weight out", recorded)

@@ -144,7 +144,7 @@ func (j *job) weighFirstTime(piece *goods, mass *custodyv1.Mass, hasGrown bool) 
 		return fault.New(fault.Missing, "less", "the record has no earlier weight of the whole piece; give the metal taken off instead")
 	}
 	if piece.line.State != stock.InStock {
-		return fault.New(fault.Invalid, "mass", "the record has no weight to change, and only the owner can fill one in")
+		return fault.New(fault.Invalid, "mass", "the record has no weight to change, and only the owner can fill one in; ask the owner to do that first")
 	}
 	j.record(&custodyv1.Specify{Item: piece.ref, Mass: mass})
 	return nil

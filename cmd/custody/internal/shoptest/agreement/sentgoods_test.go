@@ -68,7 +68,7 @@ func TestInvoiceOfAPartAfterAFix(t *testing.T) {
 		line := decode[struct{ Lines []struct{ Proposed string } }](p.json("shipment", "show", "I-1")).Lines[0]
 		invoice := p.output("shipment print I-1 --out {out}.html")
 		if !strings.Contains(line.Proposed, "sapphire") || !strings.Contains(invoice, line.Proposed) || strings.Contains(invoice, "stolen") ||
-			strings.Contains(invoice, "worth more") {
+			strings.Contains(invoice, "raise the value") {
 			t.Errorf("the %s's copy:\n%s", side, invoice)
 		}
 	}

@@ -56,7 +56,7 @@ func (t *task) loss() (l lostentries.Loss, r site.Review, err error) {
 	}
 	at := slices.IndexFunc(losses, func(l lostentries.Loss) bool { return l.Event == event })
 	if at < 0 {
-		return l, r, fault.New(fault.Invalid, "", "this entry is not missing any more")
+		return l, r, fault.New(fault.Invalid, "", "this entry is not missing any more, so nothing needs to be done")
 	}
 	r.Facts.Add("Lost entry", t.desk.lossText(losses[at]))
 	return losses[at], r, nil

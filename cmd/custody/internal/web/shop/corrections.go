@@ -214,7 +214,7 @@ func undoLastWork(t *task, changed typedgoods.Values) error {
 		return err
 	}
 	if work == nil {
-		return fault.New(undo.UnknownAction, "", "that bench task is undone already")
+		return fault.New(undo.UnknownAction, "", "that bench task is undone already, so nothing needs to be done")
 	}
 	return t.reverse(work.ID)
 }

@@ -22,7 +22,7 @@ func (v *visit) moveUpFields() ([]site.Field, error) {
 // moveUp is a choice of Fix a mistake that goes with no other.
 func moveUp(t *task, changed typedgoods.Values) error {
 	if len(changed) > 0 {
-		return fault.New(fault.Invalid, "move-up", "move up first, and then change the values")
+		return fault.New(fault.Invalid, "move-up", "move up to the newer rules first, and change the values afterward")
 	}
 	if err := t.confirm("Move up now?", business.Warning{Code: planning.Irreversible, Message: office.MoveUpNotice}); err != nil {
 		return err

@@ -23,7 +23,7 @@ var (
 
 func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 	if len(t.Upload) == 0 {
-		return nil, fault.New(fault.Invalid, "file", "this file is empty")
+		return nil, fault.New(fault.Invalid, "file", "this file is empty; choose another file")
 	}
 	sum := sha256.Sum256(t.Upload)
 	plan, err := t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{

@@ -256,7 +256,7 @@ func sendShipment(t *task) error {
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
 			unseen = append(unseen, business.Warning{
-				Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown.",
+				Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown. Check them again before you go on.",
 			})
 		}
 		return plan, unseen, nil

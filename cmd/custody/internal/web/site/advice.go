@@ -34,7 +34,7 @@ var NextSteps = map[fault.Code]string{
 	account.BadKeyFile: "If it is lost or damaged, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
 
-	enroll.JoinRefused:               "Call it. If it sends a new invitation, join with that.",
+	enroll.JoinRefused:               "Call your association. If it sends a new invitation, join with that.",
 	enroll.WrongCode:                 "Type the eight words that the first computer showed with this file.",
 	enroll.ComputerInvitationExpired: "Make a new one under Computers on the first computer.",
 	enroll.ComputerNotInvited:        "Computers shows who is in. You can make a new invitation there.",
@@ -62,7 +62,7 @@ var NextSteps = map[fault.Code]string{
 	origin.NoContraryAnswer: "Suppliers lists the answers that you have recorded.",
 	business.NoLetterhead:   "Enter them under Letterhead.",
 	papers.UnusablePhoto:    "Choose a JPEG or PNG under Change name, price or photo.",
-	papers.LabelCount:       "Try other words.",
+	papers.LabelCount:       "Search with other words, so that fewer or other goods are chosen.",
 
 	account.ClockJumped:   "If the clock is wrong, set it. If it is right, choose Enter today's date at the top of this page.",
 	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
@@ -138,7 +138,7 @@ var NextSteps = map[fault.Code]string{
 	business.ItemReleased:      "If it has come back, say so on its page.",
 	business.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
 	business.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
-	business.ItemInRepair:      "It belongs to your customer.",
+	business.ItemInRepair:      "It belongs to your customer. Hand it back, or buy it from the customer first.",
 	business.RepairOut:         "It belongs to your customer. Ask for it back.",
 	business.ItemSet:           "Use the page of the piece instead.",
 	shipping.GoodsBought:       "Open that invoice under Shipments, and return the goods for credit.",
@@ -174,7 +174,7 @@ var NextSteps = map[fault.Code]string{
 // reasonTexts replaces the sentences that were written for the command line.
 var reasonTexts = map[ledger.Reason]string{
 	ledger.MissingScope:       "This computer may not sign that; ask the owner.",
-	ledger.DifferenceTooLarge: "Scales do not differ by so much.",
+	ledger.DifferenceTooLarge: "Scales do not differ by so much. Weigh the goods again, and choose Fix a mistake if the recorded weight is wrong.",
 	ledger.BadKey:             "The new key cannot be used.",
 	ledger.MissingLegalName:   "The admission lacks the legal name.",
 	ledger.UnknownRevokedKey:  "That is not a key of this business.",
