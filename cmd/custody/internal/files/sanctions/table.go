@@ -187,6 +187,8 @@ func appendRows(rows []Row, s *sheet.Sheet, header sheet.Row) ([]Row, error) {
 			continue
 		case row.Broken > 0:
 			return nil, fmt.Errorf("line %d has a quotation mark that is not closed; correct it", row.Line)
+		case row.Unsaved != nil:
+			return nil, fmt.Errorf("line %d: %w", row.Line, sheet.ErrUnsaved)
 		case header.Line == 0 && row.Filled() > 1:
 			return nil, errNoNameColumn
 		case header.Line > 0 && !s.Format.Workbook && words.Join("", row.Cells[min(len(columns), len(row.Cells)):]...) != "":

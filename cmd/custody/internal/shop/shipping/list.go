@@ -130,6 +130,11 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 	}
 	count := strings.TrimSuffix(cell(columnCount), ".0")
 	l := TypedLine{Row: row.Line, Item: cell(columnItem), Part: cmp.Or(cell(columnPart), count)}
+	for _, at := range columns {
+		if slices.Contains(row.Unsaved, at) {
+			return l, sheet.ErrUnsaved
+		}
+	}
 	if row.Broken > 0 || row.Hidden {
 		return l, errors.New("it is hidden, or its quotation marks do not match; correct or delete it")
 	}
