@@ -31,7 +31,7 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	if text = strings.TrimSpace(text); text == "" {
 		return id, errors.New("no item is named; give its stock number or report number")
 	}
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference} {
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
 		if rows, err := find(text); err != nil {
 			return id, err
 		} else if len(rows) > 0 {
@@ -75,6 +75,34 @@ func (s *Service) byReference(text string) ([]*book.Row, error) {
 		_ = s.SetLabel(rows[0].ID, business.Label{Stock: text}) // if not, it is found this way again
 	}
 	return rows, err
+}
+
+// byDeclaredNumber finds goods that came with a declaration by their supplier's number. Such goods once took that
+// number as their own, and scripts rely on it.
+func (s *Service) byDeclaredNumber(text string) ([]*book.Row, error) {
+	received, err := s.Book.Notes(book.ReceivedItem)
+	if err != nil || len(received) == 0 {
+		return nil, err
+	}
+	numbers, err := s.Book.Notes(book.SupplierStock)
+	if err != nil {
+		return nil, err
+	}
+	wanted := strings.TrimPrefix(text, "stock:")
+	var items []ledger.ItemID
+	for _, subject := range received {
+		if item, err := ledger.ParseItemID(subject); err == nil && wanted != "" && strings.EqualFold(numbers[subject], wanted) {
+			items = append(items, item)
+		}
+	}
+	if items == nil {
+		return nil, nil
+	}
+	rows, err := s.Book.Rows(book.WithID(items...))
+	if err != nil || len(rows) != 1 || rows[0].Stock == "" {
+		return rows, err
+	}
+	return s.Book.Rows(book.WithStock(rows[0].Stock)) // the rest of a lot has a new id
 }
 
 func (s *Service) byPrefix(text string) ([]*book.Row, error) {
