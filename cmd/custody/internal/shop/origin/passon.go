@@ -105,6 +105,9 @@ func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Que
 		}
 		states[i] = cmp.Or(states[i], inquiry.StateUnknown)
 	}
+	if s.core.DryRun {
+		return states, nil
+	}
 	note := book.Note{Kind: SourcesNote, Subject: customer}
 	if len(all) > 0 {
 		note.Value = book.JSONText(all)

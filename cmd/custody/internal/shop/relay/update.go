@@ -322,7 +322,7 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 			}
 		}
 	}
-	states, err := s.statesOf(ctx, c, questions)
+	states, err := s.supplier.PassOn(ctx, c.id(), questions)
 	if err != nil {
 		return nil, err
 	}
@@ -343,14 +343,6 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 		}
 	}
 	return lines, nil
-}
-
-// statesOf passes questions on to suppliers. A dry run cannot, so it counts them all as still to ask.
-func (s *Service) statesOf(ctx context.Context, c *customer, questions []origin.Question) ([]inquiry.State, error) {
-	if s.core.DryRun {
-		return slices.Repeat([]inquiry.State{inquiry.StateAsked}, len(questions)), nil
-	}
-	return s.supplier.PassOn(ctx, c.id(), questions)
 }
 
 // groupLines groups the lines that have the same sales and material, and leaves out those without a sale.
