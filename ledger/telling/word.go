@@ -128,6 +128,8 @@ func DocumentNameOf(d summary.Document) string {
 }
 
 // AnswerNote goes with an origin that rests on a supplier's answer. The record does not say in which form that came.
+//
+// Deprecated: Papers print certificate.AnswerLegend.
 const AnswerNote = "A supplier declaration may be the filer's own note of a telephone call."
 
 // IsFiledAnswer reports whether a claim rests on a supplier declaration that nobody has confirmed.

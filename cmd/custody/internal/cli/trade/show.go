@@ -128,7 +128,7 @@ type shownItem struct {
 	inherited  *book.Trade
 	what       string
 	details    bool
-	matter     *custodyv1.MatterView
+	material   custodyv1.Material
 	isSplitOff bool
 }
 
@@ -154,24 +154,10 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 			listed.FromLot.Seller = words.OneLine(first.Name)
 		}
 	}
-	return &shownItem{listed, duplicates, reported, cost, trades, inherited, what, false, view.Matter, isSplitOff(ctx, s.Client, view)},
-		cmp.Or(pictureErr, err, inheritedErr, costErr)
-}
-
-// isSplitOff reports whether the reader can see that a split made an item.
-func isSplitOff(ctx context.Context, c *client.Client, view *custodyv1.ItemView) bool {
-	if view.RegisteredIndex == 0 || view.Output == nil {
-		return false
-	}
-	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
-		if err != nil || entry.Index > view.RegisteredIndex {
-			break
-		}
-		if body, ok := entry.Event.Body.(*custodyv1.Transform); ok && entry.Index == view.RegisteredIndex {
-			return body.Process == custodyv1.Process_PROCESS_SPLIT
-		}
-	}
-	return false
+	return &shownItem{
+		listedItem: listed, Duplicates: duplicates, Reported: reported, CostShare: cost, trades: trades, inherited: inherited,
+		what: what, material: line.Goods.GetMaterial(), isSplitOff: records.IsSplitOff(ctx, s.Client, view),
+	}, cmp.Or(pictureErr, err, inheritedErr, costErr)
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
@@ -240,7 +226,7 @@ func (r *shownItem) Text(w io.Writer) {
 		}
 		var quantity string
 		if trade.Part > 0 {
-			quantity = telling.TagWeight(trade.Part, r.matter.GetMaterial())
+			quantity = telling.TagWeight(trade.Part, r.material)
 		}
 		line(side, words.Join(", ", format.ISODay(trade.At), quantity, trade.Name, trade.Price.String(), trade.Note))
 		line("invoice", trade.Invoice)

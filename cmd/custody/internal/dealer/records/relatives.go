@@ -53,3 +53,19 @@ func (s *Reader) OutermostPiece(ctx context.Context, view *custodyv1.ItemView) (
 	}
 	return nil, nil
 }
+
+// IsSplitOff reports whether the reader can see that a split made an item.
+func IsSplitOff(ctx context.Context, c *client.Client, view *custodyv1.ItemView) bool {
+	if view.RegisteredIndex == 0 || view.Output == nil {
+		return false
+	}
+	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
+		if err != nil || entry.Index > view.RegisteredIndex {
+			break
+		}
+		if body, ok := entry.Event.Body.(*custodyv1.Transform); ok && entry.Index == view.RegisteredIndex {
+			return body.Process == custodyv1.Process_PROCESS_SPLIT
+		}
+	}
+	return false
+}
