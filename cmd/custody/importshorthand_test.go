@@ -104,13 +104,17 @@ func TestShorthandListByClicks(t *testing.T) {
 	}
 	t.Log(decisions, "decisions")
 
-	// After an undo, the same list needs no answer. Next month's list needs only the last screen too.
+	// After an undo, the same list starts at the columns and needs no answer. Next month's needs only the last screen.
 	var recent struct{ Actions []struct{ ID string } }
 	sure(0, json.Unmarshal([]byte(d.types("undo", "-o", "json")), &recent))
 	d.types("undo", recent.Actions[0].ID, "--yes")
 	upload(list)
-	b.Click("Yes, sign")
+	b.Shows("was undone")
+	b.Click("Continue", "Yes, sign")
 	b.Shows("Registered 150 lines")
+	if found := d.types("find", "J-1007"); strings.Count(found, "J-1007") != 1 {
+		t.Errorf("want one record without its canceled copy, got %s", found)
+	}
 	upload(list + "J-2000,SS AMY PEND,1,$90,2026-04-02\nJ-2001,14KW CR SAPP BELLA RING,1,$400,2026-04-02\n")
 	b.Fill("How did the new goods", "bought from a supplier")
 	b.Click("Yes, sign")

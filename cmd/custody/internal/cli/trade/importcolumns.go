@@ -40,6 +40,9 @@ func (i *listImport) confirmColumns(ctx context.Context) error {
 			isNew = i.List.Mapping != nil && !i.List.IsKnownExport()
 		}
 	}
+	if i.WasUndone {
+		fmt.Fprintln(i.app.Err, stockimport.UndoneNotice)
+	}
 	for isChanged := true; isNew; {
 		if isChanged {
 			i.writeColumnTable(i.app.Err)

@@ -56,6 +56,11 @@ func (s *Service) find(q TableQuery, needs need) (*finding, error) {
 		listings[r.ID] = r.listing(f.listed.Search != nil)
 		return !f.listed.Search.Finds(listings[r.ID])
 	})
+	if f.listed.Search != nil && q.State != Gone {
+		if rows, err = s.withoutCanceledCopies(rows, f.listed.Search); err != nil {
+			return nil, err
+		}
+	}
 	if needs == needTable {
 		if rows, err = s.withoutSplitLots(rows, f); err != nil {
 			return nil, err

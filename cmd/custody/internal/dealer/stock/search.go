@@ -32,6 +32,22 @@ func newSearch(text string, inTrades bool) *book.Search {
 	return s
 }
 
+// withoutCanceledCopies leaves out the goods of an undone import that were imported again, unless their id is sought.
+func (s *Service) withoutCanceledCopies(rows []TableRow, search *book.Search) ([]TableRow, error) {
+	mayBeCopy := func(r TableRow) bool {
+		isSought := search.ID != "" && strings.HasPrefix(r.ID.String(), search.ID)
+		return !isSought && r.row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID
+	}
+	if !slices.ContainsFunc(rows, mayBeCopy) {
+		return rows, nil
+	}
+	copies, err := s.Book.ImportedAgain()
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(rows, func(r TableRow) bool { return mayBeCopy(r) && copies[r.ID.String()] }), nil
+}
+
 func textOf(item *Item) string {
 	texts := []string{item.Stock, item.Name, item.Description, item.Report, item.row.Keywords, item.Price.String(), item.Customer, item.Standing()}
 	var details map[string]string

@@ -87,6 +87,10 @@ func (b *bill) gather() {
 	b.checkPlaces()
 	b.dropSharedAmounts()
 	b.checkOtherCells()
+	b.checkStatedAmounts()
+	b.settleRivalFineness()
+	b.settleRivalWeight()
+	b.settleContradictions()
 }
 
 // readMetals reads the columns that are there to name metals.
@@ -122,6 +126,10 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 			b.askRole(c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
 		case found != nil && parse.OtherThanMetals(c.gloss(text).text) != nil:
 			b.askRole(c, "metals in words that are understood in full", metalChoices(text, found)...)
+		case b.namesSurface(c, found):
+			for _, a := range parse.MergeMetals(found) {
+				mentions = append(mentions, parse.Alloy{Metal: a.Metal, Plating: true})
+			}
 		default:
 			mentions = append(mentions, found...)
 		}
@@ -453,6 +461,9 @@ func (b *bill) mass(c *column) uint64 {
 			choices = goodsUnits[2:4]
 		}
 		b.blocking = append(b.blocking, b.askMassUnit(c, choices))
+		if b.mapping != nil && !b.meantLoose {
+			return 0 // the preview shows no weight until its unit is known
+		}
 		mass, err = parse.Mass(b.text(c), parse.Style{Decimal: anyStyle.Decimal, Unit: "ozt"}) // so that no other error is made up
 	}
 	b.accept(c, err)

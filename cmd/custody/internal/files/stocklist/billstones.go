@@ -64,12 +64,16 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 			for _, part := range named {
 				b.stones = append(b.stones, &stoneLine{Part: part, slot: slot, byName: true})
 			}
+			if line.Count != 0 {
+				b.mark(UnclearAmount, sharedAmount)
+			}
 			if line.Micrograms != 0 {
 				b.warn("one weight for several kinds of stone is kept in your private book only", "")
 				b.mark(UnclearAmount, sharedAmount)
 			}
 		case len(named) == 1:
-			named[0].Micrograms, named[0].Count = cmp.Or(line.Micrograms, named[0].Micrograms), cmp.Or(line.Count, named[0].Count)
+			named[0].Micrograms = agreed(b, named[0], line.Micrograms, named[0].Micrograms)
+			named[0].Count = agreed(b, named[0], line.Count, named[0].Count)
 			line.Part = named[0]
 			b.stones = append(b.stones, line)
 		case present:
@@ -157,10 +161,14 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 			}
 			named = append(named, parts...)
 		case !isYes(text):
-			b.askRole(c, "a kind of stone, such as diamond, ruby or cubic zirconia", "other gem", "other laboratory-grown gem", "other material", "none")
+			b.askSetStone(c)
 			continue
 		}
 		present, implied = true, cmp.Or(implied, c.role.stone)
+	}
+	if weighed != nil && line.Count > 1 && b.mayWeighEachStone(weighed) {
+		line.Micrograms = 0
+		b.askEachStone(weighed)
 	}
 	line.mayShare = implied == nil && hasAmount(line.Part)
 	if weighed != nil && weighed.use.Unit == caratsEach {

@@ -178,6 +178,9 @@ func (l *List) askCauses() {
 		}
 		if c.Question = l.questionOf(key, telling.Count(c.Lines, "line")); l.answers[c.Key] == "" {
 			c.Optional = true
+			if l.Mapping != nil && key.kind == shortWord {
+				c.offerUnknownNature(key.subject)
+			}
 			p.Causes = append(p.Causes, c)
 		}
 	}

@@ -55,6 +55,7 @@ func (r *reading) readKind() {
 		if r.nature != 0 {
 			r.assume(KeyNature, words.InFull(g.Nature), asAnswered, nil)
 		}
+		r.checkListNature()
 	}
 	if r.mapping == nil { // otherwise askAboutGrowth and checkLooseWords ask about single cells
 		r.checkMentions(said)
@@ -168,6 +169,9 @@ func (r *reading) statedKind() (said parse.Kind) {
 				r.jewelry = true
 				continue
 			}
+			if err != nil && r.isNamedBeside(c) {
+				continue // checkLooseWords raises a doubt about the unknown word
+			}
 			if err != nil && r.mayBeRareGem(c, text) {
 				r.takeForOtherGem(c)
 				kind, err = parse.Kind{Material: gem, Species: "other"}, nil
@@ -177,7 +181,7 @@ func (r *reading) statedKind() (said parse.Kind) {
 				continue
 			}
 			if c.namesUnknownStone(text, kind) && (r.mapping == nil || !c.means("kind")) {
-				r.askCell(c, "a kind of stone that is known", "other gem", "other laboratory-grown gem", "diamond")
+				r.askCell(c, "a kind of stone that is known", r.looseKindChoices()...)
 				continue
 			}
 			r.accept(c, err)
@@ -205,7 +209,7 @@ func (c *column) namesUnknownStone(text string, kind parse.Kind) bool {
 
 func (r *reading) askKind(c *column, err error) {
 	if c.means("species", "material") {
-		r.askCell(c, err.Error(), "other gem", "other laboratory-grown gem", "diamond")
+		r.askCell(c, err.Error(), r.looseKindChoices()...)
 	} else {
 		r.askCell(c, err.Error(), natures...)
 	}

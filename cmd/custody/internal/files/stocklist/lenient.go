@@ -23,7 +23,9 @@ func (start reading) readLeniently() *reading {
 		dispensable := r.dispensableCells()
 		if dispensable == nil {
 			r.settleQuestions(questions)
-			r.citeCells()
+			if r.goods || r.mayNeedReview() {
+				r.citeCells()
+			}
 			return r
 		}
 		start.unread = slices.Concat(start.unread, dispensable)
@@ -33,6 +35,11 @@ func (start reading) readLeniently() *reading {
 			}
 		}
 	}
+}
+
+// mayNeedReview reports whether loose stones are in doubt, or may have an answer. Other rows need no id.
+func (r *reading) mayNeedReview() bool {
+	return len(r.problems) > 0 || !r.Materials.Sure() || r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0
 }
 
 // dispensableCells returns the columns with a problem that the row can do without.

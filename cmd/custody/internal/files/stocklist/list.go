@@ -112,9 +112,10 @@ type List struct {
 	named   parse.Kind // what the file's name mentions
 	tables  []*table
 	// notGoods has the rows that are bad or were skipped.
-	notGoods   map[Place]bool
-	used       map[string]bool // keys of the answers that found a row
-	entryIndex map[string]int
+	notGoods      map[Place]bool
+	used          map[string]bool // keys of the answers that found a row
+	hasRowAnswers bool
+	entryIndex    map[string]int
 
 	glossary  parse.Glossary
 	causes    map[cause]*Cause
@@ -131,6 +132,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
 	l.RowAnswers = map[string]string{}
 	l.used = map[string]bool{}
+	l.hasRowAnswers = slices.ContainsFunc(slices.Collect(maps.Keys(answers)), IsRowKey)
 	l.entryIndex = map[string]int{}
 	l.causes = map[cause]*Cause{}
 	l.glossary = parse.Glossary{}

@@ -46,7 +46,7 @@ func (r *reading) namedStone() (stone parse.Part, isSeveral bool) {
 				continue
 			case stone.Material == 0:
 				stone.Material, stone.Species, stone.Name = p.Material, p.Species, p.Name
-			case !stone.SameKind(p) && !isBroader:
+			case !stone.SameKind(p) && !isBroader && !(isSameGroup && nameOneStone(stone.Species, p.Species)):
 				return parse.Part{}, true
 			}
 			stone.Nature, stone.Rough = max(stone.Nature, p.Nature), stone.Rough || p.Rough
@@ -59,6 +59,11 @@ func (r *reading) namedStone() (stone parse.Part, isSeveral bool) {
 		}
 	}
 	return stone, false
+}
+
+// nameOneStone reports whether two species form one name, as "padparadscha sapphire" does.
+func nameOneStone(a, b string) bool {
+	return len(parse.Stones(a+" "+b)) == 1 || len(parse.Stones(b+" "+a)) == 1
 }
 
 // withNamedStone adds what the name says and the columns do not.
@@ -89,7 +94,7 @@ func (r *reading) mayBeRareGem(c *column, text string) bool {
 // takeForOtherGem asks what such a cell means, and makes the row doubtful instead of bad.
 func (r *reading) takeForOtherGem(c *column) {
 	problems := r.problems
-	r.askCell(c, "", "other gem", "other laboratory-grown gem", "diamond")
+	r.askCell(c, "", r.looseKindChoices()...)
 	r.problems = problems
 	r.doubtCell(UnusedCell, c)
 }
@@ -218,6 +223,10 @@ func (r *reading) checkLooseWords() {
 		}
 	}
 	r.checkOwnerHints()
+	if g.Nature == natural {
+		r.askAboutSilentTreatments()
+	}
+	r.takeNamedColor()
 }
 
 func namesTreatmentCode(text string) bool {
@@ -229,15 +238,18 @@ func namesTreatmentCode(text string) bool {
 func (r *reading) checkNamedAmounts() {
 	g := r.Register
 	stone, isSeveral := r.namedStone()
+	r.settleRivalTraits(stone)
 	weight := g.Mass.Micrograms
 	const slack = parse.MicrogramsPerCarat / 10 // names round
 	switch {
 	case isSeveral:
 		r.mark(Competing, "several kinds of stone")
+		r.checkNamedKind()
 	case stone.Count > 1 && g.Form == single:
 		g.Form = bulk
 		r.mark(UnclearAmount, telling.Count(int(stone.Count), "stone"))
 	case stone.Micrograms != 0 && g.Form == single && max(weight, stone.Micrograms)-min(weight, stone.Micrograms) > slack:
 		r.mark(Competing, typedgoods.ExactWeight(stone.Micrograms, gem), typedgoods.ExactWeight(weight, gem))
+		r.fail(r.column("carat"), "the same weight as beside the name of the stone")
 	}
 }

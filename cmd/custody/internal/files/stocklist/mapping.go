@@ -52,6 +52,7 @@ func (g GroupFacts) nature() custodyv1.Nature {
 const (
 	KeyRows          = "rows"
 	KeyHeaders       = "headers"
+	KeyGemNature     = "gem-nature"     // outranks KeyNature for set stones other than diamonds
 	KeyListOrigin    = "list-origin"    // the mining countries of natural stones whose row names none
 	KeyListTreatment = "list-treatment" // the treatment of stones whose row names none
 
@@ -80,7 +81,7 @@ func cutKey(key string) (prefix, subject string) {
 // IsMappingKey reports whether an answer makes the reader use a Mapping.
 func IsMappingKey(key string) bool {
 	prefix, _ := cutKey(key)
-	return slices.Contains([]string{KeyRows, KeyHeaders, KeyListOrigin, KeyListTreatment}, key) ||
+	return slices.Contains([]string{KeyRows, KeyHeaders, KeyGemNature, KeyListOrigin, KeyListTreatment}, key) ||
 		IsColumnKey(key) || prefix == groupStonePrefix || prefix == groupNaturePrefix
 }
 
@@ -102,7 +103,7 @@ func IsKnownToOlderReleases(key, answer string) bool {
 // Outranks reports whether the answers say something that a part of a remembered Mapping would otherwise overrule.
 func (a Answers) Outranks(key, remembered string) bool {
 	switch prefix, subject := cutKey(key); {
-	case prefix == groupNaturePrefix:
+	case prefix == groupNaturePrefix, key == KeyGemNature:
 		return a[KeyNature] != "" && remembered == "natural"
 	case prefix == unitPrefix && a[meaningPrefix+subject] != "":
 		return true
@@ -157,7 +158,7 @@ func checkMappingAnswer(key, value string) error {
 		return expect(err == nil && codes != "", "a treatment such as heated or oiled, or untreated")
 	case groupStonePrefix:
 		return expect(len(parse.Stones(value)) == 1, "one kind of stone, such as diamond or cubic zirconia")
-	case groupNaturePrefix:
+	case groupNaturePrefix, KeyGemNature:
 		return oneOf(natureChoices)
 	}
 	if number, _ := strconv.Atoi(subject); number < 1 || number > columnsMax || strconv.Itoa(number) != subject {

@@ -161,7 +161,7 @@ var mappedCases = [][3]string{
 		"S single 0.2 natural diamond #unused-cell"},
 	{"SKU,Metal,Gross Wt (g),Dia Wt\nR,14K,1,50", "",
 		"R piece: gold 585 ?; natural diamond ? #unclear-amount"},
-	{"SKU,Stone,Carat\nS,Hauyne,1", "", "S single 0.2 natural other #unused-cell"},
+	{"SKU,Stone,Carat\nS,Hauyne,1", "", "bad:2:2"},
 	{"SKU,Materials,Dia Wt\nR,14K gold and diamonds,1", "", "R piece: gold 585 ?; natural diamond 1.00 ct"},
 	// A row earns sure.
 	{"Shape,Size (mm),Qty,Carats\nRound,2,30,0.9", "quantity=each", "bad:2:4"},

@@ -187,6 +187,7 @@ func (l *List) FactsOfList() []*Question {
 	facts := []*Question{
 		{Key: KeySpecies, Text: "Kind of stone", Choices: askStone.Choices, Open: true},
 		{Key: KeyNature, Text: "Natural or grown", Choices: natureChoices},
+		{Key: KeyGemNature, Text: "Colored stones in jewelry, if they differ", Choices: natureChoices},
 		{Key: KeyPearls, Text: "Pearls", Choices: pearlChoices},
 		{Key: KeyStage, Text: "Loose stones: polished or rough", Choices: askStage.Choices},
 		{Key: KeyListTreatment, Text: "Treatment of the stones", Choices: []string{"heated", "oiled", "untreated"}, Open: true},

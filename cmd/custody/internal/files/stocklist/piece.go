@@ -48,6 +48,7 @@ func (b *bill) register() {
 		b.registerMetal(count)
 	} else {
 		b.registerPiece(count)
+		b.doubtFineWeight()
 	}
 	if count > 1 {
 		b.Register.Count = count
@@ -195,12 +196,8 @@ func (b *bill) isMetal() bool {
 		return false
 	}
 	m := b.metals[0]
-	if m.Fineness == 0 && b.fine != 0 && m.Micrograms >= b.fine {
+	if m.Fineness == 0 && b.fine != 0 && m.Micrograms > b.fine { // equal weights are rounded ones
 		m.Fineness = uint32(scale(b.fine, 10_000, m.Micrograms))
-	}
-	if m.Micrograms == 0 && b.fine != 0 {
-		m.Micrograms, m.Fineness = b.fine, 10_000
-		b.assume(KeyWeighs, "only the pure metal is recorded", "the list has fine weights and no fineness", nil)
 	}
 	question := &Question{
 		Key: "fineness:" + words.Of(m.Metal), Text: "How fine is the " + words.Of(m.Metal) + " of bars, grain and findings that do not say it?",
@@ -211,8 +208,11 @@ func (b *bill) isMetal() bool {
 			m.Fineness = said[0].Fineness
 		}
 	}
+	if m.Micrograms == 0 && m.Fineness != 0 {
+		m.Micrograms, m.calculated = scale(b.fine, 10_000, uint64(m.Fineness)), true
+	}
 	switch {
-	case m.Micrograms == 0:
+	case m.Micrograms == 0 && b.fine == 0, m.Micrograms == 0 && !typedgoods.IsPrecious(m.Metal):
 		b.assume(KeyForm, "recorded as a piece", "metal alone needs its weight", nil)
 	case m.Fineness == 0 && typedgoods.IsPrecious(m.Metal):
 		b.assume(KeyForm, "recorded as a piece of "+words.Of(m.Metal)+" of unknown fineness", "metal alone needs its fineness", b.unanswered(question))
@@ -430,12 +430,20 @@ func (b *bill) settleNature(s *stoneLine) {
 		if s.Nature = choice[custodyv1.Nature](answers, KeyZircon, 0); s.Nature == 0 {
 			b.assume(KeyZircon, "zircon: not known whether natural", "it often stands for cubic zirconia", b.unanswered(askZircon))
 		}
+	case b.isSaidUnknown(s.Part):
+	case b.isTooVagueForList(s):
+		b.assumeNoNature()
 	case b.groupFacts(s.slot).Nature != "" && (!s.Doubtful || b.groupFacts(s.slot).nature() > natural):
 		if s.Nature = b.groupFacts(s.slot).nature(); s.Nature != 0 {
 			b.assume(KeyNature, words.InFull(s.Nature), asAnswered, nil)
 		}
 	case s.Doubtful && b.nature != labGrown:
 		b.warn(natureInDoubt, quoted(b.Name))
+	case s.Material == gem && !b.loose && answers[KeyGemNature] != "":
+		if nature := choice[custodyv1.Nature](answers, KeyGemNature, 0); nature != 0 && !(s.Doubtful && nature == natural) {
+			s.Nature = nature
+			b.assume(KeyNature, words.InFull(nature), asAnswered, nil)
+		}
 	case answers[KeyNature] == "":
 		b.blocking = append(b.blocking, askSetNature)
 	case b.nature != 0 && b.nature != custodyv1.Nature_NATURE_CULTURED:
@@ -468,6 +476,7 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }
 		if origin != nil && s.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
 			b.mark(Competing, typedgoods.CountryNames(s.Countries), typedgoods.CountryNames(origin.Countries))
+			origin = nil
 		}
 	}
 	if origin != nil && provenance.Cultivated(origin.Kind) {

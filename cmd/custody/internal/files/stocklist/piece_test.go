@@ -52,7 +52,7 @@ func TestJewelryAndMetal(t *testing.T) {
 		{"SKU,Metal,Center Stone,Center Ct,Side Stones,Side Ct,Side Pcs\nR-1,K18WG,Sapphire,2,Diamond,0.3,10",
 			"R-1 piece: gold 750 ?; natural sapphire 2.00 ct; 10 natural diamond 0.30 ct", ""},
 		{"SKU,Metal,Stone,Stone Ct\nR-1,14K,Hauyne,1\nR-2,14K,LGD,1", "R-2 piece: gold 585 ?; laboratory-grown diamond 1.00 ct", "asks stones:Hauyne"},
-		{"SKU,Metal,Stone\nR-1,14K,Hauyne @stones:Hauyne=other gem", "R-1 piece: gold 585 ?; natural other gem ?", ""},
+		{"SKU,Metal,Stone\nR-1,14K,Hauyne @stones:Hauyne=other gem", "R-1 piece: gold 585 ?; other gem ?, nature unknown", ""},
 		{"SKU,Metal,Stone\nR-1,14K,Diamond @nature=", "", "asks nature[natural laboratory-grown unknown]"},
 		{"SKU,Metal,Stone\nR-1,14K,Diamond @nature=unknown", "R-1 piece: gold 585 ?; diamond ?, nature unknown", ""},
 

@@ -49,9 +49,12 @@ func (l *List) proposeColumns() map[int]ColumnUse {
 	uses := map[int]ColumnUse{}
 	for t, c := range l.mappedColumns {
 		// An empty note gets no meaning, so that the shop is asked once a later list fills the column.
-		if use := t.proposeUse(c).normal(); use.Meaning != "note" || c.filled > 0 {
+		if use := t.checkProposal(c, t.proposeUse(c)).normal(); use.Meaning != "note" || c.filled > 0 {
 			uses[c.number] = use
 		}
+	}
+	for _, t := range l.tables {
+		t.proposeNumberedGroups(uses)
 	}
 	return uses
 }
@@ -144,6 +147,8 @@ func (t *table) askMeaning(c *column, use ColumnUse) *Question {
 		q.Labels = map[string]string{use.Meaning: "Nothing is in stock", "note": "The 0 means nothing"}
 	case use.Meaning == "carat" && c.key == "size" && t.column("species") != nil:
 		q.Text, q.Choices = "Is this size in carats or in millimeters?", []string{"carat", "measurements"}
+	case (use.Meaning == "origin" || use.Meaning == "note") && c.hasUnreadCountries():
+		q.Text, q.Choices = "This column has countries. Were the stones mined there?", []string{"origin", "metal-origin", "made-in"}
 	case use.Meaning == "note":
 		k := t.concernOf(c)
 		if k.meanings == nil {

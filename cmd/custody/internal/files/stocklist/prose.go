@@ -120,7 +120,7 @@ func (p *prose) statements(c *column, text string) []*parse.Statement {
 	}
 	all, _ := p.cells[c.index].read(text, func(text string) (all []*parse.Statement, _ error) {
 		for _, sentence := range parse.Sentences(plainText(c.gloss(text).text)) {
-			st, _ := p.sentences.read(sentence, func(text string) (*parse.Statement, error) { return parse.ReadStatement(text), nil })
+			st, _ := p.sentences.read(sentence, readSentence)
 			all = append(all, st)
 		}
 		return all, nil

@@ -212,7 +212,7 @@ func (r *reading) raw(c *column) (text string, answered bool) {
 	text = r.cells.Cell(c.index)
 	if len(c.replaced) > 0 {
 		if answer, ok := c.replaced[strings.ToLower(words.OneLine(text))]; ok {
-			return answer, true
+			return strings.TrimSuffix(answer, parse.OfUnknownNature), true
 		}
 	}
 	return text, false
@@ -431,7 +431,7 @@ func (r *reading) withDetails() *Row {
 			continue
 		}
 		isKept := c.plays(sourceMeanings...) || r.goods && !r.isExported() && !c.means("stock", "customer") && !c.means(priceFields...) && text != row.Name
-		if isKept || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
+		if isKept || r.saysMoreThanRecord(c) || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
 			slices.Contains(r.partly, c) || r.isUnread(c) || c.means("stones-per-carat", "quantity-unit") {
 			key := strings.TrimSuffix(c.text, AsListed)
 			if key == "" || row.Details[key] != "" {

@@ -155,7 +155,7 @@ func (r *reading) checkOwnerHints() {
 		switch {
 		case c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership):
 			r.askColumn(c, notOwned)
-		case topics.Has(parse.Ownership), len(text) > 3 && !isMass(text) && notStock.MatchString(text) && !howItIsSold.MatchString(text):
+		case topics.Has(parse.Ownership), len(text) > 3 && notStock.MatchString(text) && !howItIsSold.MatchString(text):
 			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
 		}
 	}

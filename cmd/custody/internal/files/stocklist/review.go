@@ -297,7 +297,7 @@ func (r *reading) checkSingle() {
 func (r *reading) cellOfSeveral() string {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
+		if len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("name", "carat", "species") {
 			continue
 		}
 		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {

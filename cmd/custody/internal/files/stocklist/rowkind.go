@@ -159,6 +159,12 @@ func (r *reading) looksLoose() bool {
 		return false
 	}
 	_, carats := r.cell("carat")
+	if r.hasGoods && carats != "" && r.column("carat").plays("weight") && r.names() != nil && !r.gradedAsDiamond() {
+		// Among jewelry, a bare weight makes no stone of a row that names none.
+		if stone, _ := r.namedStone(); stone.Material == 0 && !r.hasCell("stones") && !r.hasCell("shape") && r.unitOf(r.column("carat")) != "ct" {
+			return false
+		}
+	}
 	return carats != "" || r.label("carat")+r.label("total-carat") != "" || r.namedWeight() > 0 && r.otherWords() == nil
 }
 
@@ -210,6 +216,9 @@ func (b *bill) obeyRowKind() {
 
 // settleLoose decides whether a row that was read as a list of materials is loose stones.
 func (b *bill) settleLoose() {
+	if b.looks == Metal && len(b.stones) > 0 {
+		b.looks = Pieces
+	}
 	if b.mapping != nil && !b.meantLoose && b.mapping.Rows != Mixed {
 		return
 	}
@@ -258,6 +267,9 @@ func (r *reading) settleParcel() {
 	}
 	if g.Form == single && count == "" && r.isParcelByList() {
 		g.Form = bulk
+	}
+	if r.mapping != nil && count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight) {
+		r.askEachStone(weight)
 	}
 	if weight.use.Unit == caratsEach {
 		if g.Mass.Micrograms = scale(g.Mass.Micrograms, uint64(max(g.Count, 1)), 1); g.Form == bulk {

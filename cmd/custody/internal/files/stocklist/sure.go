@@ -91,7 +91,7 @@ func (r *reading) treatedCellBeyond(codes []string) *column {
 	isRecorded := slices.ContainsFunc(codes, func(code string) bool { return code != "N" })
 	for _, c := range r.columns {
 		text, _ := r.raw(c)
-		if len(text) < 2 && c.topics == 0 || c.plays("metal") {
+		if (len(text) < 2 || !strings.ContainsFunc(text, unicode.IsLetter)) && c.topics == 0 || c.plays("metal") {
 			continue
 		}
 		says, _ := c.treated.read(text, func(text string) (bool, error) {
@@ -133,6 +133,9 @@ func (b *bill) checkOtherCells() {
 	if b.mapping != nil {
 		b.checkTreatments()
 		b.checkKarat()
+		if b.hasStone(func(s *stoneLine) bool { return s.Material != otherMaterial && s.Nature <= natural }) {
+			b.askAboutSilentTreatments()
+		}
 		b.checkFurtherRows()
 	}
 }

@@ -28,7 +28,7 @@ func (q ListQuestion) IsDue() bool { return q.Answer == "" && !q.Optional }
 func (i *Import) ProposeMapping() (isNew bool, err error) {
 	if m := i.List.Mapping; m != nil {
 		m.AddTo(i.Answers)
-		return i.List.HasNewColumns && !i.List.IsKnownExport(), nil
+		return i.WasUndone || i.List.HasNewColumns && !i.List.IsKnownExport(), nil
 	}
 	m, questions, err := i.List.Propose()
 	if m == nil {
@@ -83,8 +83,12 @@ func (i *Import) Change(changes stocklist.Answers) error {
 	if hasOtherHeaders {
 		i.Answers = i.Answers.WithoutMapping()
 	}
+	reviewed := i.File.Saved.Rows
+	if slices.ContainsFunc(slices.Collect(maps.Keys(changes)), stocklist.IsMappingKey) {
+		i.reopenRows()
+	}
 	if err := i.read(); err != nil {
-		i.Answers, i.Remembered = before, remembered
+		i.Answers, i.Remembered, i.File.Saved.Rows = before, remembered, reviewed
 		return err
 	}
 	for n, q := range i.listQuestions {
@@ -98,6 +102,15 @@ func (i *Import) Change(changes stocklist.Answers) error {
 	i.listQuestions = slices.DeleteFunc(i.listQuestions, func(q ListQuestion) bool { return q.Column != 0 })
 	_, err := i.ProposeMapping()
 	return err
+}
+
+// UndoneNotice tells a person why the columns are shown although they are remembered.
+const UndoneNotice = "The last import with these columns was undone. Its answers are filled in, so check them for the mistake."
+
+// reopenRows forgets, for this import, which rows were accepted as they were read then. Edits stay.
+func (i *Import) reopenRows() {
+	i.File.Saved.Rows = maps.Clone(i.File.Saved.Rows)
+	maps.DeleteFunc(i.File.Saved.Rows, func(_, answer string) bool { return answer == stocklist.Confirmed })
 }
 
 // RowQuestions returns the open questions that settle the doubts of some rows, and then those that were answered.

@@ -65,6 +65,8 @@ type Import struct {
 	Dropped    []string // recalled answers that do not cover this list, as "key = value"
 	HasMemory  bool     // the book has answers that the request lacks
 	BookOnly   bool     // the node does not show the stock
+	// WasUndone says that the recalled answers are those of an import that was undone, perhaps because of them.
+	WasUndone bool
 	// Voided warns of rows with the stock number of goods that were voided despite a concern.
 	Voided []string
 
@@ -125,6 +127,14 @@ func (i *Import) recall() error {
 	}
 	if i.Attended {
 		delete(last, stocklist.KeyAcquired) // it changes from list to list
+	}
+	if i.Attended && i.Recall {
+		if i.WasUndone, err = i.book.IsLastImportUndone(i.File.Layout); err != nil {
+			return err
+		}
+		if i.WasUndone {
+			i.reopenRows()
+		}
 	}
 	recalled, err := i.recallMapping()
 	if err != nil {
@@ -214,7 +224,7 @@ func (i *Import) Refusal() error {
 		return fault.New(ListUnclear, "", "it cannot be read for certain; nothing was sent")
 	case p.Unanswered > 0 && !i.SkipBadLines:
 		return fault.New(ListUnconfirmed, "",
-			"the materials of %s are read from names and descriptions, and not confirmed; nothing was sent",
+			"the materials of %s are not confirmed: they come from names, or no column says whether there are stones; nothing was sent",
 			telling.Count(p.Unanswered, "line"))
 	}
 	return nil

@@ -15,6 +15,9 @@ type Glossary map[string]string
 // NoMaterial is the meaning of a word that names no part of a piece.
 const NoMaterial = "none"
 
+// OfUnknownNature may end a meaning. A nature that is stated for the whole list then does not apply to its stones.
+const OfUnknownNature = ", nature unknown"
+
 // Limits of an entry of a Glossary.
 const (
 	wordBytesMax    = 40
@@ -48,7 +51,7 @@ func (g Glossary) Apply(text string) (_ string, replaced []string) {
 		if g[word] == NoMaterial {
 			return " item " // keeps its neighbors apart
 		}
-		return " " + g[word] + " "
+		return " " + strings.TrimSuffix(g[word], OfUnknownNature) + " "
 	})
 	if replaced == nil || TopicsOf(text).Has(Growth) && !TopicsOf(glossed).Has(Growth) {
 		return text, nil
@@ -83,7 +86,7 @@ func MayDefine(word string) bool {
 // CheckMeaning returns what was expected of a meaning that is not understood in full, or that takes growth, imitation or
 // plating from a word that usually stands for it.
 func CheckMeaning(word, meaning string) error {
-	st := ReadStatement(meaning)
+	st := ReadStatement(strings.TrimSuffix(meaning, OfUnknownNature))
 	if usual := Suggestions(word); usual != nil && ReadStatement(usual[0]).lessens() && !st.lessens() {
 		return fmt.Errorf("%s or the like, as the trade uses that word; if yours is another, correct its lines one by one", usual[0])
 	}

@@ -426,6 +426,16 @@ func (s sentence) stoneTokens() (tokens []token, weights []string) {
 	return tokens, weights
 }
 
+// hasCaratRange reports whether the sentence has "0.5 to 0.6 ct".
+func (s sentence) hasCaratRange() bool {
+	for i, t := range s {
+		if t.first() == "to" && s.at(i-1).is(numberTerm, caratTerm) && s.at(i+1).is(numberTerm) && s.at(i+2).is(caratTerm) {
+			return true
+		}
+	}
+	return false
+}
+
 // readParts keeps amounts only if each weight has its stone, and no weight may be the total of several kinds.
 func (s sentence) readParts(st *Statement) {
 	if !s.has(stoneTerm, caratTerm, treatmentTerm) {
@@ -436,7 +446,7 @@ func (s sentence) readParts(st *Statement) {
 		st.Note = annotationIn(tokens)
 	}
 	weighed := 0
-	isClear := !s.isOfEach() && st.Hedged == nil
+	isClear := !s.isOfEach() && !s.hasCaratRange() && st.Hedged == nil
 	if isClear && len(weights) == 1 && len(st.Parts) == 0 && !s.hasWord(ofDiamonds) {
 		st.Weighing.Stones = s.totalCarats(st)
 	} else if isClear && len(weights) == 1 && len(st.Parts) == 1 && st.Parts[0].Micrograms == 0 && st.Parts[0].Material != custodyv1.Material_MATERIAL_OTHER && st.Total {

@@ -140,7 +140,8 @@ func clauses(tokens []token) func(func([]token, string) bool) {
 		from := 0
 		for i, t := range tokens {
 			isFraction := t.text == "/" && tokenAt(tokens, i-1).isNumber && tokenAt(tokens, i+1).isNumber
-			if strings.Contains(",;/+&|()\n", t.text) && !isFraction || t.text == "and" || t.text == "with" {
+			joinsColors := t.text == "/" && isColorWord(tokens, i-1) && isColorWord(tokens, i+1)
+			if strings.Contains(",;/+&|()\n", t.text) && !isFraction && !joinsColors || t.text == "and" || t.text == "with" {
 				if !yield(tokens[from:i], t.text) {
 					return
 				}
@@ -149,6 +150,12 @@ func clauses(tokens []token) func(func([]token, string) bool) {
 		}
 		yield(tokens[from:], "")
 	}
+}
+
+// isColorWord reports whether a token is a color, and no stone or grade.
+func isColorWord(tokens []token, at int) bool {
+	word := tokenAt(tokens, at).text
+	return len(word) > 2 && colours().byKey[word] != "" && kinds().byKey[word] == ""
 }
 
 // stoneAt returns the stone whose name tokens begin with. The length is negative for a phrase to pass over.
@@ -346,7 +353,7 @@ func weightIn(tokens []token, bare bool) (micrograms uint64) {
 			if whole := tokenAt(tokens, i-3); whole.isNumber && len(whole.text) == 1 {
 				number = whole.text + " " + number
 			}
-		} else if tokenAt(tokens, i-1).isNumber && strings.Contains(tokens[i-1].text, ".") { // a range
+		} else if endsRange(tokens, i) {
 			return 0
 		}
 		weight, err := Weight(number, small)
@@ -356,6 +363,16 @@ func weightIn(tokens []token, bare bool) (micrograms uint64) {
 		micrograms = weight
 	}
 	return micrograms
+}
+
+// endsRange reports whether a number is the second of "0.5-0.6", "1-2" or "0.5 to 0.6". Tokens have no hyphens.
+func endsRange(tokens []token, at int) bool {
+	before, number := tokenAt(tokens, at-1), tokens[at].text
+	if before.text == "to" {
+		return tokenAt(tokens, at-2).isNumber || MassUnit(tokenAt(tokens, at-2).text) == "ct"
+	}
+	isSmallerDigit := len(before.text) == 1 && before.text <= number[:1]
+	return before.isNumber && (strings.Contains(before.text, ".") || isSmallerDigit && tokenAt(tokens, at-2).text != "x" && before.text != number)
 }
 
 // countBefore finds "12" before "round diamonds", if it begins the clause.

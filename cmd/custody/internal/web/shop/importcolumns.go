@@ -19,9 +19,10 @@ import (
 // columnsPrompt is the first screen of an import: what the rows are, and what each column means.
 type columnsPrompt struct {
 	*stocklist.Preview
-	File  string
-	Error string
-	Known bool // the list is an export of known software, whose columns are folded away
+	File   string
+	Error  string
+	Notice string
+	Known  bool // the list is an export of known software, whose columns are folded away
 
 	Kinds     []kindChoice
 	Rows      stocklist.RowKind
@@ -122,6 +123,9 @@ func changedAnswers(form url.Values) (changes stocklist.Answers, invalid error) 
 func newColumnsPrompt(i *stockimport.Import) *columnsPrompt {
 	l := i.List
 	p := &columnsPrompt{Preview: l.Preview, File: l.Name, Known: l.IsKnownExport(), Problems: site.FirstOf(l.Preview.Bad, rowsUnfolded)}
+	if i.WasUndone {
+		p.Notice = stockimport.UndoneNotice
+	}
 	ofColumn, isAsked := map[int][]askedField{}, map[string]bool{}
 	for _, q := range i.ListQuestions() {
 		if isAsked[q.Key] = true; q.IsDue() {

@@ -87,6 +87,9 @@ func newImportPreview(i *stockimport.Import) *importPreview {
 	return p
 }
 
+// UnlistedRows counts the new rows that the preview has no room for.
+func (p *importPreview) UnlistedRows() int { return max(p.ToRegister-listedMax, 0) }
+
 // ToCorrect counts the corrections that are signed.
 func (p *importPreview) ToCorrect() int {
 	if p.Corrections == nil {

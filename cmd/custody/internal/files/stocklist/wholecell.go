@@ -1,0 +1,172 @@
+package stocklist
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// This file sees to it that all of a cell is recorded, kept in the private book, or named in a doubt.
+
+// doubtFineWeight marks a piece whose only weight of metal is that of the pure metal. That gives neither its fineness
+// nor its whole weight.
+func (b *bill) doubtFineWeight() {
+	if b.fine != 0 && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
+		b.mark(UnclearAmount, grams(b.fine)+" of pure metal needs a fineness")
+		b.warn("a weight of pure metal without a fineness is kept in your private book only", grams(b.fine))
+	}
+}
+
+// checkStatedAmounts holds the weights and counts in a piece's texts against its stones.
+func (b *bill) checkStatedAmounts() {
+	if b.mapping == nil || b.meantLoose {
+		return
+	}
+	const slack = parse.MicrogramsPerCarat / 20 // names round
+	for _, k := range b.claims {
+		if k.column.plays("stones", "materials") && b.hasUnusedAmount(k) {
+			b.doubtCell(UnclearAmount, k.column)
+		}
+		for _, p := range k.Parts {
+			if k.rank == inAside || !hasAmount(p) {
+				continue
+			}
+			lines := b.linesOf(p)
+			if len(lines) != 1 {
+				continue
+			}
+			switch s := lines[0]; {
+			case p.Micrograms != 0 && s.Micrograms == 0, p.Count != 0 && s.Count == 0:
+				b.mark(UnclearAmount, partName(p))
+			case p.Micrograms > s.Micrograms+slack, p.Count > s.Count: // less may be the center stone alone
+				b.doubtCell(Competing, k.column)
+				s.Micrograms, s.Count = 0, 0
+			}
+		}
+	}
+}
+
+// bareNumber matches a whole number that has no unit, and is no part of a size or grade.
+var bareNumber = lazyregexp.New(`(?i)(\pL +[x×]? ?|\()\d{1,4}\)?$`)
+
+// hasUnusedAmount reports whether a cell of stones has a number, while its stones lack a weight or count.
+func (b *bill) hasUnusedAmount(k claim) bool {
+	for _, p := range k.Parts {
+		for _, s := range b.linesOf(p) {
+			if s.Micrograms == 0 && slices.ContainsFunc(k.Amounts, b.isNoKarat) ||
+				s.Count == 0 && k.Metals == nil && bareNumber.MatchString(b.text(k.column)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+var eachHeader = lazyregexp.New(`each|per(stone|pc|piece|unit)|avg|average`)
+
+// mayWeighEachStone reports whether a header such as "Dia Wt Each" leaves open what a column of carats weighs. For a
+// script, "each" beside a quantity means each piece.
+func (t *table) mayWeighEachStone(c *column) bool {
+	return c.use.Unit == "" && eachHeader.MatchString(c.key) &&
+		(t.mapping != nil || t.byRole["quantity"] == nil || strings.Contains(c.key, "perstone"))
+}
+
+func (r *reading) askEachStone(c *column) {
+	r.doubtCell(UnclearAmount, c)
+	if r.mapping != nil {
+		r.blocking = append(r.blocking, &Question{
+			Key: UnitKey(c.number), Column: c.number, Text: "Is " + quoted(c.name()) + " the weight of one stone, or of all together?",
+			Choices: []string{caratsEach, "ct"}, Labels: map[string]string{caratsEach: "carats of one stone", "ct": "carats of all together"},
+		})
+	}
+}
+
+// namesSurface reports whether the header makes a cell's metal a plating: "Plating", or "Finish" beside another metal.
+func (b *bill) namesSurface(c *column, found []parse.Alloy) bool {
+	if !strings.Contains(c.key, "plating") && !strings.Contains(c.key, "finish") {
+		return false
+	}
+	own := parse.MergeMetals(found)
+	if len(own) != 1 || isCheap(own[0]) {
+		return false
+	}
+	return c.key == "plating" || slices.ContainsFunc(slices.Concat(b.byRole["metal"], b.byRole["materials"]), func(other *column) bool {
+		body := parse.MergeMetals(other.metalsIn(b.text(other)))
+		return len(body) == 1 && body[0].Metal != own[0].Metal
+	})
+}
+
+// askAboutSilentTreatments asks about a cell of treatments that names none, such as "Natural" or "None". Some shops
+// mean untreated by that, and others only that they know of no treatment.
+func (r *reading) askAboutSilentTreatments() {
+	for _, c := range r.byRole["treatment"] {
+		text, isAnswered := r.raw(c)
+		if isAnswered || c.isEmpty(text) && !strings.EqualFold(text, "none") {
+			continue
+		}
+		if codes, err := c.words.read(text, parse.Treatments); !c.isEmpty(text) && (codes != "" || err != nil) {
+			continue
+		}
+		// "No" under "Heated" rules out one treatment only.
+		if isYesNo(text) && (len(r.byRole["treatment"]) > 1 || c.topics.Has(parse.Affirms) || namesTreatmentCode(strings.TrimSuffix(c.text, "?"))) {
+			continue
+		}
+		r.doubtCell(UnusedCell, c)
+		r.questions = append(r.questions, &Question{
+			Key: KeyTreatment + ":" + text, Text: "What does " + quoted(text) + " mean in " + c.name() + "?",
+			Choices: []string{"untreated", unknownAnswer}, Open: true,
+		})
+	}
+}
+
+// takeNamedColor records the color of "Pink Sapphire", unless a column gives one.
+func (r *reading) takeNamedColor() {
+	d := r.Register.Description
+	if r.Register.Material != gem || d.Colour != "" || r.hasCell("color") {
+		return
+	}
+	for _, c := range r.byField["species"] {
+		if before, ok := strings.CutSuffix(strings.ToLower(r.text(c)), " "+d.Species); ok && len(before) > 2 {
+			if color, err := parse.Colour(before); err == nil && !parse.IsLetterGrade(color) {
+				d.Colour = color
+			}
+		}
+	}
+}
+
+// saysMoreThanRecord reports whether a cell about the kind or treatment of loose stones has words that the record lacks.
+func (r *reading) saysMoreThanRecord(c *column) bool {
+	if r.mapping == nil || !c.means("species", "material", "kind", "treatment") {
+		return false
+	}
+	g := r.Register
+	recorded := words.Join(" ", words.InFull(g.Nature), words.Of(g.Material), g.Description.GetSpecies())
+	for _, code := range g.Treatments.GetCodes() {
+		recorded += " " + parse.TreatmentWords(code)
+	}
+	return slices.ContainsFunc(parse.Words(r.cells.Cell(c.index)), func(word string) bool { return !strings.Contains(recorded, word) })
+}
+
+// isNamedBeside reports whether another column of kinds names the stone, so that an unknown word is no error.
+func (r *reading) isNamedBeside(c *column) bool {
+	return r.mapping != nil && c.means("species") && c.stonesIn(r.text(c)) == nil && !r.speaksOfNature(c) &&
+		slices.ContainsFunc(r.byField["species"], func(other *column) bool { return len(other.stonesIn(r.text(other))) == 1 })
+}
+
+// readSentence is parse.ReadStatement, but takes the "EF" of "VVS/EF diamond" for a range of color grades.
+func readSentence(text string) (*parse.Statement, error) {
+	st := parse.ReadStatement(text)
+	isRange := func(word string) bool { return len(word) == 2 && strings.Contains("defghijklm", word) }
+	if !slices.ContainsFunc(st.Unknown, isRange) || len(st.Parts) != 1 || st.Parts[0].Material != diamond {
+		return st, nil
+	}
+	st.Suspect = slices.DeleteFunc(slices.Clone(st.Suspect), isRange)
+	st.Unknown = slices.DeleteFunc(st.Unknown, isRange)
+	if len(st.Unknown) == 0 {
+		st.Unknown, st.Suspect = nil, nil
+	}
+	return st, nil
+}
