@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // This file makes a row whose cells contradict each other record only what all of them allow.
@@ -155,7 +154,8 @@ func (r *reading) settleRivalTraits(named parse.Part) {
 	if origin := g.Origin[0]; named.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
 		r.mark(Competing, typedgoods.CountryNames(named.Countries), typedgoods.CountryNames(origin.Countries))
 		r.partly = append(r.partly, r.byField["origin"]...)
-		g.Origin[0] = &custodyv1.OriginComponent{Micrograms: origin.Micrograms, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
+		origin.Countries = eitherCountry(origin.Countries, named.Countries)
+		origin.Mine, origin.Producer = "", ""
 	}
 	// A stated treatment stays on the record, since a buyer must be told of it.
 	if codes := g.Treatments.GetCodes(); codes != nil && !slices.Contains(codes, "N") {
@@ -166,3 +166,8 @@ func (r *reading) settleRivalTraits(named parse.Part) {
 }
 
 var deniesTreatment = lazyregexp.New(`(?i)\b(un|no[nt]?[ -]?)(heat|treat|oil)`)
+
+// eitherCountry returns the origin that holds whichever of two cells is right, such as "Kenya or Zambia".
+func eitherCountry(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}

@@ -476,7 +476,8 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }
 		if origin != nil && s.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
 			b.mark(Competing, typedgoods.CountryNames(s.Countries), typedgoods.CountryNames(origin.Countries))
-			origin = nil
+			origin.Countries = eitherCountry(origin.Countries, s.Countries)
+			s.mine, s.producer = "", ""
 		}
 	}
 	if origin != nil && provenance.Cultivated(origin.Kind) {

@@ -60,7 +60,7 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		{"Metal,Stone,Stone Wt\n14K,Ruby 2 ct,1", "", "piece: gold 585 ?; natural ruby ? #competing #unclear-amount"},
 		{"Name,Stone,Carat\nOval spinel,Ruby,1", "", "bad:2:1"},
 		{"Name,Stone,Carat\n2 ct ruby,Ruby,1", "", "bad:2:3"},
-		{"Name,Carat,Origin\nRuby from Burma,1,Mozambique", "", "single 0.2 natural ruby #competing"},
+		{"Name,Carat,Origin\nRuby from Burma,1,Mozambique", "", "single 0.2 natural ruby #competing MM+MZ"},
 
 		// All words of a cell count.
 		{"Stone,Carat,Treatment\nPink Sapphire,1,Natural", "", "single 0.2 natural sapphire #unused-cell pink"},

@@ -1,11 +1,21 @@
 package book
 
 // IsLastImportUndone reports whether all goods of the last file with a layout were recorded and then canceled.
-func (b *Book) IsLastImportUndone(layout string) (isUndone bool, err error) {
-	err = b.each(`SELECT coalesce(min(state = 'void') AND max(entry) > 0, 0) FROM items
-		WHERE source = (SELECT source FROM items WHERE layout = ? AND source != '' ORDER BY rowid DESC LIMIT 1)`,
-		[]any{&isUndone}, func() error { return nil }, layout)
-	return isUndone, err
+func (b *Book) IsLastImportUndone(layout string) (bool, error) {
+	const last = `FROM items WHERE layout = ? AND source != '' ORDER BY rowid DESC LIMIT 1`
+	// The views are asked, since only the next import updates the state of items. The last item alone settles most cases.
+	for _, items := range []string{`SELECT item ` + last, `SELECT item FROM items WHERE source = (SELECT source ` + last + `)`} {
+		rows, err := b.Rows(Selection{where: `v.item IN (` + items + `)`, args: []any{layout}})
+		if err != nil || len(rows) == 0 {
+			return false, err
+		}
+		for _, row := range rows {
+			if row.View == nil || b.StateOf(row.View) != Void {
+				return false, nil
+			}
+		}
+	}
+	return true, nil
 }
 
 // ImportedAgain returns the ids of the canceled items of imports whose stock number another item has now. Without a
