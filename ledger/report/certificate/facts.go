@@ -121,13 +121,22 @@ func otherStones(stones []summary.Part) string {
 		case notNatural(part):
 			names = append(names, name)
 		case mixed:
-			natural = append(natural, "natural "+name)
+			natural = append(natural, strings.Join(append([]string{naturalName(part)}, telling.NumbersOf(part.Numbers)...), ", "))
 		default:
 			natural = append(natural, name)
 		}
 	}
 	names = append(names, natural...)
 	return telling.Capital(firstOf(names))
+}
+
+// naturalName is like telling.TagNameOf, and says that the stones are natural: "4 natural round diamonds 0.20 ctw".
+func naturalName(part summary.Part) string {
+	var count string
+	if part.Matter.Count > 1 {
+		count = telling.Pieces(part.Matter) + " "
+	}
+	return count + "natural " + strings.TrimPrefix(telling.TagNameOf(part), count)
 }
 
 func firstOf(texts []string) string {

@@ -39,7 +39,7 @@ var printAdvice = advice{
 	papers.ExportMissing:         "Give it with --exported-from.",
 	papers.KimberleyMissing:      "File it with 'custody attest --kind kimberley-certificate --number NUMBER', and declare again.",
 	papers.LetterheadMissing:     "Set them with 'custody business --name NAME --address ADDRESS'.",
-	papers.RecordDiffers:         "Check which is right.",
+	papers.RecordDiffers:         "Check which is right. If the record is, declare again without your own value.",
 
 	business.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
 	declaration.Ended:         "; leave it out, or declare what was made of it",

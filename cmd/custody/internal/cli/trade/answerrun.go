@@ -82,10 +82,14 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 	if err := run.print(r); err != nil || a.Output != "text" {
 		return err
 	}
+	mayAmend := answer.Contrary > 0 && !answer.AsFindings && s.Proposals.CanAdoptAnswers(a.Context(), answer.Supplier)
+	if mayAmend {
+		fmt.Fprintf(a.Out, "If the supplier is right, amend your record and file the answer: custody answer %s --amend\n", words.Quote(r.Supplier))
+	}
 	mayAsk := a.Interactive() && !run.yes
 	if answer.Contrary > 0 && !answer.AsFindings && mayAsk {
 		const question = "Is the supplier right? Then your record is amended first, and the answer is filed."
-		if s.KnownOnVersion5() && a.Confirm(question) == nil {
+		if mayAmend && a.Confirm(question) == nil {
 			return run.amend(a, answer.Supplier, nil)
 		}
 		if a.Confirm("File what contradicts the record as a finding now? If the supplier may have slipped, say no and ask it first.") == nil {
@@ -162,9 +166,6 @@ func (r *answerResult) writePlan(w io.Writer) {
 	}
 	for _, g := range r.WithheldGroups() {
 		fmt.Fprintf(w, "%s: %s.\n  %s\n", g.Verdict(), g, r.advice(g))
-	}
-	if r.Contrary > 0 && !r.AsFindings && r.shop.KnownOnVersion5() {
-		fmt.Fprintf(w, "If the supplier is right, amend your record and file the answer: custody answer %s --amend\n", words.Quote(r.Supplier))
 	}
 	writeSome(w, "Remark on ", r.Remarks, r.rows)
 	writeSome(w, "Error in ", r.Errors, r.rows)

@@ -1,11 +1,8 @@
 package trade
 
 import (
-	"context"
 	"fmt"
 	"io"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // ShareLink is 'custody share-link'.
@@ -73,17 +69,7 @@ func (f *linkFlags) open(a *cli.App) (*shop.Service, papers.LinkTerms, error) {
 	}
 	s, err := a.OwnShop()
 	if err == nil && !a.IsSelfKept() {
-		fmt.Fprintln(a.Err, linkReveals(a.Context(), s.Client))
+		fmt.Fprintln(a.Err, s.Papers.LinkReveals(a.Context()))
 	}
 	return s, papers.LinkTerms{Until: until, Site: f.site}, err
-}
-
-// linkReveals falls back to the text for both kinds of ledger if no node answers soon.
-func linkReveals(ctx context.Context, c *client.Client) string {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	if from, _ := c.Confidential(ctx); from != 0 {
-		return format.ConfidentialLinkReveals
-	}
-	return strings.ReplaceAll(format.LinkReveals, "\n", " ")
 }

@@ -199,8 +199,13 @@ func lineNames(g *custodyv1.ItemRegister, tag telling.Tag) (names []string) {
 	return names
 }
 
+// withParts names all parts of an ordinary piece, so that an invoice hides no laboratory-grown stones behind a count.
 func withParts(name string, parts []string) string {
-	return words.OneLine(name + words.After(" with ", words.Some(parts, 3, "and")))
+	const namedMax = 8
+	if len(parts) > namedMax {
+		parts = append(parts[:namedMax:namedMax], telling.Count(len(parts)-namedMax, "more part"))
+	}
+	return words.OneLine(name + words.After(" with ", telling.List(parts, "and")))
 }
 
 // NameIn returns the item's description, like the field Stone, with weights written as tag specifies.

@@ -91,7 +91,8 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		warnings = append(warnings, business.Warning{Code: AnswerNotFiled, Message: "the certificate has no QR code, because " + notFiledText})
 	case !link.claim.linkable && !link.claim.contradicted && hasCode:
 		warnings = append(warnings, business.Warning{
-			Code: records.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from",
+			Code: records.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from; " +
+				"you can hand it out as it is, and scan the tag at the next sale",
 		})
 	}
 	if link.claim.mixed {
@@ -191,7 +192,7 @@ func (s *Service) linesToLabel(r LabelsRequest) (lines []*stock.Item, err error)
 		return nil, err
 	}
 	if count := found.Totals.Count; count == 0 || count > labelsMax {
-		return nil, fault.New(LabelCount, "search", "that makes %d labels: expected 1 to %d", count, labelsMax)
+		return nil, fault.New(LabelCount, "search", "no labels were made: your search finds %d items in stock, and one printout takes 1 to %d", count, labelsMax)
 	}
 	return found.Items, nil
 }

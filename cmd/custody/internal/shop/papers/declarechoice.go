@@ -149,7 +149,8 @@ func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
 	}
 	if len(c.ids) == 0 {
 		return fault.New(business.NothingToDeclare, "",
-			"%s has only goods that were not accepted, or were returned or divided since", telling.Capital(all[0].Title()))
+			"%s has only goods that were not accepted, or were returned or divided since, so nothing was declared; "+
+				"choose the goods that you have now instead", telling.Capital(all[0].Title()))
 	}
 	return nil
 }
@@ -225,11 +226,11 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 	if first.WithMember() {
 		c.invoice.PartnerName = s.core.Names()[first.Partner]
 	}
-soldAs, err := s.book.NumbersAtSale(trades)
-if err != nil {
-return err
-}
-numbers, numbersErr := s.book.Notes(book.SupplierStock)
+	soldAs, err := s.book.NumbersAtSale(trades)
+	if err != nil {
+		return err
+	}
+	numbers, numbersErr := s.book.Notes(book.SupplierStock)
 	splits, err := s.book.Splits()
 	for i, t := range trades {
 		l := shipping.InvoiceLine{Item: t.Item, Entry: t.Entry}

@@ -139,7 +139,7 @@ func byItem(field string, values map[string]string, items map[string]declaration
 			}
 		}
 		if ids == nil && key != "" {
-			return nil, fault.New(fault.Invalid, field, "%.40q is no stock number or invoice line of this declaration", key)
+			return nil, fault.New(fault.Invalid, field, "%.40q is no stock number or invoice line of this declaration; correct it or leave it out", key)
 		}
 		for _, id := range ids {
 			if named[id] != "" && named[id] != values[key] {

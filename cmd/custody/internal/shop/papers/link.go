@@ -141,7 +141,7 @@ func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTer
 		return terms, nil
 	}
 	if !terms.Until.After(s.core.Now()) || terms.Until.Unix() > math.MaxUint32 {
-		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", format.ISODay(terms.Until))
+		return terms, fault.New(fault.Invalid, "until", "a link cannot end on %s; choose a day between today and 2105", format.ISODay(terms.Until))
 	}
 	if terms.Site != "" {
 		terms.Site, err = rememberSite(s.book, terms.Site)
@@ -196,7 +196,7 @@ func (s *Service) site(ctx context.Context) (string, error) {
 			return "https://" + association.Name, nil
 		}
 	}
-	return "", fault.New(NoSite, "", "you are a member of no association just now")
+	return "", fault.New(NoSite, "", "no link was made, because no association sponsors you just now, and only an association answers links")
 }
 
 // linkName cuts a name to what a link holds, between words if it can.
@@ -210,4 +210,14 @@ func linkName(name string) string {
 		return name[:space]
 	}
 	return name
+}
+
+// LinkReveals says what a link shows on this ledger. If no node answers soon, the text covers both kinds of ledger.
+func (s *Service) LinkReveals(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if from, _ := s.core.Client.Confidential(ctx); from != 0 {
+		return format.ConfidentialLinkReveals
+	}
+	return strings.ReplaceAll(format.LinkReveals, "\n", " ")
 }

@@ -106,7 +106,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	}
 	lines := slices.DeleteFunc(slices.Clone(page.Items), func(l *stock.Item) bool { return l.Stock == "" })
 	if count := len(page.Items) - len(lines); count > 0 {
-		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+".")
+		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+". Give each a stock number, and export again.")
 	}
 	link, err := s.productLinker(ctx, r, list)
 	if err != nil {
@@ -185,10 +185,11 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		list.Notes = append(list.Notes, "The text says what holds for all deliveries, without a link, for "+words.Some(unlinked, 10, "and")+".")
 	}
 	if contradicted != nil {
-		list.Notes = append(list.Notes, "There is no link for "+words.Some(contradicted, 10, "and")+", because "+notFiledText+".")
+		list.Notes = append(list.Notes, "There is no link for "+words.Some(contradicted, 10, "and")+", because "+notFiledText+". "+
+			"Ask the supplier which is right, or file its answer as a finding.")
 	}
 	if warned != nil {
-		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+".")
+		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+". Read it before you publish it.")
 	}
 	return list, nil
 }

@@ -49,11 +49,16 @@ type printedLine struct {
 	Caveats   []string
 	IsStale   bool // no node gave today's record
 	IsAltered bool // parts were or may have been exchanged since
+	// IsRestated means that somebody other than the sender has changed the record since, so that its values are not
+	// the sender's word.
+	IsRestated bool
+	WasSized   bool // the piece has lost some metal since
+	// TreatmentsToday has all treatments of loose goods that were treated again after the shipment.
+	TreatmentsToday string
 
 	item       *stock.Item // the book's; the rest of the lot if it lacks the part, and nil if it lacks both
 	record     *stock.Summary
 	cutOff     uint64 // the last entry that record describes
-	wasSized   bool   // the goods have lost some metal since
 	wasTreated bool   // loose goods have had a further treatment since
 }
 
@@ -73,7 +78,7 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 	for _, row := range sheet.Rows {
 		page.Printed = append(page.Printed, &printedLine{SheetRow: row, item: cmp.Or(items[row.Subject], items[row.Item])})
 	}
-	if err := s.readRecords(ctx, page.Printed); err != nil {
+	if err := s.readRecords(ctx, page); err != nil {
 		return err
 	}
 	deliveries, err := retail.LoadDeliveries(s.core)
@@ -112,8 +117,14 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		layer = layerOf(line.item)
 	}
 	goods, _ := told.gems.Summary(told.Summary)
-	line.Caveats = told.caveats
 	line.Listed = certificate.ListingsOf(goods, policies.Listed)
+	if line.wasTreated {
+		line.TreatmentsToday = telling.Treatments(goods)
+	}
+	if line.IsRestated {
+		return nil
+	}
+	line.Caveats = told.caveats
 
 	// A parcel may have shrunk since, so only the line's own text gives its count and weight.
 	isPiece := line.isPiece()
@@ -124,7 +135,7 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 	}
 	line.Materials = certificate.MaterialsOf(&one, layer)
 	for i, m := range line.Materials {
-		if !isPiece || line.wasSized && !m.Origin.Stone {
+		if !isPiece || line.WasSized && !m.Origin.Stone {
 			line.Materials[i].Weight = ""
 		}
 		if line.wasTreated {
@@ -132,6 +143,14 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		}
 	}
 	return nil
+}
+
+// parties returns the two ends of the shipment, given the business that prints it. A non-member's id is zero.
+func (p *shipmentPage) parties(own ledger.PartyID) (sender, receiver ledger.PartyID) {
+	if p.Incoming {
+		return p.Partner, own
+	}
+	return own, p.Partner
 }
 
 // Origins returns those of all materials, for the legend.

@@ -45,7 +45,7 @@ func paperTitle(l *stock.Item) string {
 
 func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*stock.Item, err error) {
 	if len(items) > labelsMax {
-		return nil, fault.New(LabelCount, "", "that makes %d tags: expected 1 to %d", len(items), labelsMax)
+		return nil, fault.New(LabelCount, "", "no tags were made: you chose %d items, and one printout takes 1 to %d", len(items), labelsMax)
 	}
 	found, err := s.core.Stock.Items(book.WithID(items...).Brief())
 	if err != nil {

@@ -151,6 +151,19 @@ func (s *Service) PlanAdoptAnswers(ctx context.Context, supplier string, items .
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
+	return s.planAdoptAnswers(ctx, supplier, items)
+}
+
+// CanAdoptAnswers reports whether PlanAdoptAnswers would succeed, so that nobody is advised to take a step that is refused.
+func (s *Service) CanAdoptAnswers(ctx context.Context, supplier string, items ...ledger.ItemID) bool {
+	if supplier == "" || !s.core.KnownOnVersion5() {
+		return false
+	}
+	_, err := s.planAdoptAnswers(ctx, supplier, items)
+	return err == nil
+}
+
+func (s *Service) planAdoptAnswers(ctx context.Context, supplier string, items []ledger.ItemID) (*planning.Batch, error) {
 	answer, err := s.supplier.PlanFindings(ctx, supplier, items...)
 	if err != nil {
 		return nil, err

@@ -160,3 +160,63 @@ func TestInvoicesPrintedAgain(t *testing.T) {
 		wantRow(t, []string{side.printShipment("M-1")}, "M-1", "ruby", "Botswana")
 	}
 }
+
+// Neither copy of an invoice gives what the buyer did later as the seller's word.
+func TestInvoicesKeepTheSellersWord(t *testing.T) {
+	suitetest.NeedLong(t)
+	w := newWorldOn(t, ledger.RulesVersion5, true)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
+	const diamonds = ` --bill "material=diamond stage=polished mass=0.2ct count=4 nature=`
+	p.playAll("as buyer", "inbox", "as owner",
+		"each KARAT,SIZED register --stock % "+madeUpRing+diamonds+`natural"`+diamonds+`lab-grown origin=grown_in_IN"`,
+		"each MOVED,TREATED register --stock % --supplier Gems "+madeUpStone,
+		`register --stock LOT --is "form=piece count=20 mass=40g" --bill "gold 14k form=part count=20 40g origin=PE" `+
+			"--acquired stock-before-joining --yes",
+		"each KARAT,SIZED,MOVED,TREATED shipment send %=900EUR --to {buyer} --number I-% --yes",
+		"shipment send LOT=900EUR --part LOT=5 --to {buyer} --number I-LOT --yes",
+		"as buyer", "each KARAT,SIZED,MOVED,TREATED,LOT shipment accept I-% --yes",
+		`correct {KARAT} --set "1.material=gold 14k" --yes`, "correct {MOVED} --set origin=NA --yes",
+		"transform size {SIZED} --less 0.2g --yes", "transform treat {TREATED} --treatments F@2020 --yes")
+
+	for number, want := range map[string]struct{ material, origin, buyersNote string }{
+		"I-KARAT":   {"18k gold", "peru", `data-origins="restated"`},
+		"I-MOVED":   {"diamond", "botswana", `data-origins="restated"`},
+		"I-SIZED":   {"18k gold", "peru", `data-since="sized"`},
+		"I-TREATED": {"diamond", "botswana", `data-since="treated"`},
+		"I-LOT":     {"14k gold", "peru", "Mined in Peru"},
+	} {
+		sellers, buyers := w.owner.printShipment(number), w.holder.printShipment(number)
+		wantRow(t, materialRows(sellers), want.material, want.origin)
+		wantRow(t, textsAfterStyle(sellers), number, "Mined in", "data-since", "data-origins", "1 more")
+		wantRow(t, textsAfterStyle(buyers), number, want.buyersNote, "Mined in Namibia", "now says")
+		for _, row := range materialRows(buyers) {
+			if number != "I-SIZED" && !slices.Contains(materialRows(sellers), row) {
+				t.Errorf("%s: the seller never said %q", number, row)
+			}
+		}
+	}
+
+	// The buyer's own papers on the ring, whose gold alone was said to be from Peru.
+	ring, file, folder := p.expand("{SIZED}", ""), p.path(".html"), p.path("")
+	p.types("paper", "certificate", ring, p.siteFlag(), "--html", file)
+	wantRow(t, textsOf(read(file), "dd"), "ctw;", "4 natural diamonds", "natural 4")
+	wantRow(t, []string{p.play("page do/certificate?item={SIZED}")}, "QR code", "confidential", "open ledger")
+	p.types("declare", ring, "--for=US", "--out", folder)
+	wantRow(t, tableRows(read(folder, "declaration.html"), "materials"), "other metal", "not known separately", "seller")
+	wantRow(t, tableRows(read(folder, "declaration.html"), "goods"), "gold", "peru", "other metal")
+
+	// The seller can amend only the goods that it still has.
+	const answer = "answer Gems --material diamond --countries RU --by-phone --yes"
+	p.play("as owner")
+	wantRow(t, []string{p.play(answer)}, "Russia", "--file-finding", "--amend")
+	p.play("register --stock KEPT --supplier Gems " + madeUpStone)
+	wantRow(t, []string{p.play(answer)}, "Russia", "--amend")
+	wantRow(t, []string{p.play("page item/{KEPT}")}, "Russia", "Amend the record")
+	wantRow(t, []string{p.types("declare", "KEPT", "--out", p.path(""))}, "Supplier 1", "answered in part", "no answer on record")
+}
+
+// textsAfterStyle returns the markup of a paper's body as one row for wantRow.
+func textsAfterStyle(page string) []string {
+	_, body, _ := strings.Cut(page, "<main")
+	return []string{body}
+}

@@ -68,6 +68,7 @@ func (item *Item) addAnswers(answers []Answer) {
 		for _, m := range item.Materials {
 			if slices.Contains(parts, m.part) && !m.Alloying {
 				m.answers = append(slices.Clip(m.answers), c.Found)
+				m.hasContraryReply = m.hasContraryReply || !answer.OfRepair
 			}
 		}
 	}

@@ -154,6 +154,9 @@ func (m *Material) OriginText() string {
 // OriginText is like Material.OriginText.
 func (t *Total) OriginText() string {
 	text, lines := t.Text, telling.Count(t.Lines, "line")
+	if t.alloyLines > 0 && !t.ofAlloy {
+		text += fmt.Sprintf("; in %d of %s, that is stated only of the alloy", t.alloyLines, lines)
+	}
 	if t.Corrected > 0 {
 		text += fmt.Sprintf("; the declarant does not vouch for this in %d of %s%s", t.Corrected, lines, ownMark)
 	}
@@ -167,7 +170,7 @@ func (t *Total) OriginText() string {
 
 // countryCodes leaves out the countries that the declarant disowns, and adds those that a supplier names.
 func (m *Material) countryCodes() string {
-	if m.correction != nil && !m.Disputed {
+	if m.correction != nil && !m.Disputed && !m.ofAlloy {
 		return m.answers.addTo(m.correction.Now)
 	}
 	return m.answers.addTo(m.Origin.countryCodes())

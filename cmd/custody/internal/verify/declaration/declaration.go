@@ -144,6 +144,8 @@ type Material struct {
 	Bought []Purchase `json:"bought_from,omitempty"`
 
 	answers contraryAnswers // by the declarant's word
+	// hasContraryReply means that one of the answers is a supplier's, and not the record of a part that a repair has set.
+	hasContraryReply bool
 
 	part       int             // index in the summary
 	mixed      bool            // the part has lots of several origins, so that its summary does not say who supplied this one
@@ -203,6 +205,9 @@ type Origin struct {
 	Others    []string `json:"other_countries,omitempty"`    // that the record also names
 	Disputed  bool     `json:"disputed,omitempty"`           // Countries then has all that were ever stated
 	Text      string   `json:"origin"`
+
+	// ofAlloy marks a lesser metal of an alloy that has only the origin that was stated for the alloy as a whole.
+	ofAlloy bool
 }
 
 const (
@@ -263,8 +268,9 @@ type Total struct {
 	Contradicted int  `json:"contradicted_lines,omitempty"`
 	Mass         Mass `json:"mass"`
 
-	unit    custodyv1.Material
-	answers contraryAnswers
+	unit       custodyv1.Material
+	answers    contraryAnswers
+	alloyLines int // that have only the origin of their alloy
 }
 
 // Refiner is the sum of the gold of one refiner, or without a Name of all gold that names none.

@@ -250,6 +250,11 @@ func (f *filing) HasResoldBill() bool {
 
 // Alloyed reports whether the table of goods leaves out a metal of an alloy.
 func (f *filing) Alloyed() bool {
+	for m := range materials(f.Items) {
+		if m.ofAlloy {
+			return true
+		}
+	}
 	return slices.ContainsFunc(f.Gaps, func(c *Cause) bool { return c.Code == "alloy-unknown" })
 }
 
@@ -333,7 +338,9 @@ func sourceOf(m *Material) source {
 	} else {
 		s.ProcessedIn = inWords.Countries(strings.Join(m.route.Own.ProcessedIn, " "), "and")
 	}
-	if !m.Unknown() {
+	if m.ofAlloy { // the row of the main metal has these
+		s.Details, s.WhoSays = "", ""
+	} else if !m.Unknown() {
 		s.Basis = m.Basis
 	}
 	return s

@@ -170,7 +170,7 @@ func (l *Line) partRows(terse bool) []partRow {
 		for _, m := range all {
 			if m.part == n {
 				row.Treatments = telling.TreatmentWords(m.Treatments)
-				if !m.Alloying || m.OriginText() != unknown {
+				if !m.Alloying || m.OriginText() != unknown && !m.ofAlloy {
 					shown = append(shown, m)
 				}
 			}

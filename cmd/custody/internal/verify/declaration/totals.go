@@ -55,6 +55,11 @@ func totals(items []*Item) []*Total {
 			sums[key] = &Total{Material: m.Material, Code: m.Code, Origin: m.Origin, unit: m.unit}
 		}
 		sums[key].Lines++
+		if m.ofAlloy {
+			sums[key].alloyLines++
+		} else if sums[key].ofAlloy {
+			sums[key].Origin = m.Origin
+		}
 		if m.correction != nil {
 			sums[key].Corrected++
 		}
@@ -125,7 +130,7 @@ func suppliers(items []*Item, own Declarant, rulesVersion uint32) []*Supplier {
 // count leaves out a material whose origin is on record from somebody else: nobody asks the supplier for it.
 func (s *Supplier) count(m *Material, from Purchase) {
 	switch {
-	case m.Disputed:
+	case m.Disputed, m.hasContraryReply:
 		s.Disputed++
 	case m.Unknown():
 		s.Unknown++
@@ -136,7 +141,7 @@ func (s *Supplier) count(m *Material, from Purchase) {
 		return
 	}
 	s.Materials++
-	s.replied = s.replied || m.Answered
+	s.replied = s.replied || m.Answered || m.hasContraryReply
 }
 
 func (s *Supplier) conclude() {

@@ -112,7 +112,7 @@ func (d *Declaration) totalsTable() sheet.Table {
 // countryCodes is empty for an unknown origin, so that a filter by country finds only what is said to be from there.
 // A disputed origin has every country that was stated.
 func (o Origin) countryCodes() string {
-	if o.Unknown() && !o.Disputed {
+	if (o.Unknown() || o.ofAlloy) && !o.Disputed {
 		return ""
 	}
 	return strings.Join(o.Countries, " ")

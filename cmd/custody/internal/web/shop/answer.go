@@ -169,7 +169,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	t.ToSuppliers = true
 	if answer.Contrary > 0 {
 		t.Contradictor = answer.Supplier
-		t.MayAmend = t.Dealer.KnownOnVersion5()
+		t.MayAmend = t.Dealer.Proposals.CanAdoptAnswers(t.Ctx, answer.Supplier)
 	}
 	for _, w := range review.Warnings {
 		t.Notices = append(t.Notices, site.Advised(w))

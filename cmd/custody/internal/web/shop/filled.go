@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -80,8 +79,10 @@ func (v *visit) showForm() error {
 	if err := v.offer().check(f.Name); err != nil {
 		return err
 	}
-	if v.offer().selfKept && strings.Contains(f.Note, format.LinkReveals) {
+	if v.offer().selfKept && f.form.hasLink {
 		f.Note = "It says that you keep your records alone, and has no link."
+	} else if f.form.hasLink {
+		f.Note = strings.TrimSpace(f.Note + " " + v.Dealer.Papers.LinkReveals(v.R.Context()))
 	}
 	if note, ok := aloneNotes[f.Name]; ok && v.offer().selfKept {
 		f.Note = note

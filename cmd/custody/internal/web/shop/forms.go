@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
@@ -15,6 +14,8 @@ import (
 type form struct {
 	Name, Title, Note, Button string
 	Fields                    []site.Field
+
+	hasLink bool // the note goes on to say what a link reveals
 
 	plan planner           // of a form that signs one event
 	run  func(*task) error // of any other
@@ -130,13 +131,13 @@ var forms = []*form{
 		}},
 
 	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,
-		Note:   "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals,
+		Note: "Once the piece is sold to a customer, its QR code works for ten years.", hasLink: true,
 		Fields: []site.Field{buyer, {Name: fromSale, Type: "carried"}}},
-	{Name: "label", Title: "Label", Button: "Make it", run: printLabels, scope: anItem, paper: true, Note: format.LinkReveals},
-	{Name: "labels", Title: "Print labels", Button: "Make them", run: printLabels, paper: true, Note: format.LinkReveals,
+	{Name: "label", Title: "Label", Button: "Make it", run: printLabels, scope: anItem, paper: true, hasLink: true},
+	{Name: "labels", Title: "Print labels", Button: "Make them", run: printLabels, paper: true, hasLink: true,
 		Fields: []site.Field{{Name: "search", Label: "For all stock, or only what has these words", Example: "oval", Wide: true}}},
 	{Name: "share", Title: "Link to share", Button: "Make it", run: shareLink, scope: anItem,
-		Note:   format.LinkReveals + " A link cannot be taken back.",
+		Note: "A link cannot be taken back.", hasLink: true,
 		Fields: []site.Field{{Name: "until", Label: "Last day", Type: "date", Required: true}}},
 	{Name: "report", Title: "Report", Button: "Make it", run: printReport, scope: anItem, paper: true, effect: reads},
 	tradeForm(paper.Transfer, "Transfer document"),

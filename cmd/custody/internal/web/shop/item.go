@@ -179,7 +179,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
-		p.MayAmend = v.Dealer.KnownOnVersion5()
+		p.MayAmend = v.Dealer.Proposals.CanAdoptAnswers(v.R.Context(), p.Contradictor, p.ID)
 	}
 	s := p.NamedSummary(known)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE

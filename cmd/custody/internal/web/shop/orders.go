@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -29,7 +28,8 @@ var orderForms = []*form{
 			{Name: "completed", Label: "Your own statuses for a completed sale", Example: "Collected; Handed over", Wide: true},
 		}},
 	{Name: "origins", Title: "Origins for a web shop", Button: "Make it", run: exportOrigins,
-		Note: "For each piece in stock: what its certificate says of its origin, and a link. " + format.LinkReveals + " On a product page that is everybody.",
+		Note:    "For each piece in stock: what its certificate says of its origin, and a link. On a product page, everybody has that link.",
+		hasLink: true,
 		Fields: []site.Field{
 			{Name: "as", Label: "Kind of file", Choices: []string{"Excel", "CSV", "JSON", "Shopify"}},
 			{Name: "links", Label: "With links", Choices: []string{"true", "false"}},

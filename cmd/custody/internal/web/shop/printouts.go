@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -63,7 +62,7 @@ func printCertificate(t *task) (err error) {
 		return err
 	}
 	if atOnce && c.Link != "" { // the form would have said so
-		t.Text = format.LinkReveals
+		t.Text = t.Dealer.Papers.LinkReveals(t.Ctx)
 	}
 	// The print dialog would cover what the seller has to read first.
 	t.PrintsAtOnce = atOnce && len(t.Notices)+len(t.Unprinted)+len(c.Warnings)+len(c.Listed) == 0

@@ -114,7 +114,7 @@ var NextSteps = map[fault.Code]string{
 	papers.ExportMissing:         "Enter it below.",
 	papers.KimberleyMissing:      "Add it to the goods as a document, with its number, and declare again.",
 	papers.LetterheadMissing:     "Enter them under Letterhead.",
-	papers.RecordDiffers:         "Check which is right.",
+	papers.RecordDiffers:         "Check which is right. If the record is, declare again without your own value.",
 	papers.StatementWaived:       "Check the code: diamonds for jewelry are 7102.31 or 7102.39.",
 
 	business.NothingToDeclare: "Add your goods first.",
