@@ -134,9 +134,9 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	i.show(r.writePreview)
 	skip := f.onBadLine == "skip" || f.onDoubt == string(stockimport.Skip) && p.Count(transfer.Refused) == p.Undecided()
 	if err := p.Refusal(); err != nil && p.Unmatched != nil && !(skip && p.HasWork()) {
-		return fmt.Errorf("%w. Say which with --match THEIRS=OURS, or --on-doubt new if these are further goods", err)
+		return fmt.Errorf("%w. %s If the other lines are further goods, add --on-doubt new", err, matchAdvice(p.Questions))
 	} else if fault.CodeOf(err) == transfer.MayHaveComeBack && !(skip && p.HasWork()) {
-		return fmt.Errorf("%w. Say --match THEIRS=OURS if it is, or --match none=OURS if it is not", err)
+		return fmt.Errorf("%w. %s", err, matchAdvice(p.Questions))
 	} else if err != nil && !skip && p.HasWork() {
 		return fmt.Errorf("%w. Import the others with --on-bad-line skip", err)
 	}
@@ -193,9 +193,25 @@ func (r *receivedResult) writePreview(w io.Writer) {
 		}
 		writeQuestion(w, q)
 	}
-	if len(questions) > 0 {
-		fmt.Fprintln(w, "To say which lines your goods are, import it again with --match THEIRS=OURS, or --match none=OURS if no line is.")
+	if len(r.Questions) > 0 {
+		fmt.Fprintln(w, matchAdvice(r.Questions))
 	}
+	if r.DoubtsMatch() {
+		fmt.Fprintln(w, "To correct the match, import the file again with --match THEIRS=OURS. To confirm it, add --on-doubt new.")
+	}
+}
+
+// matchAdvice says how to answer, with the numbers of the first question.
+func matchAdvice(questions []transfer.Question) string {
+	theirs, ours := "THEIRS", "OURS"
+	if len(questions) > 0 {
+		ours = questions[0].Stock
+		if lines := questions[0].Lines; len(lines) > 0 {
+			theirs = lines[0].Number
+		}
+	}
+	return fmt.Sprintf("Compare the goods, and import the file again with an answer for each: --match %s if they are the same, "+
+		"or --match %s if the file does not have your goods.", words.Quote(theirs+"="+ours), words.Quote(matching.None+"="+ours))
 }
 
 func (r *receivedResult) Text(w io.Writer) {

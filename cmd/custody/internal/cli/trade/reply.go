@@ -162,15 +162,15 @@ func writeCustomer(w io.Writer, c *relay.Customer) {
 		for _, sale := range u.Sales {
 			sales = append(sales, sale.Title())
 		}
-		fmt.Fprintf(w, "  You have matched its %s with %s.\n", u.Key, cmp.Or(strings.Join(sales, ", "), "no sale"))
+		fmt.Fprintf(w, "  You have matched the customer's %s with %s.\n", u.Key, cmp.Or(strings.Join(sales, ", "), "no sale"))
 	}
-	if len(c.Unmatched)+len(c.Decided) > 0 {
-		fmt.Fprintf(w, "  To say which you mean: custody reply %s --match THEIRS=OURS\n", words.Quote(c.Name))
+	if len(c.Unmatched) > 0 {
+		fmt.Fprintf(w, "  To say which of your sales is meant: custody reply %s --match THEIRS=OURS\n", words.Quote(c.Name))
 	}
 }
 
 func writeUnmatched(w io.Writer, u relay.Unmatched) {
-	fmt.Fprintf(w, "  No sale to it fits %s\n    %s.\n", words.Join(": ", u.Number, u.Text), telling.Capital(u.Reason.Text()))
+	fmt.Fprintf(w, "  None of your sales fits the customer's %s\n    %s.\n", words.Join(": ", u.Number, u.Text), telling.Capital(u.Reason.Text()))
 	writeComparison(w, "their "+u.Number, u.Description, "your", u.Sales)
 }
 
@@ -204,6 +204,9 @@ func (i *listImport) openRequest(s *shop.Service, r *origin.Returned) error {
 	}
 	if asker != "" && !origin.MayBeSame(asker, name) {
 		a.Warn(fmt.Errorf("the request is in the name of %s, and is compared with your sales to %s", asker, name))
+	}
+	for _, warning := range relay.LeftOut(r.Table) {
+		a.Warn(errors.New(warning.Message))
 	}
 	c, err := s.Relay.Open(a.Context(), r.Table, name)
 	if err == nil && i.asks && !s.DryRun && c.Unmatched != nil {

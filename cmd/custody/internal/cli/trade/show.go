@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -130,10 +131,15 @@ type shownItem struct {
 	details    bool
 	material   custodyv1.Material
 	isSplitOff bool
+	word       stock.SupplierWord
 }
 
 func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView) (*shownItem, error) {
 	line, duplicates, err := s.Look(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	said, err := s.SupplierWords(line)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +162,7 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 	}
 	return &shownItem{
 		listedItem: listed, Duplicates: duplicates, Reported: reported, CostShare: cost, trades: trades, inherited: inherited,
-		what: what, material: line.Goods.GetMaterial(), isSplitOff: records.IsSplitOff(ctx, s.Client, view),
+		word: said[line.ID], what: what, material: line.Goods.GetMaterial(), isSplitOff: records.IsSplitOff(ctx, s.Client, view),
 	}, cmp.Or(pictureErr, err, inheritedErr, costErr)
 }
 
@@ -184,7 +190,10 @@ func (r *shownItem) Text(w io.Writer) {
 	}
 	var steps []string
 	for _, c := range item.Concerns {
-		if step := format.NextStep(c.Concern); step != "" && !slices.Contains(steps, step) {
+		if remark := r.word.Remark(c.Concern); remark != "" {
+			fmt.Fprintf(w, "About the %s %q: %s\n", c.Rank, telling.Label(c.Concern), remark)
+		}
+		if step := r.word.NextStep(c.Concern); step != "" && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 			fmt.Fprintln(w, "What to do:", step)
 		}

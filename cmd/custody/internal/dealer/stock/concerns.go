@@ -98,6 +98,9 @@ func (item *Item) unhandled(handled map[string]string) summary.Concerns {
 		if c.Code == summary.CorrectedInBook && item.toTell == nil && (item.State != Gone || item.Entry >= c.Cause.Index) { // no buyer has the old value
 			return false
 		}
+		if handled[item.keyOf(c)] == liftedBySupplier { // also if an advisory repeats it
+			return false
+		}
 		raises := func(a summary.Concern) bool { return refines(c, a) }
 		if slices.ContainsFunc(advised, raises) {
 			return slices.ContainsFunc(advisedAnew, raises)

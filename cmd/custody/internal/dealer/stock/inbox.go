@@ -50,7 +50,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	items, linesErr := s.Items(book.In(book.Busy, book.Offered).Or(concerned))
 	items, piecesErr := s.withRepairedPieces(items)
 	markErr := s.MarkWaitingSales(items...)
-	handled, err := s.Book.Notes(handledNote)
+	handled, err := s.handledOf(items)
 	for _, item := range items {
 		if kind := sectionOf(item, item.unhandled(handled)); slices.Contains(sections, kind) {
 			if kind == ToCall {

@@ -33,6 +33,8 @@ func Read(content []byte) ([]Answered, error) {
 // Table is a request, filled in or not.
 type Table struct {
 	Rows []Answered
+	// Damaged has the rows that name goods, and have neither a readable reference nor a reply.
+	Damaged []Answered
 	// Askers has what the title may give as the asker's name, since a name can have the word "to" in it.
 	Askers []string
 }
@@ -121,6 +123,8 @@ func (t *Table) addSheet(s *sheet.Sheet) error {
 			t.addAskers(row.Cell(0))
 		} else if a.isFilled() || a.Reference != (Reference{}) {
 			t.Rows = append(t.Rows, a)
+		} else if a.Stock != "" && a.Material != "" {
+			t.Damaged = append(t.Damaged, a)
 		}
 	}
 	return nil

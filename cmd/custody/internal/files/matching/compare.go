@@ -24,16 +24,16 @@ const (
 )
 
 var reasonTexts = map[Reason]string{
-	NoLine:        "no line has this invoice and number",
-	NothingFits:   "there is no number, and no line of the invoice fits the description",
-	OtherMaterial: "the line of this number has other metals or stones",
-	OtherSpecies:  "the line of this number has another kind of pearl",
-	OtherNature:   "the line of this number has stones of another nature, such as laboratory-grown",
-	OtherKarat:    "the line of this number has another karat or fineness",
-	OtherCount:    "the line of this number has another number of stones",
-	OtherWeight:   "the line of this number has another weight",
-	OtherAmount:   "the lines that fit do not add up to these goods",
-	TooManyAlike:  "there is no number, and the invoice has too many similar lines to compare",
+	NoLine:        "no invoice line has this invoice number and stock number",
+	NothingFits:   "the seller's stock number is missing, and no line of the invoice fits the description",
+	OtherMaterial: "the invoice line with this stock number has other metals or stones",
+	OtherSpecies:  "the invoice line with this stock number has another kind of pearl",
+	OtherNature:   "the invoice line with this stock number has stones of another nature, such as laboratory-grown",
+	OtherKarat:    "the invoice line with this stock number has another karat or fineness",
+	OtherCount:    "the invoice line with this stock number has another number of stones",
+	OtherWeight:   "the invoice line with this stock number has another weight",
+	OtherAmount:   "the invoice has goods of this kind, but in another quantity, so it is not clear which line is meant",
+	TooManyAlike:  "the seller's stock number is missing, and the invoice has too many similar lines to compare",
 }
 
 // Text words the reason as a clause.
@@ -61,6 +61,8 @@ type fit struct {
 	share float64
 	// exact means that the figures agree. Otherwise the goods could only be a part of the line, or include it.
 	exact bool
+	// isSomePieces means that rows fit neither one piece nor the whole lot. Almost any weight fits some number of pieces.
+	isSomePieces bool
 }
 
 // Compare returns why goods cannot be those of a line, a part of them, or a lot that includes them. Otherwise it returns "".
@@ -78,6 +80,9 @@ func compare(goods, line Facts) fit {
 	if reason := compareKinds(goods, line); reason != "" {
 		return fit{reason: reason}
 	}
+	if goods.SaidLoose && line.Shape() == Jewelry {
+		return fit{reason: OtherMaterial}
+	}
 	if goods.Form == Loose || line.Form == Loose {
 		return compareLoose(goods, line)
 	}
@@ -86,11 +91,21 @@ func compare(goods, line Facts) fit {
 		return fit{reason: compareFigures(goods, float64(goods.Pieces), line), share: share, exact: true}
 	}
 	for _, pieces := range possibleCounts(goods, line) {
-		if compareFigures(goods, pieces, line) == "" {
-			return fit{share: pieces / float64(line.Pieces), exact: pieces <= float64(line.Pieces)}
+		isSome := pieces != 1 && pieces != float64(line.Pieces)
+		if compareFigures(goods, pieces, line) == "" && !(isSome && mayBeOneStone(goods, line)) {
+			return fit{share: pieces / float64(line.Pieces), exact: pieces <= float64(line.Pieces), isSomePieces: isSome}
 		}
 	}
 	return fit{reason: compareFigures(goods, 1, line)}
+}
+
+// mayBeOneStone reports whether there is only one row, which has no count although the line counts those stones.
+func mayBeOneStone(rows, line Facts) bool {
+	if len(rows.Parts) != 1 {
+		return false
+	}
+	theirs, _ := line.total(rows.Parts[0].Material)
+	return rows.Parts[0].Count == 0 && theirs.Count > 0
 }
 
 // compareKinds requires that each side has the kinds of parts that the other side lists.
@@ -219,6 +234,9 @@ func compareLoose(goods, line Facts) fit {
 	theirs, isListed := line.total(ours.Material)
 	if !isListed {
 		return fit{reason: OtherMaterial}
+	}
+	if goods.SaidLoose { // a row gives no count for a single stone
+		ours.Count = max(ours.Count, 1)
 	}
 	var reason Reason
 	tolerance := min(ours.tolerance(Loose), theirs.tolerance(Loose))

@@ -23,7 +23,7 @@ type Form uint8
 
 // The forms.
 const (
-	// Rows are the rows of a request. They do not say whether the goods are loose, or how many pieces they are.
+	// Rows are the rows of a request. They do not say how many pieces the goods are.
 	Rows Form = iota
 	Loose
 	Pieces
@@ -36,6 +36,8 @@ type Facts struct {
 	Parts  []Part // exactly one if the form is Loose
 	// Partial means that the goods may have further parts.
 	Partial bool
+	// SaidLoose marks Rows that describe their goods as loose stones.
+	SaidLoose bool
 }
 
 // Part is a metal or a kind of stone. A zero value is not known, and agrees with every other value.
@@ -164,6 +166,9 @@ func (f Facts) String() string {
 	for _, p := range f.Parts {
 		parts = append(parts, p.String())
 	}
+	if f.SaidLoose {
+		return "loose " + strings.Join(parts, "; ")
+	}
 	if f.Form != Pieces {
 		return strings.Join(parts, "; ")
 	}
@@ -190,6 +195,7 @@ func (p Part) String() string {
 // key is equal for equal facts.
 func (f Facts) key() string {
 	key := binary.AppendUvarint(strconv.AppendBool([]byte{byte(f.Form)}, f.Partial), uint64(f.Pieces))
+	key = strconv.AppendBool(key, f.SaidLoose)
 	for _, p := range f.Parts {
 		key = append(key, p.Material+"\n"+p.Species+"\n"...)
 		for _, figure := range [...]uint64{uint64(p.Nature), uint64(p.Fineness), uint64(p.Count), p.Micrograms} {

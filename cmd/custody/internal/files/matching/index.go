@@ -166,6 +166,8 @@ type found struct {
 	lines  *Set
 	reason Reason // if there are none
 	exact  bool
+	// isSomePieces means that every line fits only as fit.isSomePieces says.
+	isSomePieces bool
 	// claim is the amount of the goods, divided by that of all the lines.
 	claim float64
 }
@@ -177,7 +179,7 @@ func (x *Index) search(b *bucket, goods Facts, onlyExact bool) *found {
 		if f.reason != "" || onlyExact && !f.exact {
 			return &found{reason: cmp.Or(f.reason, OtherAmount)}
 		}
-		return &found{lines: x.setOf(b.lines), exact: f.exact, claim: f.share}
+		return &found{lines: x.setOf(b.lines), exact: f.exact, isSomePieces: f.isSomePieces, claim: f.share}
 	}
 	if b.classes == nil {
 		x.classify(b)
@@ -186,7 +188,7 @@ func (x *Index) search(b *bucket, goods Facts, onlyExact bool) *found {
 	if known := b.searches[key]; known != nil {
 		return known
 	}
-	result := &found{reason: TooManyAlike, exact: true}
+	result := &found{reason: TooManyAlike, exact: true, isSomePieces: true}
 	b.searches[key] = result
 	candidates, ok := b.candidates(goods, onlyExact)
 	if !ok {
@@ -198,6 +200,7 @@ func (x *Index) search(b *bucket, goods Facts, onlyExact bool) *found {
 		c := b.classes[at]
 		if f := compare(goods, c.facts); f.reason == "" && (f.exact || !onlyExact) {
 			fitting, result.exact = append(fitting, at), result.exact && f.exact
+			result.isSomePieces = result.isSomePieces && f.isSomePieces
 			supply, count = supply+float64(len(c.lines))/f.share, count+float64(len(c.lines))
 		}
 	}

@@ -11,7 +11,6 @@ package matching
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -30,7 +29,7 @@ type Word uint8
 // The words.
 const (
 	Unconfirmed Word = iota
-	// Chosen lines are the goods even if their facts differ.
+	// Chosen lines are the goods even if their facts differ. Callers check Index.Impossible first.
 	Chosen
 	// ChosenEarlier is a choice that an earlier release has stored. Its number may since mean another line, so it
 	// overrules the facts only if no other line fits.
@@ -63,19 +62,6 @@ type Verdict struct {
 
 // ByFacts reports whether the goods are matched without a number.
 func (v Verdict) ByFacts() bool { return v.Lines != nil && len(v.Place.Numbers) == 0 }
-
-// Likely returns the positions of the first few lines that a person should compare the goods with.
-func (v Verdict) Likely() (lines []int) {
-	const ofEachMax = 5
-	for _, list := range [][]int{v.Lines.Positions(), v.Named, v.Fitting.Positions()} {
-		for _, line := range list[:min(len(list), ofEachMax)] {
-			if !slices.Contains(lines, line) {
-				lines = append(lines, line)
-			}
-		}
-	}
-	return lines
-}
 
 // attempt is the lines that were found for some goods, before their amounts are added up.
 type attempt struct {
@@ -228,12 +214,14 @@ func amountFor(claim float64, isCounted bool) Amount {
 func (x *Index) isConvincing(goods Facts, a attempt, amount Amount) bool {
 	hasNumber := len(a.place.Numbers) > 0
 	switch {
+	case goods.Form == Rows && !hasNumber && a.isSomePieces:
+		return false
 	case a.byHand, amount == Equal, a.exact && amount == More:
 		return true
 	case amount == Less && (!hasNumber || goods.Form == Rows):
 		return false
 	case !hasNumber:
-		return goods.Form == Rows || len(a.lines.positions) == 1
+		return goods.Form != Rows && len(a.lines.positions) == 1
 	}
 	invoice := x.bucketAt(Place{Invoice: a.place.Invoice})
 	if goods.Form == Rows { // the rest of a parcel is no reason for doubt, unless another line has just that weight

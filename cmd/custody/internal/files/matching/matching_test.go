@@ -90,6 +90,39 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestFormAndPiecesCount(t *testing.T) {
+	rings, solitaire := pieces(200, gold(750, 396), diamonds(600, 2000)), pieces(1, gold(750, 4), diamonds(1, 103))
+	parcel, stone := loose(diamonds(200, 500)), loose(diamonds(1, 103))
+	row := OfRows(diamonds(0, 103))
+	looseRow := row
+	looseRow.SaidLoose = true
+	for name, c := range map[string]struct {
+		goods, line Facts
+		number      string
+		want        bool
+	}{
+		"stone and rings":               {row, rings, Any, false},
+		"stone under the rings' number": {row, rings, "A", false},
+		"stone and parcel":              {row, parcel, Any, false},
+		"stone under a parcel's number": {looseRow, parcel, "A", false},
+		"loose stone and solitaire":     {looseRow, solitaire, Any, false},
+		"set stone and solitaire":       {row, solitaire, Any, true},
+		"stone and stone":               {looseRow, stone, Any, true},
+		"gold of some rings":            {OfRows(gold(0, 14)), rings, Any, false},
+		"gold of some rings by number":  {OfRows(gold(0, 14)), rings, "A", true},
+		"one ring":                      {OfRows(diamonds(3, 10)), rings, Any, true},
+		"all rings":                     {OfRows(diamonds(600, 2000)), rings, Any, true},
+	} {
+		v := NewIndex([]Line{{"1", "A", c.line, nil}}).Match([]Goods{{Facts: c.goods, Places: []Place{At("1", c.number)}}})[0]
+		if (v.Lines != nil) != c.want {
+			t.Errorf("%s: the verdict is %+v", name, v)
+		}
+	}
+	if !CannotBe(stone, rings) || !CannotBe(rings, stone) || !CannotBe(stone, loose(gold(750, 4))) || CannotBe(stone, solitaire) {
+		t.Error("a stone can be only the jewelry that has such a stone")
+	}
+}
+
 func TestNumberFindsAllThatItMayMean(t *testing.T) {
 	lines := []Line{{Invoice: "0042", Number: "A"}}
 	for _, number := range []string{"007", "7", "1.10", "1E5", "R-1.1", "R-11", "R-1.2.3"} {

@@ -55,6 +55,10 @@ func NewReturned(table inquiry.Table, f book.File) (*Returned, error) {
 		return nil, fault.New(LacksDeclaration, "", "%s is the workbook of a reply, and has no stops or warnings; "+
 			"import the whole e-mail, or the .zip file that came with it", book.BaseNamed(f).Name)
 	}
+	if len(table.Rows) == 0 && len(table.Damaged) > 0 {
+		return nil, fault.New(EmptyAnswer, "", `%s is a request for origins whose column "Request row" is empty or damaged, `+
+			"so nothing was imported; ask the sender for the workbook as the program wrote it", book.BaseNamed(f).Name)
+	}
 	return &Returned{table, f, table.Filled()}, nil
 }
 

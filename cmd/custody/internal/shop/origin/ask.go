@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -193,11 +194,23 @@ func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {
 		for _, m := range gaps[:count] {
 			rows = append(rows, inquiry.Row{
 				Invoice: m.Invoice, Date: m.Day, SupplierStock: m.SupplierStock, Stock: m.Stock,
-				Goods: m.goods, Material: m.Name, Quantity: m.Quantity,
+				Goods: m.askedGoods(), Material: m.Name, Quantity: m.Quantity,
 			})
 			stored = append(stored, storedRow{About: m.id(), Material: m.Name, Invoice: m.Invoice, Stock: m.Stock})
 		}
 		gaps = gaps[count:]
 	}
 	return rows, stored
+}
+
+// askedGoods describes the material's item in a request. It marks stones that were bought loose, so that the supplier
+// does not take them for the stones of a piece.
+func (m *Material) askedGoods() string {
+	isWholeItem := m.Part == ledger.ItemID{} && m.stableLine == 0
+	isAsBought := m.purchased == m.Item ||
+		slices.ContainsFunc(m.splits, func(s book.Split) bool { return s.From == m.purchased })
+	if isWholeItem && isAsBought && !matching.ParseRow(m.Name, "").IsMetal {
+		return inquiry.LooseGoods(m.goods)
+	}
+	return m.goods
 }

@@ -31,7 +31,7 @@ func (l *materialLister) preferFirstPurchase(m *Material, part summary.Part) {
 	wasSetBefore := l.parts[m.Part] != nil && l.parts[m.Part].View.LastIndex < first.Entry
 	if isOfLot || wasSetBefore {
 		m.BackFrom = m.Supplier
-		m.setPurchase(first, m.SupplierStock)
+		m.setPurchase(first, l.supplierStock.Of(first.Item, first))
 	}
 }
 

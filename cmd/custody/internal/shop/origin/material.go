@@ -133,7 +133,7 @@ type materialLister struct {
 	parts          map[ledger.ItemID]*book.Row
 	purchases      map[ledger.ItemID]book.Trade
 	firstPurchases map[ledger.ItemID]book.Trade
-	supplierStock  map[string]string
+	supplierStock  book.SupplierNumbers
 	said, states   map[string]string
 	splits         book.Splits
 	numbers        book.LineNumbers
@@ -208,7 +208,7 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 	for _, p := range l.purchases {
 		all = append(all, p.Item)
 	}
-	l.supplierStock, errs[1] = l.book.NotesAbout(book.SupplierStock, all)
+	l.supplierStock, errs[1] = l.book.SupplierNumbers(all)
 	return cmp.Or(errs[:]...)
 }
 
@@ -250,7 +250,7 @@ func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
 	row := cmp.Or(l.parts[m.Part], outermost)
 	for range wire.NestingMax + 1 {
 		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
-			m.setPurchase(p, cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
+			m.setPurchase(p, cmp.Or(l.supplierStock.Of(row.ID, p), l.supplierStock.Of(p.Item, p)))
 			return
 		}
 		row = cmp.Or(l.parts[wire.ItemID(row.View.Within)], outermost)

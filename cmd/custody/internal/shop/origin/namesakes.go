@@ -117,11 +117,11 @@ func (s *Suppliers) PurchasedFrom(supplier string) (all []Purchased, _ error) {
 		items = append(items, p.Item)
 	}
 	rows, rowsErr := s.book.RowsByID(items)
-	numbers, numbersErr := s.book.NotesAbout(book.SupplierStock, items)
+	numbers, numbersErr := s.book.SupplierNumbers(items)
 	for _, p := range trades {
 		row := rows[p.Item]
 		if row != nil && row.View.GetRegistration() != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_VOID && !isTradeIn(row) {
-			all = append(all, Purchased{row, words.OneLine(p.Name), words.OneLine(p.Invoice), words.OneLine(numbers[p.Item.String()])})
+			all = append(all, Purchased{row, words.OneLine(p.Name), words.OneLine(p.Invoice), words.OneLine(numbers.Of(p.Item, p))})
 		}
 	}
 	return all, cmp.Or(err, rowsErr, numbersErr)

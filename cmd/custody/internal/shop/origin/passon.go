@@ -311,7 +311,7 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 	}
 	rows, rowsErr := s.book.RowsByID(items)
 	purchases, purchasesErr := s.purchasesByEvent()
-	numbers, numbersErr := s.book.NotesAbout(book.SupplierStock, items)
+	numbers, numbersErr := s.book.SupplierNumbers(items)
 	said, saidErr := s.book.Notes(book.SupplierSaid)
 	states, err := s.book.Notes(supplierStateNote)
 	seen, inStock := map[records.PartPlace]bool{}, map[ledger.ItemID]bool{}
@@ -329,7 +329,7 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 			}
 			seen[p.About] = true
 			m := s.asDelivered(row, p)
-			m.setPurchase(purchase, numbers[row.ID.String()])
+			m.setPurchase(purchase, numbers.Of(row.ID, purchase))
 			m.Said, m.PassedOn = m.noted(said), m.noted(states) == string(inquiry.StatePassedOn)
 			gaps = append(gaps, m)
 		}

@@ -175,6 +175,7 @@ func (m *requestMatcher) matchRows(r request) (lines []*line) {
 		if len(l.goods.facts.Parts) < partsMax {
 			l.goods.facts.Parts = append(l.goods.facts.Parts, matching.ParseRow(row.Material, row.Quantity))
 		}
+		l.goods.facts.SaidLoose = len(l.goods.facts.Parts) == 1 && !l.goods.facts.Parts[0].IsMetal && inquiry.SaysLoose(row.Goods)
 		lines = append(lines, l)
 	}
 	wanted := make([]matching.Goods, len(firsts))
@@ -195,7 +196,8 @@ func (m *requestMatcher) matchRows(r request) (lines []*line) {
 // wanted says where the goods of a row are looked for, and notes whether a person has decided on them.
 func (m *requestMatcher) wanted(l *line) matching.Goods {
 	g := matching.Goods{Facts: l.goods.facts}
-	if chosen, isDecided := m.chosen[matchSubject(m.customer, l.askedRow)]; isDecided {
+	chosen, isDecided := m.chosen[matchSubject(m.customer, l.askedRow)]
+	if _, isImpossible := m.Impossible(g.Facts, chosen.Place); isDecided && !isImpossible {
 		if l.goods.decided = true; !chosen.NoSale {
 			g.Places, g.Word = []matching.Place{chosen.Place}, matching.Chosen
 		}
@@ -210,7 +212,7 @@ func (m *requestMatcher) wanted(l *line) matching.Goods {
 		if place.Invoice == matching.Any && m.Has(l.Invoice, earlier.Number) {
 			place.Invoice = l.Invoice
 		}
-		if len(m.invoices[l.Theirs]) == 1 {
+		if _, isImpossible := m.Impossible(g.Facts, place); len(m.invoices[l.Theirs]) == 1 && !isImpossible {
 			g.Places, g.Word = slices.Insert(g.Places, 0, place), matching.ChosenEarlier
 		} else if matching.InvoiceKey(place.Invoice) == matching.InvoiceKey(l.Invoice) && m.isOnOneInvoice(earlier) {
 			g.Places = append(g.Places, place)
@@ -259,8 +261,13 @@ func (s *Service) Match(name string, chosen map[string]string) error {
 		}
 		choice, ok := meant[0].goods.index.resolve(meant[0].Invoice, chosen[theirs])
 		if !ok {
-			return fault.New(fault.Invalid, "match", "%.40q is no stock number or invoice of a sale to %s, or is on several invoices: "+
-				"expected numbers of one invoice, such as 'K-560 RG-101, RG-102'", chosen[theirs], c.Name)
+			return fault.New(fault.Invalid, "match", "nothing was matched, because your sales to %s have no %.40q, or have it on several invoices; "+
+				"give the invoice and your stock numbers on it, such as 'K-560 RG-101, RG-102'", c.Name, chosen[theirs])
+		}
+		asked := meant[0].goods
+		if sale, isImpossible := asked.index.Impossible(asked.facts, choice.Place); isImpossible {
+			return fault.New(fault.Invalid, "match", "nothing was matched, because the customer's %.40s (%s) cannot be your %s (%s); "+
+				"choose another sale, or ask the customer to check its description", theirs, asked.facts, sale.Title(), sale.Description)
 		}
 		for _, l := range meant {
 			notes = append(notes, book.Note{Kind: matchNote, Subject: matchSubject(c, l.askedRow), Value: book.JSONText(choice)})
@@ -276,7 +283,8 @@ func (s *Service) Match(name string, chosen map[string]string) error {
 // the invoice on which the number is still unmatched.
 func linesMeant(lines []*line, theirs, ours string) ([]*line, error) {
 	if lines == nil {
-		return nil, fault.New(fault.Invalid, "match", "no request of this customer has the number %.40q", theirs)
+		return nil, fault.New(fault.Invalid, "match", "this customer has not asked about %.40q; "+
+			`give the customer's own number, from the column "Our number" of its request`, theirs)
 	}
 	isElsewhere := func(l *line) bool {
 		choice, ok := l.goods.index.resolve(l.Invoice, ours)

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -96,7 +97,8 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 	}
 	if others != nil {
 		r.Warnings = append(r.Warnings, "the workbook has no origin for the customer's "+words.Some(others, 5, "and")+
-			", since your goods of the number that it gave have other stones or weights")
+			", because the customer describes other goods than you sold under the stock number that it gave; "+
+			"match those goods with the right sales, and write the reply again")
 	}
 	table := inquiry.Request{Shop: c.Name, Supplier: words.OneLine(own.Name), Rows: filledRows(lines, declared), IsReply: true, Warns: r.warns}
 	if len(lines) > 0 {
@@ -195,6 +197,10 @@ func (s *Service) declare(ctx context.Context, r *Reply, z *zip.Writer, n int, s
 			_, goods := item.Goods()
 			r.notes = append(r.notes, unrecorded.ToldNote(sale.row, goods))
 			r.notes = append(r.notes, unrecorded.ToldAnswersNote(sale.row, item.Answers()))
+			if transfer.AnswerBecomesStop(item, s.core.Now()) {
+				r.Warnings = append(r.Warnings, "your "+sale.number+" will get a stop in the customer's records, because screening flags "+
+					"your supplier's answer on it and those records cannot show that answer in another way; call the customer and explain")
+			}
 			r.warns = r.warns || len(goods.WithAnswers(item.Answers()).Concerns.Public().Adverse()) > 0
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
@@ -19,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Limits of a request.
@@ -76,6 +78,29 @@ func (s *Service) Asker(t inquiry.Table) (name string, choices []string, _ error
 	return "", append(likely, others...), err
 }
 
+// RowsDamaged is the code of the warning that rows of a request cannot be answered.
+const RowsDamaged fault.Code = "request-rows-damaged"
+
+func isQuestion(row inquiry.Answered) bool {
+	return row.Reference != inquiry.Reference{} && row.Stock != "" && row.Material != ""
+}
+
+// LeftOut warns of the rows about goods that Open cannot keep.
+func LeftOut(t inquiry.Table) []business.Warning {
+	var rows []string
+	for _, row := range slices.Concat(t.Damaged, t.Rows) {
+		if namesGoods := row.Stock != "" || row.SupplierStock != ""; namesGoods && !isQuestion(row) {
+			rows = append(rows, fmt.Sprintf("row %d (%.60s)", row.Line, words.Join(", ", cmp.Or(row.Stock, row.SupplierStock), row.Material)))
+		}
+	}
+	if rows == nil {
+		return nil
+	}
+	return []business.Warning{{Code: RowsDamaged, Routine: true, Message: fmt.Sprintf(
+		`Your reply will leave out %s of this request: %s. The cell "Request row", "Our number" or "Material" is empty or damaged there. `+
+			"Ask the customer to send the workbook again, as its program wrote it.", telling.Count(len(rows), "row"), words.Some(rows, 5, "and"))}}
+}
+
 // Open keeps a customer's request, and passes it on. The same request again changes nothing. Call Sync first.
 // A dry run keeps nothing.
 func (s *Service) Open(ctx context.Context, t inquiry.Table, name string) (*Customer, error) {
@@ -89,7 +114,7 @@ func (s *Service) Open(ctx context.Context, t inquiry.Table, name string) (*Cust
 	r := request{Came: s.core.Now()}
 	cut := func(text string) string { return strings.ToValidUTF8(text[:min(len(text), cellBytesMax)], "") }
 	for _, row := range t.Rows {
-		if row.Reference != (inquiry.Reference{}) && row.Stock != "" && row.Material != "" { // the rows of whole invoices add nothing
+		if isQuestion(row) { // the rows of whole invoices add nothing
 			r.Rows = append(r.Rows, askedRow{
 				row.Reference, cut(row.Invoice), cut(row.Date), cut(row.SupplierStock), cut(row.Stock), cut(row.Goods), cut(row.Material), cut(row.Quantity),
 			})

@@ -26,7 +26,7 @@ import (
 const cacheSetting book.Setting = "customer requests"
 
 // cacheFormat is a part of the mark, so that the cache of an earlier release is made anew.
-const cacheFormat = "2"
+const cacheFormat = "3"
 
 // passesMax bounds the passes of one update. Asking a member changes the states, and so does telling them.
 const passesMax = 3
@@ -134,7 +134,8 @@ func (l *line) appendTo(list []Unmatched) []Unmatched {
 		Text: words.Join(", ", l.Goods, words.After("your number ", l.Ours), words.After("invoice ", l.Invoice), l.Date),
 	}
 	if l.sales != nil || !l.goods.decided {
-		u.Reason, u.Sales = l.goods.verdict.Reason, l.goods.index.Show(l.goods.verdict.Likely())
+		u.Reason = l.goods.verdict.Reason
+		u.Sales = l.goods.index.Suggest(l.goods.facts, l.goods.verdict, l.goods.index.OnInvoice(l.Invoice))
 	}
 	return append(list, u)
 }

@@ -321,7 +321,7 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 		t.FillName(o.Received, l.Name)
 	}
 	if l.Stock != "" && isPriced(o.Mode) && !l.isCredit() {
-		t.SetNote(book.SupplierStock, o.Received.String(), l.Stock)
+		t.NoteSenderStock(o.Received, l.Stock)
 	}
 	if l.Sealed != nil && o.Received != l.Item {
 		t.SetNote(book.Sealed, o.Received.String(), l.Sealed.Value)

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -45,9 +46,9 @@ type update struct {
 // Commit keeps the archives in the book, and records the lines that are still to do. Each item is recorded together
 // with its past. After an error the lines say how far it came, and the same import goes on. A dry run ends after the checks.
 func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) error {
-if err := s.KeepOpenNews(p); err != nil {
-return err
-}
+	if err := s.KeepOpenNews(p); err != nil {
+		return err
+	}
 	if err := p.Refusal(); err != nil && (!skipRefused || p.Count(Refused) == len(p.Lines)) {
 		return err
 	}
@@ -84,12 +85,12 @@ return err
 				n.Write(tx, s.core.Now())
 			}
 		}
-for _, n := range p.seen {
-n.Write(tx, s.core.Now())
-}
-if p.keepLabels != nil {
-p.labelsNote().Write(tx, s.core.Now())
-}
+		for _, n := range p.seen {
+			n.Write(tx, s.core.Now())
+		}
+		if p.keepLabels != nil {
+			p.labelsNote().Write(tx, s.core.Now())
+		}
 		tx.LogNotes(action, p.notes...)
 		return nil
 	})
@@ -142,13 +143,13 @@ func (s *Service) replan(ctx context.Context, p *Purchase, secret []byte) error 
 	if err := s.planLines(ctx, &again, secret); err != nil {
 		return err
 	}
-changed := fault.New(business.StockChanged, "", "your stock has changed since the declaration was compared with it, so nothing was signed")
-if len(again.Lines) != len(p.Lines) {
-return changed
-}
+	changed := fault.New(business.StockChanged, "", "your stock has changed since the declaration was compared with it, so nothing was signed; import the file again")
+	if len(again.Lines) != len(p.Lines) {
+		return changed
+	}
 	for i, l := range again.Lines {
 		if was := p.Lines[i]; l.Outcome != was.Outcome && (l.Outcome == ToRegister || l.Outcome == Refused) {
-return changed
+			return changed
 		} else if l.Outcome == ToRegister {
 			l.Remarks = was.Remarks
 		}
@@ -194,10 +195,13 @@ func (s *Service) record(ctx context.Context, group []*update, kept map[*Declara
 	}
 	var notes []book.Note
 	for _, u := range group {
-u.mark(Updated)
+		u.mark(Updated)
 		if l := u.lines[0]; u.own == nil {
 			l.Outcome, l.Item = Registered, done.Results[0].Item
 			notes = append(notes, newest{}.noteWith(l.Item, l.from), book.Note{Kind: book.SupplierStock, Subject: l.Item.String(), Value: l.SupplierStock})
+			if l.details != nil {
+				notes = append(notes, stock.SupplierWord{Details: l.details}.Note(l.Item))
+			}
 		}
 		done.Results = done.Results[len(u.plans):]
 	}

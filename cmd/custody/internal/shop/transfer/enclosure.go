@@ -204,6 +204,7 @@ func (r *mailReader) addTables() {
 		var whole inquiry.Table
 		for _, table := range answer {
 			whole.Rows = append(whole.Rows, table.Rows...)
+			whole.Damaged = append(whole.Damaged, table.Damaged...)
 			whole.Askers = append(whole.Askers, table.Askers...)
 		}
 		returned, err := origin.NewReturned(whole, evidence)

@@ -97,6 +97,9 @@ func (r *planner) loadPurchases() error {
 			return err
 		}
 		r.returned[p.ID] = left != nil && left.Purpose == book.ForReturn
+		if r.returned[p.ID] {
+			r.soldAs[p.ID] = p.SupplierStock
+		}
 		if !imported[p.ID.String()] { // otherwise the goods are known by their id on the supplier's ledger
 			r.entered = append(r.entered, p)
 		}
@@ -117,7 +120,7 @@ func (r *planner) matchPurchases(lines []*Line) (matches []*match, _ error) {
 	for i, p := range purchases {
 		wanted[i] = r.wantedAs(p, choices[p.ID], index)
 	}
-	var open []openGoods
+	var open, forced []openGoods
 	for i, v := range index.Match(wanted) {
 		p, choice := purchases[i], choices[purchases[i].ID]
 		if v.ByFacts() && !r.factsSuffice(v, index) {
@@ -136,11 +139,14 @@ func (r *planner) matchPurchases(lines []*Line) (matches []*match, _ error) {
 			continue
 		default:
 			matches = append(matches, &match{own: p.Row, lineGroup: index.group(v.Lines), amount: v.Amount, revised: choice.isNew})
-			r.reviewMatch(p, v, index)
+			_, hasNotice := r.unplacedBefore[p.ID.String()]
+			if isForced := r.reviewMatch(p, v, index); isForced && (choice.isNew || hasNotice) {
+				forced = append(forced, openGoods{p, v})
+			}
 		}
 		r.settled[p.ID] = true
 	}
-	r.askAbout(open, index)
+	r.askAbout(open, forced, index)
 	return matches, nil
 }
 
@@ -196,16 +202,19 @@ func (r *planner) factsSuffice(v matching.Verdict, index *lineIndex) bool {
 	return isWholeInvoice && (r.IsReply || v.Amount == matching.Equal)
 }
 
-// reviewMatch lists a match that a person has made, or could narrow.
-func (r *planner) reviewMatch(p origin.Purchased, v matching.Verdict, index *lineIndex) {
+// reviewMatch lists a match that a person has made, or could narrow. It reports whether the match overrules the facts.
+func (r *planner) reviewMatch(p origin.Purchased, v matching.Verdict, index *lineIndex) (isForced bool) {
 	lines := index.group(v.Lines).all
 	switch {
 	case v.ByHand:
 		r.Revisable = append(r.Revisable, r.question(MatchedByHand, p, v, index))
 		if reason := matching.Compare(matching.OfRegistration(p.View.Registration), lines[0].facts); reason != "" {
-			lines[0].remark("You have matched it with your " + r.core.RowLabel(p.Row) + ", although " + reason.Text() + ".")
+			lines[0].remark("You have matched this line with your " + r.core.RowLabel(p.Row) + ", although " + reason.Text() +
+				". Check the goods, and correct the match or your record.")
+			return true
 		}
 	case len(lines) > 1 && v.ByFacts():
 		r.Revisable = append(r.Revisable, r.question(FitsSeveral, p, v, index))
 	}
+	return false
 }

@@ -22,7 +22,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -192,7 +191,7 @@ func (n *newsPlanner) condense(m *match) {
 // planUnmatching withdraws the origins that declarations gave to goods which, by a person's word, are none of their lines.
 func (n *newsPlanner) planUnmatching(ctx context.Context, m *match) error {
 	l := &Line{
-		Stock: n.core.RowLabel(m.own), Item: m.own.ID, What: "your goods, which no line is", Outcome: ToUpdate,
+		Stock: n.core.RowLabel(m.own), Item: m.own.ID, What: "your goods, which this file does not have", Outcome: ToUpdate,
 		Origins: "the declared origins are withdrawn", Concerns: []telling.Concern{}, from: n.declaration,
 	}
 	m.lineGroup, n.parts[l] = groupOf(l), []*declaredPart{}
@@ -262,7 +261,7 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 func (n *newsPlanner) countSold(ctx context.Context, m *match) {
 	sold := n.reach[m.own.ID].Sold
 	if len(sold) > 0 && !n.lateNews {
-		m.lines[0].remark("Some of it is sold, and gets the news only after the associations have upgraded their nodes. Tell its buyers.")
+		m.lines[0].remark("You have sold some of these goods. They get this news only after the associations have upgraded their nodes, so tell the buyers.")
 		return
 	}
 	if len(sold) > 0 && n.filed[m.own.ID] != nil && !n.core.IsSelfKept() {
@@ -332,7 +331,9 @@ func (n *newsPlanner) planOn(ctx context.Context, u *update, row *book.Row, byLi
 		news = append(news, lacking(wanted[line], known, line)...)
 	}
 	n.remarkOnConflicts(u.lines[0], own, news, steps != nil)
-	n.remarkOnLifted(u.match, filed, wanted)
+	if err := n.noteSupplierWord(u.match, row, filed, wanted); err != nil {
+		return err
+	}
 	var bill []rules.Matter
 	if byLine && row.ID == u.own.ID && row.View.GetRegistration() != nil && n.numbers.Removed(row.ID) == nil {
 		bill = rules.Registered(row.ID, row.View.Registration).Bill
@@ -453,7 +454,7 @@ func (n *newsPlanner) hasSameBill(l *Line, row *book.Row) bool {
 		return false
 	}
 	if !slices.Equal(materials(now.Registration, true), materials(registered, true)) {
-		l.remark("The supplier describes it differently this time. Compare it with your record, and correct that.")
+		l.remark("The supplier now describes your " + n.core.RowLabel(row) + " differently. Check the goods, and correct your record if it is wrong.")
 	}
 	return slices.Equal(materials(now.Registration, false), materials(registered, false))
 }
@@ -482,9 +483,9 @@ func (n *newsPlanner) withdraws(m *match, row *book.Row, f book.FiledAnswer, wan
 	documents, isDeclared := wanted[d.BillLine]
 	isReplaced := d.OriginKind != 0 && (isDeclared || m.revised) && !slices.ContainsFunc(documents, stillSays)
 	if isReplaced {
-		n.Notices = words.AppendOnce(n.Notices, "It replaces the origin that an earlier declaration gave: "+
-			telling.Finding(summary.FindingOf(provenance.Stated(d)))+". Its countries still count in screening. "+
-			"The record calls it withdrawn as a mistake, which is a warning on goods that were sold with it.")
+		n.Notices = words.AppendOnce(n.Notices, "This file replaces the origin that an earlier declaration gave: "+
+			telling.Finding(summary.FindingOf(provenance.Stated(d)))+". The earlier countries still count in screening. "+
+			"Goods that you sold with the earlier origin get a warning, so tell their buyers.")
 	}
 	if !slices.ContainsFunc(d.Past.GetConcerns(), func(c *custodyv1.PastConcern) bool {
 		return summary.Code(c.Code).Rank() >= summary.Stop && !hasConcern(slices.Concat(slices.Collect(maps.Values(wanted))...), c.Code)
@@ -492,34 +493,12 @@ func (n *newsPlanner) withdraws(m *match, row *book.Row, f book.FiledAnswer, wan
 		return isReplaced
 	}
 	n.Notices = words.AppendOnce(n.Notices, "The supplier no longer declares a stop. On goods that were still yours when you imported that stop, it stays"+
-		n.core.Reader().Choose(" until two associations dismiss its document: send yours this file.", ": show this file with their papers.")+
-		" So it can on parts that you had sold from a lot. On other goods that you had sold before, it becomes a warning, "+
+		n.core.Reader().Choose(" until two associations dismiss its document, so send this file to your association.", ": show this file with their papers.")+
+		" The stop can also stay on parts that you had sold from a lot. On other goods that you had sold before, it becomes a warning, "+
 		"and undo does not bring it back. The record calls the earlier answer withdrawn as a mistake, whatever the supplier's reason.")
 	reach := n.reach[m.own.ID]
 	sales, _ := n.book.TradesAbout(slices.Concat(reach.Lot, reach.Sold), book.Sales) // without them, the stop stays
 	return isReplaced || slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Entry < f.Entry })
-}
-
-// remarkOnLifted says that a stop or warning which an earlier declaration brought is no longer declared, as after a
-// dismissal on the supplier's ledger. Withdrawing its document would not end it: by the rules, only a dismissal does.
-func (n *newsPlanner) remarkOnLifted(m *match, filed []book.FiledAnswer, wanted map[uint32][]*custodyv1.Attest) {
-	l, declared := m.lines[0], slices.Concat(slices.Collect(maps.Values(wanted))...)
-	for _, f := range filed {
-		for _, c := range f.Attest.Past.GetConcerns() {
-			if n.archives[hex.EncodeToString(f.Attest.DocumentSha256)] && !hasConcern(declared, c.Code) {
-				l.Lifted = words.AppendOnce(l.Lifted, c.Code)
-			}
-		}
-	}
-	if l.Lifted == nil {
-		return
-	}
-	remedy := n.core.Reader().Choose(" until two associations dismiss its document: send yours this file.", ", so show this file with their papers.")
-	if m.own.Place == book.Shelf && n.core.IsSelfKept() && l.item != nil {
-		remedy += " For a record without it, void these goods, and import the " + declaration.ArchiveFile + " of their invoice from this file."
-	}
-	l.remark("The supplier no longer declares a stop or warning that your " + n.core.RowLabel(m.own) + " got from an earlier declaration. " +
-		"Your record keeps a stop or warning" + remedy)
 }
 
 // remarkOnConflicts says where a new document differs from the business's own record, or names a listed country.

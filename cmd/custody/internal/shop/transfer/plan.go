@@ -96,16 +96,17 @@ type planner struct {
 	lastNumber uint64          // see nextNumber
 
 	// What the book has of the supplier's goods.
-	entered   []origin.Purchased // typed in or read from a list
-	invoiceOf map[ledger.ItemID]string
-	invoices  map[string]bool // by matching.InvoiceKey
-	returned  map[ledger.ItemID]bool
-	soldAs    map[ledger.ItemID]string // the numbers of the goods that went to the supplier
-	departed  []*departed
-	newest    map[string]newest
-	linesSeen map[string]lineSeen
-	filed     map[ledger.ItemID][]book.FiledAnswer // nil until loadFilings
-	archives  map[string]bool                      // the hashes of the declarations that were imported; likewise
+	entered        []origin.Purchased // typed in or read from a list
+	invoiceOf      map[ledger.ItemID]string
+	invoices       map[string]bool // by matching.InvoiceKey
+	returned       map[ledger.ItemID]bool
+	soldAs         map[ledger.ItemID]string // the numbers of the goods that went to the supplier
+	departed       []*departed
+	newest         map[string]newest
+	linesSeen      map[string]lineSeen
+	unplacedBefore map[string]unplaced
+	filed          map[ledger.ItemID][]book.FiledAnswer // nil until loadFilings
+	archives       map[string]bool                      // the hashes of the declarations that were imported; likewise
 
 	// What matching has found.
 	settled  map[ledger.ItemID]bool
@@ -119,6 +120,9 @@ func (r *planner) load() (err error) {
 		return err
 	}
 	if r.linesSeen, err = book.JSONNotes[lineSeen](r.book, lineSeenNote); err != nil {
+		return err
+	}
+	if r.unplacedBefore, err = book.JSONNotes[unplaced](r.book, unplacedNote); err != nil {
 		return err
 	}
 	if err := r.loadPurchases(); err != nil {
@@ -144,6 +148,7 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	r := &planner{
 		Service: s, Purchase: p, name: own.Name, secret: secret,
 		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID][]string{},
+		soldAs: map[ledger.ItemID]string{},
 	}
 	r.screener = screen.NewScreener(policy)
 	r.watch = s.core.Stock.WatchOnline(ctx)
@@ -156,6 +161,7 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	}
 	p.Lines, p.Unmatched, p.updates, p.notes, p.Sold = nil, nil, nil, nil, 0
 	p.Questions, p.Revisable, p.openNews, p.seen = nil, nil, nil, nil
+	p.doubtsMatch = false
 	p.Notices = d.notices(p.signs, r.isBuyer(d))
 	if err := r.load(); err != nil {
 		return err
@@ -186,12 +192,10 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 		step.Add(1)
 	}
 	if p.Count(ToRegister) > 0 && p.Count(ToUpdate) > 0 {
-		p.Notices = append(p.Notices, "The new goods and the news on the others are two actions, should you undo them.")
+		p.Notices = append(p.Notices, "This import counts as two actions: adding the new goods, and updating the others. Each is undone by itself.")
 	}
 	r.noteSeen()
-	if err := r.noteUnplaced(); err != nil {
-		return err
-	}
+	r.noteUnplaced()
 	if p.further { // that answers for the goods which no line fits
 		p.Unmatched = nil
 		p.Questions = slices.DeleteFunc(p.Questions, func(q Question) bool { return q.Kind == FitsNone })
@@ -224,8 +228,9 @@ func (r *planner) describeLines(ctx context.Context) (known []*match, unknown []
 				return nil, nil, err
 			case archived:
 				l.Outcome = Known
-				l.Remarks = []string{"It is in your old records only. Import the declaration there to see any news."}
+				l.Remarks = []string{"These goods stayed in your old records when you moved. Import the declaration there to see any news."}
 			case own != nil:
+				l.ours = own.Stock
 				known = append(known, &match{own: own, lineGroup: groupOf(l), same: true})
 			case !l.refuse(d.checkSold(item)):
 				unknown = append(unknown, l)
@@ -243,6 +248,11 @@ func (r *planner) describe(d *Declaration, item *declaration.Item) *Line {
 		Concerns: telling.ConcernsIn(goods, goods.Concerns.Public().Adverse()),
 		identity: d.Ledger + " " + item.ID, from: d, item: item, invoice: cmp.Or(r.Invoice, d.Declarant.Shipment.Invoice),
 		SupplierStock: words.OneLine(item.Label), facts: matching.OfSummary(goods), gist: gistOf(goods), isBad: r.hasBadNews(goods),
+	}
+	for i, c := range l.Concerns {
+		if c.Code == summary.OtherWarning && c.Detail != "" { // see asFindings
+			l.Concerns[i].Text, l.details = c.Detail, append(l.details, c.Detail)
+		}
 	}
 	for _, c := range item.Corrections() {
 		l.Remarks = append(l.Remarks, declaration.CorrectionText("supplier", goods, c))
@@ -267,10 +277,11 @@ func (r *planner) planUnknown(ctx context.Context, l *Line) (err error) {
 	case r.IsReply:
 		l.Outcome = Absent
 	case r.isSuperseded(l):
-		err = fault.New(Superseded, "", "you have imported a newer declaration or reply that says something else of it; "+
+		err = fault.New(Superseded, "", "you have imported a newer declaration or reply that says something else about these goods; "+
 			"import the %s that came with that one, or ask the supplier for a current declaration", declaration.ArchiveFile)
 	case r.Unmatched != nil && !r.further:
-		err = fault.New(Undecided, "", "it may be one of %s that you have from this invoice under other numbers (%s)",
+		err = fault.New(Undecided, "", "your book has %s from this invoice that no line fits (%s), so this line could be registered twice; "+
+			"say which lines those goods are",
 			telling.Count(len(r.Unmatched), "item"), words.Some(r.Unmatched, 3, "and"))
 	default:
 		if err = cmp.Or(r.checkRepeat(l.Stock), ctx.Err()); err == nil {
@@ -301,7 +312,7 @@ func (r *planner) planNotes() error {
 		r.notes = append(r.notes, signer)
 	}
 	if noSale := r.noSale; noSale != nil {
-		r.Notices = append(r.Notices, "The supplier finds no sale of "+words.Some(noSale, 5, "and")+". Check their invoice and the supplier's number, and ask again.")
+		r.Notices = append(r.Notices, "The supplier finds no sale of "+words.Some(noSale, 5, "and")+". Check the invoice number and the supplier's stock number in your book, and ask again.")
 	}
 	// That the supplier does not know an origin says nothing of goods which its line does not fit.
 	inQuestion := map[ledger.ItemID]bool{}
@@ -335,6 +346,7 @@ func declaredGoods(item *declaration.Item) *summary.Summary {
 
 // asFindings turns the answers that a declarant only reports into the findings that filing them would have raised.
 // The buyer files what it imports, so its own record has no answer that is unrecorded.
+// The ledger has no code for an answer on a karat or weight, so Detail has its sentence for the book.
 func asFindings(goods *summary.Summary) summary.Concerns {
 	concerns := goods.Concerns
 	if !slices.ContainsFunc(concerns, summary.Concern.IsUnrecorded) {
@@ -346,11 +358,11 @@ func asFindings(goods *summary.Summary) summary.Concerns {
 			continue
 		}
 		if c.Code == summary.RepairPartUnrecorded && c.Ground == "" {
-			concerns[i] = summary.Concern{Code: summary.OtherWarning, Material: c.Material}
+			concerns[i] = summary.Concern{Code: summary.OtherWarning, Material: c.Material, Detail: telling.Sentence(c)}
 			continue
 		}
 		if isOnOtherValue := c.Ground == "" && goods.PartsMeantBy(c) == nil; isOnOtherValue { // such as a proposed weight
-			concerns[i] = summary.Concern{Code: summary.OtherWarning}
+			concerns[i] = summary.Concern{Code: summary.OtherWarning, Detail: telling.Sentence(c)}
 			continue
 		}
 		code := summary.OriginFound
@@ -405,13 +417,13 @@ func stands(row *book.Row) bool { return row.View.GetStatus() != custodyv1.ItemS
 func (d *Declaration) checkSold(item *declaration.Item) error {
 	subject, _ := item.Goods()
 	if d.Declarant.Shipment.Memo || d.lent[subject.Item] {
-		return fault.New(NotBought, "", "it is on memo or otherwise lent; once you buy it, ask for a declaration of the invoice")
+		return fault.New(NotBought, "", "these goods are on memo or otherwise lent; once you buy them, ask for a declaration of the invoice")
 	}
 	if d.Signature == nil {
 		return nil
 	}
 	if relation := d.Signature.Relations[item.ID]; relation != signed.Owner.String() && relation != signed.Seller.String() {
-		return fault.New(NotBought, "", "another business of that ledger owns it; ask that owner for a declaration")
+		return fault.New(NotBought, "", "these goods belong to another business on the supplier's ledger; ask that owner for a declaration")
 	}
 	return nil
 }
@@ -421,7 +433,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 	_, declared := item.Goods()
 	told, ok := toldGoods(item)
 	if !ok {
-		return fault.New(CannotRestate, "", "the supplier corrects a karat or weight, and it is not clear to what; ask, and add these goods yourself")
+		return fault.New(CannotRestate, "", "the supplier corrects a karat or weight, and it is not clear to what; ask the supplier, and add these goods yourself")
 	}
 	goods, err := Restate(told, r.filerFor(l.from, declared))
 	if err != nil {
@@ -432,7 +444,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 		return err
 	}
 	if r.screener.Summary(ledger.ItemID{}, declared, r.filer.Now, 0).Verdict == screen.Flagged {
-		l.Remarks = append(l.Remarks, "Your screening rules flag it.")
+		l.Remarks = append(l.Remarks, "Your screening rules flag these goods. Get advice before you pay for them or pass them on.")
 	} else if listed := r.watch.Goods(declared); listed != "" {
 		l.Remarks = append(l.Remarks, listed)
 	}

@@ -48,6 +48,7 @@ type Purchase struct {
 	replied     *origin.Replied
 	answers     [][]Match // of each Decision
 	further     bool
+	doubtsMatch bool
 	keepLabels  *bool
 	unsynced    bool // the book may lack the work of other computers
 	shown       bool // a preview was made before
@@ -104,6 +105,7 @@ type Line struct {
 	isBoughtAgain bool
 	voided        ledger.ItemID // the record of an earlier import, if that is void
 	inherited     []legacy
+	details       []string // see stock.SupplierWord
 }
 
 // Numbers returns the supplier's stock number, with the business's own if that differs.
@@ -141,7 +143,7 @@ func (d *Declaration) notices(signs format.Locale, isBuyer bool) []string {
 		"The declaration is of " + selfkept.Describe(d.LedgerName) + ". It was checked only against itself: " +
 			"that shows that it is whole, not who made it or that it is true.",
 		"Goods, origins and earlier owners are recorded as the supplier's word. " +
-			"Stops, warnings and sanctioned countries stay with the goods, and such a line cannot be undone.",
+			"Stops, warnings and sanctioned countries stay with the goods, and the import of goods that have one cannot be undone.",
 		"News after " + business.DayIn(signs, d.ProofDay) + ", such as a theft or a recall, will not reach you. Import a newer declaration to add it.",
 	}
 	if !d.Signed {
@@ -177,6 +179,9 @@ func (p *Purchase) HasWork() bool { return p.Count(ToRegister)+p.Count(ToUpdate)
 
 // HasNotes reports whether Commit would change the book in another way.
 func (p *Purchase) HasNotes() bool { return len(p.notes)+len(p.openNews)+len(p.seen) > 0 }
+
+// DoubtsMatch reports whether bad news stays in the inbox although its goods are matched by hand. Decision.Further ends that.
+func (p *Purchase) DoubtsMatch() bool { return p.doubtsMatch }
 
 // Undecided counts the lines that are refused until a question is answered.
 func (p *Purchase) Undecided() (count int) {

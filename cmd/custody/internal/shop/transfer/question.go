@@ -46,21 +46,24 @@ func (q Question) Title() string {
 func (q Question) Text() string {
 	switch {
 	case q.Kind == MayBeBack:
-		return "These goods went from you to this supplier, and have a stop, a warning or a listed country. If they have come back, they keep it."
+		return "You sold or returned these goods to this supplier, who now declares goods like them. " +
+			"If they are the same goods, the new record gets the stops, warnings and countries of the old record."
 	case q.Kind == FitsSeveral:
-		return "Several lines fit, so these goods get what holds for all, and name the countries and warnings of each."
+		return "Several lines fit these goods. The goods get only an origin that is true of all those lines, and the warnings of each. " +
+			"If you know which line they are, match them by hand."
 	case q.Kind == MatchedByHand && q.Lines == nil:
-		return "You have said that no line is these goods."
+		return "You have said that the supplier's file does not have these goods."
 	case q.Kind == MatchedByHand:
 		return "You have matched these by hand."
 	}
-	return "Nothing is filed on these goods: " + q.Reason.Text() + "."
+	return "These goods get no origin from this file yet: " + q.Reason.Text() + "."
 }
 
-func (r *planner) question(kind QuestionKind, p origin.Purchased, v matching.Verdict, index *lineIndex) Question {
+func (r *planner) question(kind QuestionKind, p origin.Purchased, v matching.Verdict, index *lineIndex, spare ...int) Question {
+	facts := matching.OfRegistration(p.View.Registration)
 	return Question{
 		Kind: kind, Item: p.ID, Stock: r.core.RowLabel(p.Row), Invoice: p.Invoice, SupplierStock: p.SupplierStock,
-		Description: matching.OfRegistration(p.View.Registration).String(), Reason: v.Reason, Lines: index.Show(v.Likely()),
+		Description: facts.String(), Reason: v.Reason, Lines: index.Suggest(facts, v, spare),
 	}
 }
 
@@ -71,7 +74,8 @@ type openGoods struct {
 }
 
 // askAbout asks about those of the open goods that the declaration may be about, and notes the lines that they may be.
-func (r *planner) askAbout(open []openGoods, index *lineIndex) {
+// The forced goods are matched by hand against the facts, so they may still be a line that nothing else is matched with.
+func (r *planner) askAbout(open, forced []openGoods, index *lineIndex) {
 	claimed := map[*Line]bool{}
 	for _, g := range index.groups {
 		for _, l := range g.all {
@@ -89,6 +93,9 @@ func (r *planner) askAbout(open []openGoods, index *lineIndex) {
 		noSale[stock] = true
 	}
 	news := newOpenNews(index)
+	for _, g := range forced {
+		r.doubtMatch(g, news.concerning(g, spare[matching.InvoiceKey(g.Verdict.Place.Invoice)]))
+	}
 	for _, g := range open {
 		label, invoice := r.core.RowLabel(g.Row), matching.InvoiceKey(g.Invoice)
 		_, isTold := r.replied.Sold[g.ID]
@@ -103,19 +110,16 @@ func (r *planner) askAbout(open []openGoods, index *lineIndex) {
 		case !r.IsReply:
 			if r.Invoice == "" && index.Has(matching.Any, cmp.Or(g.SupplierStock, g.Stock)) {
 				r.Notices = words.AppendOnce(r.Notices,
-					"You have goods of this supplier under the same numbers. If these are the same, give their invoice.")
+					"Your book already has goods from this supplier with the same stock numbers. If they are the declared goods, "+
+						"import the file with their invoice number, so that they are not registered twice.")
 			}
 			continue
 		case g.Named != nil:
 		case g.Fitting == nil, !noSale[label] && !isTold && (g.Invoice != "" || news.among(g.Fitting) == nil):
 			continue // nothing suggests that the invoice in the book is wrong
 		}
-		shown := g.Verdict
-		if shown.Likely() == nil {
-			shown.Named = spare[invoice]
-		}
 		r.Unmatched = append(r.Unmatched, label)
-		r.Questions = append(r.Questions, r.question(FitsNone, g.Purchased, shown, index))
+		r.Questions = append(r.Questions, r.question(FitsNone, g.Purchased, g.Verdict, index, spare[invoice]...))
 		if numbers := news.concerning(g, spare[invoice]); numbers != nil {
 			r.unplaced[g.ID] = numbers
 		}
@@ -186,6 +190,17 @@ func (r *planner) handMatches(purchases []origin.Purchased, index *lineIndex) (m
 		case p.SupplierStock != "" && confirmed[subject] == p.SupplierStock:
 			all[p.ID] = handMatch{Lines: matching.At(p.Invoice, p.SupplierStock), word: matching.ChosenEarlier}
 		}
+		choice := all[p.ID]
+		if choice.Lines.Numbers == nil {
+			continue
+		}
+		facts := matching.OfRegistration(p.View.Registration)
+		if line, isImpossible := index.Impossible(facts, choice.Lines); isImpossible && choice.isNew {
+			return nil, fault.New(fault.Invalid, "match", "nothing was matched, because your %s (%s) cannot be the supplier's %s (%s); "+
+				"choose another line, or correct your record first", r.core.RowLabel(p.Row), facts, line.Title(), line.Description)
+		} else if isImpossible { // an earlier release accepted it, so the person is asked again
+			delete(all, p.ID)
+		}
 	}
 	return all, nil
 }
@@ -220,8 +235,8 @@ func (r *planner) resolveAnswers(purchases []origin.Purchased, index *lineIndex)
 				joined := choice
 				if before, has := chosen[p.ID]; has {
 					if before.None != choice.None || matching.InvoiceKey(before.Lines.Invoice) != matching.InvoiceKey(choice.Lines.Invoice) {
-						return nil, fault.New(fault.Invalid, "match", "the matches for %.40q contradict each other: "+
-							"expected lines of one invoice, or none", r.core.RowLabel(p.Row))
+						return nil, fault.New(fault.Invalid, "match", "the matches for %.40q contradict each other; "+
+							`give either stock numbers from one invoice of the supplier, or "none"`, r.core.RowLabel(p.Row))
 					}
 					joined.Lines.Numbers = set(before.Lines.Numbers, choice.Lines.Numbers)
 				}
@@ -237,7 +252,9 @@ func (r *planner) resolveAnswers(purchases []origin.Purchased, index *lineIndex)
 func (r *planner) resolve(answer Match, named []origin.Purchased, index *lineIndex) ([]origin.Purchased, handMatch, error) {
 	choice := handMatch{None: words.Lower(answer.Theirs) == matching.None, word: matching.Chosen, isNew: true}
 	if named == nil {
-		return nil, choice, fault.New(fault.Invalid, "match", "your book has no %.40q that you have entered as bought from %s", answer.Ours, r.Supplier)
+		return nil, choice, fault.New(fault.Invalid, "match", "%.40q is not among the goods that you typed in or listed as bought from %s; "+
+			"check your stock number, or note that supplier for the goods first. Goods that came from a declaration need no match",
+			answer.Ours, r.Supplier)
 	}
 	onOwnInvoice := slices.DeleteFunc(slices.Clone(named), func(p origin.Purchased) bool {
 		if choice.None {
@@ -258,7 +275,7 @@ func (r *planner) resolve(answer Match, named []origin.Purchased, index *lineInd
 	}
 	var ok bool
 	if choice.Lines, ok = index.Resolve(invoice, answer.Theirs); !ok || choice.Lines.Numbers == nil {
-		return nil, choice, errNoSuchLine(answer.Theirs)
+		return nil, choice, r.errNoSuchLine(answer.Theirs)
 	}
 	// A line of another invoice is too easily a slip, unless the person has named that invoice.
 	if _, isBare := index.Locate(matching.Any, answer.Theirs); isBare && len(onOwnInvoice) == 0 && invoice != "" && choice.Lines.Invoice != "" {
@@ -268,7 +285,19 @@ func (r *planner) resolve(answer Match, named []origin.Purchased, index *lineInd
 	return named, choice, nil
 }
 
-func errNoSuchLine(theirs string) error {
-	return fault.New(fault.Invalid, "match", "the declaration has no line %.40q that could be goods of yours: "+
-		"expected the supplier's numbers on one invoice, or none", theirs)
+// errNoSuchLine says why a supplier's number cannot be matched, and which numbers can.
+func (r *planner) errNoSuchLine(theirs string) error {
+	var numbers []string
+	for _, l := range r.Lines {
+		switch {
+		case l.Outcome == ToRegister && l.ours == "", l.Code == MayHaveComeBack:
+			numbers = append(numbers, l.SupplierStock)
+		case l.ours != "" && words.Lower(l.SupplierStock) == words.Lower(theirs):
+			return fault.New(fault.Invalid, "match", "the supplier's %s is already registered as your %s; "+
+				"to match it with other goods, void %[2]s first and import the file again", l.SupplierStock, l.ours)
+		}
+	}
+	return fault.New(fault.Invalid, "match", "nothing was matched, because the supplier's file has no stock number %.40q to match, "+
+		`or has it on several invoices; give one of the file's numbers%s, with its invoice first if there are several, `+
+		`or "none" if the file does not have your goods`, theirs, words.After(", such as ", words.Some(numbers, 3, "or")))
 }

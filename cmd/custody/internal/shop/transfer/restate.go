@@ -2,10 +2,14 @@ package transfer
 
 import (
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -58,7 +62,8 @@ func Restate(s *summary.Summary, by Filer) (*Restated, error) {
 	for i := range s.Parts {
 		var losesFlag bool
 		if parts[i], losesFlag = by.restatePart(s, i); losesFlag {
-			return nil, refuse("screening flags it for something in its history that a new record cannot show")
+			return nil, refuse("screening flags it for something in its history that a new record cannot show (%s); "+
+				"set the goods aside, and get advice", badNewsOf(s))
 		}
 	}
 	g := &Restated{}
@@ -106,13 +111,58 @@ func (by Filer) restatePart(s *summary.Summary, index int) (_ part, losesFlag bo
 		after = by.reduce(before, true)
 		lost = by.lostVerdict(before, after)
 	}
+	if answered, ok := before.withAnswerAsOrigin(); ok && lost == screen.Flagged {
+		reduced := by.reduce(answered, true)
+		if stillLost := by.lostVerdict(before, reduced); stillLost != screen.Flagged {
+			after, lost = reduced, stillLost
+		}
+	}
 	switch lost {
 	case screen.Flagged:
-		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherStop, Rank: summary.Stop})
+		listed := summary.Finding{Countries: policies.Listed(before.Part)}
+		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherStop, Rank: summary.Stop, Found: listed})
 	case screen.Undetermined:
 		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherWarning, Rank: summary.Warning})
 	}
 	return after, lost == screen.Flagged
+}
+
+// withAnswerAsOrigin returns a part of unknown origin with the one answer that the declarant reports on it, as filing
+// that answer would have left the part. It reports false if the answer may be about only some of the part.
+func (p part) withAnswerAsOrigin() (part, bool) {
+	main := p.mainOrigins()
+	if len(main) != 1 || !main[0].Unknown() || len(main[0].Alternatives) != 1 {
+		return p, false
+	}
+	o, said := main[0], main[0].Alternatives[0]
+	isMixed := p.Unlisted || o.Countries != "" || o.SeveralLots || len(p.Chains) > 1
+	isAnswer := slices.ContainsFunc(p.concerns, func(c summary.Concern) bool {
+		return c.Code == summary.OriginFound && !c.Past && strings.Join(c.Found.Countries, " ") == said.Countries
+	})
+	if isMixed || !isAnswer || said.Countries == "" {
+		return p, false
+	}
+	said.Metal = o.Metal
+	o.Recorded = new(o.Source)
+	o.Source, o.Level, o.Alternatives = said, stated, nil
+	p.Origins = slices.Clone(p.Origins)
+	p.Origins[slices.IndexFunc(p.Origins, func(o summary.Origin) bool { return !o.Alloying })] = o
+	return p, true
+}
+
+// AnswerBecomesStop reports whether a declared item has an answer that only the declarant's book has, and would get a
+// stop in its buyer's records so that the built-in screening rules lose no flag.
+func AnswerBecomesStop(item *declaration.Item, now time.Time) bool {
+	if len(item.Answers()) == 0 {
+		return false
+	}
+	goods, buyer := declaredGoods(item), Filer{Now: uint64(now.UnixMilli())}
+	for i := range goods.Parts {
+		if _, losesFlag := buyer.restatePart(goods, i); losesFlag {
+			return true
+		}
+	}
+	return false
 }
 
 var builtIn = sync.OnceValue(func() (all []*screen.Screener) {

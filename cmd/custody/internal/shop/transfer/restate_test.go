@@ -3,8 +3,10 @@ package transfer
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -147,5 +149,15 @@ func TestLateNewsIsCarriedOver(t *testing.T) {
 	}
 	if c := after.Concerns; !c.Has(summary.Recalled) || !c.Has(summary.OtherWarning) || c.Has(summary.Stolen) {
 		t.Errorf("concerns %+v", c)
+	}
+}
+
+func TestProposedKaratIsExplained(t *testing.T) {
+	proposed := summary.Concern{Code: summary.AnswerUnrecorded, Material: "gold (said to be 14K)"}
+	filed := asFindings(&summary.Summary{Concerns: summary.List(proposed)})[0]
+	recorded := summary.Concern{Code: filed.Code, Rank: filed.Rank, Past: true}
+	remark := stock.SupplierWord{Details: []string{filed.Detail}}.Remark(recorded)
+	if filed.Rank != summary.Warning || !strings.Contains(remark, "14K") {
+		t.Errorf("it arrives as a %s with the remark %q", filed.Rank, remark)
 	}
 }

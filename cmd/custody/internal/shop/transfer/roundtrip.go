@@ -59,14 +59,11 @@ func (r *planner) loadDeparted() error {
 	if err != nil {
 		return err
 	}
-	r.soldAs = map[ledger.ItemID]string{}
 	for _, t := range sales {
 		r.soldAs[t.Item] = numbers[t.Event]
 	}
-	for _, p := range r.entered {
-		if r.returned[p.ID] {
-			r.soldAs[p.ID] = p.SupplierStock
-		}
+	if err := r.loadReturns(); err != nil {
+		return err
 	}
 	if len(r.soldAs) == 0 {
 		return nil
@@ -77,6 +74,29 @@ func (r *planner) loadDeparted() error {
 	}
 	r.departed, err = r.withBadNews(rows...)
 	return err
+}
+
+// loadReturns adds all that went to the supplier as a return, such as a part of a lot. The book has no sale of those.
+func (r *planner) loadReturns() error {
+	shipments, err := r.book.OutgoingHeads()
+	if err != nil {
+		return err
+	}
+	for _, head := range shipments {
+		if head.Purpose != book.ForReturn || !origin.MayBeSame(head.To, r.Supplier) {
+			continue
+		}
+		lines, err := r.book.OutgoingLines(head.Shipment)
+		if err != nil {
+			return err
+		}
+		for _, l := range lines {
+			if l.End == "" {
+				r.soldAs[l.Item] = cmp.Or(r.soldAs[l.Item], l.Stock)
+			}
+		}
+	}
+	return nil
 }
 
 // withBadNews returns those of some goods on which the ledger or the book has bad news.
@@ -154,7 +174,7 @@ func (r *planner) followDeparted(d *departed, index *lineIndex, isNew func(*Line
 		}
 		place, ok := index.Resolve(r.Invoice, theirs)
 		if !ok || place.Numbers == nil {
-			return errNoSuchLine(theirs)
+			return r.errNoSuchLine(theirs)
 		}
 		r.bequeath(d, linesAt(place, matching.Chosen)...)
 	}
@@ -183,11 +203,12 @@ func (r *planner) followDeparted(d *departed, index *lineIndex, isNew func(*Line
 	}
 	label := r.core.RowLabel(d.row)
 	r.Questions = append(r.Questions, Question{
-		Kind: MayBeBack, Item: d.row.ID, Stock: label, Description: facts.String(), Lines: index.Show(matching.Verdict{Named: likely}.Likely()),
+		Kind: MayBeBack, Item: d.row.ID, Stock: label, Description: facts.String(), Lines: index.Suggest(facts, matching.Verdict{}, likely),
 	})
 	for _, at := range likely {
 		index.lines[at].refuse(fault.New(MayHaveComeBack, "",
-			"it may be your former %s, which went to this supplier and has a stop, a warning or a listed country", label))
+			"these goods look like your %s (%s), which you sold or returned to this supplier; "+
+				"say whether they are the same goods, so that the new record loses nothing", label, badNewsOf(d.goods)))
 	}
 	return nil
 }
@@ -199,7 +220,7 @@ func (r *planner) bequeath(d *departed, lines ...*Line) {
 			l.inherit(p.name, p.documents)
 		}
 		l.Concerns = append(l.Concerns, telling.ConcernsIn(d.goods, d.goods.Concerns.Public().Adverse())...)
-		l.remark("It is your former " + r.core.RowLabel(d.row) + ", and keeps the stops, warnings and countries of that record.")
+		l.remark("These goods are your former " + r.core.RowLabel(d.row) + ", and keep the stops, warnings and countries of that record.")
 	}
 }
 
@@ -229,7 +250,7 @@ func (r *planner) inheritFromVoided(l *Line) error {
 			material = origin.AskedName(goods.Parts[f.Attest.BillLine-1].Matter)
 		}
 		l.inherit(material, []*custodyv1.Attest{f.Attest})
-		l.remark("It keeps the countries and warnings of the answers that you filed on its voided record.")
+		l.remark("You have voided an earlier record of these goods. The new record keeps the countries and warnings that you filed there.")
 	}
 	return nil
 }
@@ -287,11 +308,13 @@ func (r *planner) recordOf(ctx context.Context, l *Line) (*book.Row, error) {
 		}
 		if !isSold && !r.returned[own.ID] {
 			if own.Place == book.Gone && !r.IsReply && before != "" {
-				l.remark("You had it on another invoice, and it has left your stock. If you have bought it again, take it back.")
+				l.remark("You had these goods on another invoice as " + r.core.RowLabel(own) + ", and they have left your stock. " +
+					"If you have bought them again, take that item back into stock.")
 			}
 			return own, nil
 		}
 		former, l.isBoughtAgain = own, true
+		r.departed = slices.DeleteFunc(r.departed, func(d *departed) bool { return d.row.ID == own.ID }) // no other line can be it
 		l.identity += " again"
 	}
 	if former == nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // unplacedNote is JSON by item: bad news on lines that the item may be. Earlier releases wrote one for each invoice.
@@ -38,36 +39,75 @@ func (r *planner) hasBadNews(goods *summary.Summary) bool {
 		r.screener.Summary(ledger.ItemID{}, goods, r.filer.Now, 0).Verdict == screen.Flagged
 }
 
-// openNews finds the lines with bad news that open goods may be. It looks at each list of lines once.
-type openNews struct {
-	index  *lineIndex
-	byList map[*int][]string
+// badNewsOf names what hasBadNews has found, in a few words.
+func badNewsOf(goods *summary.Summary) string {
+	var news []string
+	for _, c := range goods.Concerns.Public().Adverse() {
+		news = words.AppendOnce(news, telling.Label(c))
+	}
+	for _, p := range goods.Parts {
+		for _, country := range policies.Listed(p) {
+			news = words.AppendOnce(news, "its record names "+telling.Country(country))
+		}
+	}
+	if news == nil {
+		return "flagged in screening"
+	}
+	return telling.List(news, "and")
 }
 
-func newOpenNews(index *lineIndex) openNews { return openNews{index, map[*int][]string{}} }
+// openNews finds the lines with bad news that open goods may be. It looks at each list of lines once for each shape.
+type openNews struct {
+	index  *lineIndex
+	byList map[listAndShape][]string
+}
 
-func (n openNews) among(lines *matching.Set) []string { return n.at(lines.Positions()) }
+type listAndShape struct {
+	first *int
+	shape matching.Shape
+}
 
-func (n openNews) at(positions []int) []string {
+func newOpenNews(index *lineIndex) openNews { return openNews{index, map[listAndShape][]string{}} }
+
+func (n openNews) among(lines *matching.Set) []string { return n.at(lines.Positions(), 0) }
+
+func (n openNews) at(positions []int, shape matching.Shape) []string {
 	if len(positions) == 0 {
 		return nil
 	}
-	numbers, isKnown := n.byList[&positions[0]]
+	key := listAndShape{&positions[0], shape}
+	numbers, isKnown := n.byList[key]
 	if isKnown {
 		return numbers
 	}
 	for _, at := range positions {
-		if l := n.index.lines[at]; l.isBad && len(numbers) < unplacedMax {
+		if l := n.index.lines[at]; l.isBad && len(numbers) < unplacedMax && !shape.Excludes(l.facts.Shape()) {
 			numbers = append(numbers, l.SupplierStock)
 		}
 	}
-	n.byList[&positions[0]] = numbers
+	n.byList[key] = numbers
 	return numbers
+}
+
+// doubtMatch keeps the notice on goods that are matched against the facts, given the bad lines that they may be instead.
+// Outside a reply, those lines are registered with their news.
+func (r *planner) doubtMatch(g openGoods, numbers []string) {
+	if numbers == nil || !r.IsReply || r.further {
+		return
+	}
+	r.unplaced[g.ID], r.settled[g.ID], r.doubtsMatch = numbers, false, true
+	r.Notices = append(r.Notices, fmt.Sprintf("Your %s does not fit the line that you chose, and may be the supplier's %s, which has a stop, "+
+		"a warning or a listed country. The inbox says so until you correct or confirm the match.",
+		r.core.RowLabel(g.Row), words.Some(numbers, unplacedMax, "or")))
 }
 
 // concerning looks at the lines of the goods' number, at those that fit them, and at the spare lines of their invoice.
 func (n openNews) concerning(g openGoods, spare []int) []string {
-	numbers := slices.Concat(n.at(g.Named), n.among(g.Fitting), n.at(spare))
+	facts := matching.OfRegistration(g.View.Registration)
+	numbers := slices.Concat(n.at(g.Named, facts.Shape()), n.among(g.Fitting), n.at(spare, facts.Shape()))
+	if len(g.Named) == 1 && !matching.CannotBe(facts, n.index.lines[g.Named[0]].facts) { // such as a ring entered as its stone
+		numbers = append(numbers, n.at(g.Named, 0)...)
+	}
 	if g.Reason == matching.OtherNature { // stones that were bought as natural may be laboratory-grown
 		numbers = append(numbers, n.index.lines[g.Named[0]].SupplierStock)
 	}
@@ -78,11 +118,8 @@ func (n openNews) concerning(g openGoods, spare []int) []string {
 }
 
 // noteUnplaced has the book keep bad news that is filed on nothing. Only a match or a person's word ends such a note.
-func (r *planner) noteUnplaced() error {
-	before, err := book.JSONNotes[unplaced](r.book, unplacedNote)
-	if err != nil {
-		return err
-	}
+func (r *planner) noteUnplaced() {
+	before := r.unplacedBefore
 	for _, q := range r.Questions {
 		r.settled[q.Item] = r.further
 	}
@@ -97,7 +134,6 @@ func (r *planner) noteUnplaced() error {
 			r.openNews = append(r.openNews, book.Note{Kind: unplacedNote, Subject: item.String(), Value: book.JSONText(unplaced{item, numbers})})
 		}
 	}
-	return nil
 }
 
 // KeepOpenNews puts the bad news that may concern unmatched goods into the inbox. Commit does that too, so call it for
@@ -123,7 +159,7 @@ func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := map[string][]string{}, map[string][]string{}
+	ours := map[string]map[string][]string{} // by invoice, and by the supplier's numbers that the goods may be
 	for _, u := range all {
 		row := rows[u.Item]
 		if row == nil || !stands(row) {
@@ -138,13 +174,25 @@ func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 			return nil, err
 		}
 		if left == nil || left.Purpose != book.ForReturn { // returning the goods settles it too
-			ours[from], theirs[from] = append(ours[from], s.core.RowLabel(row)), append(theirs[from], u.Numbers...)
+			if ours[from] == nil {
+				ours[from] = map[string][]string{}
+			}
+			theirs := words.Some(u.Numbers, unplacedMax, "or")
+			ours[from][theirs] = append(ours[from][theirs], s.core.RowLabel(row))
 		}
 	}
 	for _, from := range slices.Sorted(maps.Keys(ours)) {
-		warnings = append(warnings, business.Warning{Code: UnplacedNews, Message: fmt.Sprintf(
-			"A supplier's file (%s) has a stop, a warning, a listed country or stones of another nature on its %s, which may be your %s. "+
-				"Import it again, and say which.", from, words.Some(set(theirs[from]), 5, "and"), words.Some(set(ours[from]), 5, "or"))})
+		text := "A supplier's file (" + from + ") has a stop, a warning, a listed country or stones of another nature on goods that may be yours."
+		for n, theirs := range slices.Sorted(maps.Keys(ours[from])) {
+			if n == unplacedMax {
+				text += " There are more such goods."
+				break
+			}
+			text += fmt.Sprintf(" Your %s may be the supplier's %s.", words.Some(set(ours[from][theirs]), unplacedMax, "or"), theirs)
+		}
+		warnings = append(warnings, business.Warning{
+			Code: UnplacedNews, Message: text + " Before you sell them, import the file again and say which lines they are.",
+		})
 	}
 	return warnings, nil
 }

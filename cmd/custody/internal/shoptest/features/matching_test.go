@@ -209,6 +209,12 @@ func TestDismissalReachesAShopOnItsOwn(t *testing.T) {
 	first.Jointly(Must(first.Oversight.PlanDismissal(t.Context(), oversight.Dismissal{Event: event, Item: stone, Second: second.Book.Party})), second)
 	reply := wholesaler.reply("Corner Shop")
 	WantEqual(t, "the shop is told", len(shop.takeReply(reply).Lines[0].Lifted) > 0, true)
+	WantEqual(t, fmt.Sprint("inbox with ", Must(shop.Fresh().Stock.Item(own)).Problems()), len(Must(shop.Stock.Inbox())), 0)
+	item := Must(shop.Stock.Item(own))
+	WantEqual(t, "the record keeps the warning", item.Concerns.Rank(), summary.Warning)
+	for _, c := range item.Problems() {
+		WantEqual(t, string(c.Code)+" is explained", Must(shop.Stock.SupplierWords(item))[own].Remark(c) != "", true)
+	}
 
 	shop.voidRecord(own)
 	attached := parse.Attachments(reply)

@@ -23,6 +23,7 @@ var catalog = []style{
 	{18, 4, "sapphire", 1, 50}, {18, 4, "ruby", 1, 50},
 	{0, 0, "diamond", 1, 152}, {0, 0, "diamond", 1, 160}, {0, 0, "diamond", 1, 305}, {0, 0, "ruby", 1, 152},
 	{0, 0, "diamond", 150, 152}, {0, 0, "diamond", 500, 500},
+	{0, 0, "diamond", 1, 100}, // like the stone of a ring
 }
 
 func (s style) isLoose() bool { return s.karat == 0 }
@@ -61,7 +62,7 @@ type goods struct {
 	style
 	item   ledger.ItemID
 	number string      // in that book, until it is renumbered after its sale
-later []string // the numbers that it got then
+	later  []string    // the numbers that it got then
 	truth  []*material // several for a lot
 	twins  []*material // that the paperwork cannot tell from the truth
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -211,7 +212,7 @@ func (w *world) slip(g *goods, delivered []*goods) {
 		g.theirs, g.slips = g.theirs+"x", append(g.slips, "number mistyped")
 	case 2:
 		for _, at := range w.random.Perm(len(delivered)) {
-			if other := delivered[at]; other.style != g.style && other.isLoose() == g.isLoose() {
+			if other := delivered[at]; other.style != g.style {
 				g.theirs, g.slips = other.lines[0].number, append(g.slips, "number transposed")
 				return
 			}
@@ -221,9 +222,9 @@ func (w *world) slip(g *goods, delivered []*goods) {
 
 // renumber has the seller give the goods behind a a new number after the sale, and their old number to those behind b.
 func (w *world) renumber(seller *trader, a, b *goods) {
-fresh := fmt.Sprint("new-", w.next())
-a.lines[0].later = append(a.lines[0].later, fresh)
-b.lines[0].later = append(b.lines[0].later, a.lines[0].number)
+	fresh := fmt.Sprint("new-", w.next())
+	a.lines[0].later = append(a.lines[0].later, fresh)
+	b.lines[0].later = append(b.lines[0].later, a.lines[0].number)
 	Must(0, seller.Book.Update(func(tx *book.Tx) error {
 		business.Label{Stock: fresh}.Write(tx, a.lines[0].item)
 		business.Label{Stock: a.lines[0].number}.Write(tx, b.lines[0].item)
@@ -297,6 +298,23 @@ func (w *world) reply(seller, buyer *trader) {
 	}
 	Must(0, seller.Relay.Sent(Must(r, err)))
 	w.take(buyer, r.Archive)
+	if r.Workbook != nil {
+		w.checkWorkbook(buyer, Must(inquiry.Read(r.Workbook)))
+	}
+}
+
+// checkWorkbook requires that no row has an origin which was never given for its goods. A buyer without the program
+// has only the workbook. A request has no karat, so only loose stones are sure to be told apart.
+func (w *world) checkWorkbook(buyer *trader, rows []inquiry.Answered) {
+	for _, row := range rows {
+		mayBeTrue := func(g *goods) bool {
+			isNamed := func(country string) bool { return strings.Contains(row.Countries, telling.Country(country)) }
+			return g.invoice == row.Invoice && g.hasHad(row.Stock) && (g.returned || slices.ContainsFunc(g.truth[0].said, isNamed))
+		}
+		if inquiry.SaysLoose(row.Goods) && row.Countries != "" && !slices.ContainsFunc(buyer.goods, mayBeTrue) {
+			w.t.Errorf("the workbook gives the %s's %s (%s) the origin %s", buyer.name, row.Stock, row.Goods, row.Countries)
+		}
+	}
 }
 
 // take imports a reply or a declaration.

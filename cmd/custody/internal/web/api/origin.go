@@ -88,21 +88,21 @@ type AnswerRequest struct {
 	RefinerID   string      `json:"refiner_id,omitempty" maxLength:"20"`
 	ByPhone     bool        `json:"by_phone,omitempty" doc:"It was said by word of mouth. A note of the call is filed as the document."`
 	FileFinding bool        `json:"file_finding,omitempty" doc:"File the supplier's earlier answers that contradict the record (says-contrary, says-grown) as findings, for good. It takes only supplier and items."`
-Matches []Match `json:"matches,omitempty" maxItems:"10000" doc:"Answers to the questions of a reply or declaration. In theirs, put commas between several numbers, or say none."`
-Further bool `json:"further_goods,omitempty" doc:"The lines that stay unmatched are further goods or, in a reply, none of the business's."`
-Labels string `json:"labels,omitempty" enum:"own,supplier" doc:"Whose stock numbers and names new goods get. Default: as last time, or own."`
+	Matches     []Match     `json:"matches,omitempty" maxItems:"10000" doc:"Answers to the questions of a reply or declaration. In theirs, put commas between several numbers, or say none."`
+	Further     bool        `json:"further_goods,omitempty" doc:"The lines that stay unmatched are further goods or, in a reply, none of the business's."`
+	Labels      string      `json:"labels,omitempty" enum:"own,supplier" doc:"Whose stock numbers and names new goods get. Default: as last time, or own."`
 }
 
 // AnswerResult is what an answer changed, or would.
 type AnswerResult struct {
 	Outcome
-	Recorded   int        `json:"recorded" doc:"Origins; of a reply or declaration, the items with news."`
-	Registered int        `json:"registered,omitempty" doc:"Goods of a declaration that are new to the business."`
-	Unchanged  int        `json:"unchanged"`
-	Sold       int        `json:"reaches_sold_items"`
-	Withheld   []Withheld `json:"withheld,omitempty" doc:"What is not recorded, and needs a person."`
-	BadRows    []int      `json:"bad_rows,omitempty"`
-Questions []MatchQuestion `json:"questions,omitempty" doc:"Send the file again with matches to answer them."`
+	Recorded   int             `json:"recorded" doc:"Origins; of a reply or declaration, the items with news."`
+	Registered int             `json:"registered,omitempty" doc:"Goods of a declaration that are new to the business."`
+	Unchanged  int             `json:"unchanged"`
+	Sold       int             `json:"reaches_sold_items"`
+	Withheld   []Withheld      `json:"withheld,omitempty" doc:"What is not recorded, and needs a person."`
+	BadRows    []int           `json:"bad_rows,omitempty"`
+	Questions  []MatchQuestion `json:"questions,omitempty" doc:"Send the file again with matches to answer them."`
 }
 
 // Withheld is a statement that is not recorded.
@@ -208,15 +208,15 @@ func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r Answ
 	if err != nil {
 		return r, err
 	}
-decision := transfer.Decision{Further: in.Further, Same: mapped(in.Matches, func(m Match) transfer.Match { return transfer.Match(m) })}
-if in.Labels != "" {
-decision.KeepLabels = new(in.Labels == "supplier")
-}
-if len(in.Matches) > 0 || in.Further || in.Labels != "" {
-if err := c.shop.Received.Decide(c.ctx, p, decision); err != nil {
-return r, err
-}
-}
+	decision := transfer.Decision{Further: in.Further, Same: mapped(in.Matches, func(m Match) transfer.Match { return transfer.Match(m) })}
+	if in.Labels != "" {
+		decision.KeepLabels = new(in.Labels == "supplier")
+	}
+	if len(in.Matches) > 0 || in.Further || in.Labels != "" {
+		if err := c.shop.Received.Decide(c.ctx, p, decision); err != nil {
+			return r, err
+		}
+	}
 	var concerns []telling.Concern
 	for _, l := range p.Lines {
 		if l.Outcome == transfer.ToRegister { // A stop or warning on goods that the business has is never held up.
@@ -244,12 +244,12 @@ return r, err
 			r.Withheld = append(r.Withheld, Withheld{Stock: l.Stock, Code: cmp.Or(l.Code, fault.Code(l.Outcome))})
 		}
 	}
-r.Questions = questionsOfPurchase(p)
-if err != nil && p.Undecided() > 0 {
-problem := c.problemOf(err)
-problem.MatchQuestions = r.Questions
-return r, problem
-}
+	r.Questions = questionsOfPurchase(p)
+	if err != nil && p.Undecided() > 0 {
+		problem := c.problemOf(err)
+		problem.MatchQuestions = r.Questions
+		return r, problem
+	}
 	return r, err
 }
 
@@ -291,15 +291,15 @@ func askSupplier(c *call, in AskRequest) (r Paper, err error) {
 
 // Customer is one that has asked for origins, or has yet to hear some news.
 type Customer struct {
-	Customer  string         `json:"customer"`
-	Due       bool           `json:"due" doc:"A reply would tell it something."`
-	Member    bool           `json:"member,omitempty" doc:"It sees origins by itself."`
-	Asked     time.Time      `json:"asked,omitzero"`
-	Replied   time.Time      `json:"replied,omitzero"`
-	Materials map[string]int `json:"materials,omitempty" doc:"Counts those that it has asked about, by their state."`
-	News      int            `json:"news" doc:"Counts its goods whose origin or concerns have changed."`
-	BadNews   int            `json:"bad_news"`
-Questions []MatchQuestion `json:"questions,omitempty" doc:"On the first of its goods that fit no sale, or were matched by hand."`
+	Customer  string          `json:"customer"`
+	Due       bool            `json:"due" doc:"A reply would tell it something."`
+	Member    bool            `json:"member,omitempty" doc:"It sees origins by itself."`
+	Asked     time.Time       `json:"asked,omitzero"`
+	Replied   time.Time       `json:"replied,omitzero"`
+	Materials map[string]int  `json:"materials,omitempty" doc:"Counts those that it has asked about, by their state."`
+	News      int             `json:"news" doc:"Counts its goods whose origin or concerns have changed."`
+	BadNews   int             `json:"bad_news"`
+	Questions []MatchQuestion `json:"questions,omitempty" doc:"On the first of its goods that fit no sale, or were matched by hand."`
 }
 
 // CustomerList is a page of customers, by name.
@@ -340,9 +340,9 @@ type OpenRequest struct {
 // Opened is a request compared with the sales to its customer. What is unknown is now among the gaps.
 type Opened struct {
 	Outcome
-	Materials map[string]int `json:"materials,omitempty" doc:"Counts those that it asks about, by their state. A dry run lacks it."`
-	Unmatched []string       `json:"unmatched,omitempty" doc:"The customer's numbers of the first goods that fit no sale."`
-Questions []MatchQuestion `json:"questions,omitempty" doc:"Answer them at /customer-requests/matches."`
+	Materials map[string]int  `json:"materials,omitempty" doc:"Counts those that it asks about, by their state. A dry run lacks it."`
+	Unmatched []string        `json:"unmatched,omitempty" doc:"The customer's numbers of the first goods that fit no sale."`
+	Questions []MatchQuestion `json:"questions,omitempty" doc:"Answer them at /customer-requests/matches."`
 }
 
 func openRequest(c *call, in OpenRequest) (r Opened, err error) {
@@ -354,15 +354,17 @@ func openRequest(c *call, in OpenRequest) (r Opened, err error) {
 	if err != nil {
 		return r, err
 	}
-return newOpened(c, customer), nil
+	r = newOpened(c, customer)
+	r.Warnings = c.warnings(relay.LeftOut(returned.Table))
+	return r, nil
 }
 
 func newOpened(c *call, customer *relay.Customer) Opened {
-r := Opened{Questions: questionsOfCustomer(customer), Unmatched: mapped(customer.Unmatched, func(u relay.Unmatched) string { return u.Number })}
-if !c.shop.DryRun {
-r.Materials = statesOf(customer)
-}
-return r
+	r := Opened{Questions: questionsOfCustomer(customer), Unmatched: mapped(customer.Unmatched, func(u relay.Unmatched) string { return u.Number })}
+	if !c.shop.DryRun {
+		r.Materials = statesOf(customer)
+	}
+	return r
 }
 
 // ReplyRequest writes a reply to a customer, which the caller sends.

@@ -48,6 +48,7 @@ type itemPage struct {
 	MayAmend     bool   // the record can be amended to that answer
 	MayPropose   bool   // a fix goes to the member that has bought the goods
 	Proposals    []*proposals.Proposal
+	SupplierWord stock.SupplierWord
 
 	// These come from the verified record. Without one, Missing says why.
 	Heading                      string
@@ -115,6 +116,11 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		return nil, err
 	}
 	p.Deliveries = len(deliveries.OfPiece(l.ID))
+	said, err := v.Dealer.SupplierWords(l)
+	if err != nil {
+		return nil, err
+	}
+	p.SupplierWord = said[l.ID]
 	switch r, err := v.record(v.R.Context(), l.ID); {
 	case err == nil:
 		if err := v.Dealer.AddRecord(l, r); err != nil {

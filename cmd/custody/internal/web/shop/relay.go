@@ -26,7 +26,7 @@ var relayForms = []*form{
 		Note:   "You get an e-mail to send yourself, with a declaration of this customer's invoices. It names none of your suppliers.",
 		Fields: []site.Field{chosenCustomer, {Name: "to", Label: "E-mail address, if it is new", Example: "shop@example.org", Wide: true}}},
 	{Name: "match-sale", Title: "Which sale is meant?", Button: "Save", run: matchSale,
-Note: "Put commas between several numbers, or type none if you did not sell these goods. The match holds for this invoice only.",
+		Note: "Put commas between several numbers, or type none if you did not sell these goods. The match holds for this invoice only.",
 		Fields: []site.Field{
 			chosenCustomer, {Name: "theirs", Label: "Its number", Type: "hidden", Required: true},
 			{Name: "ours", Label: "Your stock number or invoice", Required: true, Wide: true},
@@ -126,6 +126,9 @@ func (t *task) openRequest(r *origin.Returned, field string) error {
 	if err != nil {
 		return fault.At(field, err)
 	}
+	for _, warning := range relay.LeftOut(r.Table) {
+		t.Notices = append(t.Notices, warning.Message)
+	}
 	return t.showCustomer(c)
 }
 
@@ -134,7 +137,7 @@ func (t *task) showCustomer(c *relay.Customer) error {
 	t.Dealer.Relay.Exchange(t.Ctx)
 	t.Text, t.ToSuppliers = c.Name+": "+c.StatusIn(t.Dealer.Locale())+".", true
 	if c.Unmatched != nil {
-		t.Notices = append(t.Notices, "Some of it fits no sale to this customer. Under Suppliers, you can say which is meant.")
+		t.Notices = append(t.Notices, "Some goods in the request fit no sale to this customer. Under Suppliers, you can say which sales are meant.")
 	}
 	unasked, err := t.Dealer.Supplier.Unasked()
 	for _, supplier := range slices.Sorted(maps.Keys(unasked)) {

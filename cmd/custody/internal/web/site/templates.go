@@ -25,7 +25,7 @@ var frameStyle string
 // Amounts and dates follow the conventions of l.
 func ParseTemplates(l format.Locale, funcs template.FuncMap, page fs.FS) *template.Template {
 	shared := template.Must(look.New(frameStyle+style).Funcs(template.FuncMap{
-		"requestID": rand.Text, "ranked": format.Ranked, "whatToDo": format.NextStep, "route": telling.Route, "press": pressOf,
+		"requestID": rand.Text, "ranked": format.Ranked, "route": telling.Route, "press": pressOf,
 		"draftSubject": DraftSubject, "kind": choiceName, "advised": Advised, "carats": parse.FormatCarats,
 	}).Funcs(localeFuncs(l)).ParseFS(assets, "assets/*.html"))
 	return template.Must(shared.Funcs(funcs).ParseFS(page, "assets/*.html"))

@@ -1,0 +1,130 @@
+package stock
+
+import (
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// supplierWordNote is a SupplierWord as JSON, by item.
+const supplierWordNote book.Kind = "supplier word"
+
+// SupplierWord is what a supplier's newest declaration says about an item's warnings, and the ledger cannot record.
+// It changes no paper and no screening.
+type SupplierWord struct {
+	// Details has a sentence for each warning that the record shows only as summary.OtherWarning.
+	Details []string `json:"details,omitempty"`
+
+	// Codes and Countries are those that earlier declarations had, and the signed declaration of Day no longer has.
+	Day       string   `json:"day,omitempty"`
+	Codes     []string `json:"codes,omitempty"`
+	Countries []string `json:"countries,omitempty"`
+	// Files has the hashes of the answers on the item at that time. Any further answer may repeat the bad news.
+	Files []string `json:"files,omitempty"`
+}
+
+// Note returns the note that keeps the word, or that deletes an earlier one if there is nothing to keep.
+func (w SupplierWord) Note(item ledger.ItemID) book.Note {
+	note := book.Note{Kind: supplierWordNote, Subject: item.String()}
+	if len(w.Details)+len(w.Files) > 0 {
+		note.Value = book.JSONText(w)
+	}
+	return note
+}
+
+// Lifts reports whether a concern rests only on what the supplier no longer declares.
+func (w SupplierWord) Lifts(c summary.Concern) bool {
+	if c.Past {
+		return slices.Contains(w.Codes, string(c.Code))
+	}
+	isOfAnswer := c.Code == summary.CountryListed || c.Code == summary.FindingWithdrawn && c.Document == "supplier-declaration"
+	stands := func(country string) bool { return !slices.Contains(w.Countries, country) }
+	return isOfAnswer && len(c.Found.Countries) > 0 && !slices.ContainsFunc(c.Found.Countries, stands)
+}
+
+// Remark returns the sentences to show beside a concern, or "".
+func (w SupplierWord) Remark(c summary.Concern) string {
+	switch {
+	case c.Rank < summary.Warning:
+	case w.Lifts(c):
+		return "The supplier's newer signed declaration of " + w.Day + " no longer has this. " +
+			"It stays on your record and in screening, so show that declaration to a buyer."
+	case c.Past && c.Code == summary.OtherWarning:
+		return words.After("The supplier's declaration says: ", strings.Join(w.Details, " "))
+	}
+	return ""
+}
+
+// NextStep is format.NextStep, except that a lifted warning needs none.
+func (w SupplierWord) NextStep(c summary.Concern) string {
+	if c.Rank == summary.Warning && w.Lifts(c) {
+		return ""
+	}
+	return format.NextStep(c)
+}
+
+// SupplierWords returns the word on each of some items that has one, or whose lot has one.
+func (s *Service) SupplierWords(items ...*Item) (map[ledger.ItemID]SupplierWord, error) {
+	notes, err := book.JSONNotes[SupplierWord](s.Book, supplierWordNote)
+	if err != nil || len(notes) == 0 {
+		return nil, err
+	}
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	filings, err := s.Book.FiledAnswers()
+	if err != nil {
+		return nil, err
+	}
+	files := map[ledger.ItemID][]string{}
+	for _, f := range filings {
+		lot := splits.LotOf(wire.ItemID(f.Attest.Item))
+		files[lot] = words.AppendOnce(files[lot], hex.EncodeToString(f.Attest.DocumentSha256))
+	}
+	all := map[ledger.ItemID]SupplierWord{}
+	for _, item := range items {
+		lot := splits.LotOf(item.ID)
+		word, hasOwn := notes[item.ID.String()]
+		if !hasOwn {
+			word = notes[lot.String()]
+		}
+		// A later answer, or a stone that was set since, may have raised the same warning again.
+		hasLaterAnswer := slices.ContainsFunc(files[lot], func(file string) bool { return !slices.Contains(word.Files, file) })
+		if hasLaterAnswer || len(item.row.View.GetMatter().GetChildren()) > 0 {
+			word = SupplierWord{Details: word.Details}
+		}
+		all[item.ID] = word
+	}
+	return all, nil
+}
+
+// liftedBySupplier is the value that handledOf gives a lifted warning. The book never stores it.
+const liftedBySupplier = "lifted"
+
+// handledOf returns the notes on what the shop has dealt with, and adds the items' lifted warnings. A stop stays open.
+func (s *Service) handledOf(items []*Item) (map[string]string, error) {
+	handled, err := s.Book.Notes(handledNote)
+	if err != nil {
+		return nil, err
+	}
+	said, err := s.SupplierWords(items...)
+	if err != nil {
+		return nil, err
+	}
+	for _, item := range items {
+		for _, c := range item.Concerns {
+			if c.Rank == summary.Warning && said[item.ID].Lifts(c) {
+				handled[item.keyOf(c)] = liftedBySupplier
+			}
+		}
+	}
+	return handled, nil
+}

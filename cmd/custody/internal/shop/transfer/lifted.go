@@ -1,0 +1,98 @@
+package transfer
+
+import (
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// noteSupplierWord has the book keep what the newest declaration says about an item's warnings. A declaration may no
+// longer have a warning, as after a dismissal on the supplier's ledger. Withdrawing the warning's document would not
+// end it here: by the rules, only a dismissal on this ledger does.
+func (n *newsPlanner) noteSupplierWord(m *match, row *book.Row, filed []book.FiledAnswer, wanted map[uint32][]*custodyv1.Attest) error {
+	var word stock.SupplierWord
+	l := m.lines[0]
+	if l.item != nil && !m.revised { // after a new match, the earlier warnings were those of other goods
+		word = n.liftedBy(l.from, filed, slices.Concat(slices.Collect(maps.Values(wanted))...))
+	}
+	if word.Files != nil {
+		l.Lifted = set(l.Lifted, word.Codes)
+		n.remarkOnLifted(m, word)
+		signer, err := n.book.Note(declarantNote, book.SupplierID(n.Supplier))
+		if err != nil {
+			return err
+		}
+		if !l.from.Signed || signer != l.from.Ledger+" "+l.from.Declarant.Party {
+			word = stock.SupplierWord{}
+		}
+	}
+	for _, line := range m.lines {
+		word.Details = set(word.Details, line.details)
+	}
+	note := word.Note(row.ID)
+	before, err := n.book.Note(note.Kind, note.Subject)
+	if err != nil {
+		return err
+	}
+	if before != note.Value {
+		n.notes = append(n.notes, note)
+	}
+	return nil
+}
+
+// liftedBy returns the concerns and countries that only earlier declarations have, or the zero value.
+func (n *newsPlanner) liftedBy(d *Declaration, filed []book.FiledAnswer, standing []*custodyv1.Attest) stock.SupplierWord {
+	var earlier []*custodyv1.Attest
+	files := []string{hex.EncodeToString(d.sum[:])}
+	for _, f := range filed {
+		file := hex.EncodeToString(f.Attest.DocumentSha256)
+		if n.archives[file] && file != files[0] {
+			earlier = append(earlier, f.Attest)
+		} else { // the supplier cannot lift what came from elsewhere
+			standing = append(standing, f.Attest)
+		}
+		files = append(files, file)
+	}
+	codes, countries := codesAndCountries(earlier)
+	standingCodes, standingCountries := codesAndCountries(standing)
+	codes, countries = without(codes, standingCodes...), without(countries, standingCountries...)
+	if len(codes)+len(countries) == 0 {
+		return stock.SupplierWord{}
+	}
+	return stock.SupplierWord{Day: d.ProofDay, Codes: codes, Countries: countries, Files: set(files)}
+}
+
+func codesAndCountries(documents []*custodyv1.Attest) (codes, countries []string) {
+	for _, d := range documents {
+		countries = set(countries, d.Countries, d.Past.GetStatedCountries())
+		for _, c := range d.Past.GetConcerns() {
+			codes, countries = append(codes, c.Code), set(countries, c.Countries)
+		}
+	}
+	return set(codes), countries
+}
+
+func (n *newsPlanner) remarkOnLifted(m *match, word stock.SupplierWord) {
+	var labels []string
+	for _, code := range word.Codes {
+		labels = words.AppendOnce(labels, telling.Label(summary.Concern{Code: summary.Code(code)}))
+	}
+	if labels == nil {
+		return
+	}
+	remedy := n.core.Reader().Choose(" until two associations dismiss it, so send this file to your association.",
+		", so show this file to a buyer.")
+	if m.own.Place == book.Shelf && n.core.IsSelfKept() {
+		remedy += " For a record without it, void these goods, and import the " + declaration.ArchiveFile + " of their invoice from this file."
+	}
+	m.lines[0].remark("The supplier no longer declares a stop or warning that your " + n.core.RowLabel(m.own) +
+		" got from an earlier declaration (" + telling.List(labels, "and") + "). Your record keeps a stop or warning" + remedy)
+}
