@@ -44,7 +44,7 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 			if b.isExported() {
 				parts = parse.TypedStones(text)
 			}
-			for _, part := range parts {
+			for _, part := range b.withoutGuessedWeights(c, parts) {
 				b.stones = append(b.stones, &stoneLine{Part: part, byName: true})
 			}
 			if b.isLong && c.stonesIn(text) == nil && c.metalsIn(text) == nil {
@@ -149,7 +149,7 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 		case c.role.stone != nil && c.role.stone.Material == otherMaterial: // "Glass: sapphire" is no gem
 		case c.stonesIn(text) != nil:
 			_, parts := b.asserted(c)
-			if named = append(named, parts...); parts == nil {
+			if named = append(named, b.withoutGuessedWeights(c, parts)...); parts == nil {
 				return nil, false
 			}
 			line.byName = true
@@ -159,7 +159,7 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 			if weighed := parse.Stones(name + " " + text); len(parts) == 1 && len(weighed) == 1 { // "0.80 TW/VS"
 				parts[0].Micrograms = cmp.Or(parts[0].Micrograms, weighed[0].Micrograms)
 			}
-			named = append(named, parts...)
+			named = append(named, b.withoutGuessedWeights(c, parts)...)
 		case !isYes(text):
 			b.askSetStone(c)
 			continue

@@ -14,7 +14,8 @@ const otherGem = "other gem"
 
 var askGemNature = &Question{
 	Key: KeyGemNature, Choices: natureChoices,
-	Text: "Some colored stones have no named kind, so their nature stays unknown. What are the named ones, such as ruby?",
+	Text: "Some colored stones have no named kind, so their nature stays unknown. What are the named ones, such as ruby? " +
+		"Without an answer here, they get the nature that you gave for the whole list.",
 }
 
 func isVague(p parse.Part) bool {

@@ -15,7 +15,8 @@ import (
 // nor its whole weight.
 func (b *bill) doubtFineWeight() {
 	if b.fine != 0 && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
-		b.mark(UnclearAmount, grams(b.fine)+" of pure metal needs a fineness")
+		b.mark(UnclearAmount, grams(b.fine)+" of pure metal needs a fineness; "+
+			"without one the metal's weight is unknown, so even a coin or bar is recorded as a finished piece")
 		b.warn("a weight of pure metal without a fineness is kept in your private book only", grams(b.fine))
 	}
 }
@@ -27,7 +28,8 @@ func (b *bill) checkStatedAmounts() {
 	}
 	const slack = parse.MicrogramsPerCarat / 20 // names round
 	for _, k := range b.claims {
-		if k.column.plays("stones", "materials") && b.hasUnusedAmount(k) {
+		if k.column.plays("stones", "materials") && b.hasUnusedAmount(k) ||
+			k.column.plays("name", "description") && b.mayHaveUnusedWeight(k) {
 			b.doubtCell(UnclearAmount, k.column)
 		}
 		for _, p := range k.Parts {

@@ -37,6 +37,7 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 			"A piece: gold 585 ?; sapphire ?, nature unknown; natural diamond ?"},
 		{"Metal,Ruby Wt,Dia Wt\n14K,1,2", "gem-nature=unknown",
 			"piece: gold 585 ?; ruby 1.00 ct, nature unknown; natural diamond 2.00 ct"},
+		{"Metal,Ruby Wt,CS Wt\n14K,1,2", "", "piece: gold 585 ?; natural ruby 1.00 ct; other gem 2.00 ct, nature unknown"},
 		{"Metal,CS Wt\n14K,1", "", "piece: gold 585 ?; other gem 1.00 ct, nature unknown"},
 		{"Stone,Carat\nOther,1", "", "bad:2:1"},
 		{"Stone,Carat\nHauyne,1", "species:Hauyne=other natural gem", "single 0.2 natural other"},
@@ -97,6 +98,18 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		{"Name,Metal,Gross Wt (g)\nRing 5.2 g,14K,3", "", "piece: gold 585 ? #competing"},
 		{"Name,Metal,Gross Wt (g)\nRuby ring,14K,3", "", "piece 3: gold 585 ?; natural ruby ?"},
 		{"Name,Metal,Gross Wt (g)\nRing,14K,2 dwt", "", "piece 3.110348: gold 585 3.110348 g"},
+
+		// A number without a unit may be a size.
+		{"Metal;Materials\n14K;5 фианит 1,2 Круг", "", "piece: gold 585 ?; 5 imitation other gem ? #unclear-amount"},
+		{"Metal,Stone\n14K,Ruby 1.250", "", "piece: gold 585 ?; natural ruby ? #unclear-amount"},
+		{"Metal;Description\n14K;9 Бр Круг 17 0,064", "word:бр=diamond", "piece: gold 585 ?; natural diamond ? #unclear-amount"},
+		{"Metal;Materials\n14K;4 ruby 1,5 round", "", "piece: gold 585 ?; 4 natural ruby ? #unclear-amount"},
+		{"Metal,Stone\n14K,Ruby 2.5", "", "piece: gold 585 ?; natural ruby ? #unclear-amount"},
+		{"Metal,Stone\n14K,Ruby 2.5 ct", "", "piece: gold 585 ?; natural ruby 2.50 ct"},
+		{"Metal,Stone\n14K,Ruby-1.25", "", "piece: gold 585 ?; natural ruby 1.25 ct"},
+		{"Metal;Description\n14K;Ring diamond round 17 0,064", "", "piece: gold 585 ?; natural diamond ? #unclear-amount"},
+		{"Metal,Description\n14K,Ruby ring 4012 size 6.5", "", "piece: gold 585 ?; natural ruby ?"},
+		{"Metal,Description\n14K,Ruby pendant 0.75 inch", "", "piece: gold 585 ?; natural ruby ?"},
 
 		// Plating, growth and treatment.
 		{"Name,Metal\nRing,14K or platinum", "", "piece: other parts unknown #no-metal #unused-cell"},

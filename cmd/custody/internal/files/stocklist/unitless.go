@@ -1,0 +1,64 @@
+package stocklist
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+)
+
+// This file deals with a number beside a stone that has no unit, and so may be carats or millimeters.
+
+var (
+	// decimalInText captures a dash, a decimal number, and the word that follows the number.
+	decimalInText = lazyregexp.New(`(- ?)?(\d*\.\d+|\d+,\d+)[ -]*(\pL*)`)
+	hundredths    = lazyregexp.New(`\.\d\d`)
+	// belowOne captures a number that is too small for a ring size or a style number, and the word or sign after it.
+	belowOne = lazyregexp.New(`(?:^|[\s(])(0[.,]\d+)[ -]*(\pL+|["”%×])?`)
+)
+
+// isUnitless reports whether a text has a weight as a number that nothing shows to be carats.
+// Dealers write carats as "Ruby-1.25 Diamond-0.40", so that form needs no unit.
+func isUnitless(text string, micrograms uint64) bool {
+	for _, match := range decimalInText.FindAllStringSubmatch(text, -1) {
+		dash, number, next := match[1], match[2], match[3]
+		saysCarats := parse.MassUnit(strings.ToLower(next)) == "ct" || dash != "" && hundredths.MatchString(number)
+		weight, err := parse.Weight(strings.ReplaceAll(number, ",", "."), parse.Style{Decimal: parse.Point})
+		if !saysCarats && err == nil && weight == micrograms {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutGuessedWeights returns the stones of a cell without the weights for which neither cell nor column has a unit.
+func (b *bill) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part {
+	if b.mapping == nil || b.isExported() || c.role.massUnit == "ct" || c.unit == "ct" {
+		return parts
+	}
+	parts = slices.Clone(parts) // rows with the same cell share them
+	for i, part := range parts {
+		if part.Micrograms != 0 && isUnitless(b.text(c), part.Micrograms) {
+			parts[i].Micrograms = 0
+			b.doubtCell(UnclearAmount, c)
+		}
+	}
+	return parts
+}
+
+// mayHaveUnusedWeight reports whether a name or description has stones without a weight, and a number that may be theirs.
+func (b *bill) mayHaveUnusedWeight(k claim) bool {
+	lacksWeight := func(s *stoneLine) bool { return s.Micrograms == 0 && s.Material != otherMaterial }
+	if !slices.ContainsFunc(k.Parts, func(p parse.Part) bool { return slices.ContainsFunc(b.linesOf(p), lacksWeight) }) {
+		return false
+	}
+	for _, match := range belowOne.FindAllStringSubmatch(strings.ToLower(b.text(k.column)), -1) {
+		next := match[2]
+		isSize := slices.Contains([]string{"mm", "cm", "мм", "см", "in", "inch", "inches", "x", "×", `"`, "”", "%"}, next)
+		if !isSize && parse.MassUnit(next) == "" && !namesMetal(next) {
+			return true
+		}
+	}
+	return false
+}
