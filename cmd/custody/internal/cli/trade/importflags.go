@@ -41,7 +41,7 @@ type importFlags struct {
 	check, yes, rows, askAgain           bool
 
 	customer string
-declarationFlags
+	declarationFlags
 
 	weighs, metalUnit, metal string
 	confirm                  bool
@@ -78,7 +78,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.StringVar(&f.items, "items", "", "`file` to write line, stock number and item id to, as CSV")
 	s.StringVar(&f.journal, "journal", "", "journal `file` of an earlier version to take into the private book; default: those beside the list")
 	s.StringVar(&f.customer, "customer", "", "`name` of the customer that sent a request; default: the one in its title")
-f.declarationFlags.add(cmd)
+	f.declarationFlags.add(cmd)
 	f.bought.add(cmd, " for all lines")
 	cli.OpeningsFlag(cmd, &f.openings)
 	cli.Choice(cmd, &f.nature, "nature", "of lines that do not say it")

@@ -106,6 +106,7 @@ type inbox struct {
 	Drafts     []*outbox.PostedDraft `json:"drafts,omitempty"`
 	shop       *shop.Service
 	ids        bool
+	heading    stock.Kind // of the section that Text is printing
 }
 
 // addDrafts adds what the business has to countersign. A failure hides nothing else.
@@ -186,6 +187,7 @@ func (r *inbox) Text(w io.Writer) {
 	unnamed := cmp.Or(r.writeLines(w, stock.Stopped), r.writeLines(w, stock.Sanctioned))
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
+		r.heading = ""
 	}
 	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts)+len(r.Arrivals)+len(r.Customers)+len(r.Proposals) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
@@ -229,7 +231,8 @@ func (r *inbox) writeLines(w io.Writer, urgency stock.Urgency) (unnamed ledger.P
 		if l.Number == 0 {
 			number = r.shop.ShortID(l.line.ID)
 		}
-		if i == 0 || shown[i-1].Kind != l.Kind {
+		if r.heading != l.Kind {
+			r.heading = l.Kind
 			fmt.Fprintln(w, strings.ReplaceAll(headings[l.Kind], "%s", number))
 		}
 		title := l.line.Title()

@@ -102,9 +102,11 @@ func (r Review) describe(p *planning.Plan, f filing, name string) {
 		"You answer as %s, for good. Its filer %s%s. The file has SHA-256 %x.", name, format.EventText(f.Attest), details, f.DocumentSha256)})
 	switch {
 	case f.Own:
-		p.Warn(business.Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
+		p.Warn(business.Warning{Code: OtherIssuer, Message: "The business that filed this copy says that it issued the document itself. " +
+			"Answer only if the document is in fact yours."})
 	case f.Issuer == "":
-		p.Warn(business.Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
+		p.Warn(business.Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours. " +
+			"Compare the copy with your own files first."})
 	case !provenance.NamesIssuer(f.Issuer, name):
 		p.Warn(business.Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
 			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})

@@ -136,7 +136,7 @@ func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
 	b.Fresh().Take(t, "L", 2)
 	d := Must(b.Fresh().Papers.Declare(t.Context(), invoice))
 	WantEqual(t, "label and suppliers", fmt.Sprint(d.Items[0].Label, len(d.Suppliers)), "L1")
-	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "telephone")
+	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "written or spoken")
 
 	buyer.Take(t, Must(buyer.Stock.Item(received)).Stock, 3)
 	wantLines(t, buyer, invoice, "owner", "1 L 3", "1 L 9")
