@@ -230,12 +230,16 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 	if err != nil {
 		return err
 	}
-	numbers, numbersErr := s.book.Notes(book.SupplierStock)
+	var traded []ledger.ItemID
+	for _, t := range trades {
+		traded = append(traded, t.Item)
+	}
+	numbers, numbersErr := s.book.SupplierNumbers(traded)
 	splits, err := s.book.Splits()
 	for i, t := range trades {
 		l := shipping.InvoiceLine{Item: t.Item, Entry: t.Entry}
 		if t.Purchase {
-			l.Stock = numbers[t.Item.String()]
+			l.Stock = numbers.Of(t.Item, t)
 		} else {
 			l.Position, l.Stock = i+1, soldAs[t.Event]
 		}
