@@ -140,7 +140,7 @@ var wordings = map[summary.Code]wording{
 	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
 	summary.CountryListed:    {label: "listed country", text: "its record now names {found}, which the import rules of the US, the EU or the UK list for it"},
 	summary.AnswerUnrecorded: {"supplier disagrees", "a supplier's answer contradicts the record", map[string]string{
-		summary.OtherOrigin: "a supplier gives a different origin than the record: {found}",
+		summary.OtherOrigin: "a supplier declares an origin that is not on record: {found}",
 		summary.OtherNature: "a supplier says that it is {found}, and the record does not",
 	}},
 	summary.RepairPartUnrecorded: {"part of a repair", "its own record has a stop or a warning, which the record of the piece lacks", map[string]string{

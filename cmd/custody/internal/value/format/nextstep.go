@@ -32,7 +32,7 @@ var concernSteps = map[summary.Code]string{
 	summary.DisputeOpen:       "Keep the goods, and wait for the associations' ruling.",
 	summary.NatureFound:       haveTested,
 	summary.TreatmentFound:    haveTested,
-	summary.OriginFound:       "Ask your supplier which origin is right, and promise neither to a buyer meanwhile.",
+	summary.OriginFound:       "Ask your supplier to confirm the origin, and promise no origin to a buyer meanwhile.",
 	summary.DocumentsDiffer:   "Ask your supplier which document is right, and tell a buyer about both.",
 	summary.FindingWithdrawn:  "Tell a buyer about the finding, or have an accredited laboratory examine the goods.",
 	summary.DocumentWithdrawn: askForDocument,
