@@ -25,7 +25,7 @@ const (
 	Undecided     fault.Code = "invoice-has-other-goods"
 
 MayHaveComeBack fault.Code = "may-have-come-back"
-Superseded fault.Code = "declaration-outdated"
+Superseded fault.Code = "declaration-superseded"
 
 	CutShort       fault.Code = "file-cut-short"
 	OutlookFile    fault.Code = "outlook-file"
