@@ -47,7 +47,7 @@ func (b *transformBuilder) balance(scales bool) error {
 			continue
 		case made > in.micrograms && !scales:
 			over := substance{in.material, in.metal, made - in.micrograms}
-			return fault.New(MassGained, "out", "the outputs have %s more than went in; check the weights, or say what was added", over)
+			return fault.New(MassGained, "out", "the outputs have %s more than went in", over)
 		case made > in.micrograms:
 			balance.GainMicrograms = made - in.micrograms
 		case scales:

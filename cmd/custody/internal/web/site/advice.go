@@ -34,6 +34,8 @@ var NextSteps = map[fault.Code]string{
 	account.BadKeyFile: "If it is lost or damaged, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
 
+	business.MoveUpFirst: "Choose Fix a mistake on the page of the goods, and move up to the newer rules there.",
+
 	enroll.JoinRefused:               "Call your association. If it sends a new invitation, join with that.",
 	enroll.WrongCode:                 "Type the eight words that the first computer showed with this file.",
 	enroll.ComputerInvitationExpired: "Make a new one under Computers on the first computer.",
