@@ -91,9 +91,9 @@ var datedColumns = []string{"stock", "price", "name", "customer"}
 
 // SetPrivate changes what p says of an item. Empty fields, and details that p lacks, stay.
 func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
-if p.Stock != "" {
-t.keepNumberOfSales(item, p.Stock)
-}
+	if p.Stock != "" {
+		t.keepNumberOfSales(item, p.Stock)
+	}
 	if p.Details != "" {
 		t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, value, `+now+` FROM items, json_each(?)
 			WHERE item = ? AND value IS NOT details ->> ('$.' || json_quote(key))`+replaceNote, p.Details, item.String())

@@ -24,8 +24,8 @@ const (
 	OtherSigner   fault.Code = "other-signer"
 	Undecided     fault.Code = "invoice-has-other-goods"
 
-MayHaveComeBack fault.Code = "may-have-come-back"
-Superseded fault.Code = "declaration-superseded"
+	MayHaveComeBack fault.Code = "may-have-come-back"
+	Superseded      fault.Code = "declaration-superseded"
 
 	CutShort       fault.Code = "file-cut-short"
 	OutlookFile    fault.Code = "outlook-file"

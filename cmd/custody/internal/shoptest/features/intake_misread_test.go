@@ -237,7 +237,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 		market.Dealer()
 		buyer := market.Trader("North Gems")
 		p := Must(buyer.Received.Plan(ctx, d, origin.Bought{Supplier: "Example Gems", Invoice: "4411"}))
-Must(0, buyer.Received.Decide(ctx, p, transfer.Decision{KeepLabels: new(true)}))
+		Must(0, buyer.Received.Decide(ctx, p, transfer.Decision{KeepLabels: new(true)}))
 		Must(0, buyer.Received.Commit(ctx, p, true))
 		for number, want := range map[string]string{"N-1": " [IN]", "given": "IN []"} {
 			item := Must(buyer.Fresh().Stock.ResolveItem(ctx, number))

@@ -65,7 +65,7 @@ func (t trade) plan(s *bt.Shop, files fs.FS) *transfer.Purchase {
 func (t trade) take(s *bt.Shop, files fs.FS, want ...transfer.Outcome) []*transfer.Line {
 	t.Helper()
 	p := t.plan(s, files)
-bt.Must(0, s.Received.Decide(t.Context(), p, transfer.Decision{KeepLabels: new(true)}))
+	bt.Must(0, s.Received.Decide(t.Context(), p, transfer.Decision{KeepLabels: new(true)}))
 	bt.Must(0, s.Received.Commit(t.Context(), p, true))
 	for i, outcome := range want {
 		bt.WantEqual(t.T, fmt.Sprint("outcome with ", p.Lines[i].Remarks), p.Lines[i].Outcome, outcome)

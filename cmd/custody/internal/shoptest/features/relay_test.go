@@ -217,7 +217,7 @@ func (c *chain) send(from *bench, file []byte) []byte {
 
 // up takes the shop's question to the caster. The distributor only syncs.
 func (c *chain) up() (toCaster []byte) {
-WantEqual(c.T, "unmatched", len(c.wholesaler.open(c.send(c.shop, c.shop.request("Wholesale Hall"))).Unmatched), 0)
+	WantEqual(c.T, "unmatched", len(c.wholesaler.open(c.send(c.shop, c.shop.request("Wholesale Hall"))).Unmatched), 0)
 	c.distributor.Fresh()
 	c.maker.open(c.send(c.importer, c.importer.request("Makerworks")))
 	return c.send(c.maker, c.maker.request(caster))
@@ -227,11 +227,11 @@ WantEqual(c.T, "unmatched", len(c.wholesaler.open(c.send(c.shop, c.shop.request(
 func (c *chain) down() (toImporter, toShop []byte) {
 	WantEqual(c.T, "the maker's customers", fmt.Sprint(c.maker.waiting()), "[Importing House]")
 	toImporter = c.send(c.maker, c.maker.reply("Importing House"))
-WantEqual(c.T, "questions to the importer", len(c.importer.takeReply(toImporter).Questions), 0)
+	WantEqual(c.T, "questions to the importer", len(c.importer.takeReply(toImporter).Questions), 0)
 	c.distributor.Fresh()
 	WantEqual(c.T, "the wholesaler's customers", fmt.Sprint(c.wholesaler.waiting()), "[Corner Shop "+secondShop+"]")
 	toShop = c.send(c.wholesaler, c.wholesaler.reply("Corner Shop"))
-WantEqual(c.T, "questions to the shop", len(c.shop.takeReply(toShop).Questions), 0)
+	WantEqual(c.T, "questions to the shop", len(c.shop.takeReply(toShop).Questions), 0)
 	return toImporter, toShop
 }
 

@@ -187,7 +187,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	shop := elsewhere.Trader("Corner Shop")
 	for again := range 2 {
 		p := Must(shop.Received.Plan(ctx, Must(transfer.ReadDeclaration(book.File{Name: "proof.zip", Data: archive.Bytes()})), origin.Bought{Supplier: "North Gems"}))
-Must(0, shop.Received.Decide(ctx, p, transfer.Decision{KeepLabels: new(true)}))
+		Must(0, shop.Received.Decide(ctx, p, transfer.Decision{KeepLabels: new(true)}))
 		Must(0, shop.Received.Commit(ctx, p, false))
 		WantEqual(t, fmt.Sprint("remarks ", again, p.Lines[0].Remarks), len(p.Lines[0].Remarks), 1)
 	}

@@ -127,7 +127,7 @@ func PaperName(name string, goods *summary.Summary) string {
 		bareMetalsHold(metals, goods) && placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
 		return name
 	}
-return KindOfPiece(name)
+	return KindOfPiece(name)
 }
 
 // KindOfPiece returns the word in a name that says what a piece is, such as "ring", or "".

@@ -74,6 +74,6 @@ func (r *AnswerResult) add(other AnswerResult) {
 	r.Unchanged += other.Unchanged
 	r.Sold += other.Sold
 	r.Withheld = append(r.Withheld, other.Withheld...)
-r.Questions = append(r.Questions, other.Questions...)
+	r.Questions = append(r.Questions, other.Questions...)
 	r.BadRows = append(r.BadRows, other.BadRows...)
 }

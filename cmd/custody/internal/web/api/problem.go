@@ -43,17 +43,17 @@ const (
 
 // Problem is an error as in RFC 9457.
 type Problem struct {
-	Title    string        `json:"title"`
-	Status   int           `json:"status"`
-	Code     fault.Code    `json:"code" doc:"As in docs/reference/codes.md."`
-	Detail   string        `json:"detail"`
-	Field    string        `json:"field,omitempty" doc:"Of the request, if one is at fault."`
-	Reason   ledger.Reason `json:"reason,omitempty" doc:"The ledger's, if it refuses."`
-	Warnings []Warning     `json:"warnings,omitempty" doc:"With the code not-accepted."`
-	Items    []string      `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
-	Import   *ImportResult `json:"import,omitempty" doc:"What a refused list lacks."`
-	Others   *AnswerResult `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
-MatchQuestions []MatchQuestion `json:"match_questions,omitempty" doc:"What keeps a declaration from being imported."`
+	Title          string          `json:"title"`
+	Status         int             `json:"status"`
+	Code           fault.Code      `json:"code" doc:"As in docs/reference/codes.md."`
+	Detail         string          `json:"detail"`
+	Field          string          `json:"field,omitempty" doc:"Of the request, if one is at fault."`
+	Reason         ledger.Reason   `json:"reason,omitempty" doc:"The ledger's, if it refuses."`
+	Warnings       []Warning       `json:"warnings,omitempty" doc:"With the code not-accepted."`
+	Items          []string        `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
+	Import         *ImportResult   `json:"import,omitempty" doc:"What a refused list lacks."`
+	Others         *AnswerResult   `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
+	MatchQuestions []MatchQuestion `json:"match_questions,omitempty" doc:"What keeps a declaration from being imported."`
 
 	cause error // the service's error that the problem rewords; may be nil
 }

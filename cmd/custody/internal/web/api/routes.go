@@ -53,7 +53,7 @@ func (s *server) addRoutes(api huma.API) {
 	post(s, api, route{"declare", "/declarations", "Declare the origin of goods", jobs, write}, once(declare))
 	post(s, api, route{"askSupplier", "/supplier-requests", "Ask a supplier for the unknown origins", jobs, writePrices}, once(askSupplier))
 	post(s, api, route{"openCustomerRequest", "/customer-requests", "Take in a customer's request", jobs, writePrices}, once(openRequest))
-post(s, api, route{"matchSales", "/customer-requests/matches", "Say which sales a customer means", jobs, writePrices}, once(matchSales))
+	post(s, api, route{"matchSales", "/customer-requests/matches", "Say which sales a customer means", jobs, writePrices}, once(matchSales))
 	post(s, api, route{"reply", "/replies", "Tell a customer the origin of what it bought", jobs, writePrices}, once(reply))
 }
 
