@@ -29,6 +29,8 @@ type lineGroup struct {
 	// lines leaves out each line that says the same as an earlier one. See newsPlanner.condense.
 	lines  []*Line
 	marked Outcome
+	// goodsCount is the number of entered goods that share the lines.
+	goodsCount int
 }
 
 func groupOf(l *Line) *lineGroup { return &lineGroup{all: []*Line{l}, lines: []*Line{l}} }
@@ -139,6 +141,7 @@ func (r *planner) matchPurchases(lines []*Line) (matches []*match, _ error) {
 			continue
 		default:
 			matches = append(matches, &match{own: p.Row, lineGroup: index.group(v.Lines), amount: v.Amount, revised: choice.isNew})
+			index.group(v.Lines).goodsCount++
 			_, hasNotice := r.unplacedBefore[p.ID.String()]
 			if isForced := r.reviewMatch(p, v, index); isForced && (choice.isNew || hasNotice) {
 				forced = append(forced, openGoods{p, v})

@@ -415,7 +415,9 @@ func (n *newsPlanner) wanted(m *match, row *book.Row, own []ownPart) map[uint32]
 		if len(parts) == 0 {
 			continue
 		}
-		documents := joinParts(parts, short, m.amount == matching.More)
+		// Two equal parcels may add up to two lines, and yet each parcel is only one of them.
+		isOnlySome := m.amount == matching.More || m.goodsCount > 1 && len(m.all) > 1
+		documents := joinParts(parts, short, isOnlySome)
 		last := documents[len(documents)-1]
 		if last.OriginKind == 0 && p.HasGap() && slices.ContainsFunc(parts, (*declaredPart).hasOrigin) {
 			first.remark(map[bool]string{

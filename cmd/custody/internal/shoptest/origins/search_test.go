@@ -18,7 +18,8 @@ var (
 
 const (
 	roundsCount       = 2
-	longTestSeeds     = 3
+	longTestSeeds     = 2
+	equalParcelsSeed  = 15611190 // two equal parcels lack their numbers, and one is recalled
 	arrivedPercentMin = 95
 )
 
@@ -41,6 +42,7 @@ func TestNoWrongOrigin(t *testing.T) {
 		for seed := range uint64(longTestSeeds) {
 			run(seed + 1)
 		}
+		run(equalParcelsSeed)
 	default:
 		run(1)
 	}
