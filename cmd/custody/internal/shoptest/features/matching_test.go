@@ -180,7 +180,7 @@ func TestImportPassesOnNoLabels(t *testing.T) {
 		p := dealer.planReply(maker.declarationOf(invoice))
 		Must(0, dealer.Received.Decide(t.Context(), p, transfer.Decision{KeepLabels: keep}))
 		Must(0, dealer.Received.Commit(t.Context(), p, false))
-		WantEqual(t, "found by the maker's number", Must(dealer.ResolveItem(t.Context(), fmt.Sprint("MKR-", n))), p.Lines[0].Item)
+		WantEqual(t, "found by the maker's number", Must(dealer.Stock.ResolveItem(t.Context(), fmt.Sprint("MKR-", n))), p.Lines[0].Item)
 		dealer.sellOutside("Corner Shop", invoice, p.Lines[0].Item)
 		passedOn := texts(dealer.declarationOf(invoice))
 		for _, label := range []string{"MKR-", "Brandname"} {
