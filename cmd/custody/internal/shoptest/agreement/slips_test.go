@@ -259,7 +259,7 @@ func linesWith(part, text string) (found string) {
 var (
 	logPosition = regexp.MustCompile(`(?i)(index|size|entry):? \d+|\d+ entries`)
 	// tellsHistory matches what gives an earlier value as such.
-	tellsHistory = regexp.MustCompile(`(?i)(amended (the record|to)|origin was corrected)[^|\n]*|also names \w+|` +
+	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the record was changed|origin was corrected)[^|\n]*|also names \w+|` +
 		`\{field: [^}]*\}|(was|other_countries): .*`)
 	// A declaration lists every country and name that was ever stated, for screening: in a field, and in the column
 	// before that of the evidence.
