@@ -22,9 +22,12 @@ const (
 	scrubStepBytes = 256 << 10
 	scrubStepPause = time.Second / 4
 	scrubRest      = 30 * time.Second
-	// newestSteps, 64 MiB, is as far back as a start and most passes read. Older entries are
+	// newestSteps, 64 MiB, is as far back as most passes read. Older entries are
 	// seldom needed, and reading them all takes seconds.
 	newestSteps = 256
+	// startSteps, 8 MiB, is as far back as a start reads. The node serves nobody meanwhile, and every entry is
+	// checked again whenever it is used.
+	startSteps = 32
 	// wholeEvery is which passes read everything, from the first on: about one in an hour.
 	wholeEvery = 32
 	// scrubEntryBytesMin is what a small entry counts for: reading it costs a page.

@@ -76,7 +76,7 @@ func (n *Node) start() (err error) {
 			err = errors.Join(err, n.disk.Close())
 		}
 	}()
-	if err := checkLog(n.disk.Logs, func(steps int) bool { return steps < newestSteps }); err != nil {
+	if err := checkLog(n.disk.Logs, func(steps int) bool { return steps < startSteps }); err != nil {
 		return err
 	}
 	if n.log, err = newRaftLog(n.disk.Logs, &n.view, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
