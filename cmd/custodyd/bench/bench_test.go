@@ -289,7 +289,7 @@ func TestReportNamesWhatItWasMeasuredOn(t *testing.T) {
 	r.Logins = []Cost{newCost("append", 1, []round{at(9)}, []round{at(10)})}
 	var table bytes.Buffer
 	r.Text(&table)
-	for _, want := range []string{"3 nodes on 2 cores", "400-byte", "abc", "raft 1", "pebble v2", "etcd 3.7.3", nameStreamed, "2500", "10 kills", "does not hold", "make bench-growth", "accepted rate kept: 1.00", "of a node: 300 MiB"} {
+	for _, want := range []string{"3 nodes on 2 cores", "400-byte", "abc", "raft 1", "pebble v2", "etcd 3.7.3", nameStreamed, "2500", "10 kills", "missed", "make bench-growth", "accepted rate kept: 1.00", "of a node: 300 MiB"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, table.String())
 		}

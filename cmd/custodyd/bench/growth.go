@@ -240,9 +240,11 @@ func (g *grower) restarts(ctx context.Context) error {
 			return fmt.Errorf("restart a node: %w", err)
 		}
 		p.RestartMs, p.RestartCPUMs = max(p.RestartMs, milliseconds(took)), max(p.RestartCPUMs, milliseconds(cpu))
+		// The nodes share this machine, so the next one must not start while this one rebuilds the end of its index.
+		if err := g.full.awaitIndexes(ctx); err != nil {
+			return err
+		}
 	}
-	if _, err = g.full.agreed(ctx, size); err != nil {
-		return err
-	}
-	return g.full.awaitIndexes(ctx)
+	_, err = g.full.agreed(ctx, size)
+	return err
 }

@@ -167,7 +167,7 @@ func TestTextSaysWhatHoldsAndHowFarItCame(t *testing.T) {
 	var b bytes.Buffer
 	full().Text(&b)
 	for _, want := range []string{
-		"4,000,000 of 10,000,000 entries: the budget of 1h0m0s was up", "The bars are for 10,000,000 entries; this is 4,000,000.",
+		"4,000,000 of 10,000,000 entries: the budget of 1h0m0s was up", "The targets are for 10,000,000 entries; this is 4,000,000.",
 		"| ≥ 0.85    | 0.80", "1.75 × (700 bytes of 400)", "| 1.00 GiB", "41,000", "82000",
 	} {
 		if !strings.Contains(b.String(), strings.ReplaceAll(want, "41,000", "41000")) {

@@ -12,7 +12,7 @@ func format(text string, values ...any) string { return fmt.Sprintf(text, values
 
 // Text prints the report as tables in Markdown, which read as text too.
 func (r *Growth) Text(w io.Writer) {
-	fmt.Fprintf(w, "%d nodes on %d cores (%s), load on the same machine; fsync on, TLS on; %d streams of %d events on their way; rounds of %v; %s, commit %s.\n",
+	fmt.Fprintf(w, "%d nodes on %d cores (%s), load on the same machine; fsync on, TLS on; %d streams of %d events in flight; rounds of %v; %s, commit %s.\n",
 		r.Nodes, r.CPUs, r.Hardware, r.Streams, r.Window, time.Duration(r.RoundMs)*time.Millisecond, r.Go, r.Commit)
 	if r.EndedBecause != "" && len(r.Points) > 0 {
 		fmt.Fprintf(w, "Filling ended at %s of %s entries: %s.\n", count(r.Points[len(r.Points)-1].Entries), count(r.Asked), r.EndedBecause)
@@ -71,9 +71,9 @@ func (r *Growth) judge(w io.Writer) {
 		return
 	}
 	if last := r.Points[len(r.Points)-1].Entries; last < barEntries {
-		fmt.Fprintf(w, "\nThe bars are for %s entries; this is %s.\n", count(barEntries), count(last))
+		fmt.Fprintf(w, "\nThe targets are for %s entries; this is %s.\n", count(barEntries), count(last))
 	}
-	rows := [][]string{{"figure", "bar", "measured", "holds"}}
+	rows := [][]string{{"figure", "target", "measured", "met"}}
 	for _, b := range r.bars() {
 		holds := "no"
 		if b.holds {

@@ -157,14 +157,25 @@ func (r *Report) costs(w io.Writer) {
 }
 
 func (r *Report) figures(w io.Writer) {
-	heading(w, "the design's numbers", "%-60s %22s %22s  %s", "figure", "bar", "measured", "")
+	heading(w, "targets", "%-60s %22s %22s  %s", "figure", "target", "measured", "")
 	for _, f := range r.Figures {
 		note := ""
 		if f.Note != "" {
 			note = " (" + f.Note + ")"
 		}
-		fmt.Fprintf(w, "%-60s %22s %22s  %s%s\n", f.Name, f.barText(), f.measuredText(), f.Verdict, note)
+		fmt.Fprintf(w, "%-60s %22s %22s  %s%s\n", f.Name, f.barText(), f.measuredText(), f.Verdict.text(), note)
 	}
+}
+
+// text words a verdict for people. JSON keeps the values of the constants.
+func (v Verdict) text() string {
+	switch v {
+	case Holds:
+		return "met"
+	case HoldsNot:
+		return "missed"
+	}
+	return string(v)
 }
 
 func (f Figure) barText() string {
@@ -186,7 +197,7 @@ func (r *Report) headlinePage(w io.Writer) error {
 	rows := [][]string{{"Figure", "Measured", "Target", ""}}
 	for _, f := range r.Figures {
 		if f.Headline {
-			rows = append(rows, []string{f.Name, f.measuredText(), f.barText(), string(f.Verdict)})
+			rows = append(rows, []string{f.Name, f.measuredText(), f.barText(), f.Verdict.text()})
 		}
 	}
 	fmt.Fprint(w, "# Main figures\n\nWritten by `make bench`; `bench.md` has the whole run.\n")
