@@ -14,18 +14,18 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// openSSLRecipe takes the commands of SPEC.md that verify a signature with
+// openSSLRecipe takes the commands of spec/log.md that verify a signature with
 // OpenSSL, as a reader would.
 func openSSLRecipe(t *testing.T) string {
 	t.Helper()
-	spec, err := os.ReadFile("SPEC.md")
+	spec, err := os.ReadFile("spec/log.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, after, found := strings.Cut(string(spec), "<!-- openssl: run by TestOpenSSLAgrees -->\n")
 	recipe, _, ended := strings.Cut(after, "<!-- end of openssl -->")
 	if !found || !ended {
-		t.Fatal("SPEC.md has no OpenSSL recipe")
+		t.Fatal("spec/log.md has no OpenSSL recipe")
 	}
 	var commands []string
 	for line := range strings.SplitSeq(recipe, "\n") {
@@ -39,7 +39,7 @@ func openSSLRecipe(t *testing.T) string {
 func TestOpenSSLAgrees(t *testing.T) {
 	for _, program := range []string{"openssl", "sh", "base64"} {
 		if _, err := exec.LookPath(program); err != nil {
-			suitetest.Missing(t, "%s is not installed: the recipe of SPEC.md section 3 is not run", program)
+			suitetest.Missing(t, "%s is not installed: the recipe of spec/log.md section 3 is not run", program)
 		}
 	}
 	recipe := openSSLRecipe(t)

@@ -15,12 +15,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const specFile = "SPEC.md"
+const (
+	specFile      = "spec/log.md"
+	specRulesFile = "spec/rules.md"
+)
 
-// TestSpecTables holds the field tables, word lists and choices of SPEC.md against
+// TestSpecTables holds the field tables, word lists and choices of the specification against
 // those of all rules versions. They stand between two marks.
 func TestSpecTables(t *testing.T) {
-	spec := readSpec(t)
+	spec := readSpec(t, specFile)
 	const begin, end = "<!-- tables: checked by TestSpecTables -->\n", "<!-- end of tables -->\n"
 	_, rest, found := strings.Cut(spec, begin)
 	got, _, closed := strings.Cut(rest, end)
@@ -39,17 +42,17 @@ func TestSpecTables(t *testing.T) {
 
 // TestSpecReasons demands a line for every reason code.
 func TestSpecReasons(t *testing.T) {
-	spec := readSpec(t)
+	spec := readSpec(t, specRulesFile)
 	for _, reason := range Reasons {
 		if strings.Count(spec, "| `"+string(reason)+"` |") != 1 {
-			t.Errorf("%s has no line in %s, or several", reason, specFile)
+			t.Errorf("%s has no line in %s, or several", reason, specRulesFile)
 		}
 	}
 }
 
 // TestSpecLimits demands that every limit is written out.
 func TestSpecLimits(t *testing.T) {
-	spec := readSpec(t)
+	spec := readSpec(t, specFile)
 	for _, line := range []string{
 		fmt.Sprintf("entry: %d bytes", EntryBytesMax), fmt.Sprintf("event: %d bytes", EventBytesMax), fmt.Sprintf("signers: %d", SignersMax),
 		fmt.Sprintf("events of a group: %d", GroupEventsMax), fmt.Sprintf("links of an entry: %d", LinksMax),
@@ -66,9 +69,9 @@ func TestSpecLimits(t *testing.T) {
 	}
 }
 
-func readSpec(t *testing.T) string {
+func readSpec(t *testing.T, name string) string {
 	t.Helper()
-	b, err := os.ReadFile(specFile)
+	b, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// The vectors of rules versions 1 to 4 and of summary versions 1 and 2 are compared with what the code does, and this test keeps
+// The vectors of rules versions 1 to 5 and of summary versions 1 and 2 are compared with what the code does, and this test keeps
 // -update from changing them. New vectors go after the frozen lines.
 func TestFrozenVectors(t *testing.T) {
 	for _, frozen := range []struct {
@@ -32,6 +32,12 @@ func TestFrozenVectors(t *testing.T) {
 		{"summarycases.jsonl", 5, "045856db2037c11c24aac5ed0a640a7b3c08b166bc95a83a568efcb7abc7fe80"},
 		{"summarycases.jsonl", 6, "f8abe484a62b733351dce0beb59c50ee09bed2425c86d555d194b1268eb714de"}, // version 2
 		{"summarycases.jsonl", 8, "b4c72a585f0824faa73934bf7a148f0c0f0b33060eb27ecfb9dc1012e014ca7d"}, // revisions
+		{"members.jsonl", 197, "8365e3af6b30be34f5c582901709647b4c89a4ac5f502d774551e7c36a8679f2"},    // up to version 5
+		{"version5.jsonl", 145, "dad1ddf3f25e82328795ca4ce4975374ad38cc7f134ca65087cb8b8642ddb5c5"},
+		{"revisions.jsonl", 26, "b703835355903926f8a411b68689f016a0bbe7a2732fffb043bf3e72953cf124"},
+		{"selfkept.jsonl", 9, "cdf5963ffbb3e8e75f7eb531a1b4022b7ed1472d9233ebe712ca10be15d91eef"},
+		{"summaryexamples.jsonl", 17, "f1c6a390ca8416b1002eb627c304a14f957b31aec02a3708dd11ad7eb7a4e932"},
+		{"export/checkpoint", 10, "7001094b32761f92ab13c62e5d9749650d6834f71327c8924151a766a49275d2"}, // its root fixes the tiles
 	} {
 		lines := bytes.SplitAfter(must(os.ReadFile("../testdata/vectors/"+frozen.file)), []byte("\n"))
 		sum := sha256.Sum256(bytes.Join(lines[:min(len(lines), frozen.lines)], nil))

@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
-// This file writes the script of stops.jsonl: each event of SPEC.md's table of needs, in each state of its table of
+// This file writes the script of stops.jsonl: each event of spec/rules.md's table of needs, in each state of its table of
 // stops. The expected outcomes come from those two tables.
 
 const stopsHead = `let goods material:DIAMOND stage:POLISHED nature:NATURAL form:BULK
@@ -81,11 +81,11 @@ var stopStates = map[string]string{
 	"disputed":       "a | dispute{item:$x ground:TITLE}",
 }
 
-// specTable returns the header and the rows of the table in SPEC.md that begins so.
+// specTable returns the header and the rows of the table in spec/rules.md that begins so.
 func specTable(t *testing.T, begin string) (header []string, rows [][]string) {
-	_, rest, found := strings.Cut(string(must(os.ReadFile("../SPEC.md"))), "\n"+begin)
+	_, rest, found := strings.Cut(string(must(os.ReadFile("../spec/rules.md"))), "\n"+begin)
 	if !found {
-		t.Fatalf("SPEC.md has no table %q", begin)
+		t.Fatalf("spec/rules.md has no table %q", begin)
 	}
 	table, _, _ := strings.Cut(begin+rest, "\n\n")
 	for line := range strings.Lines(table) {

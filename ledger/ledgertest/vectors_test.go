@@ -40,7 +40,7 @@ type vector struct {
 
 const examplesHead = `# Examples of the rules
 
-One made-up ledger goes through section 14 of [SPEC.md](SPEC.md). Each row is an event, judged after the rows above it; its bytes are in
+One made-up ledger goes through [section 14](spec/rules.md#14-rules) of the specification. Each row is an event, judged after the rows above it; its bytes are in
 [rules.jsonl](testdata/vectors/rules.jsonl). A, B and C are associations; Cutter (she), Dealer (he) and Shop (she) are parties. Masses are micrograms,
 and times milliseconds. An outcome is a refusal, or what changed: an item's mass, count, origin components in brackets, holder and, if different, owners with their parts.
 
@@ -70,10 +70,12 @@ func TestVectors(t *testing.T) {
 		"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4},
 		"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential},
 		"version5": {ledgertest.OnVersion4}, "selfkept": {ledgertest.OnVersion3, selfKept},
+		"revisions": {ledgertest.OnVersion5},
 	}
 	scripts := map[string]string{"stops": stopsScript(t)}
 	for _, name := range []string{
 		"rules", "goods", "members", "version3", "version4", "version5", "checks", "confidential", "format3", "selfkept",
+		"revisions",
 	} {
 		scripts[name] = string(must(os.ReadFile("testdata/" + name + ".txt")))
 	}
@@ -118,9 +120,15 @@ func TestEveryReasonHasAVector(t *testing.T) {
 	}
 }
 
-func TestEveryFieldOfVersion4HasAVector(t *testing.T) {
+func TestEveryNewFieldHasAVector(t *testing.T) {
+	wantFieldsAccepted(t, "4", "version4", "confidential")
+	wantFieldsAccepted(t, "5", "version5")
+}
+
+// wantFieldsAccepted demands that each field which a rules version adds is in an accepted event of some vector files.
+func wantFieldsAccepted(t *testing.T, version string, files ...string) {
 	var accepted []byte
-	for _, name := range []string{"version4", "confidential"} {
+	for _, name := range files {
 		for line := range bytes.Lines(must(os.ReadFile("../testdata/vectors/" + name + ".jsonl"))) {
 			var v vector
 			if must(0, json.Unmarshal(line, &v)); v.Reason == "" {
@@ -130,9 +138,10 @@ func TestEveryFieldOfVersion4HasAVector(t *testing.T) {
 			}
 		}
 	}
-	fields := regexp.MustCompile(`(?m)^\| \d+ \| (\w+) \|.*\| 4 \|$`).FindAllSubmatch(must(os.ReadFile("../SPEC.md")), -1)
+	row := regexp.MustCompile(`(?m)^\| \d+ \| (\w+) \|.*\| ` + version + ` \|$`)
+	fields := row.FindAllSubmatch(must(os.ReadFile("../spec/log.md")), -1)
 	if len(fields) == 0 {
-		t.Fatal("SPEC.md lists no field of version 4")
+		t.Fatalf("spec/log.md lists no field of version %s", version)
 	}
 	for _, field := range fields {
 		if !bytes.Contains(accepted, []byte(`"`+string(field[1])+`"`)) {

@@ -307,15 +307,15 @@ func TestNobodyStallsAnItem(t *testing.T) {
 	}
 }
 
-// TestWhatBlocksWhat holds the table of SPEC.md against the code, and the code
+// TestWhatBlocksWhat holds the table of spec/rules.md against the code, and the code
 // against events.
 func TestWhatBlocksWhat(t *testing.T) {
-	spec, err := os.ReadFile("../SPEC.md")
+	spec, err := os.ReadFile("../spec/rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if table := rules.BlocksTable(); !strings.Contains(string(spec), table) {
-		t.Errorf("SPEC.md does not have this table:\n%s", table)
+		t.Errorf("spec/rules.md does not have this table:\n%s", table)
 	}
 	states := map[ledger.Reason]func(w *world, item ledger.ItemID, holder *actor, owner *actor){
 		ledger.SetInPiece: func(w *world, item ledger.ItemID, holder, _ *actor) {

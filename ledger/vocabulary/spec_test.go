@@ -14,10 +14,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// TestSpecTables holds the tables of SPEC.md that a verifier needs, units, species,
+// TestSpecTables holds the tables of spec/rules.md that a verifier needs, units, species,
 // treatments and papers, against those of this package. They stand between two marks.
 func TestSpecTables(t *testing.T) {
-	b, err := os.ReadFile("../SPEC.md")
+	b, err := os.ReadFile("../spec/rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func TestSpecTables(t *testing.T) {
 		t.Fatal("the marks are missing")
 	}
 	if want := specTables(); got != want {
-		t.Errorf("the tables of SPEC.md are not those of this program; they should be:\n%s", want)
+		t.Errorf("the tables of spec/rules.md are not those of this program; they should be:\n%s", want)
 	}
 }
 

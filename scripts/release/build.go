@@ -83,6 +83,8 @@ var manualFiles = []string{
 	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
 	"cmd/custody/internal/*/*.md", "cmd/custody/internal/*/*/*.md", "cmd/internal/*/*.md",
 	"ledger/testdata/vectors/rules.jsonl", "ledger/ledgertest/testdata/rules.txt",
+	"ledger/testdata/vectors/summaryexamples.jsonl", "ledger/testdata/vectors/export/genesis.json",
+	"ledger/testdata/vectors/export/checkpoint", "ledger/testdata/vectors/export/tile/*/*/*",
 	"proto/custody/summary/v1/summary.proto", "cmd/custody/internal/web/api/openapi.json", "scripts/js/story.js",
 }
 

@@ -5,7 +5,7 @@ import re
 from typing import NamedTuple
 
 LEDGER = pathlib.Path(__file__).resolve().parents[2] / "ledger"
-SPEC = (LEDGER / "SPEC.md").read_text(encoding="utf-8")
+SPEC = "\n".join((LEDGER / "spec" / part).read_text(encoding="utf-8") for part in ("log.md", "rules.md"))
 CUSTOMS = (LEDGER / "CUSTOMS.md").read_text(encoding="utf-8")
 
 NEWEST = 5

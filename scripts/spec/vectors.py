@@ -11,9 +11,9 @@ import resolutions
 import rules
 import tree
 from bundles import Bundle
-from checkpoints import read_policy_file
+from checkpoints import Note, read_policy_file
 from ed25519 import holds, public_of, registrable
-from entries import Entry, read_entry
+from entries import Entry, Reader, read_entry
 from genesis import first_entry, read_genesis
 from ids import commitment, item_id, key_id, parse_text, party_id, sha256, text_of
 from state import Outside, State
@@ -56,8 +56,9 @@ def check_all():
     for name in ("genesis.json", "genesis2.json"):
         check_genesis(load(VECTORS / name))
     for path in sorted(VECTORS.glob("*.jsonl")):
-        if path.name != "summarycases.jsonl":
+        if not path.name.startswith("summary"):
             check_history(path)
+    check_export(VECTORS / "export")
     check_proofs(load(VECTORS / "proofs.json"))
     for folder in ("vectors", "versions"):
         check_bundles(LEDGER / "bundle" / "testdata" / folder)
@@ -159,7 +160,7 @@ class Log:
         self.append(*rules.apply_resolution(self.state, resolution, tree.root_of(self.leaves)), raw)
 
     def replay(self, raw):
-        """Appends an entry of a version 1 ledger if the rules give the same bytes, and returns its event."""
+        """Appends an event or a handover if the rules give the same bytes, and returns its event."""
         entry = read_entry(raw)
         if entry.kind == entries.HANDOVER:
             e = self.handover(entry.time, entry.payload, entry.proof)
@@ -167,6 +168,19 @@ class Log:
             e = self.event(entry.time, entry.payload, entry.signatures)
         need(self.leaves[-1] == tree.leaf_hash(raw), "the rules give another entry")
         return e
+
+
+def check_export(folder):
+    """Checks the example of section 15, whose entries fit one tile."""
+    file, note = (folder / "genesis.json").read_bytes(), Note((folder / "checkpoint").read_bytes())
+    tile, log = Reader((folder / f"tile/entries/000.p/{note.size}").read_bytes()), Log(file)
+    expect(tile.sized(2), first_entry(file).encode(), "entry 0 of the export")
+    for _ in range(1, note.size):
+        log.replay(tile.sized(2))
+    tile.end()
+    expect(b"".join(log.leaves), (folder / f"tile/0/000.p/{note.size}").read_bytes(), "hash tile of the export")
+    expect(tree.root_of(log.leaves), note.root, "root of the export")
+    expect(log.state.policy.signers().final(note), True, "checkpoint of the export")
 
 
 def check_log(v, file):
