@@ -98,8 +98,8 @@ func (b *bill) recordLess() {
 		if c.plays("quantity") && b.list.answers[KeyQuantity] != "each" && !c.means("in-stock") && !b.meantLoose {
 			b.dropWeights()
 		}
-		if c.plays("metal") { // the cell may say that the gold in the name is only a plating
-			b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return m.proposed && !m.Plating })
+		if c.plays("metal") { // the cell may say that the gold in the name, or the karat beside it, is only a plating
+			b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return !m.Plating && (m.proposed || b.hasOnlyKarat(m)) })
 			b.addBaseMetal()
 		}
 		if b.speaksOfNature(c) {
@@ -226,4 +226,13 @@ func (r *reading) looseText() string {
 		s.Countries = g.Origin[0].Countries
 	}
 	return s.text()
+}
+
+// hasOnlyKarat reports whether gold follows from a column of finenesses, and from no column that names metals.
+func (b *bill) hasOnlyKarat(m *metalLine) bool {
+	namesGold := func(c *column) bool {
+		isGold := func(a parse.Alloy) bool { return a.Metal == gold }
+		return c.plays("metal", "materials") && !slices.Contains(b.unread, c) && slices.ContainsFunc(c.metalsIn(b.text(c)), isGold)
+	}
+	return m.Metal == gold && b.byRole["fineness"] != nil && !slices.ContainsFunc(b.columns, namesGold)
 }

@@ -100,6 +100,7 @@ type List struct {
 	RowAnswers map[string]string // by row id
 	Accepted   []string          // ids of the rows that only KeyConfirm confirms
 	Stated     typedgoods.Stated // by the good rows
+	Suppliers  map[string]bool   // that the good rows name
 
 	// Mapping is the one that the list was read with, or nil.
 	Mapping *Mapping
@@ -131,6 +132,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
 	l.RowAnswers = map[string]string{}
+	l.Suppliers = map[string]bool{}
 	l.used = map[string]bool{}
 	l.hasRowAnswers = slices.ContainsFunc(slices.Collect(maps.Keys(answers)), IsRowKey)
 	l.entryIndex = map[string]int{}

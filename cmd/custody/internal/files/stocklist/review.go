@@ -250,6 +250,7 @@ func (v *review) file(r *reading) {
 		p.warn(r.Place, w[0], w[1])
 	}
 	v.Stated.Add(r.Register)
+	v.Suppliers[r.Purchase.Supplier] = true
 	p.HasNumbers = p.HasNumbers || len(r.Register.OutsideIds) > 0
 	p.Pieces += uint64(max(r.Register.Count, 1))
 	p.Micrograms += r.Register.Mass.GetMicrograms()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // This file deals with a number beside a stone that has no unit, and so may be carats or millimeters.
@@ -18,14 +19,19 @@ var (
 	belowOne = lazyregexp.New(`(?:^|[\s(])(0[.,]\d+)[ -]*(\pL+|["”%×])?`)
 )
 
-// isUnitless reports whether a text has a weight as a number that nothing shows to be carats.
-// Dealers write carats as "Ruby-1.25 Diamond-0.40", so that form needs no unit.
-func isUnitless(text string, micrograms uint64) bool {
+// smallestSize is the weight that the size of the smallest set stones, 0.7 mm, would be mistaken for.
+const smallestSize = parse.MicrogramsPerCarat * 7 / 10
+
+// isUnitless reports whether a text has the weight of stones as a number that nothing shows to be carats.
+// Dealers write carats as "Ruby-1.25 Diamond-0.40", so that form needs no unit unless the stones are sold by size.
+func isUnitless(text string, stones parse.Part) bool {
+	isSoldBySize := stones.Material == pearl || stones.Nature == custodyv1.Nature_NATURE_IMITATION
 	for _, match := range decimalInText.FindAllStringSubmatch(text, -1) {
 		dash, number, next := match[1], match[2], match[3]
-		saysCarats := parse.MassUnit(strings.ToLower(next)) == "ct" || dash != "" && hundredths.MatchString(number)
+		isDealersForm := dash != "" && hundredths.MatchString(number) && !isSoldBySize
+		saysCarats := parse.MassUnit(strings.ToLower(next)) == "ct" || isDealersForm
 		weight, err := parse.Weight(strings.ReplaceAll(number, ",", "."), parse.Style{Decimal: parse.Point})
-		if !saysCarats && err == nil && weight == micrograms {
+		if !saysCarats && err == nil && weight == stones.Micrograms {
 			return true
 		}
 	}
@@ -34,12 +40,14 @@ func isUnitless(text string, micrograms uint64) bool {
 
 // withoutGuessedWeights returns the stones of a cell without the weights for which neither cell nor column has a unit.
 func (b *bill) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part {
-	if b.mapping == nil || b.isExported() || c.role.massUnit == "ct" || c.unit == "ct" {
+	if b.isExported() || c.role.massUnit == "ct" || c.unit == "ct" {
 		return parts
 	}
 	parts = slices.Clone(parts) // rows with the same cell share them
 	for i, part := range parts {
-		if part.Micrograms != 0 && isUnitless(b.text(c), part.Micrograms) {
+		// Nobody answers a script's doubt, so a script keeps a number that is too small for a size.
+		isInDoubt := part.Micrograms >= smallestSize || part.Micrograms != 0 && b.mapping != nil
+		if isInDoubt && isUnitless(b.text(c), part) {
 			parts[i].Micrograms = 0
 			b.doubtCell(UnclearAmount, c)
 		}

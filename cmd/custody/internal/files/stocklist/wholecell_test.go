@@ -100,6 +100,7 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		{"Name,Metal,Gross Wt (g)\nRing,14K,2 dwt", "", "piece 3.110348: gold 585 3.110348 g"},
 
 		// A number without a unit may be a size.
+		{"Metal,Stone\n14K,CZ-1.25", "", "piece: gold 585 ?; imitation other gem ? #unclear-amount"},
 		{"Metal;Materials\n14K;5 фианит 1,2 Круг", "", "piece: gold 585 ?; 5 imitation other gem ? #unclear-amount"},
 		{"Metal,Stone\n14K,Ruby 1.250", "", "piece: gold 585 ?; natural ruby ? #unclear-amount"},
 		{"Metal;Description\n14K;9 Бр Круг 17 0,064", "word:бр=diamond", "piece: gold 585 ?; natural diamond ? #unclear-amount"},
@@ -112,6 +113,8 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		{"Metal,Description\n14K,Ruby pendant 0.75 inch", "", "piece: gold 585 ?; natural ruby ?"},
 
 		// Plating, growth and treatment.
+		{"Name,Metal,Purity\nRing,Chapado en oro,18K", "", "piece: base metal ?; gold ?"},
+		{"Name,Metal,Purity\nRing,Zorped with gold,18K", "", "piece: other parts unknown #no-metal #unused-cell"},
 		{"Name,Metal\nRing,14K or platinum", "", "piece: other parts unknown #no-metal #unused-cell"},
 		{"Name,Metal\nRing,Silber 925 vergoldet", "", "piece: silver 925 ?; gold ?"},
 		{"Name,Metal\nBague,plaqué or 18K", "", "piece: base metal ?; gold ?"},
@@ -162,6 +165,8 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 
 func TestScriptsRecordNoMoreThanPeople(t *testing.T) {
 	for list, want := range map[string]string{
+		"Metal,Stone\n14K,Ruby 2.5":              "piece: gold 585 ?; natural ruby ? #unclear-amount",
+		"Metal,Stone\n14K,Ruby 0.25":             "piece: gold 585 ?; natural ruby 0.25 ct",
 		"Name,Metal,Fine Wt (g)\nCoin,gold,9":    "piece: gold ? #unclear-amount",
 		"Metal,Dia Pcs,Dia Wt Each\n14K,10,0.02": "piece: gold 585 ?; 10 natural diamond ? #unclear-amount",
 	} {
