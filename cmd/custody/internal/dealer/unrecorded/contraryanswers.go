@@ -57,7 +57,8 @@ const labGrown = "lab-grown"
 
 // ConcernOfAnswer returns the concern that a contrary answer raises, without its part.
 func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
-	said := rules.Source{Kind: a.Kind, Countries: strings.Join(a.Countries, " "), Producer: a.Producer, Refiner: a.Refiner}
+	countries := strings.Join(slices.Concat(a.Countries, a.Beside), " ")
+	said := rules.Source{Kind: a.Kind, Countries: countries, Producer: a.Producer, Refiner: a.Refiner}
 	c := summary.Concern{
 		Code: summary.AnswerUnrecorded, Ground: summary.OtherOrigin,
 		Material: a.Material, Found: summary.FindingOf(said), Was: a.Recorded,

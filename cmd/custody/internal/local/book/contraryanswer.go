@@ -18,6 +18,8 @@ type ContraryAnswer struct {
 	Producer  string               `json:"producer,omitzero"`
 	Refiner   string               `json:"refiner,omitzero"`
 	RefinerID string               `json:"refiner_id,omitzero"`
+	// Beside has the countries that the supplier named beside "recycled", and that sanctions rules list.
+	Beside []string `json:"beside,omitzero"`
 	// Grown means that the supplier calls stones laboratory-grown, and the record does not.
 	Grown bool `json:"grown,omitzero"`
 	// Recorded is the origin that the answer was compared with.

@@ -232,7 +232,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	fills := effect.Reports || m.Gone && m.gap && st.origin.Kind != 0 && len(effect.Omits) == 0 && !differs
 	// What cannot be recorded must still reach the business's papers if it is bad news.
 	keepBadNews := func() {
-		isListed := !effect.Repeats && ListedText(unnamedCountries(st.origin, *m.part), *m.part) != ""
+		isListed := !effect.Repeats && namesListedCountry(st.origin, *m.part)
 		if differs || isListed {
 			a.keepContrary(&st, m)
 		}
@@ -276,7 +276,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	default:
 		a.Unchanged++
 	}
-	if contrary || differs { // the ledger has the contradiction
+	if contrary || differs || st.origin.Beside != nil { // the ledger has the bad news
 		a.dropContrary(&st, m)
 	}
 	if st.origin.Kind == 0 && m.gap && !book.IsObjection(m.Said) {
@@ -290,16 +290,6 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 // deniesGrowth reports whether a supplier calls the material laboratory-grown, and the record does not.
 func (m *Material) deniesGrowth(said inquiry.Origin) bool {
 	return said.IsGrown() && m.nature != custodyv1.Nature_NATURE_LAB_GROWN
-}
-
-// unnamedCountries returns the countries of an answer that the record of a part has never named.
-func unnamedCountries(said inquiry.Origin, part summary.Part) []string {
-	countries := slices.Clone(said.Countries)
-	for _, o := range part.Origins {
-		named := slices.Concat(strings.Fields(o.Countries), o.Earlier.Countries)
-		countries = slices.DeleteFunc(countries, func(country string) bool { return slices.Contains(named, country) })
-	}
-	return countries
 }
 
 // Names reports whether a text names a business.
@@ -509,4 +499,20 @@ func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
 		add(book.StandingAnswer, standingKey(a.Supplier, standing.Material), book.JSONText(standing))
 	}
 	return notes
+}
+
+// contradicts reports whether an answer differs from the record or from an earlier answer.
+func contradicts(effect summary.Effect) bool {
+	return effect.Concerns.Has(summary.OriginFound) || effect.Concerns.Has(summary.DocumentsDiffer)
+}
+
+// namesListedCountry reports whether an answer has a country that sanctions rules list, and that the record of a part
+// has never named.
+func namesListedCountry(said inquiry.Origin, part summary.Part) bool {
+	countries := slices.Concat(said.Countries, said.Beside)
+	for _, o := range part.Origins {
+		named := slices.Concat(strings.Fields(o.Countries), o.Earlier.Countries)
+		countries = slices.DeleteFunc(countries, func(country string) bool { return slices.Contains(named, country) })
+	}
+	return len(listedAmong(countries, part)) > 0
 }

@@ -46,12 +46,11 @@ func (a *Answer) weighUnlisted(st Statement, m *Material) {
 	st.origin, _ = withoutName(st.origin, a.Supplier)
 	st.Material = m
 	effect := summary.Preview(st.body(), *m.part)
-	contradicts := effect.Concerns.Has(summary.OriginFound) || effect.Concerns.Has(summary.DocumentsDiffer)
-	namesListedCountry := ListedText(unnamedCountries(st.origin, *m.part), *m.part) != ""
-	if effect.Repeats || !contradicts && !namesListedCountry {
+	isListed := namesListedCountry(st.origin, *m.part)
+	if effect.Repeats || !contradicts(effect) && !isListed {
 		return
 	}
-	if namesListedCountry {
+	if isListed {
 		a.keepContrary(&st, m)
 	}
 	a.Withheld = append(a.Withheld, Withheld{m, SaysContrary, unlisted + DescribeEffect(effect)})

@@ -67,14 +67,14 @@ func (a *Answer) asKept(st *Statement, m *Material) book.ContraryAnswer {
 	o, _ := withoutName(st.origin, a.Supplier)
 	recorded := summary.Preview((&Statement{Material: m}).body(), *m.part).Record
 	return book.ContraryAnswer{
-		Material: summary.MaterialOf(m.part.Matter), Kind: o.Kind, Countries: o.Countries,
+		Material: summary.MaterialOf(m.part.Matter), Kind: o.Kind, Countries: o.Countries, Beside: listedAmong(o.Beside, *m.part),
 		Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID, Grown: m.deniesGrowth(o),
 		Recorded: summary.Finding{Countries: recorded.Countries}, File: hex.EncodeToString(st.file[:]),
 	}
 }
 
 func sayTheSame(a, b book.ContraryAnswer) bool {
-	samePlace := a.Kind == b.Kind && slices.Equal(a.Countries, b.Countries)
+	samePlace := a.Kind == b.Kind && slices.Equal(a.Countries, b.Countries) && slices.Equal(a.Beside, b.Beside)
 	return samePlace && a.Producer == b.Producer && a.Refiner == b.Refiner
 }
 
@@ -157,7 +157,8 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 		}
 		for _, answer := range onLots[records.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
 			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
-				Kind: answer.Kind, Countries: answer.Countries, Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,
+				Kind: answer.Kind, Countries: answer.Countries, Beside: answer.Beside,
+				Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,
 			}}
 			if _, err := hex.Decode(st.file[:], []byte(answer.File[:min(len(answer.File), 2*len(st.file))])); err != nil {
 				return nil, fault.New(book.BadBook, "", "private book %s: the answer on %s is damaged: %w", s.book.Path, m.Stock, err)

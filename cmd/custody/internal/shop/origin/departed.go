@@ -63,9 +63,15 @@ func (s *Suppliers) LeftWarnings(ctx context.Context) (warnings []business.Warni
 			continue
 		}
 		name := s.core.PartyName(member)
-		wasAskedSince := last[book.SupplierID(name)].Asked.After(r.Asked)     // under a name that it was given later
-		if _, err := s.GapsWithSold(ctx, name); err != nil || wasAskedSince { // no question is open
+		if last[book.SupplierID(name)].Asked.After(r.Asked) { // asked again, under a name that it was given later
 			continue
+		}
+		_, err = s.GapsWithSold(ctx, name)
+		if isNothingToAsk := slices.Contains([]fault.Code{NoGaps, FullCircle, UnknownSupplier}, fault.CodeOf(err)); isNothingToAsk {
+			continue
+		}
+		if err != nil {
+			return warnings, err
 		}
 		warnings = append(warnings, business.Warning{
 			Code: SupplierLeft, Message: LeftText(name) + " Ask it again for the origins, and you get a workbook to send by e-mail.",

@@ -226,7 +226,7 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 			Item: line.ID, Line: place.Line, Stock: label, order: order, Name: AskedName(part.Matter), Quantity: quantityOf(part.Matter),
 			Concerns: worded, stableLine: l.numbers.Removed(place.Item).Stable(place.Line),
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
-			asked: IsAsked(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
+			asked: matching.IsPrecious(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}
 		m.needsNewRules = declaration.MayBeCultivated(part.Matter) && !l.onVersion4
 		m.gap = LacksOrigin(part) && !m.needsNewRules
@@ -307,9 +307,6 @@ func materialName(m rules.Matter) string {
 	}
 	return summary.MaterialOf(m)
 }
-
-// IsAsked reports whether matter is precious.
-func IsAsked(m rules.Matter) bool { return matching.IsPrecious(m) }
 
 // LacksOrigin reports whether a supplier would be asked about a part, as about laboratory-grown stones without a country.
 func LacksOrigin(p summary.Part) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -272,7 +273,7 @@ func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade)
 			other, isBought := t.purchaseOf(at.Item, math.MaxUint64)
 			added = at.Item != row.ID && isBought && other.Item != row.ID
 		}
-		if !added && IsAsked(part.Matter) {
+		if !added && matching.IsPrecious(part.Matter) {
 			parts = append(parts, sourcePart{at, AskedName(part.Matter), LacksOrigin(part)})
 		}
 	}

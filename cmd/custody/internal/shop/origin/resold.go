@@ -109,21 +109,19 @@ func (s *Suppliers) resalesOf(reach map[ledger.ItemID]*lineage.Reach) (map[ledge
 func (a *Answer) weighResale(st Statement, m *Material) {
 	st.origin, _ = withoutName(st.origin, a.Supplier)
 	st.Material = m
-	if st.origin.Kind == 0 {
-		if m.isResold() && m.gap && !book.IsObjection(m.Said) {
-			a.said[st.id] = book.SaidUnknown
-		}
+	if st.origin.Kind == 0 && m.isResold() && m.gap && !book.IsObjection(m.Said) {
+		a.said[st.id] = book.SaidUnknown // a producer or refiner alone leaves the origin unknown
+	}
+	if st.origin.IsZero() {
 		return
 	}
 	effect := summary.Preview(st.body(), *m.part)
-	contradicts := effect.Concerns.Has(summary.OriginFound) || effect.Concerns.Has(summary.DocumentsDiffer)
-	namesListedCountry := ListedText(unnamedCountries(st.origin, *m.part), *m.part) != ""
 	advice := "Tell "
 	switch {
-	case contradicts || namesListedCountry || m.deniesGrowth(st.origin):
+	case contradicts(effect) || namesListedCountry(st.origin, *m.part) || m.deniesGrowth(st.origin):
 		a.keepInBook(&st, m)
 		advice = "Warn "
-	case !m.gap:
+	case !m.gap && !effect.Reports:
 		return
 	}
 	sold := *m

@@ -89,6 +89,21 @@ func TestMiddleOwnerIsToldWhomToWarn(t *testing.T) {
 	WantEqual(t, "replies due", fmt.Sprint(wholesaler.waiting()), "["+secondShop+"]")
 }
 
+func TestAnswerWithoutMiningCountryOnResoldGoods(t *testing.T) {
+	t.Parallel()
+	importer, wholesaler, _ := threeMembers(t)
+	ring := importer.typeIn(Castings, "INV-1", "IMP", "1")[0]
+	importer.sell(wholesaler, ring)
+	wholesaler.sellOutside(secondShop, "W-1", ring)
+	for wantKept, reply := range []inquiry.Reply{{Refiner: "Example Refinery"}, {Source: "recycled", Countries: "Russia"}} {
+		a := wholesaler.RecordAnswer(wholesaler.Fresh().Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{
+			Supplier: "Importer", Material: "gold", Reply: reply, ByPhone: true,
+		}))
+		WantEqual(t, "the customer is named", len(a.Withheld) == 1 && a.Withheld[0].Code == origin.Resold, true)
+		WantEqual(t, "answers kept", len(Must(wholesaler.Fresh().Unrecorded.ContraryAnswers())[ring]), wantKept)
+	}
+}
+
 func TestQuestionDoesNotCircle(t *testing.T) {
 	t.Parallel()
 	importer, wholesaler, shop := threeMembers(t)
