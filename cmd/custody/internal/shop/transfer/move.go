@@ -92,7 +92,7 @@ func PlanMove(ctx context.Context, from, to *dealer.Core, profile string) (*Move
 
 func (m *Move) load(ctx context.Context) error {
 	if !m.from.IsSelfKept() || m.to.IsSelfKept() {
-		return fault.New(CannotCarry, "", "stock moves only from records that you kept alone to an association's; join one first")
+		return fault.New(CannotCarry, "", "stock can move only from a shop on its own to an association's ledger; join an association first")
 	}
 	if err := m.checkTarget(); err != nil {
 		return err
@@ -138,7 +138,7 @@ func (m *Move) checkTarget() error {
 func checkSettled(s *dealer.Core) error {
 	pending, err := s.Outbox.PendingRequests()
 	if len(pending) > 0 {
-		return fault.New(planning.ItemPending, "", "an earlier request is not confirmed yet: %s", pending[0].Title)
+		return fault.New(planning.ItemPending, "", "an earlier request is not confirmed yet (%s); wait until your inbox no longer lists it, and try again", pending[0].Title)
 	}
 	if err != nil || !s.IsSelfKept() {
 		return err
@@ -211,7 +211,7 @@ func (m *Move) add(u *unit) error {
 		}
 		if slices.ContainsFunc(others, func(r *book.Row) bool { return r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE }) {
 			u.left = true
-			u.reason = "the stock number " + row.Stock + " is in use at the association; if those are other goods, renumber these"
+			u.reason = "the stock number " + row.Stock + " is already in your new records; if that is another item, give one of the two a new number and move your stock again"
 		}
 	}
 	return nil
@@ -224,13 +224,13 @@ func (m *Move) obstacle(e *ledger.Event) string {
 	case e.RulesVersion() > m.version:
 		return fmt.Sprintf("its history needs rules version %d, and the association follows version %d", e.RulesVersion(), m.version)
 	case m.was.Country != m.is.Country:
-		return "you joined under another country"
+		return "your business has another country at the association than in your old records"
 	case e.Party != m.from.Book.Party || len(e.Signers) > 1:
 		return "somebody else signed a part of its history"
 	case expires != 0 && expires < uint64(m.to.Now().Add(expiryMargin).UnixMilli()):
 		return "a document in its history is valid only until " + telling.Day(expires)
 	case document.GetOwn() && (m.was.Role != m.is.Role || m.is.Accreditation != nil):
-		return "you issued a document in its history in another role"
+		return "its history has a document that you issued, and your role or accreditation is different now"
 	}
 	return ""
 }

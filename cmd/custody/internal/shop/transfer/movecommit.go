@@ -68,7 +68,7 @@ func (m *Move) Commit(ctx context.Context) error {
 	}
 	m.done = true
 	if len(m.differences) > 0 {
-		return fault.New(Differs, "", "the stock has moved, but the record differs for %s; check before you declare or sell",
+		return fault.New(Differs, "", "the stock has moved, but the new record of %s differs from the old one; compare the two before you declare or sell those goods",
 			telling.Count(len(m.differences), "item"))
 	}
 	return nil
@@ -88,7 +88,7 @@ func (m *Move) begin(ctx context.Context) error {
 		return err
 	}
 	if head.Size != m.size || len(replays) != len(m.replays) {
-		return fault.New(business.StockChanged, "", "your stock has changed since the preview, so nothing was signed")
+		return fault.New(business.StockChanged, "", "your stock has changed since the preview, so nothing was signed; start the move again")
 	}
 	return m.freeze(m.units...)
 }

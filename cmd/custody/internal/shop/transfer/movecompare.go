@@ -85,11 +85,11 @@ func difference(was, is carriedFacts, restated bool) string {
 	isLost := func(code summary.Code) bool { return !slices.Contains(is.concerns, code) }
 	switch {
 	case was.origins == nil || is.origins == nil:
-		return "Its records could not be compared."
+		return "Its old and new records could not be compared. Compare them yourself before you sell it."
 	case !slices.Equal(was.origins, is.origins):
-		return "Its materials or origins differ from your old records."
+		return "Its materials or origins differ from your old records. Fix the new record before you sell it."
 	case is.rank < was.rank, !restated && slices.ContainsFunc(was.concerns, isLost):
-		return "Your old records have a concern about it that the new ones lack."
+		return "Its old record has a stop, warning or note that the new record lacks. Look at the old record, and tell any buyer."
 	}
 	return ""
 }

@@ -54,7 +54,7 @@ func (m *Move) Report() Report {
 			case u.left:
 				r.LeftBehind = append(r.LeftBehind, m.remark(row, "Stays in your old records: "+u.reason+"."))
 			case u.restated:
-				r.Restated = append(r.Restated, m.remark(row, "Moves as it is today, with its past on your word: "+u.reason+"."))
+				r.Restated = append(r.Restated, m.remark(row, "Moves as it is today, and its history is recorded as your own statement:  "+u.reason+"."))
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func (r Report) Summary() string {
 	}
 	if r.Done {
 		return "Carried over " + items + ". Past sales stay in your old records. " +
-			"Those from lots that moved are copied here too, so do not add up both."
+			"Sales from a lot that moved appear in both records, so do not count those sales twice."
 	}
 	if r.Remaining < r.Items {
 		items += fmt.Sprintf(", of which %d arrived earlier", r.Items-r.Remaining)
