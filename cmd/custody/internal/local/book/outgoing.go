@@ -183,3 +183,16 @@ func (b *Book) outgoingMentions(wanted []string) (found []Mention, err error) {
 	}, string(outgoing), string(Outwork))
 	return found, err
 }
+
+// OutsideReceivers returns the names of all non-members that goods were sold or sent to.
+func (b *Book) OutsideReceivers() ([]string, error) {
+	var names []string
+	var name string
+	err := b.each(`SELECT name FROM trades WHERE `+string(CustomerSales)+` AND name != ''
+		UNION SELECT coalesce(value ->> 'to', '') FROM notes WHERE kind = ? AND value != ''`,
+		[]any{&name}, func() error {
+			names = append(names, name)
+			return nil
+		}, string(outgoing))
+	return names, err
+}

@@ -145,6 +145,9 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 			return nil, err
 		}
 		p.WarnListed(p.Goods, listed)
+		if err := s.warnOfLookalikes(p, r); err != nil {
+			return nil, err
+		}
 	}
 	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
 		return nil, err

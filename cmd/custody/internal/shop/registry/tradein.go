@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -86,4 +87,21 @@ func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registra
 		})
 	}
 	return s.compareEarlier(ctx, p, r.Goods, token)
+}
+
+// warnOfLookalikes warns if purchased goods may be the business's own, whose bad news a new record would lack.
+func (s *Service) warnOfLookalikes(p *planning.Plan, r Registration) error {
+	if r.Purchase.Supplier == "" || len(r.Goods.EarlierItem) > 0 {
+		return nil
+	}
+	lookalikes, err := s.received.Lookalikes()
+	if err != nil || lookalikes == nil {
+		return err
+	}
+	text, err := lookalikes.Warning(r.Purchase.Supplier, r.Goods)
+	if text != "" {
+		// Other goods may look the same, so a script is warned and not stopped.
+		p.Warn(business.Warning{Code: transfer.MayHaveComeBack, Routine: true, Message: text + "."})
+	}
+	return err
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -102,60 +101,7 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 	if err := s.warnOfVoided(i); err != nil {
 		return err
 	}
-	return warnOfListed(i, s.core.Stock.WatchOnline(ctx))
-}
-
-// WarnOfListed gives the preview of a compared list the warnings that PlanImport would. It asks no node.
-func (s *Service) WarnOfListed(i *Import) error { return warnOfListed(i, s.core.Stock.Watch()) }
-
-// warnOfListed puts the new rows that have a listed country or name first among the preview's warnings.
-func warnOfListed(i *Import, watch stock.Watch) error {
-	const examplesMax = 5
-	p := i.List.Preview
-	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Code == stock.GoodsListed })
-	if !watch.Mentions(i.List.Stated) {
-		return nil // the list need not be read again
-	}
-	var listed []*stocklist.Warning
-	for row := range i.Plan.NewRows {
-		text, err := watch.Registration(row.Register)
-		if err != nil {
-			return err
-		}
-		if text = strings.TrimSuffix(text, "."); text == "" {
-			continue
-		}
-		at := slices.IndexFunc(listed, func(w *stocklist.Warning) bool { return w.Text == text })
-		if at < 0 {
-			at, listed = len(listed), append(listed, &stocklist.Warning{Code: stock.GoodsListed, Text: text})
-		}
-		if listed[at].Count++; listed[at].Count <= examplesMax {
-			listed[at].Examples = append(listed[at].Examples, stocklist.Example{Place: row.Place, Found: row.Stock})
-		}
-	}
-	p.Warnings = slices.Insert(p.Warnings, 0, listed...)
-	return nil
-}
-
-// warnOfVoided sets i.Voided, and adds it to the preview.
-func (s *Service) warnOfVoided(i *Import) error {
-	i.Voided = nil
-	voided, err := s.book.VoidedNumbers()
-	if len(voided) == 0 || i.Plan.New == 0 {
-		return err
-	}
-	p := i.List.Preview
-	for row := range i.List.Rows() {
-		text := voided.Warning(row.Stock)
-		if text == "" {
-			continue
-		}
-		i.Voided = append(i.Voided, text)
-		if !slices.ContainsFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Text == text }) {
-			p.Warnings = append(p.Warnings, &stocklist.Warning{Text: text, Count: 1})
-		}
-	}
-	return err
+	return s.warnOfBadNews(i, s.core.Stock.WatchOnline(ctx))
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.

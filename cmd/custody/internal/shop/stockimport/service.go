@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
 
 // Service imports stock lists.
@@ -13,9 +14,10 @@ type Service struct {
 	core     *dealer.Core
 	book     *book.Book
 	registry *registry.Service
+	received *transfer.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, fixes *registry.Service) *Service {
-	return &Service{core: core, book: core.Book, registry: fixes}
+func New(core *dealer.Core, fixes *registry.Service, received *transfer.Service) *Service {
+	return &Service{core: core, book: core.Book, registry: fixes, received: received}
 }

@@ -134,30 +134,44 @@ func (r *planner) load() (err error) {
 	return r.chooseLabels()
 }
 
+// newPlanner returns a planner that has read nothing of the supplier's goods yet.
+func (s *Service) newPlanner(p *Purchase) (*planner, error) {
+	own, err := s.book.Business()
+	if err != nil {
+		return nil, err
+	}
+	chosen, err := s.core.Watchlists.Rules()
+	if err != nil {
+		return nil, err
+	}
+	policy, err := chosen.Parse()
+	if err != nil {
+		return nil, err
+	}
+	return &planner{
+		Service: s, Purchase: p, name: own.Name, screener: screen.NewScreener(policy),
+		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID][]string{},
+		soldAs: map[ledger.ItemID]string{},
+		filer: Filer{
+			Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER,
+			Country:     own.Country, Rules: policy, Now: uint64(s.core.Now().UnixMilli()),
+		},
+	}, nil
+}
+
 func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) error {
 	if secret == nil && s.core.Secret != nil {
 		secret = s.core.Secret()
 	}
-	own, ownErr := s.book.Business()
-	chosen, chosenErr := s.core.Watchlists.Rules()
-	policy, err := chosen.Parse()
-	if err := cmp.Or(ownErr, chosenErr, err); err != nil {
+	r, err := s.newPlanner(p)
+	if err != nil {
 		return err
 	}
 	d := p.declaration
-	r := &planner{
-		Service: s, Purchase: p, name: own.Name, secret: secret,
-		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID][]string{},
-		soldAs: map[ledger.ItemID]string{},
-	}
-	r.screener = screen.NewScreener(policy)
+	r.secret = secret
 	r.watch = s.core.Stock.WatchOnline(ctx)
-	r.filer = Filer{
-		Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER,
-		Country:     own.Country, Rules: policy, Now: uint64(s.core.Now().UnixMilli()),
-		IsPrivate: func(name string) bool {
-			return origin.Names(name, p.Supplier) || d.Declarant.Name != "" && origin.Names(name, d.Declarant.Name)
-		},
+	r.filer.IsPrivate = func(name string) bool {
+		return origin.Names(name, p.Supplier) || d.Declarant.Name != "" && origin.Names(name, d.Declarant.Name)
 	}
 	p.Lines, p.Unmatched, p.updates, p.notes, p.Sold = nil, nil, nil, nil, 0
 	p.Questions, p.Revisable, p.openNews, p.seen = nil, nil, nil, nil

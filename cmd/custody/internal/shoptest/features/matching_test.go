@@ -12,15 +12,19 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -168,6 +172,29 @@ func TestGoodsThatComeBackKeepBadNews(t *testing.T) {
 		}
 	}
 	WantEqual(t, "imported before", seller.takeReply(back).Count(transfer.Known), 2)
+}
+
+func TestTypedGoodsThatMayHaveComeBack(t *testing.T) {
+	t.Parallel()
+	seller := alone(t, "Example Gems")
+	seller.sellOutside("Corner Shop", "K-560",
+		seller.enter("A", diamond+"mass=1.5ct origin=RU").Item, seller.enter("B", diamond+"mass=2ct origin=CA").Item)
+	warns := func(supplier, is string, bill ...string) bool {
+		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "bought-from-non-member"}, bill...))
+		r.Purchase.Supplier = supplier
+		return messages(Must(seller.Fresh().Registry.PlanRegistration(t.Context(), r)).Warnings, transfer.MayHaveComeBack) != nil
+	}
+	WantEqual(t, "the stone", warns("Corner Shop Inc.", diamond+"mass=1.5ct"), true)
+	WantEqual(t, "the stone in a ring", warns("Corner Shop", "form=piece", shank, diamond+"count=1 mass=1.5ct"), true)
+	WantEqual(t, "a stone without bad news", warns("Corner Shop", diamond+"mass=2ct"), false)
+	WantEqual(t, "another supplier", warns(Castings, diamond+"mass=1.5ct"), false)
+
+	list := "Stock,Stone,Carat,Supplier\nN-1,natural diamond,1.5,Corner Shop\nN-2,natural diamond,0.4,Corner Shop\n"
+	i := Must(stockimport.ReadImport(seller.Book, stockimport.ImportRequest{File: Must(stocklist.Open("made-up.csv", []byte(list), nil))}))
+	Must(0, i.Compare())
+	Must(0, seller.Intake.WarnOfListed(i))
+	WantEqual(t, "a list's first warning", i.List.Preview.Warnings[0].Code, transfer.MayHaveComeBack)
+	WantEqual(t, "its rows", i.List.Preview.Warnings[0].Count, 1)
 }
 
 func TestImportPassesOnNoLabels(t *testing.T) {

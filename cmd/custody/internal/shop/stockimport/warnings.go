@@ -1,0 +1,91 @@
+package stockimport
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+)
+
+// WarnOfListed gives the preview of a compared list the warnings that PlanImport would. It asks no node.
+func (s *Service) WarnOfListed(i *Import) error { return s.warnOfBadNews(i, s.core.Stock.Watch()) }
+
+// warnOfBadNews puts two kinds of new rows first among the preview's warnings: those with a listed country or name, and
+// those that may be goods which left with bad news. Each check reads the list again, so it runs only if it can apply.
+func (s *Service) warnOfBadNews(i *Import, watch stock.Watch) error {
+	p := i.List.Preview
+	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool {
+		return w.Code == stock.GoodsListed || w.Code == transfer.MayHaveComeBack
+	})
+	if err := s.warnOfLookalikes(i); err != nil {
+		return err
+	}
+	if !watch.Mentions(i.List.Stated) {
+		return nil
+	}
+	return i.warnOfNewRows(stock.GoodsListed, func(row *stocklist.Row) (string, error) { return watch.Registration(row.Register) })
+}
+
+func (s *Service) warnOfLookalikes(i *Import) error {
+	lookalikes, err := s.received.Lookalikes()
+	if err != nil || lookalikes == nil {
+		return err
+	}
+	mayApply, err := lookalikes.Concern(append(slices.Collect(maps.Keys(i.List.Suppliers)), i.Purchase.Supplier))
+	if err != nil || !mayApply {
+		return err
+	}
+	return i.warnOfNewRows(transfer.MayHaveComeBack, func(row *stocklist.Row) (string, error) {
+		return lookalikes.Warning(cmp.Or(i.Purchase.Supplier, row.Purchase.Supplier), row.Register)
+	})
+}
+
+// warnOfNewRows puts one warning before the others for each text that check returns for a new row.
+func (i *Import) warnOfNewRows(code fault.Code, check func(*stocklist.Row) (string, error)) error {
+	const examplesMax = 5
+	var found []*stocklist.Warning
+	for row := range i.Plan.NewRows {
+		text, err := check(row)
+		if err != nil {
+			return err
+		}
+		if text = strings.TrimSuffix(text, "."); text == "" {
+			continue
+		}
+		at := slices.IndexFunc(found, func(w *stocklist.Warning) bool { return w.Text == text })
+		if at < 0 {
+			at, found = len(found), append(found, &stocklist.Warning{Code: code, Text: text})
+		}
+		if found[at].Count++; found[at].Count <= examplesMax {
+			found[at].Examples = append(found[at].Examples, stocklist.Example{Place: row.Place, Found: row.Stock})
+		}
+	}
+	i.List.Preview.Warnings = slices.Insert(i.List.Preview.Warnings, 0, found...)
+	return nil
+}
+
+// warnOfVoided sets i.Voided, and adds it to the preview.
+func (s *Service) warnOfVoided(i *Import) error {
+	i.Voided = nil
+	voided, err := s.book.VoidedNumbers()
+	if len(voided) == 0 || i.Plan.New == 0 {
+		return err
+	}
+	p := i.List.Preview
+	for row := range i.List.Rows() {
+		text := voided.Warning(row.Stock)
+		if text == "" {
+			continue
+		}
+		i.Voided = append(i.Voided, text)
+		if !slices.ContainsFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Text == text }) {
+			p.Warnings = append(p.Warnings, &stocklist.Warning{Text: text, Count: 1})
+		}
+	}
+	return err
+}
