@@ -162,6 +162,9 @@ func (word wording) event(body any) string {
 
 func (word wording) transform(b *custodyv1.Transform) string {
 	text := fmt.Sprintf("%s: %d in, %d out", word.choice(b.Process), len(b.Inputs), len(b.Outputs))
+	if len(b.Outputs) == 0 { // the items are changed in place, or set in a piece
+		text = word.choice(b.Process) + ": " + telling.Count(len(b.Inputs), "item")
+	}
 	for _, o := range b.Outputs[:min(len(b.Outputs), 3)] {
 		text += "; " + Goods(o)
 	}

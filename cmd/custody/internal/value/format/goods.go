@@ -4,8 +4,11 @@ package format
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -66,12 +69,28 @@ func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, microgram
 // origins says where goods came from, as it was stated or follows from what was.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) Phrase {
 	var all []summary.Origin
+	main := mainMetalOf(components)
 	for _, c := range rules.Registered(ledger.ItemID{}, &custodyv1.ItemRegister{Origin: components}).Origin {
 		all = append(all, summary.Origin{
 			Source: c.Source, Micrograms: c.Micrograms, Harvested: material == custodyv1.Material_MATERIAL_PEARL,
+			Alloying: c.Metal != main,
 		})
 	}
 	return originsOf(material, all)
+}
+
+// mainMetalOf is provenance.MainMetal for the alloy that some components make up.
+func mainMetalOf(components []*custodyv1.OriginComponent) custodyv1.Metal {
+	weights := map[custodyv1.Metal]uint64{}
+	for _, c := range components {
+		weights[c.Metal] += c.Micrograms
+	}
+	var matter rules.Matter
+	for _, metal := range slices.Sorted(maps.Keys(weights)) {
+		matter.Mass += weights[metal]
+		matter.Composition = append(matter.Composition, rules.Constituent{Metal: metal, Micrograms: weights[metal]})
+	}
+	return provenance.MainMetal(matter)
 }
 
 func originsOf(material custodyv1.Material, all []summary.Origin) Phrase {
@@ -82,6 +101,9 @@ func (s style) origins(material custodyv1.Material, all []summary.Origin) string
 	var parts []string
 	for _, o := range all {
 		text := s.origin(o)
+		if !o.Unknown() && alloy.RepeatsOrigin(o, all) {
+			text = words.Of(o.Metal) + ", origin " + alloy.NotKnownSeparately
+		}
 		if len(all) > 1 {
 			text = s.mass(material, o.Micrograms) + " " + text
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
@@ -36,9 +37,9 @@ func (item *Item) addMaterials(s *summary.Summary) {
 				m.Particulars = new(*blank.Particulars)
 			}
 			m.addOrigin(o, otherNature(s, n, o))
-			if !m.Unknown() && hasOriginOfAlloy(part, o) {
+			if !m.Unknown() && alloy.RepeatsOrigin(o, part.Origins) {
 				m.ofAlloy = true
-				m.Text = "not known separately; the alloy is recorded as " + m.Text
+				m.Text = alloy.NotKnownSeparately + "; the alloy is recorded as " + m.Text
 			}
 			if telling.MayBePlatingOf(s, part) {
 				m.Material = telling.PossiblyPlating
@@ -47,15 +48,6 @@ func (item *Item) addMaterials(s *summary.Summary) {
 			item.Materials = append(item.Materials, m)
 		}
 	}
-}
-
-// hasOriginOfAlloy reports whether a lesser metal may only repeat the origin of the main one. Whoever enters 18K gold
-// from Peru says nothing of the copper in it, but the record gives that origin to every metal of the alloy.
-func hasOriginOfAlloy(part summary.Part, o summary.Origin) bool {
-	isRepeated := func(main summary.Origin) bool {
-		return !main.Alloying && main.Kind == o.Kind && main.Countries == o.Countries
-	}
-	return o.Alloying && (o.Metal == custodyv1.Metal_METAL_OTHER || slices.ContainsFunc(part.Origins, isRepeated))
 }
 
 // newMaterial returns the line of a part, with an unknown origin.

@@ -151,6 +151,8 @@ func (s *Supplier) conclude() {
 		return
 	case s.Answered == s.Materials:
 		s.Answer, s.Text = "full", "answered in full"
+	case s.replied && s.Answered == 0:
+		s.Answer, s.Text = "part", "answered"
 	case s.replied:
 		s.Answer, s.Text = "part", "answered in part"
 	case s.saidUnknown:
