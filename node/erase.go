@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/internal/email"
+	"github.com/custodyledger/custodyledger/node/internal/memberlog"
 	"github.com/custodyledger/custodyledger/node/joining"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/mailbox"
@@ -36,10 +37,11 @@ type Erasure struct {
 	// Member reports whether the node's ledger has the party.
 	Member      bool
 	Active      bool     // it is a member that is not suspended
-	Names       []string // as invitations and requests have them; unverified
+	Names       []string // as invitations, requests and clerks gave them; unverified
 	Invitations []uint64
 	Opened      []uint64 // entries with openings about the party
 	Address     bool     // for e-mail notices
+	Activity    bool     // its last contact and programs, or a name that a clerk gave
 	MailFiles   int      // that go
 	Remains     []Remainder
 
@@ -83,6 +85,15 @@ func Erase(ctx context.Context, c Config, request EraseRequest) (_ *Erasure, err
 	if err := e.findParty(c, s, notices); err != nil {
 		return nil, err
 	}
+	activity, err := memberlog.Open(requests)
+	if err != nil {
+		return nil, err
+	}
+	known := activity.Member(e.Party)
+	e.Activity = known.ContactMs != 0 || known.Name != ""
+	if name := known.Name; name != "" && !slices.Contains(e.Names, name) {
+		e.Names = append(e.Names, name)
+	}
 	if request.Mail {
 		e.MailFiles = len(e.mail)
 	}
@@ -102,6 +113,9 @@ func Erase(ctx context.Context, c Config, request EraseRequest) (_ *Erasure, err
 		}
 	}
 	if err := errors.Join(notices.SetAddress(ctx, e.Party, ""), removeSynced(e.mail[:e.MailFiles])); err != nil {
+		return nil, err
+	}
+	if err := activity.Erase(e.Party); err != nil {
 		return nil, err
 	}
 	// Last, because a repeat finds the party of an invitation by its request.

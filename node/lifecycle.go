@@ -81,6 +81,8 @@ func (n *Node) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), callsPatience)
 	defer cancel()
 	n.tracer.Close(ctx)
+	n.reads.Flush()
+	n.flushActivity()
 	if n.advisories != nil {
 		errs = append(errs, n.advisories.Close())
 	}

@@ -26,7 +26,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/follower"
 	"github.com/custodyledger/custodyledger/node/internal/email"
+	"github.com/custodyledger/custodyledger/node/internal/memberlog"
 	"github.com/custodyledger/custodyledger/node/internal/public"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
@@ -133,6 +135,9 @@ type Node struct {
 	site     *siteWatch       // nil: it does not know its public address
 	schedule *backup.Schedule // nil: it makes no backups by itself
 	email    *email.Sender    // nil: it has no mail server
+
+	reads     *readlog.Log   // nil for a shop on its own
+	memberLog *memberlog.Log // nil there too, at a follower, and if its file is damaged
 
 	// A read-only follower has these in place of peers, cosigner and replica.
 	source   *grpc.ClientConn
@@ -257,6 +262,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 			return err
 		}
 	}
+	n.openRecords(options.Clock)
 	if err := serve(listeners); err != nil {
 		return err
 	}
@@ -310,7 +316,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 		return err
 	}
 	if n.private == nil {
-		if n.backups, err = backup.Serve(n.config.DataDir, n.store, n.logger); err != nil {
+		if n.backups, err = backup.Serve(n.config.DataDir, recordedBackups{n}, n.logger); err != nil {
 			n.logger.Warn("backup socket unavailable; stop the node to back it up", "error", err)
 		}
 	}
@@ -425,6 +431,7 @@ func (n *Node) startPeers(identity *Identity, file []byte, folder server, listen
 	backend := forPeers{Cosigner: n.cosigner, ownLedger: ownLedger{n}, addressBook: n.book}
 	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{
 		Backend: backend, Witness: backend, Governor: backend, Adviser: n.cosigner, Summarizer: n.cosigner, Logger: n.logger,
+		Reads: n.reads,
 	})
 	return nil
 }
@@ -486,6 +493,7 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares, Advisories: n.advisories,
 		Logger: n.logger, Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault, CheckWrite: n.checkWrite,
+		Reads: n.reads, Members: n.memberLog,
 	}
 }
 

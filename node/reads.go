@@ -63,7 +63,7 @@ func listenSocket(path string) (net.Listener, error) {
 func (n *Node) serveHTTP(listeners listeners) {
 	public := web.Config{
 		NotReady: n.NotReady, Logger: n.logger, Log: n.store, OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads,
-		Links: n.answerLink, Ledger: n.id, Recovered: n.wasRecovered,
+		Links: n.answerLink, Ledger: n.id, Recovered: n.wasRecovered, Reads: n.reads,
 	}
 	if n.config.MetricsListen == "" {
 		public.Metrics = n.Metrics()

@@ -44,7 +44,7 @@ and the numbers of invitations.`,
 		}
 		if len(args) == 1 {
 			if request.Party, err = ledger.ParsePartyID(args[0]); err != nil {
-				return fmt.Errorf("%w; `custody party requests --all -o json` shows whole party ids", err)
+				return fmt.Errorf("%w; `custody party requests --all` shows whole party ids", err)
 			}
 		}
 		if !yes {
@@ -90,10 +90,13 @@ func printErased(w io.Writer, title string, e *node.Erasure) {
 	if e.Address {
 		fmt.Fprintln(w, "  the address for e-mail notices")
 	}
+	if e.Activity {
+		fmt.Fprintln(w, "  the last contact, the releases in use, and any name that a clerk gave")
+	}
 	if e.MailFiles > 0 {
 		fmt.Fprintf(w, "  encrypted mail and the backup of the book (files: %d)\n", e.MailFiles)
 	}
-	if len(e.Invitations)+len(e.Opened)+e.MailFiles == 0 && !e.Address {
+	if len(e.Invitations)+len(e.Opened)+e.MailFiles == 0 && !e.Address && !e.Activity {
 		fmt.Fprintln(w, "  nothing: it was erased before, or never here")
 	}
 	if e.Active {
@@ -121,9 +124,10 @@ func erasureJSON(e *node.Erasure) any {
 		Invitations []uint64         `json:"invitations"`
 		Entries     []uint64         `json:"entries"`
 		Address     bool             `json:"email_address"`
+		Activity    bool             `json:"activity"`
 		MailFiles   int              `json:"mail_files"`
 		Remains     []node.Remainder `json:"remains"`
-	}{"", e.Active, append([]uint64{}, e.Invitations...), append([]uint64{}, e.Opened...), e.Address, e.MailFiles, e.Remains}
+	}{"", e.Active, append([]uint64{}, e.Invitations...), append([]uint64{}, e.Opened...), e.Address, e.Activity, e.MailFiles, e.Remains}
 	if e.Party != (ledger.PartyID{}) {
 		result.Party = e.Party.String()
 	}

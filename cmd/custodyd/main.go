@@ -76,6 +76,7 @@ Founding a ledger with others, once:
 		backupCommand(),
 		restoreCommand(),
 		eraseCommand(),
+		readsCommand(),
 		statusCommand(),
 		doctorCommand(),
 		followerCommand(),

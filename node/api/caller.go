@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -42,6 +42,8 @@ type caller struct {
 	// unchecked is set for a reader whose login was not looked at, and can do that.
 	unchecked *guard
 	cache     *access.Cache
+	// follower is set in the methods for followers.
+	follower readlog.Reader
 }
 
 // sees tells whether the caller may ask about a subject at all.
@@ -75,6 +77,7 @@ type connection struct {
 	claim   *login.Claim // nil: it showed no login, or one with a problem
 	problem error
 	verdict atomic.Pointer[verdict]
+	contact atomic.Pointer[contact]
 	raw     *limitedConn
 	forged  atomic.Bool // it has sent an event whose signature does not hold
 }
@@ -111,6 +114,9 @@ func withOversight(ctx context.Context) context.Context {
 	if c.association {
 		c.kind = access.Reader
 	}
+	if used, ok := ctx.Value(oversightKey{}).(*atomic.Bool); ok {
+		used.Store(true)
+	}
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
@@ -126,10 +132,8 @@ func (g *guard) identify(ctx context.Context) (caller, *fault) {
 // identifyClerk finds out whether a caller is of the association that runs the node.
 // Reads that are open, to all or on this machine, make nobody its clerk.
 func (g *guard) identifyClerk(ctx context.Context) (caller, *fault) {
-	if p, ok := peer.FromContext(ctx); ok {
-		if _, socket := p.Addr.(*net.UnixAddr); socket {
-			return caller{kind: access.Clerk}, nil
-		}
+	if overSocket(ctx) {
+		return caller{kind: access.Clerk}, nil
 	}
 	found, f := g.judge(ctx, connectionOf(ctx))
 	own := found.kind == access.Member && found.party == g.config.Association()
@@ -270,7 +274,7 @@ func suspended(snapshot *store.Snapshot, party rules.Party) bool {
 // everything at that association's node, and at no other.
 func audits(snapshot *store.Snapshot, id, association ledger.PartyID) bool {
 	party, _ := snapshot.Party(id)
-	return party.Role == custodyv1.Role_ROLE_AUDITOR && slices.Contains(party.Memberships, rules.Membership{Association: association})
+	return party.Role == custodyv1.Role_ROLE_AUDITOR && sponsors(association, party)
 }
 
 func badLogin(why string) *fault {

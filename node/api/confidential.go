@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -127,6 +128,9 @@ func (s *ledgerService) mayHaveReceipt(ctx context.Context, snapshot *store.Snap
 	case c.kind == access.Stranger:
 		return mayAsk(c, access.Items)
 	case c.kind == access.Reader || c.association:
+		if !c.takesPartIn(event) {
+			s.guard.noteRead(ctx, c, readlog.Read{What: "receipts", From: index, To: index + 1})
+		}
 		return nil
 	}
 	kept, err := concernsOf(c, snapshot, []rawEntry{{index, raw}})

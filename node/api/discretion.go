@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -16,6 +17,15 @@ import (
 // that item, so that the answer is the one for an item that does not exist.
 func (s *ledgerService) discreet(ctx context.Context, submission ledger.Submission, said ledger.Outcome) (ledger.Outcome, error) {
 	if c, f := s.guard.identify(ctx); f == nil && c.kind == access.Reader {
+		var items [][]byte
+		for _, candidate := range submission {
+			for _, item := range candidate.Event.Names() {
+				items = append(items, item[:])
+			}
+		}
+		if len(items) > 0 { // the refusal may describe these items
+			s.guard.noteRead(ctx, c, readlog.Read{What: "items", Subjects: itemSubjects(items)})
+		}
 		return said, nil
 	}
 	var answer ledger.Outcome

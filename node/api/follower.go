@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/delegation"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -41,11 +42,17 @@ func readOnly() *fault {
 }
 
 // admitFollower asks at every call, so that a follower that is removed stops at once.
-func (g *guard) admitFollower(ctx context.Context, m method) *fault {
-	if shown := certificateOf(ctx); shown != nil && (m.pass && g.hasPass(ctx, shown) || g.config.IsFollower(shown)) {
-		return nil
+func (g *guard) admitFollower(ctx context.Context, m method) (caller, *fault) {
+	shown := certificateOf(ctx)
+	if shown != nil && m.pass {
+		if node, ok := g.passSigner(ctx, shown); ok {
+			return caller{follower: readlog.Reader{Kind: readlog.ForeignFollower, ID: node}}, nil
+		}
 	}
-	return &fault{
+	if shown != nil && g.config.IsFollower(shown) {
+		return caller{follower: readlog.Reader{Kind: readlog.Follower, ID: shown.Subject.CommonName}}, nil
+	}
+	return caller{}, &fault{
 		code: codes.PermissionDenied, reason: contract.ReasonNotPermitted,
 		message: "the caller is not among this node's followers; its operator adds one with 'custodyd follower add'",
 	}
@@ -58,11 +65,16 @@ func certificateOf(ctx context.Context) *x509.Certificate {
 	return nil
 }
 
-func (g *guard) hasPass(ctx context.Context, shown *x509.Certificate) bool {
+// passSigner returns the node that signed the pass of a call, if the call has a valid pass.
+func (g *guard) passSigner(ctx context.Context, shown *x509.Certificate) (node string, ok bool) {
 	pass := cmp.Or(metadata.ValueFromIncomingContext(ctx, contract.MetadataPass)...)
 	signer, err := delegation.VerifyPass(shown, []byte(pass), time.Now())
 	members := g.config.Genesis.Members(g.config.Governance().InForce)
-	return err == nil && slices.ContainsFunc(members.Nodes, func(n ledger.PolicyNode) bool { return n.TLSKey == signer })
+	at := slices.IndexFunc(members.Nodes, func(n ledger.PolicyNode) bool { return n.TLSKey == signer })
+	if err != nil || at < 0 {
+		return "", false
+	}
+	return members.Nodes[at].ID, true
 }
 
 // followerService is FollowerService.

@@ -80,6 +80,7 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 			defer func() { endSpan(err) }()
 			if c := connectionOf(inner.Context()); c != nil {
 				c.raw.called.Store(true)
+				g.noteContact(ctx, c, started)
 			}
 			caller, f := g.admit(ctx, m, listed)
 			if f != nil {
@@ -93,7 +94,11 @@ func (g *guard) stream(fullMethod, name string, handle func(*guardedStream) erro
 				}
 				defer g.long.leave(c)
 			}
-			return g.safely(fullMethod, m, func() error { return handle(&guardedStream{ServerStream: inner, guard: g, ctx: ctx}) })
+			stream := &guardedStream{ServerStream: inner, guard: g, ctx: ctx, method: m}
+			if caller.association {
+				stream.ctx = context.WithValue(ctx, oversightKey{}, &stream.oversight)
+			}
+			return g.safely(fullMethod, m, func() error { return handle(stream) })
 		},
 	}
 }
@@ -116,7 +121,7 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 		}
 	}
 	if m.followers {
-		return caller{}, g.admitFollower(ctx, m)
+		return g.admitFollower(ctx, m)
 	}
 	if m.shows == access.Public {
 		return caller{}, nil
@@ -208,6 +213,7 @@ func (g *guard) unary(impl any, m grpc.MethodDesc, stream *guardedStream) error 
 	if f := g.mayRead(ctx, answer); f != nil {
 		return f
 	}
+	stream.noteAnswer(answer)
 	// A single message never waits for its reader: the transport keeps it.
 	return stream.ServerStream.SendMsg(answer)
 }
@@ -288,6 +294,11 @@ type guardedStream struct {
 	ctx    context.Context
 	single bool // exactly one request, then the end
 
+	// These are for the record of reads.
+	method    method
+	request   any         // of a call with one request
+	oversight atomic.Bool // an association has used its right to see others' goods
+
 	sendTime time.Duration
 	sending  *time.Timer   // runs while a message is being sent
 	slow     chan struct{} // closed when it ran out
@@ -331,6 +342,7 @@ func (s *guardedStream) receiveOnly(m any) error {
 	if fault := decode(f.bytes, m.(proto.Message)); fault != nil {
 		return fault
 	}
+	s.request = m
 	return nil
 }
 
@@ -339,6 +351,7 @@ func (s *guardedStream) SendMsg(m any) error {
 	if f := s.guard.mayRead(s.ctx, m); f != nil {
 		return f
 	}
+	s.noteAnswer(m)
 	s.sending.Reset(s.sendTime)
 	defer s.sending.Stop()
 	return s.ServerStream.SendMsg(m)

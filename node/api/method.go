@@ -82,8 +82,11 @@ var methods = map[string]method{
 	custodyv1.JoinService_SettleInvitation_FullMethodName: {shows: access.Requests},
 
 	// Registered only with Config.Operations.
-	custodyv1.OperationsService_GetOperations_FullMethodName:  {shows: access.Requests},
-	custodyv1.OperationsService_SendInvitation_FullMethodName: {shows: access.Requests},
+	custodyv1.OperationsService_GetOperations_FullMethodName:      {shows: access.Requests},
+	custodyv1.OperationsService_ListReads_FullMethodName:          {shows: access.Requests},
+	custodyv1.OperationsService_ListMemberActivity_FullMethodName: {shows: access.Requests},
+	custodyv1.OperationsService_NameMember_FullMethodName:         {shows: access.Requests},
+	custodyv1.OperationsService_SendInvitation_FullMethodName:     {shows: access.Requests},
 
 	// Registered only with Config.Mail.
 	custodyv1.MailService_GetNoticeAddress_FullMethodName:  {shows: access.Mail},

@@ -29,6 +29,7 @@ type Notices interface {
 type operationsService struct {
 	custodyv1.UnimplementedOperationsServiceServer
 	operations Operations
+	node       *ledgerService
 }
 
 func (s operationsService) GetOperations(context.Context, *custodyv1.GetOperationsRequest) (*custodyv1.GetOperationsResponse, error) {

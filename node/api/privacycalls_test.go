@@ -152,6 +152,8 @@ var readCalls = map[string]readCall{
 	"OfficeService/ListCases":                  {},
 	"OfficeService/ListParties":                {},
 	"OperationsService/GetOperations":          {},
+	"OperationsService/ListMemberActivity":     {},
+	"OperationsService/ListReads":              {},
 	"SummaryFollowerService/GatherEndorsement": {},
 	"SummaryFollowerService/GatherSummaries":   {},
 
@@ -169,6 +171,7 @@ var readCalls = map[string]readCall{
 	"MailService/PublishMailKey":         {writes: true},
 	"MailService/PutMail":                {writes: true},
 	"MailService/SetNoticeAddress":       {writes: true},
+	"OperationsService/NameMember":       {writes: true},
 	"OperationsService/SendInvitation":   {writes: true},
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -25,6 +26,9 @@ func (s *ledgerService) disputeEnd(ctx context.Context, snapshot *store.Snapshot
 	dispute, ok := opened.Body.(*custodyv1.Dispute)
 	if !ok || c.kind != access.Reader && c.party != opened.Party {
 		return nil, nil
+	}
+	if c.party != opened.Party {
+		s.guard.noteRead(ctx, c, readlog.Read{What: "receipts", From: index, To: index + 1})
 	}
 	item, _ := snapshot.Item(ledger.ItemID(dispute.Item))
 	for _, open := range item.Disputes {

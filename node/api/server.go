@@ -26,6 +26,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/internal/memberlog"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	"github.com/custodyledger/custodyledger/node/share"
 	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -107,6 +109,10 @@ type Config struct {
 	Joining custodyv1.JoinServiceServer
 	// Operations reports on backups, the public site and e-mail. Default: OperationsService is not offered.
 	Operations Operations
+	// Reads is the record of reads beyond a caller's own trade. Default: none is kept.
+	Reads *readlog.Log
+	// Members notes the calls of the association's own members. Default: they are not noted.
+	Members *memberlog.Log
 	// Mail keeps the members' encrypted mail and books. Default: MailService is not offered.
 	Mail *Mail
 	// IsFollower tells whether a caller's certificate is that of one of the node's read-only
@@ -274,7 +280,7 @@ func New(config Config, backend Backend) (*Server, error) {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)
 	}
 	if config.Operations != nil {
-		custodyv1.RegisterOperationsServiceServer(s.guard, operationsService{operations: config.Operations})
+		custodyv1.RegisterOperationsServiceServer(s.guard, operationsService{operations: config.Operations, node: s.service})
 	}
 	if config.Mail != nil {
 		custodyv1.RegisterMailServiceServer(s.guard, mailService{Mail: *config.Mail, node: s.service})

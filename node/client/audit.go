@@ -82,6 +82,9 @@ func (c *Client) entries(ctx context.Context, from, to uint64, handle func(n *no
 			if err != nil {
 				return err
 			}
+			if len(response.Entries) == 0 && response.From == next {
+				continue // empty messages must not keep a stream alive
+			}
 			silence.Stop()
 			if response.From != next || uint64(len(response.Entries)) > to-next {
 				return n.tamperedAt(response.From, "%d entries from %d, due was %d of [%d, %d)", len(response.Entries), response.From, next, from, to)

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -89,9 +90,10 @@ type Server struct {
 type ServerConfig struct {
 	Backend    Backend
 	Witness    Witness
-	Governor   Governor   // nil: the node answers as a program that knows only rules version 1
-	Adviser    Adviser    // nil: the node answers as a release without advisories
-	Summarizer Summarizer // nil: as a release without summaries
+	Governor   Governor     // nil: the node answers as a program that knows only rules version 1
+	Adviser    Adviser      // nil: the node answers as a release without advisories
+	Summarizer Summarizer   // nil: as a release without summaries
+	Reads      *readlog.Log // nil: the entries that other nodes fetch are not recorded
 	Logger     *slog.Logger
 }
 
@@ -113,7 +115,7 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 		grpc.ReadBufferSize(64<<10),
 		grpc.WriteBufferSize(64<<10),
 	)}
-	calls := &calls{backend: c.Backend, witness: c.Witness, logger: c.Logger, verifier: sign.NewVerifier(sign.PreparedKeysDefault)}
+	calls := &calls{backend: c.Backend, witness: c.Witness, reads: c.Reads, logger: c.Logger, verifier: sign.NewVerifier(sign.PreparedKeysDefault)}
 	custodyv1.RegisterPeerServiceServer(s.grpc, calls)
 	custodyv1.RegisterAuditServiceServer(s.grpc, proofs{backend: c.Backend})
 	if c.Governor != nil {
@@ -144,6 +146,7 @@ type calls struct {
 	custodyv1.UnimplementedPeerServiceServer
 	backend  Backend
 	witness  Witness
+	reads    *readlog.Log
 	verifier *sign.Verifier
 	logger   *slog.Logger
 }
@@ -246,7 +249,10 @@ func (c *calls) PeerEntries(request *custodyv1.PeerEntriesRequest, stream grpc.S
 		return status.Errorf(codes.InvalidArgument, "entries %d to %d", request.From, request.To)
 	}
 	run, bytes := &custodyv1.PeerEntriesResponse{From: request.From}, 0
+	caller, _ := callerOf(stream.Context())
+	reader := readlog.Reader{Kind: readlog.Node, ID: caller}
 	send := func() error {
+		c.reads.Note(readlog.Read{Reader: reader, What: "entries", From: run.From, To: run.From + uint64(len(run.Entries))})
 		err := stream.Send(run)
 		run, bytes = &custodyv1.PeerEntriesResponse{From: run.From + uint64(len(run.Entries))}, 0
 		return err

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 )
 
 const (
@@ -40,13 +41,17 @@ type tiles struct {
 	log        Log
 	openReads  bool
 	localReads bool
+	reads      *readlog.Log
 	logger     *slog.Logger
 	places     chan struct{} // capacity tilesMax
 	bundles    chan struct{} // capacity bundlesMax
 }
 
 func newTiles(c Config) *tiles {
-	return &tiles{log: c.Log, openReads: c.OpenReads, localReads: c.LocalReads, logger: c.Logger, places: make(chan struct{}, tilesMax), bundles: make(chan struct{}, bundlesMax)}
+	return &tiles{
+		log: c.Log, openReads: c.OpenReads, localReads: c.LocalReads, reads: c.Reads, logger: c.Logger,
+		places: make(chan struct{}, tilesMax), bundles: make(chan struct{}, bundlesMax),
+	}
 }
 
 // serves tells whether a path is one of the tiles'.
@@ -203,6 +208,7 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 	if r.Method == http.MethodHead {
 		return
 	}
+	s.noteRead(r, t)
 	if zipped {
 		err = zip(w, snapshot, t)
 	} else {
@@ -214,6 +220,16 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 		}
 		panic(http.ErrAbortHandler) // the one way to tell the caller that the answer is cut short
 	}
+}
+
+// noteRead puts a tile of entries into the record of reads. HTTP has no logins, so the reader has no name.
+func (s *tiles) noteRead(r *http.Request, t tile.Tile) {
+	reader := readlog.Reader{Kind: readlog.Public}
+	if s.mayReadLocally(r) {
+		reader.Kind = readlog.Local
+	}
+	first := t.Index * tile.Width
+	s.reads.Note(readlog.Read{Reader: reader, What: "tiles", From: first, To: first + uint64(t.Width)})
 }
 
 // bundleCaching keeps contents that not everybody may read out of shared caches.

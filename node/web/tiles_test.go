@@ -27,6 +27,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 	"github.com/custodyledger/custodyledger/node/web"
 )
 
@@ -462,5 +463,23 @@ func TestRequestsAreBounded(t *testing.T) {
 	}
 	if code := ask(); code != http.StatusOK {
 		t.Errorf("afterwards: %d", code)
+	}
+}
+
+func TestOnlyTilesOfEntriesAreRecorded(t *testing.T) {
+	w := apitest.New(t)
+	grow(w, w.Dealer(), 5)
+	w.Finalize()
+	c := config(w)
+	c.Reads = readlog.New(t.TempDir(), w.Now, c.Logger)
+	s := serve(t, w, c)
+	s.get(http.MethodGet, "/tile/0/000.p/5")
+	s.get(http.MethodGet, "/tile/entries/000.p/5")
+	day, err := c.Reads.Day("")
+	if err != nil || len(day.Reads) != 1 {
+		t.Fatalf("%v, %v", day, err)
+	}
+	if read := day.Reads[0]; read.ReaderKind != readlog.Local || read.Answers != 1 || read.Ranges[0].To != 5 {
+		t.Errorf("recorded: %v", read)
 	}
 }

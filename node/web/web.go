@@ -33,6 +33,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/internal/readlog"
 )
 
 const (
@@ -57,6 +58,8 @@ type Config struct {
 	OpenReads bool
 	// LocalReads shows them to callers on the node's own machine.
 	LocalReads bool
+	// Reads records the tiles of entries that are served; nil: they are not recorded.
+	Reads *readlog.Log
 
 	// Links answers the share links of Ledger; nil: the check page is not served.
 	Links  Links

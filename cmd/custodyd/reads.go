@@ -1,0 +1,39 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/readlist"
+	"github.com/custodyledger/custodyledger/node"
+)
+
+func readsCommand() *cobra.Command {
+	var query readlist.Query
+	var output string
+	command := &cobra.Command{
+		Use:   "reads",
+		Short: "Show who read beyond their own trade at this node or follower",
+		Long: `Shows the record of reads from the data folder, whether the node runs or not. A running
+node may not have saved its last five seconds. Clerks use 'custody reads' instead.`,
+		Example: "  custodyd reads --days 30 --config custodyd.yaml",
+		Args:    cobra.NoArgs,
+	}
+	flags := command.Flags()
+	flags.IntVar(&query.Days, "days", readlist.DaysDefault, "`number` of days with reads to show")
+	flags.StringVar(&query.Until, "until", "", "last `day` to show, such as 2027-01-31")
+	flags.StringVarP(&output, "output", "o", "table", "table or json")
+	return withConfig(command, func(command *cobra.Command, config node.Config, _ []string) error {
+		if err := checkOutput(output); err != nil {
+			return err
+		}
+		list, err := readlist.Read(query, config.SavedReads)
+		if err != nil {
+			return err
+		}
+		if output == "json" {
+			return printJSON(command.OutOrStdout(), list)
+		}
+		list.Text(command.OutOrStdout())
+		return nil
+	})
+}
