@@ -154,6 +154,7 @@ func commands(a *cli.App) []*cobra.Command {
 		audit.ID(a),
 		admin.Gov(a),
 		admin.Health(a),
+		admin.Reads(a),
 		trade.Status(a),
 		cli.Bench(a),
 	}

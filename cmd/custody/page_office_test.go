@@ -359,6 +359,9 @@ func (d *officeDay) vote() {
 }
 
 func (d *officeDay) lookAround() {
+	d.Click("Members")
+	d.see("reads", "Record of reads")
+	d.Shows("Read the list of members", "dishonest operator")
 	d.see("health", "Health")
 	d.Shows("Nodes: in order", "All 2 nodes answer", "Finality: in order")
 	d.wantSaid(d.second, "health", "Nodes: in order", "Backups: not set up")
@@ -398,7 +401,7 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 	party := north.author.Party().String()
 	for path, want := range map[string]string{
 		"": "Nothing.", "members": party, "requests": "Nobody is waiting", "votes": "No proposal", "cases": "Stolen goods",
-		"signatures": "Only a governance key", "health": "Nodes: in order",
+		"signatures": "Only a governance key", "reads": "Only a governance key", "health": "Nodes: in order",
 	} {
 		status, page := pageGet(reader.Address + path)
 		if status != http.StatusOK || !strings.Contains(page, want) || strings.Contains(page, "do/suspend") || !strings.Contains(page, "not sign") {

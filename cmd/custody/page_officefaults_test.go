@@ -167,4 +167,10 @@ func TestOfficeTakesOverMembersByName(t *testing.T) {
 	clerk.confirms("sponsor", "name=North Gems BV&member="+north, north)
 	clerk.awaits("members", "North Gems BV")
 	clerk.awaits("members", "South Gems BV")
+	clerk.awaits("members", "Last backup: none at this node")
+	if _, table := pageGet(clerk.Address + "members?as=csv"); !strings.Contains(table, north+",North Gems BV,") {
+		t.Errorf("the table lacks the member:\n%s", table)
+	}
+	newClerk(t, n, 1).types("party", "suspend", "North Gems BV", "--reason", "under-review")
+	clerk.confirms("rules", "", "South Gems BV, release: ")
 }

@@ -75,7 +75,7 @@ var topics = []topic{
 	{everybody, "account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{everybody, "problems", "When something goes wrong:", "status advisories trace incident dispute reclaim countersign"},
 	{everybody, "proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy"},
-	{newcomer | clerk | auditor, "associations", "For associations and auditors:", "party accredit gov health rule hold recall dismiss audit export stats bench"},
+	{newcomer | clerk | auditor, "associations", "For associations and auditors:", "party accredit gov health reads rule hold recall dismiss audit export stats bench"},
 	{everybody &^ alone, "programming", "For programmers:", "serve id certificate"},
 }
 

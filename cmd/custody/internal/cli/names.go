@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -109,7 +110,12 @@ func (a *App) Party(text string) (ledger.PartyID, error) {
 		return id, err
 	}
 	a.typedName = true
-	if id, err = s.AddressBook.ResolveParty(text); err == nil {
+	if desk := office.New(&a.Account, s); desk.IsClerk() {
+		id, err = desk.ResolveMember(a.Context(), text)
+	} else {
+		id, err = s.AddressBook.ResolveParty(text)
+	}
+	if err == nil {
 		return id, nil
 	}
 	if cards := ReadCards(text); len(cards) == 1 {

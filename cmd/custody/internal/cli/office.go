@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -50,27 +49,25 @@ func (a *App) MemberList(short string, q *office.MemberQuery) *cobra.Command {
 	return a.OfficeList("list", short, func(ctx context.Context, s *office.Service, association ledger.PartyID) (Result, error) {
 		q.Association = association
 		members, err := office.All(ctx, s.Members, *q)
-		return memberList{members}, err
+		return Members{members}, err
 	})
 }
 
-type memberList struct {
+// Members is a list of members as a result.
+type Members struct {
 	Parties []office.Member `json:"parties"`
 }
 
-func (l memberList) Text(w io.Writer) {
+// Text prints one line for each member.
+func (l Members) Text(w io.Writer) {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, m := range l.Parties {
-		var sponsors []string
-		for _, s := range m.Sponsors {
-			if s.Suspended {
-				s.Name += " (suspended)"
-			}
-			sponsors = append(sponsors, s.Name)
-		}
-		line := fmt.Sprintf("%s\t%s\t%s\t%s\t%s\t%s", m.Party, m.Name, m.Role, m.Country, m.State, strings.Join(sponsors, ", "))
+		line := fmt.Sprintf("%s\t%s\t%s\t%s\t%s\t%s", m.Party, m.Name, m.Role, m.Country, m.State, m.SponsorNames())
 		if a := m.Accreditation; a != nil {
 			line += fmt.Sprintf("; accredited as %q for %s by %s", a.Name, telling.List(a.Kinds, "and"), telling.List(a.Associations, "and"))
+		}
+		if m.Activity != nil {
+			line += "; " + m.Activity.String()
 		}
 		fmt.Fprintln(table, line)
 	}

@@ -34,7 +34,7 @@ const (
 // Member is a business on the ledger.
 type Member struct {
 	Party ledger.PartyID `json:"party"`
-	// Name is from the address book, the request to join or an accreditation. Other associations' members mostly have none.
+	// Name is from the address book, the association's node or an accreditation. Other associations' members mostly have none.
 	Name          string         `json:"name,omitzero"`
 	Country       string         `json:"country"`
 	Role          string         `json:"role"`
@@ -42,6 +42,8 @@ type Member struct {
 	Own           bool           `json:"own"` // the association is one of its Sponsors
 	Sponsors      []Sponsor      `json:"sponsors"`
 	Accreditation *Accreditation `json:"accreditation,omitzero"` // nil unless it stands
+	// Activity is set by AddActivity, and only for members that the association sponsors.
+	Activity *Activity `json:"activity,omitzero"`
 }
 
 // Sponsor is an association that vouches for a member, or has suspended it.
@@ -111,25 +113,6 @@ func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Me
 		}
 	}
 	return m
-}
-
-// namer returns a function that names a party, or returns "". The address book has only those who were admitted on this
-// computer, so for others it asks the association's node once.
-func (s *Service) namer(ctx context.Context) func(ledger.PartyID) string {
-	contacts := s.Dealer.Contacts()
-	var admitted map[string]string
-	return func(party ledger.PartyID) string {
-		if contacts[party] == "" && admitted == nil {
-			admitted = map[string]string{}
-			requests, _ := s.requests(ctx, true) // ids stand in for names that cannot be read
-			for _, r := range requests {
-				if r.State == words.Of(custodyv1.InvitationState_INVITATION_STATE_ADMITTED) {
-					admitted[r.Party] = r.LegalName
-				}
-			}
-		}
-		return words.OneLine(cmp.Or(contacts[party], admitted[party.String()]))
-	}
 }
 
 func (s *Service) requests(ctx context.Context, all bool) ([]enroll.RequestSummary, error) {

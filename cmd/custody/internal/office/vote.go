@@ -26,6 +26,8 @@ type VotePlan struct {
 	// Obstacle, if set, is why CommitVote will refuse.
 	Obstacle error
 	Body     proto.Message
+	// Rules is the rules version that the plan votes for, or 0. Front ends then show Service.LockedOut.
+	Rules uint32
 }
 
 // Votes reads the members and their proposals.
@@ -125,7 +127,7 @@ func (s *VoteState) planActions(proposer string, actions rules.Actions, body pro
 	if s.HasOneVoter() {
 		lines.Add("No other association votes, so your signature adopts this at once.")
 	}
-	return &VotePlan{Lead: "This proposes, in the name of your association:", Lines: lines, Body: body}, nil
+	return &VotePlan{Lead: "This proposes, in the name of your association:", Lines: lines, Body: body, Rules: actions.Rules.Version}, nil
 }
 
 // HasOneVoter reports whether a single association decides every vote.
@@ -133,7 +135,11 @@ func (s *VoteState) HasOneVoter() bool { return len(s.InForce.Nodes) == 1 }
 
 // PlanApproval plans to approve a proposal.
 func (s *VoteState) PlanApproval(id ledger.EventID) *VotePlan {
-	return s.planAbout(id, "This approves:", &custodyv1.PolicyApprove{Proposal: id[:]})
+	plan := s.planAbout(id, "This approves:", &custodyv1.PolicyApprove{Proposal: id[:]})
+	if plan.Proposal != nil {
+		plan.Rules = plan.Proposal.Rules
+	}
+	return plan
 }
 
 // PlanVoteWithdrawal plans to withdraw a proposal, or the approval of another's.

@@ -62,6 +62,7 @@ type Proposal struct {
 	Ends         uint64      `json:"ends_ms,omitempty"`
 	Changes      Sentences   `json:"changes,omitempty"`
 	Consequences Sentences   `json:"consequences"`
+	Rules        uint32      `json:"proposed_rules_version,omitempty"`
 }
 
 // Report describes the policy in force and what is to follow.
@@ -140,7 +141,7 @@ func (s *VoteState) describe(p rules.Proposal) *Proposal {
 	next, rejection := p.Actions.Policy(s.InForce)
 	d := &Proposal{
 		Event: p.Event.String(), Index: p.Index, Quorum: next.Quorum, Proposer: s.Name(p.Proposer), Ends: p.Ends,
-		Changes: changes(p.Actions, s.Name(p.Proposer)), Consequences: consequences(next),
+		Changes: changes(p.Actions, s.Name(p.Proposer)), Consequences: consequences(next), Rules: p.Actions.Rules.Version,
 	}
 	if rejection != nil {
 		d.Consequences = Sentences{"It cannot be adopted now: " + rejection.Message + "."}

@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -93,11 +95,26 @@ func (t *act) commit(plan *office.VotePlan, done string, introduced ...sign.Priv
 
 func (t *act) agreeTo(plan *office.VotePlan) error {
 	if plan.Proposal == nil {
-		return t.agree(append([]string{plan.Lead}, plan.Lines...)...)
+		return t.agree(slices.Concat([]string{plan.Lead}, plan.Lines, t.lockedOut(plan.Rules))...)
 	}
 	var text strings.Builder
 	writeProposal(&text, plan.Proposal)
-	return t.agree(plan.Lead, text.String())
+	return t.agree(append([]string{plan.Lead, text.String()}, t.lockedOut(plan.Rules)...)...)
+}
+
+// lockedOut says whom a vote for a rules version would lock out. It says nothing for 0, which stands for any other vote.
+func (t *act) lockedOut(rules uint32) []string {
+	if rules == 0 {
+		return nil
+	}
+	if t.client == nil {
+		return office.LockedOutUnknown(fmt.Errorf("this command asks no node; run 'custody party list --not-ready-for %d'", rules))
+	}
+	s, err := t.app.Office()
+	if err != nil {
+		return office.LockedOutUnknown(err)
+	}
+	return s.LockedOut(t.cmd.Context(), rules)
 }
 
 func (t *act) agreeToBody(body *custodyv1.MembersPropose) error {

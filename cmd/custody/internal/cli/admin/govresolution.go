@@ -108,6 +108,7 @@ func (t *act) vote(b *ballot, sheet string) error {
 	if !t.InForce.Votes(t.own.ID) || !slices.Contains(t.own.Keys, t.key.Public()) {
 		return fmt.Errorf("%s is not known as the governance key of a member with a node; name yours with --key, or run 'custody gov import' if members or keys have changed", t.app.KeyPath)
 	}
+	lines = append(lines, t.lockedOut(b.motion.GetActivate().GetVersion())...)
 	if err := t.agree(lines...); err != nil {
 		return err
 	}

@@ -30,6 +30,9 @@ func (l *requestList) Text(w io.Writer) {
 		if r.Words != "" {
 			fmt.Fprintf(w, "      %s   asked on %s\n", r.Words, telling.Moment(r.Requested))
 		}
+		if l.all && r.Party != "" {
+			fmt.Fprintf(w, "      party id %s\n", r.Party)
+		}
 		if r.Requested == 0 {
 			fmt.Fprintf(w, "      invited until %s\n", telling.Moment(r.Expires))
 		}

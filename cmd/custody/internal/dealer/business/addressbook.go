@@ -44,6 +44,11 @@ func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
 // ResolveParty finds the party that a person means: by its id, its name, the first words of its
 // name, or the start of its id. A card, or NAME=ID, also goes into the address book.
 func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
+	return s.ResolveAmong(text, s.core.Contacts)
+}
+
+// ResolveAmong is ResolveParty with other names than those of the address book. It calls names only if it needs them.
+func (s *AddressBook) ResolveAmong(text string, names func() map[ledger.PartyID]string) (ledger.PartyID, error) {
 	if cards := Cards(text); len(cards) == 1 {
 		return cards[0].Party, s.AddCard(cards[0])
 	}
@@ -59,7 +64,7 @@ func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
 	// The text is not a whole id, so search the address book. An exact name wins over partial matches.
 	prefix := IDPrefix(text)
 	mayStartID := prefix != "" && len(prefix) < NearlyID
-	contacts := s.core.Contacts()
+	contacts := names()
 	var choices []string
 	for party, name := range contacts {
 		if fitsName(text, name) || mayStartID && strings.HasPrefix(party.String(), prefix) {

@@ -120,7 +120,7 @@ func offerMembers(v *visit, f *site.Filled) error {
 	return offerAssociations(v, f)
 }
 
-// member finds a business among the association's members by its whole name, or else in the address book.
+// member finds a business among the association's members by its whole name, or else by any name that is listed.
 func (t *task) member(text string) (ledger.PartyID, error) {
 	members, err := t.desk.ownMembers(t.Ctx)
 	if err != nil {
@@ -128,7 +128,7 @@ func (t *task) member(text string) (ledger.PartyID, error) {
 	}
 	switch named := slices.DeleteFunc(members, func(m office.Member) bool { return !enroll.SameName(m.Name, text) }); len(named) {
 	case 0:
-		return t.Dealer.AddressBook.ResolveParty(text)
+		return t.Office().ResolveMember(t.Ctx, text)
 	case 1:
 		return named[0].Party, nil
 	}
@@ -213,6 +213,9 @@ func sponsorMember(t *task) error {
 	r.Facts.Add("Its id", party.String())
 	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*planning.Plan, error) { return plan, nil }); err != nil {
 		return err
+	}
+	if err := t.Office().ShareNames(t.Ctx, map[ledger.PartyID]string{party: name}); err != nil {
+		t.Text = words.Join(" ", t.Text, telling.Capital(err.Error())+".")
 	}
 	return t.Dealer.Settings.NameMember(party, name)
 }

@@ -1,6 +1,7 @@
 package association
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -14,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/internal/readlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -41,6 +43,9 @@ func readPart[Q, T any](v *visit, title, key string, list func(context.Context, 
 }
 
 func (v *visit) showMembers() error {
+	if v.R.FormValue("as") == "csv" {
+		return v.sendMembers()
+	}
 	list := v.desk.service.Members
 	own, err := readPart(v, "Members", "page", list, office.MemberQuery{Association: v.desk.association.ID})
 	if err != nil {
@@ -50,7 +55,36 @@ func (v *visit) showMembers() error {
 	if err != nil {
 		return err
 	}
-	return v.Render("office-members", "Members", map[string]any{"Own": own, "Auditors": auditors})
+	var problem site.Problem
+	if err := v.desk.service.AddActivity(v.R.Context(), own.Rows); err != nil {
+		problem = v.Explain(err)
+	}
+	return v.Render("office-members", "Members", map[string]any{"Own": own, "Auditors": auditors, "Problem": problem})
+}
+
+func (v *visit) sendMembers() error {
+	members, err := v.desk.ownMembers(v.R.Context())
+	if err != nil {
+		return err
+	}
+	_ = v.desk.service.AddActivity(v.R.Context(), members) // the table then has no activity, and the list of members says why
+	var table bytes.Buffer
+	if err := office.WriteMembers(&table, members); err != nil {
+		return err
+	}
+	return v.Download("members.csv", "text/csv; charset=utf-8", table.Bytes())
+}
+
+func (v *visit) showReads() error {
+	var list *readlist.List
+	if v.desk.signs {
+		var err error
+		list, err = v.desk.service.Reads(v.R.Context(), readlist.Query{Days: readlist.DaysDefault, Until: v.R.FormValue("until")})
+		if err != nil {
+			return err
+		}
+	}
+	return v.Render("office-reads", "Record of reads", list)
 }
 
 // MaySuspend reports whether the association sponsors a member at present.
@@ -159,7 +193,7 @@ func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 		if strings.Contains(text, "=") || business.Cards(text) != nil { // these would write to the address book
 			return nil, fault.New(fault.Invalid, "from", "give the member's name or id")
 		}
-		from.Party, err = v.Dealer.AddressBook.ResolveParty(text)
+		from.Party, err = v.desk.service.ResolveMember(v.R.Context(), text)
 	case fromDocument:
 		sum, _ := hex.DecodeString(text)
 		if len(text) != 2*len(from.Document) || copy(from.Document[:], sum) != len(from.Document) {

@@ -9,6 +9,7 @@ func routes() site.Routes[*visit] {
 		"GET /{$}":            (*visit).showInbox,
 		"GET /requests":       (*visit).showRequests,
 		"GET /members":        (*visit).showMembers,
+		"GET /reads":          (*visit).showReads,
 		"GET /signatures":     (*visit).showDrafts,
 		"GET /votes":          (*visit).showVotes,
 		"GET /cases":          (*visit).showCases,
@@ -56,7 +57,7 @@ func (v *visit) Tabs() site.Navigation {
 		{Address: "recalls", Text: "Recalls", Icon: "warning", Folded: true},
 		{Address: "health", Text: "Health", Icon: "settings", Folded: true},
 	}
-	return v.MarkTab(tabs, map[string]string{"trace": "recalls", "history": "cases"})
+	return v.MarkTab(tabs, map[string]string{"trace": "recalls", "history": "cases", "reads": "members"})
 }
 
 // IsLive reports whether the script keeps the page's content current.

@@ -132,6 +132,9 @@ func (t *task) vote(done string, planOf func(*office.VoteState) (*office.VotePla
 		return plan.Obstacle
 	}
 	r := site.Review{Lead: plan.Lead, Lines: slices.Clone(plan.Lines)}
+	if plan.Rules > 0 {
+		r.Lines = append(r.Lines, t.Office().LockedOut(t.Ctx, plan.Rules)...)
+	}
 	if p := plan.Proposal; p != nil {
 		r.Facts.Add("Proposed by", p.Proposer)
 		r.Facts.Add("Approved by", listOf(p.Approvals))
