@@ -56,13 +56,21 @@ from the audited entries. One that differs is evidence against its signers. This
 needs custodyd, and holds the ledger in memory.
 
 With --watch the audit goes on: it looks every second, prints a line for every new
-final checkpoint, and ends with exit code 5 at the first finding.
+final checkpoint, and ends with exit code 5 at the first finding. It prints an alarm,
+and goes on, if a node cannot be read or no new checkpoint comes. An idle ledger may
+go 15 minutes without a new checkpoint, or --max-age if that is longer.
 
 Exit code 5: something does not hold; the index and what it is are named.
 Exit code 3: a source could not be read to its end; the others were audited.`,
-		RunE: func(cmd *cobra.Command, _ []string) error { return runAudit(cmd.Context(), a, flags) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := flags.alarms.check(cmd, flags.watch); err != nil {
+				return err
+			}
+			return runAudit(cmd.Context(), a, flags)
+		},
 	}
 	flags.log.Add(cmd)
+	flags.alarms.add(cmd)
 	cmd.Flags().StringVar(&flags.state, "state", "", "`file` with the state that an earlier audit verified")
 	cmd.Flags().StringVar(&flags.evidence, "evidence", "", "`folder` for evidence of what is found")
 	cmd.Flags().BoolVar(&flags.watch, "watch", false, "go on until something does not hold")
@@ -79,6 +87,7 @@ type auditFlags struct {
 	state    string
 	evidence string
 	watch    bool
+	alarms   alarmFlags
 
 	policyPath string
 	policy     *checkpoint.Policy // read from it
@@ -121,7 +130,7 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	}
 	report, err := auditor.Run(ctx)
 	if err == nil {
-		report, err = acrossRecovery(ctx, a, flags, auditor, report)
+		report, _, err = acrossRecovery(ctx, a, flags, auditor, report)
 	}
 	progress.Bar.Done()
 	if err != nil {
@@ -138,26 +147,30 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 
 // acrossRecovery audits from the genesis again where findings may come of an earlier state.
 // If a recovery explains them, the auditor goes on from the new state, and its result is given.
-func acrossRecovery(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, report *audit.Report) (*audit.Report, error) {
+// recovered reports whether the sources have a new recovery, even one that does not explain the findings.
+func acrossRecovery(
+	ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, report *audit.Report,
+) (_ *audit.Report, recovered bool, _ error) {
 	earlier, anew := auditor.State, *auditor
 	if len(report.Findings()) == 0 || report.From == 1 || earlier.Policy().Council == nil {
-		return report, nil
+		return report, false, nil
 	}
 	anew.State, _ = audit.Start(earlier.GenesisFile()) // it was started from before
 	again, err := anew.Run(ctx)
 	recovery, ok := anew.State.Supersedes(earlier)
 	if err != nil || !ok || len(again.Findings()) > 0 {
 		if later := anew.State.Recoveries(); len(later) > len(earlier.Recoveries()) {
+			recovered = true
 			fmt.Fprintf(a.Err, "%sIts record does not account for all that was verified before. Keep the saved state, and ask the associations.\n", format.Recoveries(later[len(earlier.Recoveries()):]))
 		}
-		return report, err
+		return report, recovered, err
 	}
 	fmt.Fprintf(a.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n", recovery.Index, earlier.Head().Size-1)
 	auditor.State = anew.State
 	if flags.state != "" {
 		err = keyfile.Stream(fmt.Sprintf("%s.cluster-%d", flags.state, recovery.Cluster-1), 0o600, earlier.Save)
 	}
-	return again, err
+	return again, true, err
 }
 
 // conclude keeps state and evidence, prints the result and gives the verdict.

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -223,5 +224,17 @@ func TestAuditVerdict(t *testing.T) {
 	}
 	if err := (&auditResult{OK: true}).verdict(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestOnlyAnOutageExcusesAShorterSource(t *testing.T) {
+	down := audit.SourceReport{Err: errors.New("connection refused")}
+	shorter := audit.SourceReport{Finding: &audit.Finding{Kind: audit.SizeShrunk}}
+	proven := audit.SourceReport{Finding: &audit.Finding{Kind: audit.SizeShrunk, Evidence: &evidence.Evidence{}}}
+	forked := audit.SourceReport{Finding: &audit.Finding{Kind: audit.NotConsistent}}
+	for i, sources := range [][]audit.SourceReport{{down, shorter}, {shorter, shorter}, {down, proven}, {down, shorter, forked}} {
+		if excused := laggingHeads(&audit.Report{Sources: sources}) != nil; excused != (i == 0) {
+			t.Errorf("case %d: excused is %t", i, excused)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,44 +24,96 @@ const (
 
 // watchAudit follows the sources. An interrupt ends it in order.
 func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, nodes *todaysNodes, progress *cli.Progress) error {
+	monitor, stop, err := startAlarms(ctx, a, flags.alarms)
+	if err != nil {
+		return err
+	}
+	defer stop()
 	again := time.NewTicker(watchEvery)
 	defer again.Stop()
 	w := watching{app: a, problems: map[string]string{}}
-	saved := a.Now()
-	report, err := auditor.Follow(ctx, again.C, func(report *audit.Report) error {
-		progress.Bar.Done()
-		auditor.Progress = nil
-		if len(report.Findings()) > 0 {
+	save := func() error {
+		if flags.state == "" {
 			return nil
 		}
+		return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
+	}
+	saved := a.Now()
+	for ctx.Err() == nil {
+		report, convicted, err := w.round(ctx, flags, auditor)
+		progress.Bar.Done()
+		auditor.Progress = nil
+		switch {
+		case err != nil && !errors.Is(err, ctx.Err()):
+			return err
+		case err != nil && report != nil && len(report.Findings()) > 0:
+			return nil // interrupted, and nothing is saved of a round with findings
+		case err != nil:
+			return save()
+		case convicted:
+			return conclude(a, flags, report, auditor.State)
+		}
+		monitor.Observe(report)
 		if err := w.show(report, auditor.State.Recoveries()); err != nil {
 			return err
 		}
-		if err := nodes.update(ctx, auditor); err != nil {
+		if err := nodes.update(ctx, auditor); err != nil && ctx.Err() == nil {
 			return err
 		}
-		if flags.state == "" || a.Now().Sub(saved) < watchSaveEvery {
-			return nil
+		if a.Now().Sub(saved) >= watchSaveEvery {
+			saved = a.Now()
+			if err := save(); err != nil {
+				return err
+			}
 		}
-		saved = a.Now()
-		return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
-	})
-	progress.Bar.Done()
-	switch {
-	case err == nil: // a finding
-		if report, err = acrossRecovery(ctx, a, flags, auditor, report); err != nil {
-			return err
+		select {
+		case <-again.C:
+		case <-ctx.Done():
 		}
-		if len(report.Findings()) == 0 {
-			return watchAudit(ctx, a, flags, auditor, nodes, progress)
-		}
-		return conclude(a, flags, report, auditor.State)
-	case ctx.Err() == nil || !errors.Is(err, ctx.Err()):
-		return err
-	case flags.state == "" || report != nil && len(report.Findings()) > 0:
+	}
+	return save()
+}
+
+// round audits what is new, and reports whether a finding ends the audit.
+func (v *watching) round(ctx context.Context, flags auditFlags, auditor *audit.Auditor) (_ *audit.Report, convicted bool, _ error) {
+	report, err := auditor.Run(ctx)
+	if err != nil || len(report.Findings()) == 0 {
+		return report, false, err
+	}
+	// Looking for a recovery reads the whole ledger, so it is not repeated while the sources stand still.
+	lagging := laggingHeads(report)
+	if lagging != nil && slices.Equal(lagging, v.lagging) {
+		return report, false, nil
+	}
+	v.lagging = lagging
+	report, recovered, err := acrossRecovery(ctx, v.app, flags, auditor, report)
+	if err != nil {
+		return report, false, err
+	}
+	if len(report.Findings()) == 0 {
+		v.final = audit.TreeHead{} // the recovered ledger may be shorter
+		return report, false, nil
+	}
+	return report, recovered || lagging == nil, nil
+}
+
+// laggingHeads returns the heads of the sources with findings if an outage explains all of those findings, and nil
+// otherwise. While the nodes that are ahead cannot be read, a node that merely lags looks like a ledger that has shrunk.
+func laggingHeads(report *audit.Report) (heads []audit.TreeHead) {
+	if !slices.ContainsFunc(report.Sources, func(s audit.SourceReport) bool { return s.Err != nil }) {
 		return nil
 	}
-	return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
+	for _, s := range report.Sources {
+		if s.Finding == nil {
+			continue
+		}
+		isShorter := s.Finding.Kind == audit.SizeShrunk || s.Finding.Kind == audit.CheckpointWentBack
+		if !isShorter || s.Finding.Evidence != nil {
+			return nil
+		}
+		heads = append(heads, s.Head)
+	}
+	return heads
 }
 
 // watching prints what changes while an audit goes on.
@@ -69,6 +122,7 @@ type watching struct {
 	final      audit.TreeHead    // printed last
 	recoveries int               // printed so far
 	problems   map[string]string // of sources that cannot be read, by name
+	lagging    []audit.TreeHead  // the result of laggingHeads at the last search for a recovery
 }
 
 // watchLine is a new final checkpoint.
@@ -101,14 +155,17 @@ func (v *watching) show(report *audit.Report, recoveries format.Recoveries) erro
 	if report.Final == nil || report.Final.Size <= v.final.Size {
 		return nil
 	}
-	v.final = *report.Final
-	line := watchLine{TreeHead: v.final, Recoveries: recoveries[v.recoveries:]}
-	v.recoveries = len(recoveries)
+	line := watchLine{TreeHead: *report.Final, Recoveries: recoveries[min(v.recoveries, len(recoveries)):]}
 	for _, s := range report.Sources {
-		if s.Err == nil && s.Final != nil && s.Final.TreeHead == v.final {
+		if s.Err == nil && s.Final != nil && s.Final.TreeHead == line.TreeHead {
 			line.Cosigned, line.Sources = s.Final.Cosigned, append(line.Sources, s.Name)
 		}
 	}
+	if len(line.Sources) == 0 { // only the saved state has this checkpoint
+		return nil
+	}
+	v.final = line.TreeHead
+	v.recoveries = len(recoveries)
 	if v.app.Output == "json" {
 		object, err := cli.JSONLine(line)
 		if err == nil {

@@ -1,0 +1,99 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
+)
+
+const scrapeTimeout = 30 * time.Second
+
+// alarmFlags are the flags of a watching audit.
+type alarmFlags struct {
+	limits  auditalarm.Limits
+	metrics string
+}
+
+func (f *alarmFlags) add(cmd *cobra.Command) {
+	cmd.Flags().DurationVar(&f.limits.CheckpointAge, "max-age", 5*time.Minute, "with --watch: raise an alarm if a checkpoint is overdue for this `time`")
+	cmd.Flags().DurationVar(&f.limits.Silence, "max-silence", time.Minute, "with --watch: raise an alarm if a node cannot be read for this `time`")
+	cmd.Flags().StringVar(&f.metrics, "metrics-listen", "", "with --watch: serve Prometheus metrics at this `address`, such as 127.0.0.1:7423")
+}
+
+func (f *alarmFlags) check(cmd *cobra.Command, watch bool) error {
+	if !watch && slices.ContainsFunc([]string{"max-age", "max-silence", "metrics-listen"}, cmd.Flags().Changed) {
+		return cli.Usage(cmd, "--max-age, --max-silence and --metrics-listen need --watch")
+	}
+	if least := 2 * watchEvery; f.limits.CheckpointAge < least || f.limits.Silence < least {
+		return cli.Usage(cmd, "--max-age and --max-silence must be at least %v", least)
+	}
+	return nil
+}
+
+// startAlarms prints alarms and serves metrics beside the audit, until stop is called.
+func startAlarms(ctx context.Context, a *cli.App, flags alarmFlags) (monitor *auditalarm.Monitor, stop func(), err error) {
+	monitor = auditalarm.New(flags.limits, time.Now)
+	server := &http.Server{Handler: monitor.Handler(), ReadTimeout: scrapeTimeout, WriteTimeout: scrapeTimeout}
+	var running sync.WaitGroup
+	if flags.metrics != "" {
+		listener, err := net.Listen("tcp", flags.metrics)
+		if err != nil {
+			return nil, nil, fmt.Errorf("--metrics-listen: %w", err)
+		}
+		running.Go(func() { _ = server.Serve(listener) }) // if it ends early, Prometheus reports the auditor as gone
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	running.Go(func() { printAlarms(ctx, a.Err, monitor) })
+	return monitor, func() {
+		cancel()
+		server.Close()
+		running.Wait()
+	}, nil
+}
+
+// printAlarms prints one line when an alarm is raised, and one when it clears.
+func printAlarms(ctx context.Context, w io.Writer, monitor *auditalarm.Monitor) {
+	ticker := time.NewTicker(watchEvery)
+	defer ticker.Stop()
+	var printed []auditalarm.Alarm
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		raised := monitor.Alarms()
+		for _, alarm := range raised {
+			if !slices.Contains(printed, alarm) {
+				fmt.Fprintf(w, "alarm: %s: %s\n", alarm.Kind, alarmText(alarm))
+			}
+		}
+		for _, alarm := range printed {
+			if !slices.Contains(raised, alarm) {
+				fmt.Fprintf(w, "cleared: %s%s\n", alarm.Kind, words.After(": ", alarm.Source))
+			}
+		}
+		printed = raised
+	}
+}
+
+func alarmText(alarm auditalarm.Alarm) string {
+	switch alarm.Kind {
+	case auditalarm.Unreachable:
+		return alarm.Source + " cannot be read; check your connection and access, and call its association"
+	case auditalarm.Behind:
+		return alarm.Source + " answers, but stays behind the verified ledger; call its association"
+	}
+	return "no new final checkpoint was verified in time; ask the associations whether a quorum of nodes runs"
+}

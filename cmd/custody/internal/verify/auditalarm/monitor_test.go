@@ -1,0 +1,64 @@
+package auditalarm
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/audit"
+)
+
+func up(name string, size uint64, signedAt ...uint64) audit.SourceReport {
+	final := &audit.SignedReport{TreeHead: audit.TreeHead{Size: size}}
+	for _, at := range signedAt {
+		final.Cosigned = append(final.Cosigned, audit.CosignedReport{At: at})
+	}
+	return audit.SourceReport{Name: name, Final: final}
+}
+
+func down(name string) audit.SourceReport {
+	return audit.SourceReport{Name: name, Err: errors.New("down")}
+}
+
+func round(size uint64, sources ...audit.SourceReport) *audit.Report {
+	return &audit.Report{Head: audit.TreeHead{Size: size}, Sources: sources}
+}
+
+// Each case plays one round a minute on a made-up clock. A healthy round must then clear every alarm.
+func TestAlarms(t *testing.T) {
+	stale := Alarm{Kind: Stale}
+	for name, c := range map[string]struct {
+		minutes uint64
+		round   func(minute uint64) *audit.Report // nil: the round hangs
+		want    []Alarm
+	}{
+		"idle":                    {60, func(i uint64) *audit.Report { return round(9, up("a", 9, i/5)) }, nil},
+		"idle, then an entry":     {11, func(i uint64) *audit.Report { return round(9+i/10, up("a", 9, 0)) }, nil},
+		"busy":                    {60, func(i uint64) *audit.Report { return round(i+9, up("a", i+1, i), up("b", i+2, i)) }, nil},
+		"recovered":               {60, func(i uint64) *audit.Report { return round(9-min(i, 1), up("a", 9-min(i, 1), i)) }, nil},
+		"down for a moment":       {1, func(uint64) *audit.Report { return round(9, up("a", 9, 0), down("b")) }, nil},
+		"only one node signs":     {17, func(i uint64) *audit.Report { return round(9, up("a", 9, i, 0)) }, []Alarm{stale}},
+		"entries are not final":   {4, func(uint64) *audit.Report { return round(10, up("a", 9, 0)) }, []Alarm{stale}},
+		"the first round hangs":   {4, func(uint64) *audit.Report { return nil }, []Alarm{stale}},
+		"all down from the start": {4, func(uint64) *audit.Report { return round(1, down("a")) }, []Alarm{stale, {Unreachable, "a"}}},
+		"one down":                {4, func(uint64) *audit.Report { return round(9, up("a", 9, 0), down("b")) }, []Alarm{{Unreachable, "b"}}},
+		"one cut off":             {5, func(i uint64) *audit.Report { return round(9+i, up("a", 9, 0), up("b", 9+i, i)) }, []Alarm{{Behind, "a"}}},
+	} {
+		now := time.Unix(1, 0)
+		m := New(Limits{CheckpointAge: 2 * time.Minute, Silence: time.Minute}, func() time.Time { return now })
+		for minute := range c.minutes {
+			if report := c.round(minute); report != nil {
+				m.Observe(report)
+			}
+			now = now.Add(time.Minute)
+			if got := m.Alarms(); (c.want == nil || minute == c.minutes-1) && !slices.Equal(got, c.want) {
+				t.Errorf("%s, minute %d: %v, want %v", name, minute, got, c.want)
+			}
+		}
+		m.Observe(round(100, up("a", 100, 100)))
+		if got := m.Alarms(); got != nil {
+			t.Errorf("%s: %v stay raised", name, got)
+		}
+	}
+}
