@@ -4,6 +4,8 @@ import (
 	"io"
 	"log/slog"
 	"math/rand/v2"
+	"runtime"
+	"runtime/debug"
 	"syscall"
 	"testing"
 	"time"
@@ -43,8 +45,11 @@ func BenchmarkRecordOfReads(b *testing.B) {
 	}
 	var spent [2]float64
 	flushed := time.Now()
+	// A collection would be charged to whichever export it happens to hit, so collections run between the exports.
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	for b.Loop() {
-		for _, i := range rand.Perm(2) { // a fixed order could fall in step with the garbage collector
+		runtime.GC()
+		for _, i := range rand.Perm(2) { // the first export after a collection is the slower one
 			before := cpuNanoseconds()
 			stream, err := services[i].Entries(b.Context(), &custodyv1.EntriesRequest{})
 			for err == nil {
