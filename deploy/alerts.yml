@@ -41,6 +41,11 @@ groups:
           or custody_mailbox_bytes > 0.9 * custody_mailbox_limit_bytes
         annotations:
           summary: "The mailbox of node {{ $labels.instance }} is failing or nearly full: members' mail and backups are at risk"
+      - alert: CustodyMailboxFillingUp
+        expr: custody_mailbox_objects > 0.8 * custody_mailbox_limit_objects
+        for: 30m
+        annotations:
+          summary: "The mailbox of node {{ $labels.instance }} has over 80% of the objects that it may have: raise mailbox.total_objects"
       - alert: CustodyBackupMissing
         expr: time() - custody_backup_success_timestamp_seconds > 2 * custody_backup_period_seconds
         for: 30m

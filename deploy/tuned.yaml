@@ -96,6 +96,7 @@ mailbox:
   # One member's backup, and everything on this node.
   book_bytes: 8589934592                   # default 4294967296
   total_bytes: 274877906944                # default 68719476736
+  total_objects: 5000000                   # default 2500000
   keep_messages: 2160h                     # default 2160h
   # Deleted parts of a backup can be read for so long, and count against book_bytes.
   keep_deleted: 336h                       # default 168h

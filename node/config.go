@@ -279,6 +279,7 @@ func (c Config) problems() []problem {
 		between(require, "mailbox.sender_bytes", m.SenderBytes, 1<<10, 1<<50)
 		between(require, "mailbox.book_bytes", m.BookBytes, 1<<10, 1<<50)
 		between(require, "mailbox.total_bytes", m.TotalBytes, 1<<10, 1<<50)
+		between(require, "mailbox.total_objects", m.TotalObjects, 1, 100_000_000)
 		between(require, "mailbox.keep_messages", m.KeepMessages, time.Hour, 87600*time.Hour)
 		between(require, "mailbox.keep_deleted", m.KeepDeleted, 0, 87600*time.Hour)
 	}

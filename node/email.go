@@ -12,13 +12,18 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/badnews"
 	"github.com/custodyledger/custodyledger/node/internal/email"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 const (
 	noticePause      = 10 * time.Second
 	serverCheckPause = 5 * time.Minute
 	alertTimeout     = time.Minute // the next backup waits meanwhile
+	// After a search for warnings, the next one waits searchRest times as long as the search took, up to searchPauseMax.
+	searchRest     = 100
+	searchPauseMax = time.Hour
 )
 
 // SMTPConfig names the association's mail server. Without a server, the node sends no e-mail.
@@ -98,21 +103,47 @@ func (n *Node) alert(subject, text string) bool {
 }
 
 // openNotices returns nil if the addresses cannot be read.
-func (n *Node) openNotices(clock func() time.Time) api.Notices {
+func (n *Node) openNotices(mail *mailbox.Store, clock func() time.Time) api.Notices {
 	notices, err := email.OpenNotices(filepath.Join(n.config.DataDir, backup.RequestsFolder), n.email, clock)
 	if err != nil {
 		n.logger.Error("failed to load members' e-mail addresses; notices are disabled", "error", err)
 		return nil
 	}
-	if n.email != nil {
-		logger := countRepeats(n.logger)
-		n.every(noticePause, func() {
-			if err := notices.Deliver(n.ctx, func(party ledger.PartyID) uint64 { return n.newestOffer(party, clock()) }); err != nil {
-				logger.Warn("failed to mail a notice", "error", err)
-			}
-		})
+	if n.email == nil {
+		return notices
 	}
+	waitingFor := func(party ledger.PartyID) email.Waiting {
+		storedMs, _ := mail.NewestMail(n.ctx, party) // the mailbox logs its failures, and the next round asks again
+		return email.Waiting{Offer: n.newestOffer(party, clock()), MailMs: storedMs}
+	}
+	logger := countRepeats(n.logger)
+	var nextSearch time.Time
+	n.every(noticePause, func() {
+		if began := time.Now(); !began.Before(nextSearch) {
+			if err := n.findWarnings(notices); err != nil && n.ctx.Err() == nil {
+				logger.Warn("failed to search for warnings to mail", "error", err)
+			}
+			nextSearch = time.Now().Add(min(searchRest*time.Since(began), searchPauseMax))
+		}
+		if err := notices.Deliver(n.ctx, waitingFor); err != nil {
+			logger.Warn("failed to mail a notice", "error", err)
+		}
+	})
 	return notices
+}
+
+// findWarnings notes the members whose goods have got a stop or a warning. It does nothing while the advisory index is
+// catching up.
+func (n *Node) findWarnings(notices *email.Notices) error {
+	snapshot := n.store.Snapshot()
+	defer snapshot.Close()
+	if snapshot.Size() > n.advisories.Size()+advisoriesBacklog {
+		return nil
+	}
+	current := badnews.Ledger{Genesis: n.genesis, ID: n.id, Snapshot: snapshot, Index: n.advisories}
+	return notices.FindWarnings(snapshot.Size(), func(since uint64, members []ledger.PartyID) ([]ledger.PartyID, error) {
+		return current.Warned(n.ctx, since, members)
+	})
 }
 
 // newestOffer returns the index of the newest offer that waits for a party's answer, among its first page of goods.

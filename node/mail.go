@@ -24,19 +24,20 @@ type MailboxConfig struct {
 	SenderBytes  int64         `yaml:"sender_bytes"`
 	BookBytes    int64         `yaml:"book_bytes"`
 	TotalBytes   int64         `yaml:"total_bytes"`
+	TotalObjects int           `yaml:"total_objects"`
 	KeepMessages time.Duration `yaml:"keep_messages"`
 	KeepDeleted  time.Duration `yaml:"keep_deleted"`
 }
 
 func defaultMailbox() MailboxConfig {
 	l := mailbox.DefaultLimits()
-	return MailboxConfig{true, l.MailboxBytes, l.SenderBytes, l.BookBytes, l.TotalBytes, l.KeepMessages, l.KeepDeleted}
+	return MailboxConfig{true, l.MailboxBytes, l.SenderBytes, l.BookBytes, l.TotalBytes, l.TotalObjects, l.KeepMessages, l.KeepDeleted}
 }
 
 func (c MailboxConfig) limits() mailbox.Limits {
 	return mailbox.Limits{
 		MailboxBytes: c.MailboxBytes, SenderBytes: c.SenderBytes, BookBytes: c.BookBytes, TotalBytes: c.TotalBytes,
-		KeepMessages: c.KeepMessages, KeepDeleted: c.KeepDeleted,
+		TotalObjects: c.TotalObjects, KeepMessages: c.KeepMessages, KeepDeleted: c.KeepDeleted,
 	}
 }
 
@@ -52,7 +53,7 @@ func (n *Node) openMail(clock func() time.Time) *api.Mail {
 	n.registry.MustRegister(s.Collectors()...)
 	n.every(mailSweepPause, func() { s.Sweep(n.ctx) })
 	n.every(scrubPause, func() { s.Scrub(n.ctx, scrubBytesPerSecond) })
-	return &api.Mail{Store: s, Association: n.association, Notices: n.openNotices(clock)}
+	return &api.Mail{Store: s, Association: n.association, Notices: n.openNotices(s, clock)}
 }
 
 // hasRoomForMail measures anew, because uploads can outrun the periodic measurement.

@@ -74,6 +74,8 @@ identity folder, and names the ways out.`,
 			return err
 		}
 		fmt.Fprintf(command.OutOrStdout(), "data folder %s is made for server %s, with %d entries of the backup\n", config.DataDir, comeback.Server, m.Size)
+		fmt.Fprintln(command.OutOrStdout(), "Invitations and members' names are as old as the backup. If you still have the former data folder, "+
+			"copy its folders joining and mail while the node is stopped; see Restore in docs/association/runbook.md.")
 		fmt.Fprintln(command.OutOrStdout(), comeback.Advice)
 		return startOrAdvise(command, runAfter)
 	})

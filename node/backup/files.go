@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bufio"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -9,18 +10,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/joining"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
-const (
-	// sumsFile is in the format of sha256sum. It is not part of the manifest, where older releases refuse new fields.
-	sumsFile     = "SHA256SUMS"
-	sumsBytesMax = 256 << 20
-)
+// sumsFile is in the format of sha256sum. It is not part of the manifest, where older releases refuse new fields.
+// It can have millions of lines, so it is never in memory as a whole.
+const sumsFile = "SHA256SUMS"
+
+// summedFolders are those whose files sumsFile lists, before the manifest.
+var summedFolders = []string{LedgerFolder, RequestsFolder, MailFolder}
 
 // CheckFiles compares every file of a backup with its checksum, and the requests for admission with their
 // invitations. Backups of older releases have no checksums. The error wraps ErrDamaged, or is one of the file system or ctx.
@@ -42,66 +46,84 @@ func checkRequests(dir string) error {
 }
 
 func checkSums(ctx context.Context, dir string) error {
-	written, err := keyfile.ReadLimited(filepath.Join(dir, sumsFile), sumsBytesMax)
+	file, err := os.Open(filepath.Join(dir, sumsFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	lines, err := sumLines(ctx, dir)
-	if err != nil {
-		return err
-	}
-	present := map[string]bool{}
-	for _, line := range lines {
-		present[line] = true
-	}
-	for line := range strings.Lines(string(written)) {
-		if !present[line] {
-			_, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
+	defer file.Close()
+	lines := bufio.NewReader(file)
+	for name := ""; ; {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		written, err := lines.ReadSlice('\n')
+		switch {
+		case err == io.EOF && len(written) == 0 && name == manifestFile:
+			return nil
+		case err == io.EOF:
+			return fmt.Errorf("%s is cut short", file.Name())
+		case err == bufio.ErrBufferFull:
+			return fmt.Errorf("%s has a line that is too long", file.Name())
+		case err != nil:
+			return err
+		}
+		_, name, _ = strings.Cut(strings.TrimSpace(string(written)), "  ")
+		var actual string
+		if isSummed(name) {
+			if actual, err = sumLine(dir, name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+		}
+		if actual != string(written) {
 			return fmt.Errorf("file %.80q in %s is missing or does not match %s", name, dir, sumsFile)
 		}
 	}
-	if !strings.HasSuffix(string(written), manifestFile+"\n") {
-		return fmt.Errorf("%s is cut short", filepath.Join(dir, sumsFile))
-	}
-	return nil
+}
+
+// isSummed reports whether sumsFile may list a path. Closing the file LOCK would release the store's lock.
+func isSummed(name string) bool {
+	folder, base, _ := strings.Cut(name, "/")
+	isPlainName := filepath.IsLocal(base) && filepath.Base(base) == base
+	return name == manifestFile || slices.Contains(summedFolders, folder) && isPlainName && base != "LOCK"
 }
 
 func writeSums(ctx context.Context, dir string) error {
-	lines, err := sumLines(ctx, dir)
-	if err != nil {
-		return err
-	}
-	return keyfile.Write(filepath.Join(dir, sumsFile), []byte(strings.Join(lines, "")), 0o644)
-}
-
-// sumLines returns the lines of sumsFile for the files that dir has now, the manifest last.
-func sumLines(ctx context.Context, dir string) ([]string, error) {
-	var names, lines []string
-	for _, folder := range []string{LedgerFolder, RequestsFolder, MailFolder} {
-		files, err := os.ReadDir(filepath.Join(dir, folder))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+	return keyfile.Stream(filepath.Join(dir, sumsFile), 0o644, func(w io.Writer) error {
+		add := func(name string) error {
+			line, err := sumLine(dir, name)
+			if err != nil {
+				return err
+			}
+			_, err = io.WriteString(w, line)
+			return err
 		}
-		for _, file := range files {
-			if !file.IsDir() && file.Name() != "LOCK" { // closing that file would release the store's lock
-				names = append(names, folder+"/"+file.Name())
+		for _, folder := range summedFolders {
+			if err := mailbox.EachFile(ctx, filepath.Join(dir, folder), func(file fs.DirEntry) error {
+				if name := folder + "/" + file.Name(); !file.IsDir() && isSummed(name) {
+					return add(name)
+				}
+				return nil
+			}); err != nil {
+				return err
 			}
 		}
+		return add(manifestFile)
+	})
+}
+
+// sumLine returns the line of sumsFile for a file as it is now.
+func sumLine(dir, name string) (string, error) {
+	file, err := os.Open(filepath.Join(dir, name))
+	if err != nil {
+		return "", err
 	}
-	for _, name := range append(names, manifestFile) {
-		file, err := os.Open(filepath.Join(dir, name))
-		if err != nil {
-			return nil, err
-		}
-		hash := sha256.New()
-		_, err = io.Copy(hash, file)
-		if err := errors.Join(err, file.Close(), ctx.Err()); err != nil {
-			return nil, err
-		}
-		lines = append(lines, fmt.Sprintf("%x  %s\n", hash.Sum(nil), name))
+	defer file.Close()
+	hash := sha256.New()
+	if _, err := io.Copy(hash, file); err != nil {
+		return "", err
 	}
-	return lines, nil
+	return fmt.Sprintf("%x  %s\n", hash.Sum(nil), name), nil
 }

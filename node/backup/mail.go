@@ -17,8 +17,8 @@ const MailFolder = "mail"
 // mailPasses bounds how often the folder is listed while it changes.
 const mailPasses = 5
 
-// CopyMail copies the objects that the destination lacks, while the node may write to the source. If one vanishes,
-// it lists the folder again, so that the copy has whatever replaced it.
+// CopyMail copies the objects that the destination lacks, while the node may write to the source. A listing can miss
+// a file that is renamed or replaced meanwhile, so it lists the folder again until nothing is left to copy.
 func CopyMail(ctx context.Context, from, to string) error {
 	from, to = filepath.Join(from, MailFolder), filepath.Join(to, MailFolder)
 	if _, err := os.Stat(from); errors.Is(err, fs.ErrNotExist) {
@@ -28,26 +28,21 @@ func CopyMail(ctx context.Context, from, to string) error {
 		return err
 	}
 	for pass, changed := 0, true; changed && pass < mailPasses; pass++ {
-		entries, err := os.ReadDir(from)
-		if err != nil {
-			return err
-		}
 		changed = false
-		for _, entry := range entries {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
+		err := mailbox.EachFile(ctx, from, func(entry fs.DirEntry) error {
 			target := filepath.Join(to, entry.Name())
 			wanted := mailbox.IsObjectFile(entry.Name()) || mailbox.IsDamagedFile(entry.Name())
 			if _, err := os.Lstat(target); err == nil || !wanted {
-				continue
+				return nil
 			}
-			switch _, err := copyFile(filepath.Join(from, entry.Name()), target); {
-			case errors.Is(err, fs.ErrNotExist):
-				changed = true
-			case err != nil:
+			changed = true
+			if _, err := copyFile(filepath.Join(from, entry.Name()), target); !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
 	return errors.Join(keyfile.SyncDir(to), keyfile.SyncDir(filepath.Dir(to)))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 const (
@@ -113,7 +114,7 @@ func (s *Schedule) make(ctx context.Context, now time.Time) (*Manifest, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(partial)
-	if err := s.checkRoom(); err != nil {
+	if err := s.checkRoom(ctx); err != nil {
 		return nil, err
 	}
 	aside, err := os.MkdirTemp(s.DataDir, asideFolders)
@@ -149,16 +150,22 @@ func (s *Schedule) verify(ctx context.Context, dir string, m *Manifest) error {
 }
 
 // checkRoom keeps backups from filling a disk, which may be the ledger's own.
-func (s *Schedule) checkRoom() error {
+func (s *Schedule) checkRoom(ctx context.Context) error {
+	const blockBytes = 4096 // a file takes whole blocks
 	need := s.Store.DiskBytes()
-	mail, err := os.ReadDir(filepath.Join(s.DataDir, MailFolder))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	var files uint64
+	err := mailbox.EachFile(ctx, filepath.Join(s.DataDir, MailFolder), func(file fs.DirEntry) error {
+		if info, err := file.Info(); err == nil {
+			need += (uint64(info.Size()) + blockBytes - 1) / blockBytes * blockBytes
+			files++
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
-	for _, file := range mail {
-		if info, err := file.Info(); err == nil {
-			need += uint64(info.Size())
-		}
+	if !mailbox.HasRoomForFiles(s.Dir, files) {
+		return fmt.Errorf("%s has too few free inodes for a backup of %d files; enlarge the disk, or keep fewer backups", s.Dir, files)
 	}
 	if free, size, err := store.DiskSpace(s.Dir); err == nil && !s.HasRoom(need, free, size) {
 		return fmt.Errorf("%s has %d MiB free, too little for a backup of %d MiB and the reserve; free some space, or keep fewer backups", s.Dir, free>>20, need>>20)

@@ -3,6 +3,7 @@ package localnet_test
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net"
@@ -19,6 +20,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/mailbox"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // scrape gives a node's series as Prometheus would store them, histograms apart.
@@ -88,12 +91,19 @@ func TestAlerts(t *testing.T) {
 	mail := filepath.Join(node.DataDir(), "mail")
 	n.must(errors.Join(os.RemoveAll(mail), os.WriteFile(mail, nil, 0o600), node.Restart(n.ctx)))
 	expect("CustodyMailbox")
-	n.must(os.Remove(mail))
 	node.Kill()
+	n.must(os.Remove(mail))
+	books, digest := mailbox.New(mailbox.Config{Dir: mail, Limits: mailbox.DefaultLimits()}), sha256.Sum256([]byte("x"))
+	for part := range 9 {
+		_, err := books.Put(n.ctx, n.dealers[0].Party(), n.dealers[0].Party(), &custodyv1.PutMailRequest{
+			Name: fmt.Sprint(part), Size: 1, Digest: digest[:], Audience: digest[:16], Data: []byte("x"),
+		})
+		n.must(err)
+	}
 	notAFolder := filepath.Join(t.TempDir(), "file")
 	broken := fmt.Sprintf("backups: {dir: %q, every: 1h}\npublic: {url: 'http://%s/elsewhere'}\n", notAFolder, node.HTTPAddress)
-	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken), node.Restart(n.ctx)))
-	expect("CustodyBackupMissing", "CustodyPublicSite")
+	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken+"mailbox: {total_objects: 10}\n"), node.Restart(n.ctx)))
+	expect("CustodyBackupMissing", "CustodyPublicSite", "CustodyMailboxFillingUp")
 
 	// With the third node down neither history becomes final, so the node keeps running.
 	n.fork(node)

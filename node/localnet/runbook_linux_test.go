@@ -152,6 +152,24 @@ func (o *operator) recovers() {
 	o.verify()
 }
 
+// asClerk runs a command of the node's association, on a computer that remembers nothing.
+func (o *operator) asClerk(command string) string {
+	o.t.Helper()
+	return o.shell(fmt.Sprintf("custody %s --genesis %s --key %s/0.key", command, o.GenesisPath(), o.dir),
+		keyfile.PassphraseFileVariable+"="+o.dir+"/passphrase")
+}
+
+// inviteTwo leaves one invitation open, and has a dealer answer another. It returns both names.
+func (o *operator) inviteTwo(prefix string) []string {
+	o.t.Helper()
+	invited, applicant, letter := prefix+" Gems", prefix+" Jewels", filepath.Join(o.dir, prefix+".txt")
+	o.asClerk(fmt.Sprintf("party invite --name %q --country BE", invited))
+	o.asClerk("party invite --out " + letter)
+	o.shell(fmt.Sprintf("custody join %s --name %q --country BE --no-wait --sheet %[1]s.sheet --work-factor 4", letter, applicant),
+		keyfile.PassphraseFileVariable+"="+o.dir+"/passphrase")
+	return []string{invited, applicant}
+}
+
 func TestRunbook(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		suitetest.Missing(t, "the runbook uses curl")
@@ -192,10 +210,23 @@ func TestRunbook(t *testing.T) {
 	free()
 
 	for _, heading := range []string{"Rejoin", "Restore"} {
+		names := o.inviteTwo(heading) // the backup is older
 		o.node.Kill()
+		kept, _ := filepath.Glob(filepath.Join(o.node.DataDir(), "joining", "[^.]*"))
 		o.must(os.RemoveAll(o.node.LedgerDir()))
 		o.follow(heading)
 		o.recovers()
+		listed := o.asClerk("party requests --all")
+		for _, name := range names {
+			if !strings.Contains(listed, name) {
+				t.Errorf("%s has lost %s:\n%s", heading, name, listed)
+			}
+		}
+		for _, path := range kept {
+			if _, err := os.Stat(path); err != nil {
+				t.Errorf("after %s: %v", heading, err)
+			}
+		}
 	}
 
 	o.fork(o.node)

@@ -63,24 +63,24 @@ func (d Damage) Error() string {
 // Check verifies every object in a folder, and changes nothing. If any is damaged or was set aside, the error is a
 // Damage. A Store may be using the folder.
 func Check(ctx context.Context, dir string) error {
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
 	var damage Damage
-	for _, entry := range entries {
+	err := EachFile(ctx, dir, func(entry fs.DirEntry) (err error) {
 		path := filepath.Join(dir, entry.Name())
-		err := ctx.Err()
-		if err == nil && IsObjectFile(entry.Name()) {
+		if IsObjectFile(entry.Name()) {
 			err = verifyFile(path)
 		}
 		if errors.Is(err, errDamaged) || IsDamagedFile(entry.Name()) {
 			damage = append(damage, path)
-		} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		} else if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	if damage != nil {
+		slices.Sort(damage)
 		return damage
 	}
 	return nil
@@ -112,8 +112,8 @@ func (s *Store) Scrub(ctx context.Context, bytesPerSecond int64) {
 		})
 		for _, o := range objects {
 			_ = s.with(ctx, party, false, func(b *box) error {
-				if s.find(b, o.handle) == o {
-					s.verify(b, o)
+				if current := s.find(b, o.handle); current != nil {
+					s.verify(b, current)
 				}
 				return nil
 			})

@@ -36,7 +36,7 @@ func (s *Store) PutDraft(ctx context.Context, from, to ledger.PartyID, id ledger
 
 // Drafts returns up to limit of a party's drafts that follow a handle. next is the handle to continue from, or "".
 func (s *Store) Drafts(ctx context.Context, party ledger.PartyID, after string, limit int) (drafts [][]byte, next string, err error) {
-	err = s.with(ctx, party, false, func(b *box) error {
+	err = s.withIf(ctx, party, func(o *outline) bool { return o.hasDrafts }, func(b *box) error {
 		handles := s.handles(b, "s-", after)
 		if len(handles) > limit {
 			handles, next = handles[:limit], handles[limit-1]

@@ -1,7 +1,6 @@
 package mailbox
 
 import (
-	"context"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -11,7 +10,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -29,11 +27,6 @@ const (
 	headBytes  = 512
 	partSuffix = ".part"
 )
-
-var fileName = regexp.MustCompile(`^([0-9a-f]{40})\.([mks]-[0-9a-f]{72}|b-[0-9a-f]{32}|d-[0-9a-f]{32}-[0-9]{1,18})$`)
-
-// IsObjectFile reports whether a file of the folder is a finished object. Those never change in place.
-func IsObjectFile(name string) bool { return fileName.MatchString(name) }
 
 type kind int
 
@@ -139,59 +132,6 @@ func (s *Store) path(b *box, handle string) string {
 	return filepath.Join(s.config.Dir, hex.EncodeToString(b.party[:])+"."+handle)
 }
 
-// load builds the index, and removes unfinished uploads. It reads only the heads.
-func (s *Store) load(ctx context.Context) error {
-	if s.loaded.Load() {
-		return nil
-	}
-	if err := s.loading.acquire(ctx); err != nil {
-		return err
-	}
-	defer s.loading.release()
-	if s.loaded.Load() {
-		return nil
-	}
-	s.observe(ctx, s.makeDir())
-	entries, err := os.ReadDir(s.config.Dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	for _, entry := range entries {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		path := filepath.Join(s.config.Dir, entry.Name())
-		if name, ok := strings.CutSuffix(entry.Name(), partSuffix); ok && IsObjectFile(name) {
-			s.observe(ctx, os.Remove(path))
-		}
-		name, aside := strings.CutSuffix(entry.Name(), damagedSuffix)
-		match := fileName.FindStringSubmatch(name)
-		if match == nil {
-			continue
-		}
-		party, _ := hex.DecodeString(match[1])
-		b := s.box(ledger.PartyID(party), true)
-		if b.objects[match[2]] != nil { // from a load that was interrupted, or restored beside its damaged file
-			if aside {
-				s.observe(ctx, os.Remove(path))
-			}
-			continue
-		}
-		o, err := readObject(path, match[2])
-		if aside || errors.Is(err, errDamaged) {
-			s.dropDamaged(b, match[2])
-			continue
-		}
-		if err != nil {
-			s.observe(ctx, fmt.Errorf("%s: %w", path, err))
-			continue
-		}
-		s.index(b, o)
-	}
-	s.loaded.Store(true)
-	return nil
-}
-
 // find returns an object unless it has expired or its file has vanished. It verifies a file that was written to.
 func (s *Store) find(b *box, handle string) *object {
 	o := b.objects[handle]
@@ -210,6 +150,7 @@ func (s *Store) find(b *box, handle string) *object {
 		if o.modified = info.ModTime(); !s.verify(b, o) {
 			return nil
 		}
+		s.noteChange(b, indexed, o)
 	}
 	return o
 }

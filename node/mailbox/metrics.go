@@ -49,6 +49,7 @@ func (s *Store) Collectors() []prometheus.Collector {
 		gauge("bytes", "Size of all mail and books, including uploads.", func() int64 { return s.bytes }),
 		gauge("limit_bytes", "The node's limit for all mail and books.", func() int64 { return s.config.Limits.TotalBytes }),
 		gauge("objects", "Messages, receipts, certificates and book objects.", func() int64 { return int64(s.objects) }),
+		gauge("limit_objects", "The node's limit for the number of objects.", func() int64 { return int64(s.config.Limits.TotalObjects) }),
 	}
 }
 

@@ -20,7 +20,8 @@ func (s *Store) List(ctx context.Context, party ledger.PartyID, request *custody
 		match, quota = inBook, s.config.Limits.BookBytes
 	}
 	response := &custodyv1.ListMailResponse{QuotaBytes: uint64(quota)}
-	return response, s.with(ctx, party, false, func(b *box) error {
+	mayHaveAny := func(o *outline) bool { return request.Book || o.hasMessages }
+	return response, s.withIf(ctx, party, mayHaveAny, func(b *box) error {
 		var handles []string
 		for handle, o := range b.objects {
 			if handle > request.After && match(o) {
@@ -43,6 +44,13 @@ func (s *Store) List(ctx context.Context, party ledger.PartyID, request *custody
 		response.UsedBytes = uint64(used)
 		return nil
 	})
+}
+
+// NewestMail returns when the newest message that waits for a party was stored, in Unix milliseconds, or 0 if none
+// waits. What the party has stored itself does not count.
+func (s *Store) NewestMail(ctx context.Context, party ledger.PartyID) (storedMs int64, err error) {
+	found, err := s.currentOutline(ctx, party)
+	return found.newestMailMs, err
 }
 
 // Read returns a range of a party's message or book object.

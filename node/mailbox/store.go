@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -30,6 +31,7 @@ type Limits struct {
 	SenderBytes  int64         // one sender's share of that
 	BookBytes    int64         // one party's book, including deleted objects
 	TotalBytes   int64         // everything on this node
+	TotalObjects int           // likewise
 	KeepMessages time.Duration // also for receipts
 	KeepDeleted  time.Duration // book objects
 }
@@ -39,14 +41,14 @@ func DefaultLimits() Limits {
 	const day = 24 * time.Hour
 	return Limits{
 		MailboxBytes: 1 << 30, SenderBytes: 512 << 20, BookBytes: 4 << 30, TotalBytes: 64 << 30,
-		KeepMessages: 90 * day, KeepDeleted: 7 * day,
+		TotalObjects: 2_500_000, KeepMessages: 90 * day, KeepDeleted: 7 * day,
 	}
 }
 
-// counts bound the index in memory. All but total are for one party.
-type counts struct{ sender, messages, receipts, book, certificates, total int }
+// counts bound the objects of one party.
+type counts struct{ sender, messages, receipts, book, certificates int }
 
-var defaultCounts = counts{sender: 1000, messages: 10_000, receipts: 20_000, book: 50_000, certificates: 64, total: 500_000}
+var defaultCounts = counts{sender: 1000, messages: 10_000, receipts: 20_000, book: 50_000, certificates: 64}
 
 // uploadIdleMax is how long an upload keeps its reservation without progress.
 const uploadIdleMax = 15 * time.Minute
@@ -66,6 +68,9 @@ type Store struct {
 	config  Config
 	counts  counts
 	metrics metrics
+	scratch scratch
+
+	openObjectsMax int
 
 	loading lock
 	loaded  atomic.Bool
@@ -75,15 +80,24 @@ type Store struct {
 	boxes   map[ledger.PartyID]*box // guarded by mu
 	bytes   int64                   // guarded by mu: of objects and uploads
 	objects int                     // guarded by mu: likewise
+
+	recent      []*box // guarded by mu: the open boxes, the least recently used first
+	openObjects int    // guarded by mu: the sum of their openCount
 }
 
 // box is what the node keeps for one party.
 type box struct {
 	lock
 	party   ledger.PartyID
-	objects map[string]*object // by handle
+	objects map[string]*object // by handle; nil while the box is closed
 	uploads map[string]*upload // by handle
 	damaged map[string]bool    // handles of book objects that were set aside
+
+	journal   journal  // an open box may have none
+	outline   *outline // nil before the first use, and after a change to the open box
+	count     int      // of the objects
+	bytes     int64    // their charge, once their heads are read
+	openCount int      // guarded by Store.mu: the objects in memory after the last use
 }
 
 // lock is a mutex that callers can stop waiting for, as they must when the disk hangs.
@@ -95,6 +109,15 @@ func (l lock) acquire(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+func (l lock) tryAcquire() bool {
+	select {
+	case l <- struct{}{}:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -111,7 +134,10 @@ func New(config Config) *Store {
 	if config.Logger == nil {
 		config.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Store{config: config, counts: defaultCounts, metrics: newMetrics(), loading: make(lock, 1), boxes: map[ledger.PartyID]*box{}}
+	return &Store{
+		config: config, counts: defaultCounts, metrics: newMetrics(), scratch: scratch{dir: config.Dir},
+		openObjectsMax: openObjectsDefault, loading: make(lock, 1), boxes: map[ledger.PartyID]*box{},
+	}
 }
 
 func (s *Store) box(party ledger.PartyID, create bool) *box {
@@ -119,8 +145,7 @@ func (s *Store) box(party ledger.PartyID, create bool) *box {
 	defer s.mu.Unlock()
 	b := s.boxes[party]
 	if b == nil {
-		b = &box{lock: make(lock, 1), party: party, objects: map[string]*object{}, uploads: map[string]*upload{},
-			damaged: map[string]bool{}}
+		b = &box{lock: make(lock, 1), party: party, uploads: map[string]*upload{}, damaged: map[string]bool{}}
 		if create {
 			s.boxes[party] = b
 		}
@@ -128,8 +153,36 @@ func (s *Store) box(party ledger.PartyID, create bool) *box {
 	return b
 }
 
-// with calls do with a party's box locked. Only a write creates the box, since a sender may ask about any id.
-func (s *Store) with(ctx context.Context, party ledger.PartyID, write bool, do func(*box) error) (err error) {
+// with calls do with a party's box locked and open. Only a write creates the box, since a sender may ask about any id.
+func (s *Store) with(ctx context.Context, party ledger.PartyID, write bool, do func(*box) error) error {
+	return s.locked(ctx, party, write, func(b *box) error { return s.opened(ctx, b, do) })
+}
+
+// withIf is like with for a read, but does nothing if the box's outline shows that there is no need.
+func (s *Store) withIf(ctx context.Context, party ledger.PartyID, isNeeded func(*outline) bool, do func(*box) error) error {
+	return s.locked(ctx, party, false, func(b *box) error {
+		if b.outline != nil && !isNeeded(b.outline) {
+			return nil
+		}
+		return s.opened(ctx, b, do)
+	})
+}
+
+// opened calls do with a locked box open, and then closes other boxes if too many objects are in memory.
+func (s *Store) opened(ctx context.Context, b *box, do func(*box) error) error {
+	if err := s.open(ctx, b); err != nil {
+		return err
+	}
+	err := do(b)
+	for _, idle := range s.noteUse(b) {
+		s.close(idle)
+		idle.release()
+	}
+	return err
+}
+
+// locked is like with, but the box may be closed.
+func (s *Store) locked(ctx context.Context, party ledger.PartyID, write bool, do func(*box) error) (err error) {
 	defer func() { s.observe(ctx, err) }()
 	if err := s.load(ctx); err != nil {
 		return err
@@ -154,12 +207,12 @@ func (s *Store) account(sign int, size int64) {
 
 // reserve accounts for a new object if the node has room for it.
 func (s *Store) reserve(size int64) error {
-	if !s.config.Room(charge(size)) {
+	if !s.config.Room(charge(size)) || !HasRoomForFiles(s.config.Dir, 1) {
 		return errDisk
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bytes+charge(size) > s.config.Limits.TotalBytes || s.objects >= s.counts.total {
+	if s.bytes+charge(size) > s.config.Limits.TotalBytes || s.objects >= s.config.Limits.TotalObjects {
 		return errTotal
 	}
 	s.bytes += charge(size)
@@ -172,38 +225,32 @@ var (
 	errTotal = fmt.Errorf("%w: the node keeps as much mail and as many backups as it may; tell its association", ErrFull)
 )
 
-// index adds an object that is on disk, in place of any with its handle.
-func (s *Store) index(b *box, o *object) {
-	s.forget(b, o.handle)
-	b.objects[o.handle] = o
-	s.account(1, o.size)
-}
-
-func (s *Store) forget(b *box, handle string) {
-	if o := b.objects[handle]; o != nil {
-		delete(b.objects, handle)
-		s.account(-1, o.size)
-	}
-}
-
 func (s *Store) nowMs() int64 { return s.config.Clock().UnixMilli() }
 
 func (s *Store) expired(o *object) bool {
-	switch o.kind() {
-	case message, receipt:
-		return s.nowMs()-o.storedMs > s.config.Limits.KeepMessages.Milliseconds()
-	case draft:
-		return s.nowMs()-o.storedMs > keepDrafts.Milliseconds()
-	case deleted:
-		return s.nowMs()-o.deletedMs() > s.config.Limits.KeepDeleted.Milliseconds()
-	}
-	return false
+	end := s.expiresMs(o)
+	return end != math.MaxInt64 && s.nowMs() > end
 }
 
-// Sweep removes what has expired, and abandoned uploads. Errors are logged and counted.
+// expiresMs returns the last moment of an object, or math.MaxInt64 if it is kept for good.
+func (s *Store) expiresMs(o *object) int64 {
+	switch o.kind() {
+	case message, receipt:
+		return o.storedMs + s.config.Limits.KeepMessages.Milliseconds()
+	case draft:
+		return o.storedMs + keepDrafts.Milliseconds()
+	case deleted:
+		return o.deletedMs() + s.config.Limits.KeepDeleted.Milliseconds()
+	}
+	return math.MaxInt64
+}
+
+// Sweep removes what has expired, and abandoned uploads. The first sweep reads the heads of all objects, which completes
+// the total of bytes. Errors are logged and counted.
 func (s *Store) Sweep(ctx context.Context) {
 	for _, party := range s.parties(ctx) {
-		_ = s.with(ctx, party, false, s.sweep)
+		_ = s.locked(ctx, party, false, s.abandonIdle)
+		_ = s.withIf(ctx, party, func(o *outline) bool { return s.nowMs() > o.expiresMs }, s.removeExpired)
 	}
 }
 
@@ -218,12 +265,16 @@ func (s *Store) parties(ctx context.Context) []ledger.PartyID {
 	return slices.Collect(maps.Keys(s.boxes))
 }
 
-func (s *Store) sweep(b *box) (err error) {
+func (s *Store) abandonIdle(b *box) error {
 	for _, u := range b.uploads {
 		if s.nowMs()-u.storedMs > uploadIdleMax.Milliseconds() {
 			s.abandon(b, u)
 		}
 	}
+	return nil
+}
+
+func (s *Store) removeExpired(b *box) (err error) {
 	for _, o := range b.objects {
 		if s.expired(o) {
 			err = errors.Join(err, s.remove(b, o))

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -67,6 +69,7 @@ func (f *fixture) list(book bool, want int) []*custodyv1.MailObject {
 func (f *fixture) checkBalance() {
 	f.t.Helper()
 	entries, _ := os.ReadDir(f.config.Dir)
+	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return strings.HasPrefix(e.Name(), scratchPrefix) })
 	var size int64
 	for _, entry := range entries {
 		info, _ := entry.Info()
@@ -106,7 +109,7 @@ func TestByteLimits(t *testing.T) {
 
 func TestCountLimits(t *testing.T) {
 	f := newFixture(t)
-	f.counts = counts{sender: 2, messages: 3, receipts: 2, book: 1, certificates: 2, total: 100}
+	f.counts = counts{sender: 2, messages: 3, receipts: 2, book: 1, certificates: 2}
 	for i, want := range []error{nil, nil, ErrFull} {
 		f.put(seller, request(byte(i), "", 1), want)
 	}
@@ -124,7 +127,7 @@ func TestCountLimits(t *testing.T) {
 	if len(all) != 2 || all[0][0] == 0 || all[1][0] == 0 || f.objects != 8 {
 		t.Errorf("certificates %v among %d objects", all, f.objects)
 	}
-	f.counts.total = f.objects
+	f.config.Limits.TotalObjects = f.objects
 	if err := f.Publish(ctx, other, sign.KeyID{}, idOf(1), []byte{1}); !errors.Is(err, ErrFull) {
 		t.Error(err)
 	}

@@ -1,5 +1,5 @@
 // Package email sends plain text through an association's SMTP server: invitations, alerts for the
-// operator, and notices to members that goods wait for them.
+// operator, and notices to members that something waits for them.
 package email
 
 import (

@@ -65,7 +65,7 @@ func TestNotices(t *testing.T) {
 	step := func(what string, later time.Duration, newest uint64, want int) {
 		t.Helper()
 		now = now.Add(later)
-		_ = open().Deliver(t.Context(), func(ledger.PartyID) uint64 { return newest })
+		_ = open().Deliver(t.Context(), func(ledger.PartyID) Waiting { return Waiting{Offer: newest} })
 		if got := len(server.To(shop)); got != want {
 			t.Fatalf("%s: %d messages, want %d", what, got, want)
 		}

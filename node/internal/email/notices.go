@@ -31,22 +31,31 @@ const (
 
 const (
 	noticeSubject = "Something is waiting for you"
-	noticeText    = "Something is waiting for you on the custody ledger of %s.\nOpen the program custody to see it.\n"
-	firstSubject  = "Notices from the custody ledger"
-	firstText     = "A member of %s has asked for notices at this address whenever something is waiting on the custody ledger.\n" +
+	noticeText    = "Something is waiting for you on the custody ledger of %s.\n" +
+		"It may be an offer, a recall or warning, or a message such as a customer's request.\n" +
+		"Open the shop app, or run custody, to see it.\n"
+	firstSubject = "Notices from the custody ledger"
+	firstText    = "A member of %s has asked for notices at this address whenever something is waiting on the custody ledger.\n" +
 		"They name no goods and no business, and never have a link or an attachment.\n"
-	stopText = "\nTo stop these messages, choose \"E-mail notices\" in the program, or ask the association.\n"
+	stopText = "\nTo stop these messages, choose \"E-mail notices\" in the shop app, or ask the association.\n"
 )
 
 type subscription struct {
 	Address  string `json:"address"`
-	Notified uint64 `json:"notified"` // index of the newest entry that a notice was sent for
+	Notified uint64 `json:"notified"` // index of the newest offer that a notice was sent for
 	Tried    int64  `json:"tried_ms"`
+
+	// Earlier releases ignore the fields below.
+	MailTold int64   `json:"mail_told_ms,omitempty"` // messages that were stored until then need no further notice
+	Warned   bool    `json:"warned,omitempty"`       // the notice of a stop or warning is still to be sent
+	Sent     []int64 `json:"sent_ms,omitempty"`      // the times of the last day's notices
 }
 
 type noticesFile struct {
 	Format  string                  `json:"format"`
 	Members map[string]subscription `json:"members"` // by party id
+	// Searched is the number of entries that were searched for warnings.
+	Searched uint64 `json:"searched,omitempty"`
 }
 
 // Notices tells members who ask for it that something waits for them.
@@ -55,9 +64,11 @@ type Notices struct {
 	path   string
 	clock  func() time.Time
 
-	mu      sync.Mutex
-	members map[string]subscription // guarded by mu; replaced, never changed
-	changes map[ledger.PartyID]*rate.Limiter
+	mu       sync.Mutex
+	members  map[string]subscription // guarded by mu; replaced, never changed
+	changes  map[ledger.PartyID]*rate.Limiter
+	searched uint64    // guarded by mu; may be ahead of the file
+	savedAt  time.Time // guarded by mu
 }
 
 // OpenNotices reads the addresses in a folder. Without a sender they can only be read and removed.
@@ -78,6 +89,7 @@ func OpenNotices(dir string, sender *Sender, clock func() time.Time) (*Notices, 
 		return nil, fmt.Errorf("%s: %w", n.path, err)
 	}
 	n.members = file.Members
+	n.searched = file.Searched
 	return n, nil
 }
 
@@ -99,7 +111,7 @@ func (n *Notices) SetAddress(ctx context.Context, party ledger.PartyID, address 
 			return err
 		}
 	}
-	return n.update(party.String(), func(s *subscription) { *s = subscription{Address: address} })
+	return n.update(party, func(s *subscription) { *s = subscription{Address: address, Warned: s.Warned} })
 }
 
 func (n *Notices) welcome(ctx context.Context, party ledger.PartyID, address string) error {
@@ -121,59 +133,37 @@ func (n *Notices) welcome(ctx context.Context, party ledger.PartyID, address str
 	return n.sender.Send(ctx, address, firstSubject, fmt.Sprintf(firstText, n.sender.config.Name)+stopText)
 }
 
-// update changes one subscription once the change is on disk. One without an address is removed.
-func (n *Notices) update(party string, change func(*subscription)) error {
+// update changes one subscription.
+func (n *Notices) update(party ledger.PartyID, change func(*subscription)) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	next := map[string]subscription{}
-	maps.Copy(next, n.members)
-	s := next[party]
-	change(&s)
-	if next[party] = s; s.Address == "" {
-		delete(next, party)
-	}
-	content, err := json.Marshal(noticesFile{noticesFormat, next})
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(n.path), 0o700)
-	}
-	if err == nil {
-		err = keyfile.Write(n.path, content, 0o600)
-	}
-	if err == nil {
-		n.members = next
-	}
-	return err
+	return n.save(n.searched, []ledger.PartyID{party}, change)
 }
 
-// Deliver sends the notices that are due. newest returns the index of the newest entry that waits for a party's
-// answer, or 0. A notice that fails is tried again after the quiet period, if something still waits.
-func (n *Notices) Deliver(ctx context.Context, newest func(ledger.PartyID) uint64) error {
-	n.mu.Lock()
-	members := n.members
-	n.mu.Unlock()
-	for id, s := range members {
-		party, err := ledger.ParsePartyID(id)
-		if n.sender == nil || ctx.Err() != nil || err != nil || n.clock().Sub(time.UnixMilli(s.Tried)).Abs() < quietPeriod {
-			continue
-		}
-		index := newest(party)
-		if current, _ := n.Address(party); index <= s.Notified || current != s.Address {
-			continue
-		}
-		sendErr := n.sender.SendWithin(ctx, serverTimeout, s.Address, noticeSubject, fmt.Sprintf(noticeText, n.sender.config.Name)+stopText)
-		if sendErr != nil && ctx.Err() != nil {
-			return nil
-		}
-		if err := n.update(id, func(s *subscription) {
-			if s.Tried = n.clock().UnixMilli(); sendErr == nil {
-				s.Notified = index
-			}
-		}); err != nil {
-			return err
-		}
-		if problem := n.sender.Problem(); sendErr != nil && problem != "" {
-			return errors.New(problem) // the others wait for the next round
+// save changes subscriptions and the number of searched entries, once the change is on disk. A subscription without an
+// address is removed. The caller holds mu.
+func (n *Notices) save(searched uint64, parties []ledger.PartyID, change func(*subscription)) error {
+	next := map[string]subscription{}
+	maps.Copy(next, n.members)
+	for _, party := range parties {
+		s := next[party.String()]
+		change(&s)
+		if next[party.String()] = s; s.Address == "" {
+			delete(next, party.String())
 		}
 	}
+	content, err := json.Marshal(noticesFile{Format: noticesFormat, Members: next, Searched: searched})
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(n.path), 0o700); err != nil {
+		return err
+	}
+	if err := keyfile.Write(n.path, content, 0o600); err != nil {
+		return err
+	}
+	n.members = next
+	n.searched = searched
+	n.savedAt = n.clock()
 	return nil
 }

@@ -17,9 +17,10 @@ func Notices(a *cli.App) *cobra.Command {
 	var off bool
 	cmd := &cobra.Command{
 		Use:   "notices [--address ADDRESS | --off]",
-		Short: "Get an e-mail when goods wait for you",
-		Long: `Have your association's node send an e-mail when somebody offers you goods, at most
-one an hour. It names no goods and no business. The node keeps the address.
+		Short: "Get an e-mail when an offer, a warning or a request waits for you",
+		Long: `Have your association's node send an e-mail when an offer, a recall, a warning or
+a customer's request waits for you, at most one an hour and eight a day. It names no
+goods and no business. The node keeps the address.
 Without a flag, this shows the present address.`,
 		Example: "  custody notices --address shop@example.org",
 		Args:    cobra.NoArgs,
@@ -51,6 +52,6 @@ func (n notices) Text(w io.Writer) {
 	case n.Address == "":
 		fmt.Fprintln(w, "You get no e-mail notices. Ask for them with --address.")
 	default:
-		fmt.Fprintf(w, "When goods wait for you, an e-mail goes to %s.\n", n.Address)
+		fmt.Fprintf(w, "When something waits for you, an e-mail goes to %s.\n", n.Address)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Notices says where the association's node sends e-mail when goods wait for the business.
+// Notices says where the association's node sends e-mail when something waits for the business.
 type Notices struct {
 	Address string `json:"address"` // empty: nowhere
 	Offered bool   `json:"offered"` // the node can send e-mail

@@ -6,8 +6,8 @@ import (
 
 var noticeForms = []*form{{
 	Name: "notices", Title: "E-mail notices", Button: "Save", run: saveNotices, complete: fillNotices,
-	Note: "Your association sends an e-mail when goods wait for you, at most one an hour. It names no goods and no business. " +
-		"Leave the address empty to stop.",
+	Note: "Your association sends an e-mail when an offer, a recall, a warning or a customer's request waits for you, " +
+		"at most one an hour. It names no goods and no business. Leave the address empty to stop.",
 	Fields: []site.Field{{Name: "address", Label: "Your e-mail address", Type: "email", Wide: true}},
 }}
 
@@ -23,7 +23,7 @@ func fillNotices(v *visit, f *filled) error {
 func saveNotices(t *task) error {
 	address := t.Values["address"]
 	if t.Text = "You get no e-mail notices."; address != "" {
-		t.Text = "When goods wait for you, an e-mail goes to " + address + ". If no first message arrives there, check the address."
+		t.Text = "When something waits for you, an e-mail goes to " + address + ". If no first message arrives there, check the address."
 	}
 	return t.Dealer.Mail.SetNoticeAddress(t.Ctx, address)
 }
