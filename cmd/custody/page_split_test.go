@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -29,4 +30,23 @@ func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 	wantText(t, page, `data-concern="documents-differ"`, "C-1")
 	_, page = pageGet(shop.Address + "item/" + shop.id("D-1"))
 	wantText(t, page, `id="listed"`)
+}
+
+func TestPageLeavesTheRestOfASentLotFree(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	n := pageLedgerOnVersion3(t)
+	shop, buyer := newPageDealer(t, n, 0, "Corner Shop"), newPageDealer(t, n, 0, "North Gems")
+	shop.types("register", "--stock=C-1", "--is=form=piece count=9", "--bill=silver 925 form=part count=9", "--acquired=stock-before-joining")
+	shop.open("--passphrase-file=passphrase")
+	question := regexp.MustCompile(`(?s)action="(job/\w+)".*?name="question" value="(\w+)"`)
+	for form, goodsField := range map[string]string{"send": "item=", "ship": "kind=sale&line="} {
+		_, page := shop.post("do/"+form, goodsField+shop.id("C-1")+"&part=2&price=50USD&to="+buyer.author.Party().String())
+		if asked := question.FindStringSubmatch(page); asked != nil {
+			_, page = shop.post(asked[1], "choice=yes&question="+asked[2])
+		}
+		wantText(t, page, "Sent ")
+		shop.types("sell", "C-1", "--part=1")
+	}
+	wantText(t, shop.says("list C-1"), "3 equal pieces")
 }

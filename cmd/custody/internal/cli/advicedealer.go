@@ -54,7 +54,7 @@ var dealerAdvice = advice{
 	business.ItemWaiting:       "Look at the terms with 'custody', then answer: custody receive $item, or custody decline $item",
 	business.ItemSent:          "Wait for the answer, or withdraw that first: custody withdraw $item",
 	business.ItemSent + "/part": "Wait for the answer, or withdraw that first: custody withdraw $item\n" +
-		"To keep the rest free, take the part out before you send it: custody transform split $item --take AMOUNT",
+		"To keep the rest free, send the part with --split, or take it out first: custody transform split $item --take AMOUNT",
 	business.ItemReleased:          "If it has come back: custody take-in $item",
 	business.ItemOut:               "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
 	business.ItemBorrowed:          "It is not yours. " + sellFromMemo + "\nOr ask the owner to sell it to you, or send it back: custody return $item",

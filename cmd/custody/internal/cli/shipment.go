@@ -42,6 +42,7 @@ func (c *Action) ExecuteShipment(
 		return outbox.Outcome{}, err
 	}
 	op.Plan = func() (*planning.Batch, error) {
+		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
 		if _, err := a.CopiedShop(); err != nil {
 			return nil, err
 		}

@@ -160,6 +160,30 @@ func TestLostPartKeepsItsNumber(t *testing.T) {
 	}
 }
 
+func TestLostShipmentOfAPartThatWasSplitOff(t *testing.T) {
+	suitetest.NeedLong(t)
+	g, ctx := newGuild(t, honest), t.Context()
+	seller, buyer := g.shop(), g.shop()
+	must(buyer.Signer())
+	goods := apitest.Stone()
+	goods.Form = custodyv1.Form_FORM_COUNTED_PARCEL
+	goods.Count = 10
+	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
+	parcel := seller.do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods}))
+	part := &custodyv1.Portion{Count: 2, Micrograms: 40_000}
+	restore := g.backUp()
+	buyer.acceptAll(seller.carryOut(seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1",
+		Lines: []shipping.LineRequest{{Item: parcel.Item, Price: money.Stored("100 EUR"), Part: part, SplitOff: true}},
+	})))
+	restore()
+	seller.recordAgain(2)
+	syncBooks(buyer)
+	buyer.recordAgain(1)
+	buyer.wantStock("S-0001")
+	buyer.wantShipment("1 accepted", "100 EUR")
+}
+
 func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()

@@ -42,6 +42,8 @@ stays where it is.
 goods are on their way already and the sending stays open until it is answered.
 With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 Of several equal pieces of jewelry, give the number alone: --part 2.
+On a terminal, or with --split, the part is split off first: the rest stays free to
+sell, and gets a new id. Otherwise the whole lot is locked until the answer.
 
 With --non-member the goods go at once to a business that is not on the ledger. A return
 is then one to their vendor, and --price is its credit.`,
@@ -64,6 +66,7 @@ type sendFlags struct {
 	to    receiverFlags
 	agent string
 	price string
+	split splitFlag
 	mode  custodyv1.Mode
 }
 
@@ -80,6 +83,7 @@ func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Time, error)) {
 	f := cmd.Flags()
 	flags.AddStrict(cmd)
+	flags.split.add(cmd, "on a terminal")
 	cli.Parsed(cmd, &flags.terms.Until, until, "until", "last `day` of a memo, service or loan, such as 2027-01-31, or 5d")
 	f.BoolVar(&flags.terms.MayMemoOn, "may-memo-on", false, "memo: the receiver may pass the goods on, on memo")
 	f.StringVar(&flags.price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
@@ -99,6 +103,8 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 		return sendToNonMember(a, items, flags, nonMember)
 	}
 	terms.To = member
+	terms.SplitOff = flags.split.or(a.Interactive())
+	flags.TakesPart = terms.SplitOff && terms.Part != nil
 	if err := flags.read(a, &terms); err != nil {
 		return err
 	}
@@ -121,4 +127,23 @@ func (flags *sendFlags) read(a *cli.App, terms *shipping.Sending) (err error) {
 	}
 	terms.Price, err = a.Price(flags.price)
 	return err
+}
+
+// splitFlag is --split, whose default depends on how the command is used.
+type splitFlag struct {
+	cmd   *cobra.Command // nil if the command lacks the flag
+	value bool
+}
+
+func (f *splitFlag) add(cmd *cobra.Command, byDefault string) {
+	f.cmd = cmd
+	cmd.Flags().BoolVar(&f.value, "split", false, "split a part off first, so that the rest of its lot stays free; default: "+byDefault)
+}
+
+// or returns the flag's value if it was given, and otherwise the default.
+func (f *splitFlag) or(byDefault bool) bool {
+	if f.cmd != nil && f.cmd.Flags().Changed("split") {
+		return f.value
+	}
+	return byDefault
 }

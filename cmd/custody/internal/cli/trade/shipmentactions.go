@@ -26,6 +26,7 @@ type shipmentSendFlags struct {
 	to                   receiverFlags
 	kind, list, price    string
 	parts, with, without []string
+	split                splitFlag
 }
 
 func shipmentSend(a *cli.App) *cobra.Command {
@@ -53,6 +54,8 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 			if len(args) == 0 && flags.list == "" {
 				return cli.Usage(cmd, "name the goods, or give a --list")
 			}
+			// On a terminal every shipment is confirmed, and other sales must not wait for that answer.
+			flags.TakesPart = (len(flags.parts) > 0 || flags.list != "") && (flags.Yes || !a.Interactive())
 			plan := func(s *shop.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
 			if !a.DryRun {
 				return flags.CommitShipment(a,
@@ -76,6 +79,7 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 	f.StringVar(&flags.list, "list", "", "CSV `file` or workbook with a line in each row")
 	f.StringVar(&flags.price, "price", "", "`price` of each line that has none, such as 900USD/ct")
 	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated")
+	flags.split.add(cmd, "unless the lot is named by its id")
 	f.StringArrayVar(&flags.with, "with", nil, "a `document` that goes too, as 'custody files' names it; may be repeated")
 	f.StringArrayVar(&flags.without, "without", nil, "a laboratory `report` that stays here; may be repeated")
 	flags.AddStrict(cmd)
@@ -119,6 +123,9 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string)
 	}
 	if err := flags.addParts(a, s, r.Lines); err != nil {
 		return nil, err
+	}
+	for i, line := range r.Lines {
+		r.Lines[i].SplitOff = flags.split.or(line.SplitOff)
 	}
 	if r.Documents, err = flags.ticks(s, r.Lines); err != nil {
 		return nil, err

@@ -130,6 +130,8 @@ func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
 	next.body = proto.Clone(p.body)
 	var refs []*custodyv1.ItemRef
 	switch body := next.body.(type) {
+	case *custodyv1.Offer:
+		refs = append(refs, body.Item)
 	case *custodyv1.Release:
 		refs = append(refs, body.Item)
 	case *custodyv1.Transform:

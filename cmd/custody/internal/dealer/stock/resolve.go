@@ -50,6 +50,10 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 func (s *Service) byNumber(text string) ([]*book.Row, error) {
 	number, onlyStock := strings.CutPrefix(text, "stock:")
 	rows, err := s.Book.Rows(book.WithStock(number))
+	isLeft := func(row *book.Row) bool { return row.Place != book.Gone }
+	if err == nil && len(rows) > 1 && !slices.ContainsFunc(rows, isLeft) {
+		rows, err = s.orReturnedPart(number, rows)
+	}
 	lab, report, _ := parse.Report(text)
 	if err != nil || onlyStock || report == "" {
 		return rows, err
@@ -61,6 +65,17 @@ func (s *Service) byNumber(text string) ([]*book.Row, error) {
 		}
 	}
 	return rows, err
+}
+
+// orReturnedPart replaces the rows of a lot that is sold out with its first part that has come back from a shipment, if
+// there is such a part.
+func (s *Service) orReturnedPart(number string, soldOut []*book.Row) ([]*book.Row, error) {
+	parts, err := s.Items(book.SentPartsOf(number))
+	parts = slices.DeleteFunc(parts, func(part *Item) bool { return part.State != InStock })
+	if err != nil || len(parts) == 0 {
+		return soldOut, err
+	}
+	return s.Book.Rows(book.WithID(slices.MinFunc(parts, ByNumber).ID))
 }
 
 // byReference finds a stock number that another computer registered, or one that was lost.

@@ -96,6 +96,11 @@ func (s *Service) addSales(x *subject, member *book.Row) (err error) {
 	outside := outermost.View.GetTitle().GetManagingOwner().GetOutside()
 	isConsumers := outside.GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER
 	isAncestor := slices.ContainsFunc(x.splits.Of(x.item), func(split book.Split) bool { return split.From == member.ID })
+	lotNumber, err := s.book.LotNumber(member.Stock)
+	if err != nil {
+		return err
+	}
+	wasSplitOffToBeSent := lotNumber != member.Stock && lotNumber == x.outermost.Stock
 	for i, trade := range trades {
 		sale := saleOf{member: member.ID, Outgoing: unrecorded.Outgoing{
 			Sale: trade.Event, Item: trade.Item, Entry: trade.Entry, To: trade.Partner, IsPart: isPart(trade, x.splits),
@@ -103,7 +108,7 @@ func (s *Service) addSales(x *subject, member *book.Row) (err error) {
 		cameBack := i < len(trades)-1 || trade.WithMember() && s.isOwn(outermost)
 		switch {
 		case !trade.TakenBack.IsZero(), cameBack && !sale.IsPart, isConsumers && !trade.WithMember():
-		case member.ID == x.item, isAncestor && sale.IsPart:
+		case member.ID == x.item, isAncestor && sale.IsPart, wasSplitOffToBeSent && trade.WithMember():
 			x.sales = append(x.sales, sale)
 		default:
 			x.ofLot = append(x.ofLot, sale)

@@ -54,7 +54,8 @@ func LoadDeliveries(core *dealer.Core) (*Deliveries, error) {
 	return x, cmp.Or(recordedErr, err)
 }
 
-// Shelf returns the stock of a restocked number in the order of sale, and nil for any other text.
+// Shelf returns the stock of a restocked number, or of a lot with parts that have come back, in the order of sale.
+// It returns nil for any other text.
 func (x *Deliveries) Shelf(number string) ([]*stock.Item, error) {
 	number = strings.TrimPrefix(strings.TrimSpace(number), "stock:")
 	if number == "" {
@@ -63,8 +64,11 @@ func (x *Deliveries) Shelf(number string) ([]*stock.Item, error) {
 	selection := book.WithStock(number)
 	rows, err := x.core.Book.Rows(selection)
 	at := slices.IndexFunc(rows, func(r *book.Row) bool { return x.IsRestocked(r.ID) })
-	if err != nil || at < 0 {
+	if err != nil {
 		return nil, err
+	}
+	if at < 0 {
+		return x.WithReturnedParts(number)
 	}
 	lines, err := x.core.Stock.Items(selection.Or(book.WithID(x.Items(x.Product(rows[at].ID))...)))
 	lines = slices.DeleteFunc(lines, func(l *stock.Item) bool { return l.State != stock.InStock || !book.IsNumberOf(l.Stock, number) })

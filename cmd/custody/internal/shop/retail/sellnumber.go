@@ -33,7 +33,7 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	case to.Count > total:
 		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", total)
 	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && Pieces(shelf[0]) > 1:
-		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
+		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries or returned parts; say how many go", to.Number, total)
 	case to.Count <= Pieces(shelf[0]):
 		p, err := plan(shelf[0].ID, to)
 		return []*planning.Plan{p}, err

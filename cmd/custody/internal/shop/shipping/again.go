@@ -53,7 +53,7 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*pla
 				line.Sealed = nil
 				sealed = append(sealed, p)
 			}
-			p.Attach(&listing{line, m.Number, s.book})
+			p.Attach(&listing{manifestLine: line, number: m.Number, book: s.book})
 		}
 	}
 	return s.listDescriptions(ctx, sealed)

@@ -163,7 +163,7 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 			all = append(all, byID[id])
 		}
 		line := listingOf(p).manifestLine
-		line.Offer, line.Item = event.ID, p.Item
+		line.Offer, line.Item = event.ID, e.Summary.Item // a part that is split off gets its id at signing
 		for _, o := range e.Change.Openings {
 			line.Openings = append(line.Openings, manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value})
 		}
@@ -172,7 +172,7 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 		if line.isCredit() {
 			e.Change.Notes = append(slices.Clip(e.Change.Notes), line.Reverses.Note(event.ID))
 		}
-		if p.Record() != nil {
+		if p.Record() != nil && e.Summary.Item == p.Item { // fixGoods describes a part that is split off from its own record
 			sent := sentGoods{p.Goods.DescribePortion(offer.Part), p.Goods.Report, p.Goods.Treatments()}
 			c := e.Change
 			c.Notes = append(slices.Clip(c.Notes), book.Note{
@@ -212,6 +212,8 @@ type listing struct {
 	manifestLine
 	number string
 	book   *book.Book // of the sender
+
+	endsLinks bool // the plan splits its lot, for the first time
 }
 
 // listingOf returns nil for a plan that is in no manifest.

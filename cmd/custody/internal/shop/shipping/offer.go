@@ -26,8 +26,9 @@ const answerWithin = 14 * 24 * time.Hour
 // goods, and ExpiresAt for the usual time.
 type Sending struct {
 	client.OfferTerms
-	Price   money.Price
-	Invoice string // of a sale; for the book
+	Price    money.Price
+	Invoice  string // of a sale; for the book
+	SplitOff bool   // see LineRequest
 }
 
 // Check returns an error unless the offer has a due date exactly where its mode takes one. PlanOffer calls it too.
@@ -79,6 +80,12 @@ func (s *Service) PlanOffer(ctx context.Context, t stock.Target, o Sending) (*pl
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		return p, nil
+	}
+	if o.SplitOff {
+		if err := s.newSplitter(1).splitOff(ctx, p); err != nil {
+			return nil, err
+		}
+		p.Text = words.Join(" ", p.Text, endedLinksText(p))
 	}
 	revealed, err := s.firstOfferWarnings(ctx, p)
 	if err != nil {

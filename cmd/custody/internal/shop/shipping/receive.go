@@ -123,6 +123,13 @@ func (s *Service) PlanDecline(ctx context.Context, t stock.Target, reason custod
 
 // PlanWithdrawal plans taking the shop's own offer back.
 func (s *Service) PlanWithdrawal(ctx context.Context, t stock.Target) (*planning.Plan, error) {
+	if namesOnlyTheItem := t.Offer == (ledger.EventID{}) && t.Prev == (ledger.EventID{}); namesOnlyTheItem {
+		offered, err := s.offeredPartOf(t.Item)
+		if err != nil {
+			return nil, err
+		}
+		t.Item = offered
+	}
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
 	if err != nil {
 		return nil, err

@@ -52,6 +52,9 @@ type LineRequest struct {
 	Part *custodyv1.Portion // as stocklist.PortionOrCount returns it; nil for all
 	// Price is a total, per carat or each. For a sale or memo, empty means the asking price.
 	Price money.Price
+	// SplitOff makes a Part an item of its own first, so that the rest of the lot stays free, under a new id. Otherwise
+	// the lot keeps its id, and is locked until the answer.
+	SplitOff bool
 
 	reverses book.Reversal // set in a return for credit
 }
@@ -139,6 +142,11 @@ func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*Shipmen
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
+	lines, err := s.drawOnReturnedParts(r.Lines)
+	if err != nil {
+		return nil, err
+	}
+	r.Lines = lines
 	return s.planShipment(ctx, r, true)
 }
 
@@ -207,12 +215,22 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if err := s.listDescriptions(ctx, plans); err != nil {
 		return nil, err
 	}
+	parts := s.newSplitter(len(plans))
 	for i, l := range sh.Lines {
 		l.Files = files[i]
+		if !r.Lines[i].SplitOff {
+			continue
+		}
+		earlier := len(plans[i].Warnings)
+		if err := parts.splitOff(ctx, plans[i]); err != nil {
+			return nil, err
+		}
+		p.Warnings = append(p.Warnings, plans[i].Warnings[earlier:]...)
 	}
 	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
 	p.say("Send", "Sent", sh.Title()+": "+s.linesText(sh.Lines))
+	p.Text = words.Join(" ", p.Text, endedLinksText(plans...))
 	revealed, err := s.firstOfferWarnings(ctx, plans[0])
 	p.Warnings = append(p.Warnings, revealed...)
 	return p, err

@@ -50,12 +50,18 @@ func TestShipmentsTellOfLaterFixes(t *testing.T) {
 // The invoice for a part of a lot has the seller's proposal, and nothing that befell only the seller's rest.
 func TestInvoiceOfAPartAfterAFix(t *testing.T) {
 	suitetest.NeedLong(t)
+	for _, flag := range []string{"--split=true", "--split=false"} {
+		t.Run(flag, func(t *testing.T) { checkInvoiceOfAPartAfterAFix(t, flag) })
+	}
+}
+
+func checkInvoiceOfAPartAfterAFix(t *testing.T, splitFlag string) {
 	w := newWorldOn(t, ledger.RulesVersion5, false)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	for _, line := range []string{
 		"as buyer", "inbox", "as owner",
 		"register --stock MEL --carat 4 --pieces 200 --nature natural --acquired stock-before-joining --yes",
-		"shipment send MEL=900EUR --part MEL=1ct/50 --to {buyer} --number I-1 --yes",
+		"shipment send MEL=900EUR --part MEL=1ct/50 --to {buyer} --number I-1 --yes " + splitFlag,
 		"as buyer", "shipment accept I-1 --yes", "as owner",
 		"correct MEL --set material=spinel --yes",
 		"correct MEL --set material=sapphire --yes",

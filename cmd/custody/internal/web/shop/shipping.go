@@ -216,6 +216,7 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 	}
 	var bad []string
 	for _, row := range t.Shipping {
+		row.request.SplitOff = true
 		if r.Lines = append(r.Lines, row.request); row.Problem != "" {
 			bad = append(bad, row.Label)
 		}

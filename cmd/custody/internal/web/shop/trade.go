@@ -84,6 +84,7 @@ func planOffer(mode custodyv1.Mode) planner {
 		}
 		return t.Dealer.Shipping.PlanOffer(t.Ctx, item, shipping.Sending{
 			OfferTerms: client.OfferTerms{Mode: mode, To: member, Until: to.Due, Part: to.Part}, Price: to.Price, Invoice: to.Invoice,
+			SplitOff: true,
 		})
 	}
 }

@@ -1,0 +1,85 @@
+package shipping_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func pieces(s *Shop, number string, count uint32, price string) shipping.LineRequest {
+	item := Must(s.Fresh().Stock.ResolveItem(context.Background(), number))
+	return shipping.LineRequest{Item: item, Part: &custodyv1.Portion{Count: count}, Price: money.Stored(price), SplitOff: true}
+}
+
+func sellPieces(s *Shop, number string, count uint32) error {
+	ctx, checkout := context.Background(), retail.Checkout{Sale: retail.Sale{Number: number, Count: count}}
+	checkout.Target.Item, checkout.LookupErr = s.Fresh().Stock.ResolveItem(ctx, number)
+	plan := func() (*planning.Batch, error) { return s.Retail.PlanCheckout(ctx, checkout) }
+	_, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})
+	return err
+}
+
+func TestRestOfALotStaysFreeAndThePartComesBack(t *testing.T) {
+	for _, end := range []string{"declined", "withdrawn", "withdrawn by the lot", "expired"} {
+		t.Run(end, func(t *testing.T) {
+			m, ctx := NewMarket(t), t.Context()
+			seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+			seller.Lots(t)
+			id := seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 4, "120 EUR each"))
+			line := buyer.SyncedShipment(id).Lines[0]
+			WantEqual(t, "line", fmt.Sprint(line.SenderStock, " ", line.Rate, " ", line.Price), "C 120 EUR each 480 EUR")
+			WantEqual(t, "goods", seller.SyncedShipment(id).Lines[0].Goods, line.Goods)
+			Must(0, sellPieces(seller, "C", 1))
+			WantEqual(t, "selling offered pieces", fault.CodeOf(sellPieces(seller, "C", 6)), fault.Invalid)
+
+			switch end {
+			case "declined":
+				buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id}))
+			case "withdrawn":
+				seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
+			case "withdrawn by the lot":
+				seller.Do(seller.Shipping.PlanWithdrawal(ctx, stock.Target{Item: Must(seller.Stock.ResolveItem(ctx, "C"))}))
+			case "expired":
+				m.Backend.Advance(15 * 24 * time.Hour)
+			}
+			WantEqual(t, "pieces in stock", retail.Pieces(Must(seller.Fresh().Retail.ShelfOf("C"))...), 9)
+			again := buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 6, "100 EUR")))
+			WantEqual(t, "sent again", fmt.Sprint(again.Status(), again.Total), "2 accepted[100 EUR]")
+			Must(0, sellPieces(seller, "C", 1))
+			Must(0, sellPieces(seller, "C", 2))
+			WantEqual(t, "sold out", sellPieces(seller, "C", 1) != nil, true)
+			WantEqual(t, "sales of an uncertain delivery", len(Must(seller.Book.SalesByNumber())), 0)
+		})
+	}
+}
+
+func TestSplitPartOfAParcelKeepsItsGrades(t *testing.T) {
+	for _, discreet := range []bool{false, true} {
+		m := NewMarket(t)
+		seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+		line := PartOf(m.Melee(seller, discreet), "2.37ct/118")
+		line.SplitOff = true
+		request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line}}
+		plan := Must(seller.Shipping.PlanShipment(t.Context(), request))
+		WantEqual(t, "warned", slices.Contains(plan.Codes(), shipping.LotLocked), discreet)
+		id := seller.CarryOut(plan, nil).Shipment
+		rest := Must(seller.Stock.Item(Must(seller.Fresh().Stock.ResolveItem(t.Context(), "MEL"))))
+		WantEqual(t, "locked", rest.State == stock.Sent, discreet)
+		WantEqual(t, "asking price", rest.Price.String(), "400 USD/ct")
+		bought := buyer.AcceptAll(id)
+		WantEqual(t, "goods", bought.Lines[0].Goods, "118 round diamonds 2.37 ct G VS2")
+		WantEqual(t, "paper", onPaper(seller.SyncedShipment(id)), onPaper(bought))
+	}
+}
