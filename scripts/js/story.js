@@ -31,8 +31,9 @@ result(await client.POST('/v1/items', {
     goods: { form: 'piece', mass: '4.2g' }, parts: [{ metal: 'gold 18K', mass: '4.2g' }],
   },
 }));
-for (const { supplier, material } of result(await client.GET('/v1/gaps')).gaps) {
-  result(await client.POST('/v1/answers', { params: once('call-1'), body: { supplier, material, source: 'recycled', by_phone: true } }));
+for (const [index, { supplier, material }] of result(await client.GET('/v1/gaps')).gaps.entries()) {
+  const params = once(`call-${index + 1}`); // each write needs a key of its own
+  result(await client.POST('/v1/answers', { params, body: { supplier, material, source: 'recycled', by_phone: true } }));
 }
 const { id = '' } = result(await client.POST('/v1/declarations', { params: once('paper-1'), body: { items: ['R-1'] } }));
 const file = 'declaration.html';

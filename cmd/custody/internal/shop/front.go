@@ -145,6 +145,7 @@ type actions interface {
 type recording interface {
 	Execute(ctx context.Context, op outbox.Operation) (outbox.Outcome, error)
 	KeepResult(key planning.RequestKey, result json.RawMessage) error
+	FirstKnownRequest(ids ...string) (string, error)
 	KeptResult(ctx context.Context, key planning.RequestKey) (json.RawMessage, error)
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -88,6 +89,24 @@ func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
 		return nil, reused
 	}
 	return s.storedResults(ctx, encoded, op.WaitFinal)
+}
+
+// FirstKnownRequest returns the first of the ids that a pending or recorded request has, or "".
+func (s *Outbox) FirstKnownRequest(ids ...string) (string, error) {
+	requests, err := s.pending() // first, because a pending request may be recorded meanwhile
+	if err != nil {
+		return "", err
+	}
+	for _, id := range ids {
+		_, results, err := s.Book.Results(id)
+		if err != nil {
+			return "", err
+		}
+		if results != nil || slices.ContainsFunc(requests, func(r *planning.Request) bool { return r.Key.ID == id }) {
+			return id, nil
+		}
+	}
+	return "", nil
 }
 
 // storedResults decodes the results of an earlier request, and marks them as duplicates.

@@ -25,8 +25,25 @@ var strictJSON = huma.Format{
 		if err := checkUnicode(body); err != nil {
 			return err
 		}
-		return json.Unmarshal(body, value)
+		return unmarshalWholeNumbers(body, value)
 	},
+}
+
+// unmarshalWholeNumbers is like json.Unmarshal, but takes 2.0 and 2e1 for integers, as JSON Schema does.
+func unmarshalWholeNumbers(body []byte, value any) error {
+	err := json.Unmarshal(body, value)
+	if _, isWrongType := errors.AsType[*json.UnmarshalTypeError](err); !isWrongType {
+		return err
+	}
+	var untyped any
+	if err := json.Unmarshal(body, &untyped); err != nil {
+		return err
+	}
+	plain, err := json.Marshal(untyped) // writes a whole number without a fraction
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(plain, value)
 }
 
 // escapeBytes is the length of an escape such as \u00e9.

@@ -76,9 +76,9 @@ func (s *server) refuseBrowsers(next http.Handler) http.Handler {
 		host, site := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Sec-Fetch-Site")
 		switch {
 		case r.Header.Get("Origin") != "" || site != "" && site != "none":
-			refuse(w, newProblem(http.StatusForbidden, FromBrowser, "web pages may not use this API; call it from your server"))
+			refuse(w, r, newProblem(http.StatusForbidden, FromBrowser, "web pages may not use this API; call it from your server"))
 		case !s.useTLS && host != "localhost" && !net.ParseIP(host).IsLoopback():
-			refuse(w, newProblem(http.StatusForbidden, FromBrowser, "without TLS, the header Host must be localhost or a loopback address"))
+			refuse(w, r, newProblem(http.StatusForbidden, FromBrowser, "without TLS, the header Host must be localhost or a loopback address"))
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -102,15 +102,18 @@ func (s *server) guard(r route) func(huma.Context, func(huma.Context)) {
 		if limit := laneLimits[r.lane].bodyBytes; err == nil && request.ContentLength > limit {
 			err = newProblem(http.StatusRequestEntityTooLarge, TooLarge, fmt.Sprintf("the body has %d bytes, and may have %d", request.ContentLength, limit))
 		}
+		if err == nil {
+			err = checkKeyGiven(request)
+		}
 		if err != nil {
-			refuse(w, c.problemOf(err))
+			refuse(w, request, c.problemOf(err))
 			return
 		}
 		select {
 		case c.lane.places <- struct{}{}:
 			defer func() { <-c.lane.places }()
 		default:
-			refuse(w, busy())
+			refuse(w, request, busy())
 			return
 		}
 		var cancel func()
@@ -123,14 +126,22 @@ func (s *server) guard(r route) func(huma.Context, func(huma.Context)) {
 	}
 }
 
+// bearerChallenge begins the header WWW-Authenticate (RFC 6750, section 3).
+const bearerChallenge = `Bearer realm="custody"`
+
 func (c *call) authenticate() (err error) {
 	scheme, secret, _ := strings.Cut(c.http.Header.Get("Authorization"), " ")
-	ok := strings.EqualFold(scheme, "Bearer")
-	if ok {
+	isBearer, ok := strings.EqualFold(scheme, "Bearer"), false
+	if isBearer {
 		c.token, ok, err = c.tokens.find(strings.TrimSpace(secret))
 	}
 	if !ok && err == nil {
-		return newProblem(http.StatusUnauthorized, NoToken, "send a token that is not revoked, as in Authorization: Bearer TOKEN")
+		p := newProblem(http.StatusUnauthorized, NoToken, "send a token that is not revoked, as in Authorization: Bearer TOKEN")
+		p.challenge = bearerChallenge
+		if isBearer && secret != "" {
+			p.challenge += `, error="invalid_token"`
+		}
+		return p
 	}
 	return err
 }
@@ -139,7 +150,9 @@ func (c *call) need(scope Scope, what string) error {
 	if c.token.has(scope) {
 		return nil
 	}
-	return newProblem(http.StatusForbidden, LacksScope, fmt.Sprintf("%s needs a token with the scope %s", what, scope))
+	p := newProblem(http.StatusForbidden, LacksScope, fmt.Sprintf("%s needs a token with the scope %s", what, scope))
+	p.challenge = bearerChallenge + `, error="insufficient_scope"`
+	return p
 }
 
 // private returns a value that has a price or names somebody, or else its zero value if the token may not see that.

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -55,7 +57,8 @@ type Problem struct {
 	Others         *AnswerResult   `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
 	MatchQuestions []MatchQuestion `json:"match_questions,omitempty" doc:"What keeps a declaration from being imported."`
 
-	cause error // the service's error that the problem rewords; may be nil
+	cause     error  // the service's error that the problem rewords; may be nil
+	challenge string // for the header WWW-Authenticate
 }
 
 func newProblem(status int, code fault.Code, detail string) *Problem {
@@ -75,17 +78,28 @@ func (p *Problem) ContentType(string) string { return "application/problem+json"
 
 // GetHeaders implements huma.HeadersError.
 func (p *Problem) GetHeaders() http.Header {
-	switch p.Status {
-	case http.StatusUnauthorized:
-		return http.Header{"Www-Authenticate": {"Bearer"}}
-	case http.StatusServiceUnavailable:
+	switch {
+	case p.challenge != "":
+		return http.Header{"Www-Authenticate": {p.challenge}}
+	case p.Status == http.StatusServiceUnavailable:
 		return http.Header{"Retry-After": {"1"}}
 	}
 	return nil
 }
 
-// refuse answers without reading the body, and ends the connection.
-func refuse(w http.ResponseWriter, p *Problem) {
+// Limits on discarding the body of a refused request.
+const (
+	discardTimeout  = 5 * time.Second
+	discardBytesMax = 256 << 20
+)
+
+// refuse answers without looking at the body, and ends the connection. It discards the body first, because a client
+// that is still sending would get a reset connection instead of the answer.
+func refuse(w http.ResponseWriter, r *http.Request, p *Problem) {
+	isSending := r.ContentLength != 0 && r.Header.Get("Expect") == ""
+	if isSending && http.NewResponseController(w).SetReadDeadline(time.Now().Add(discardTimeout)) == nil {
+		_, _ = io.CopyN(io.Discard, r.Body, discardBytesMax) // the answer is sent in any case
+	}
 	maps.Copy(w.Header(), p.GetHeaders())
 	w.Header().Set("Content-Type", p.ContentType(""))
 	w.Header().Set("Connection", "close")

@@ -31,6 +31,7 @@ func (s *server) addRoutes(api huma.API) {
 	get(s, api, route{"listGaps", "/gaps", "List the materials of unknown origin", reports, read}, listGaps)
 	get(s, api, route{"listShipments", "/shipments", "List invoices, memos and returns, the latest first", reads, read}, listShipments)
 	get(s, api, route{"getShipment", "/shipments/{id}", "Read a shipment", reads, read}, getShipment)
+	get(s, api, route{"listSales", "/sales", "List the sales to customers and businesses, the latest first", reports, readPrices}, listSales)
 	get(s, api, route{"listEvents", "/events", "Wait for what concerns the business", polls, read}, listEvents)
 	get(s, api, route{"listCustomerRequests", "/customer-requests", "List the customers that wait for a reply", reports, readPrices}, listCustomers)
 	getFile(s, api, route{"getDeclarationFile", "/declarations/{id}/{file}", "Fetch a file of a declaration", reads, read})
@@ -48,6 +49,7 @@ func (s *server) addRoutes(api huma.API) {
 	post(s, api, route{"adoptAnswers", "/answers/adoptions", "Amend records to what their supplier says", jobs, writePrices}, adoptAnswers)
 	post(s, api, route{"sendShipment", "/shipments", "Send an invoice, memo or return to a business", writes, writePrices}, sendShipment)
 	post(s, api, route{"answerShipment", "/shipments/{id}/answer", "Accept or decline a shipment", writes, write}, answerShipment)
+	post(s, api, route{"withdrawShipment", "/shipments/{id}/withdrawal", "Take back the lines that have no answer yet", writes, write}, withdrawShipment)
 	post(s, api, route{"sell", "/sales", "Sell to a private customer", writes, writePrices}, sell)
 	post(s, api, route{"takeBack", "/returns", "Take back what a customer bought", writes, writePrices}, takeBack)
 	post(s, api, route{"declare", "/declarations", "Declare the origin of goods", jobs, write}, once(declare))
@@ -70,6 +72,7 @@ func (s *server) newAPI(mux *http.ServeMux) huma.API {
 	configureHuma()
 	config := huma.DefaultConfig("custody", "1")
 	config.Info.Description = description
+	config.Servers = []*huma.Server{{URL: "/", Description: "The address that custody serve prints, by default http://" + DefaultAddress}}
 	config.OpenAPIPath, config.DocsPath, config.SchemasPath, config.CreateHooks = "", "", "", nil // its page loads outside scripts
 	config.Formats = map[string]huma.Format{"application/json": strictJSON, "json": strictJSON}
 	config.RejectUnknownQueryParameters = true
@@ -123,17 +126,17 @@ func (s *server) handler() http.Handler {
 		w.Write(spec())
 	})
 	for path, item := range paths {
-		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
+		mux.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 			for method, op := range map[string]*huma.Operation{http.MethodGet: item.Get, http.MethodPost: item.Post} {
 				if op != nil {
 					w.Header().Add("Allow", method)
 				}
 			}
-			refuse(w, newProblem(http.StatusMethodNotAllowed, NoSuchRoute, "this path takes another method"))
+			refuse(w, r, newProblem(http.StatusMethodNotAllowed, NoSuchRoute, "this path takes another method"))
 		})
 	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		refuse(w, newProblem(http.StatusNotFound, NoSuchRoute, "no such path; /v1/openapi.json lists them"))
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		refuse(w, r, newProblem(http.StatusNotFound, NoSuchRoute, "no such path; /v1/openapi.json lists them"))
 	})
 	return s.refuseBrowsers(mux)
 }

@@ -38,7 +38,7 @@ type Shipment struct {
 // ShipmentLine is one item of a shipment, or a part of one.
 type ShipmentLine struct {
 	Item        string        `json:"item" doc:"As it was offered."`
-	Received    string        `json:"received,omitempty" doc:"The item that the receiver got. A part gets a new id."`
+	Received    string        `json:"received,omitempty" doc:"The item that the receiver got. A part that was not split off gets a new id."`
 	Label       string        `json:"label" doc:"What this business calls it."`
 	SenderStock string        `json:"sender_stock,omitempty"`
 	Description string        `json:"description"`
@@ -145,6 +145,7 @@ type LineRequest struct {
 	Item  string `json:"item" maxLength:"200" doc:"An id or a stock number."`
 	Part  string `json:"part,omitempty" maxLength:"60" example:"2.5ct/10" doc:"If not all goes: a count of equal pieces, or a mass and a count."`
 	Price string `json:"price,omitempty" maxLength:"60" example:"900 USD/ct" doc:"For the line, per carat, or each. Default: the asking price."`
+	Split *bool  `json:"split,omitempty" doc:"Split the part off first: the rest of the lot stays free, and gets a new id. Otherwise the lot is locked until a member answers. Default: true if item is a stock number."`
 }
 
 func sendShipment(c *call, in ShipmentRequest) (Result, error) {
@@ -160,7 +161,12 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 		}
 	}
 	r.Lines = mapped(in.Lines, func(l LineRequest) shipping.LineRequest {
-		return shipping.LineRequest{Part: parsed(&p, "lines", l.Part, typedgoods.PortionOrCount), Price: parsed(&p, "lines", l.Price, money.Parse)}
+		line := shipping.LineRequest{Part: parsed(&p, "lines", l.Part, typedgoods.PortionOrCount), Price: parsed(&p, "lines", l.Price, money.Parse)}
+		line.SplitOff = !shipping.IsItemID(l.Item)
+		if l.Split != nil {
+			line.SplitOff = *l.Split
+		}
+		return line
 	})
 	if p.err != nil {
 		return Result{}, p.err
@@ -179,6 +185,21 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 			return nil, err
 		}
 		return shipping.OfShipment(c.shop.Shipping.PlanShipment(c.ctx, r))
+	})
+}
+
+// WithdrawalRequest takes back all lines of a sent shipment that have no answer yet.
+type WithdrawalRequest struct {
+	Envelope
+}
+
+func withdrawShipment(c *call, _ WithdrawalRequest) (Result, error) {
+	return c.execute(func() (*planning.Batch, error) {
+		sh, err := c.shop.Shipping.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).CanWithdraw)
+		if err != nil {
+			return nil, err
+		}
+		return shipping.OfShipment(c.shop.Shipping.PlanShipmentWithdrawal(c.ctx, sh.ID))
 	})
 }
 

@@ -99,9 +99,6 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	}
 	*e = Envelope{}
 	request, _ := json.Marshal(body) // it was JSON
-	if c.key, err = planning.NewRequestKey("api:"+c.token.Name+":"+key, c.http.URL.Path, string(request)); err != nil {
-		return err
-	}
 	select {
 	case c.lane.turn <- struct{}{}:
 		defer func() { <-c.lane.turn }()
@@ -109,6 +106,13 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 		return busy()
 	case <-c.ctx.Done():
 		return busy()
+	}
+	id, err := c.requestID(key)
+	if err != nil {
+		return err
+	}
+	if c.key, err = planning.NewRequestKey(id, c.http.URL.Path, string(request)); err != nil {
+		return err
 	}
 	ctx, cancel := context.WithTimeout(c.server.ctx, workTimeout)
 	defer cancel()
