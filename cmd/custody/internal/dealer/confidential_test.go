@@ -167,6 +167,11 @@ func fileReport(t *testing.T, s *Shop, item ledger.ItemID, content string) ledge
 
 func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 	t.Parallel()
+	t.Run("offer of a part", func(t *testing.T) { checkNobodyIsNamedBeforeTheSeller(t, false) })
+	t.Run("part split off", func(t *testing.T) { checkNobodyIsNamedBeforeTheSeller(t, true) })
+}
+
+func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 	ctx := t.Context()
 	m := NewMarket(t, ledgertest.Confidential)
 	mine, cutter, wholesaler := m.Trader("Example Mine"), m.Trader("Example Cutter"), m.Trader("Example Wholesaler")
@@ -186,7 +191,9 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 	WantEqual(t, "holder's certificate", fault.CodeOf(err), papers.NeverOwned)
 	wholesaler.AcceptAll(rival.Ship(shipping.ReturnShipment, wholesaler, stone))
 
-	id := wholesaler.Ship(shipping.SaleShipment, shop, stone, PartOf(lot, "2ct/100"))
+	part := PartOf(lot, "2.2ct/100")
+	part.SplitOff = splitOff
+	id := wholesaler.Ship(shipping.SaleShipment, shop, stone, part)
 	for _, sh := range []*shipping.Shipment{shop.SyncedShipment(id), shop.AcceptAll(id)} {
 		WantEqual(t, "the stone's report", sh.Lines[0].Files[0].Kind, "grading-report")
 		WantEqual(t, "reports on the whole lot", len(sh.Lines[1].Files), 0)
@@ -202,8 +209,8 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 		file, _, err := shop.Client.SummaryFile(ctx, o.Received)
 		got.Write(Must(file, err))
 	}
-	WantText(t, got, "2.00 ct", "Example Wholesaler")
-	secrets := []string{"10.00 ct", "5.00 ct", "250 "}
+	WantText(t, got, "2.20 ct", "Example Wholesaler")
+	secrets := []string{"10.00 ct", "5.00 ct", "2.80 ct", "250 "}
 	for _, s := range []*Shop{mine, cutter, rival} {
 		party := s.Book.Party
 		secrets = append(secrets, Must(s.Book.Business()).Name, party.String(), string(party[:]), book.JSONText(party))
