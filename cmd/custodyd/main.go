@@ -16,6 +16,7 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // for ACME and SMTP in an image without certificate authorities
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/bench"
+	"github.com/custodyledger/custodyledger/cmd/internal/usage"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/version"
 )
@@ -67,6 +68,7 @@ Founding a ledger with others, once:
 		SilenceErrors: true,
 		Args:          cobra.NoArgs,
 	}
+	usage.Simplify(root)
 	root.AddCommand(
 		initCommand(),
 		runCommand(),

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/usage"
 )
 
 // overview is the first page of help, around its rows and topics. It fits a terminal of 24 lines by 80 columns.
@@ -100,6 +101,7 @@ func (a *App) addWithHelp(root *cobra.Command, commands []*cobra.Command) {
 	root.AddCommand(rest...)
 	root.AddCommand(&cobra.Command{Use: "words", Short: "What the technical words mean", Long: words.Glossary()})
 	root.AddCommand(&cobra.Command{Use: "all", Hidden: true})
+	usage.Simplify(root)
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { fmt.Fprint(cmd.OutOrStdout(), helpPage(cmd, a.audience())) })
 }
 

@@ -33,9 +33,11 @@ type ScreenFlags struct {
 	lists           []string
 }
 
-// Add adds --policy, --list and --list-date.
+// Add adds --rules, its older name --policy, --list and --list-date.
 func (f *ScreenFlags) Add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.policy, "policy", "", "`rules` to screen by: a built-in name or a file; default: those of 'custody sanctions rules'")
+	cmd.Flags().StringVar(&f.policy, "rules", "", "`rules` to screen by: a built-in name or a file; default: those of 'custody sanctions rules'")
+	cmd.Flags().StringVar(&f.policy, "policy", "", "another name for --`rules`")
+	cmd.MarkFlagsMutuallyExclusive("rules", "policy")
 	f.AddLists(cmd)
 }
 

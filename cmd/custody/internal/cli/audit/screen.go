@@ -31,7 +31,7 @@ func Screen(a *cli.App) *cobra.Command {
 		Short: "Check goods against screening rules and sanctions lists: clear, flagged or undetermined",
 		Long: `Check goods, and each of their components, against rules about countries, parties,
 producers, materials and sizes, and against the names on sanctions lists.
-'custody sanctions' chooses your rules and loads lists; --policy and --list do so
+'custody sanctions' chooses your rules and loads lists; --rules and --list do so
 for this time only. These rules are built in:
 ` + strings.Join(watchlist.BuiltInRules(), ", ") + `.
 
@@ -48,7 +48,7 @@ in force for these goods when they moved?
 
 What comes out is a reading of the record in the light of a file, not legal
 advice. The exit code is 0 whatever the verdict is: it is in the output.`,
-		Example: "  custody screen --stock --policy us",
+		Example: "  custody screen --stock --rules us",
 		Args:    cobra.ArbitraryArgs,
 		RunE:    func(cmd *cobra.Command, args []string) error { return flags.run(a, cmd, args) },
 	}
@@ -84,7 +84,7 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	case err != nil:
 		return err
 	case !with.IsSetUp() && options.Policy == nil:
-		return cli.Usage(cmd, "say which rules: --policy with a file, or %s; 'custody sanctions' keeps your choice and loads lists",
+		return cli.Usage(cmd, "say which rules: --rules with a file, or %s; 'custody sanctions' keeps your choice and loads lists",
 			telling.List(watchlist.BuiltInRules(), "or"))
 	case f.stock || f.incoming:
 		return f.screenAll(a, with)
