@@ -5,22 +5,24 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // Signed lists and summaries depend on these tables of SPEC.md, section 21.
 
 func TestFrozenTables(t *testing.T) {
-	wantInSpec(t, `unless no other is left: (.*?)\.`, legalForms...)
-	wantInSpec(t, `Scope 1 has the (\d+) earliest`, fmt.Sprint(PerKindMax))
+	suitetest.WantInSpec(t, `unless no other is left: (.*?)\.`, legalForms...)
+	suitetest.WantInSpec(t, `Scope 1 has the (\d+) earliest`, fmt.Sprint(PerKindMax))
 	for kind := Withdrawn; kind <= Reused; kind++ {
-		wantInSpec(t, fmt.Sprintf("### 21\\.1 .*?\\| %d `(\\w+)` \\|", kind), kind.String())
+		suitetest.WantInSpec(t, fmt.Sprintf("### 21\\.1 .*?\\| %d `(\\w+)` \\|", kind), kind.String())
 	}
 }
 
 func TestFrozenFolding(t *testing.T) {
 	var bases string
 	for first := 0xC0; first < 0x180; first += 32 {
-		bases += specText(t, fmt.Sprintf(`U\+%04X ([a-z-]{32}) `, first))
+		bases += suitetest.SpecText(t, fmt.Sprintf(`U\+%04X ([a-z-]{32}) `, first))
 	}
 	named := map[rune]string{'æ': "ae", 'œ': "oe", 'ĳ': "ij", 'þ': "th", 'ß': "ss", '×': " ", '÷': " "}
 	want := func(r rune) string {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -12,8 +13,8 @@ import (
 
 func TestFrozenMinorWords(t *testing.T) {
 	last := len(minorWords) - 1
-	wantInSpec(t, `and without the words (.*?) and \w+\. A review`, minorWords[:last]...)
-	wantInSpec(t, `and without the words .*? and (\w+)\. A review`, minorWords[last])
+	suitetest.WantInSpec(t, `and without the words (.*?) and \w+\. A review`, minorWords[:last]...)
+	suitetest.WantInSpec(t, `and without the words .*? and (\w+)\. A review`, minorWords[last])
 }
 
 func TestFrozenMainMetal(t *testing.T) {
@@ -25,7 +26,7 @@ func TestFrozenMainMetal(t *testing.T) {
 	for MainMetal(alloy(gold, share, custodyv1.Metal_METAL_SILVER)) != gold && share < whole {
 		share++
 	}
-	wantInSpec(t, `is gold if that is (\S+) %`, fmt.Sprintf("%d.%02d", share/100, share%100))
+	suitetest.WantInSpec(t, `is gold if that is (\S+) %`, fmt.Sprintf("%d.%02d", share/100, share%100))
 	for metal := gold; metal < custodyv1.Metal_METAL_OTHER; metal++ {
 		if precious := MainMetal(alloy(metal, 1, custodyv1.Metal_METAL_OTHER)) == metal; precious != (metal <= 7) {
 			t.Errorf("%v: precious is %v", metal, precious)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,7 +22,7 @@ func row(name string) string { return `### 22\.10 .*?\| ` + name + ` \| (.*?) \|
 
 func specRow(t *testing.T, name string) []string {
 	t.Helper()
-	return strings.Split(specText(t, row(name)), ", ")
+	return strings.Split(suitetest.SpecText(t, row(name)), ", ")
 }
 
 func texts[T any](values ...T) (list []string) {
@@ -33,7 +34,7 @@ func texts[T any](values ...T) (list []string) {
 
 func TestFrozenTablesAreNotEdited(t *testing.T) {
 	const want = "6b60a9d107e400c2570bf282cc6a1fdfc4a963d13e043854f5a11367f87df86e"
-	table := specText(t, `### 22\.10 .*?(\| stops \|.*?\|) An empty material word`)
+	table := suitetest.SpecText(t, `### 22\.10 .*?(\| stops \|.*?\|) An empty material word`)
 	if got := fmt.Sprintf("%x", sha256.Sum256([]byte(table))); got != want {
 		t.Errorf("the table of section 22.10 has the hash %s; a new version gets its own table", got)
 	}
@@ -56,16 +57,16 @@ func TestFrozenCodes(t *testing.T) {
 
 func TestFrozenScales(t *testing.T) {
 	for field, scale := range scales {
-		wantInSpec(t, row("scale of "+string(field)), scale...)
+		suitetest.WantInSpec(t, row("scale of "+string(field)), scale...)
 	}
-	if want := strings.Count(specText(t, `### 22\.10 (.*?) An empty material word`), "| scale of "); len(scales) != want {
+	if want := strings.Count(suitetest.SpecText(t, `### 22\.10 (.*?) An empty material word`), "| scale of "); len(scales) != want {
 		t.Errorf("there are %d scales, want %d", len(scales), want)
 	}
 }
 
 func TestFrozenTiers(t *testing.T) {
 	want := map[string]int{"": 0}
-	species := strings.Fields(specText(t, "Words of `species` from version 1: (.*?)\\."))
+	species := strings.Fields(suitetest.SpecText(t, "Words of `species` from version 1: (.*?)\\."))
 	for _, word := range slices.Concat(species, names[custodyv1.Material](), names[custodyv1.Metal]()) {
 		want[word] = 2
 	}
@@ -82,16 +83,16 @@ func TestFrozenTiers(t *testing.T) {
 }
 
 func TestFrozenTreatments(t *testing.T) {
-	wantInSpec(t, row("usual treatments"), usualTreatments...)
-	wantInSpec(t, `If those or the part's include (\w+),`, usual)
-	wantInSpec(t, `are its codes without (\w+),`, untreated)
+	suitetest.WantInSpec(t, row("usual treatments"), usualTreatments...)
+	suitetest.WantInSpec(t, `If those or the part's include (\w+),`, usual)
+	suitetest.WantInSpec(t, `are its codes without (\w+),`, untreated)
 	var coded []string
 	for _, nature := range vocabulary.Choices[custodyv1.Nature]() {
 		if code, ok := natureCodes[nature]; ok {
 			coded = append(coded, name(nature)+" "+code)
 		}
 	}
-	wantInSpec(t, row("codes of natures"), coded...)
+	suitetest.WantInSpec(t, row("codes of natures"), coded...)
 }
 
 func TestFrozenMiningCountries(t *testing.T) {
@@ -102,7 +103,7 @@ func TestFrozenMiningCountries(t *testing.T) {
 				countries = append(countries, country)
 			}
 		}
-		wantInSpec(t, row("countries that mine "+goods), countries...)
+		suitetest.WantInSpec(t, row("countries that mine "+goods), countries...)
 	}
 }
 
@@ -113,7 +114,7 @@ func TestFrozenDocuments(t *testing.T) {
 			commercial = append(commercial, name(kind))
 		}
 	}
-	wantInSpec(t, row("commercial documents"), commercial...)
+	suitetest.WantInSpec(t, row("commercial documents"), commercial...)
 
 	var certified []string
 	for _, material := range append(vocabulary.Choices[custodyv1.Material](), 0) {
@@ -125,7 +126,7 @@ func TestFrozenDocuments(t *testing.T) {
 			}
 		}
 	}
-	wantInSpec(t, `after an amendment from (.*?) to anything else`, certified...)
+	suitetest.WantInSpec(t, `after an amendment from (.*?) to anything else`, certified...)
 }
 
 func TestFrozenFields(t *testing.T) {
@@ -138,7 +139,7 @@ func TestFrozenFields(t *testing.T) {
 	}
 	var fieldsOf func(table string) []string
 	fieldsOf = func(table string) (fields []string) {
-		rows := specText(t, `\| field of `+table+` \| value \| \|---\|---\| (.*?) (\| field of |The parts of an amendment)`)
+		rows := suitetest.SpecText(t, `\| field of `+table+` \| value \| \|---\|---\| (.*?) (\| field of |The parts of an amendment)`)
 		cells := strings.Split(rows, "|")
 		for i := 1; i < len(cells); i += 3 {
 			if fields = append(fields, fieldsIn(cells[i])...); cells[i] == " the description " {
@@ -162,8 +163,8 @@ func TestFrozenFields(t *testing.T) {
 		}
 		want("of "+table, got, fieldsOf(table))
 	}
-	want("that are concealed", ownFields, fieldsIn(specText(t, `- changes of (.*?);`)))
-	want("that keep a concern", keptFields, fieldsIn(specText(t, `or a word in a change of (.*?) \|`)))
+	want("that are concealed", ownFields, fieldsIn(suitetest.SpecText(t, `- changes of (.*?);`)))
+	want("that keep a concern", keptFields, fieldsIn(suitetest.SpecText(t, `or a word in a change of (.*?) \|`)))
 }
 
 func TestFrozenLimits(t *testing.T) {
@@ -179,11 +180,11 @@ func TestFrozenLimits(t *testing.T) {
 		"`count` exceeds (\\d+)":                                   cutLossMax,
 		`the first (\d+) late alternatives`:                        provenance.LateAlternativesMax,
 	} {
-		wantInSpec(t, pattern, fmt.Sprint(limit))
+		suitetest.WantInSpec(t, pattern, fmt.Sprint(limit))
 	}
 	first := Size{1, 2}.coarse().High
 	second := Size{1, first + 1}.coarse().High
-	wantInSpec(t, `raised to the first of (.*?) and 9 × 10\^15`, texts(first, second)...)
+	suitetest.WantInSpec(t, `raised to the first of (.*?) and 9 × 10\^15`, texts(first, second)...)
 	if third := (Size{1, second + 1}).coarse().High; third != 9e15 {
 		t.Errorf("the last bound of a stone is %d", third)
 	}

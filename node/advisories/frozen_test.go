@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // Signed lists and summaries depend on these tables of SPEC.md, section 21.
@@ -22,18 +23,18 @@ func TestFrozenLimits(t *testing.T) {
 		`A detail is cut at (\d+) bytes`:          detailMax,
 		`among the first (\d+) on that number`:    sharersMax,
 	} {
-		wantInSpec(t, pattern, fmt.Sprint(limit))
+		suitetest.WantInSpec(t, pattern, fmt.Sprint(limit))
 	}
 	var many []news
 	for index := range uint64(1000) {
 		many = append(many, news{kind: advisory.Recalled, scope: advisory.Own, cause: cause{Index: index}})
 	}
-	wantInSpec(t, `passes on the (\d+) earliest`, fmt.Sprint(len(merge(many))))
+	suitetest.WantInSpec(t, `passes on the (\d+) earliest`, fmt.Sprint(len(merge(many))))
 }
 
 func TestFrozenFindings(t *testing.T) {
-	wantInSpec(t, "\\| 1 `withdrawn` \\| (.*?);", quotedInOrder(withdrawals)...)
-	wantInSpec(t, "\\| 5 `recalled` \\| (.*?) \\|", quotedInOrder(grounds)...)
+	suitetest.WantInSpec(t, "\\| 1 `withdrawn` \\| (.*?);", quotedInOrder(withdrawals)...)
+	suitetest.WantInSpec(t, "\\| 5 `recalled` \\| (.*?) \\|", quotedInOrder(grounds)...)
 }
 
 func quotedInOrder[E ~int32](findings map[E]advisory.Finding) (list []string) {
@@ -53,7 +54,7 @@ func TestFrozenSameNumber(t *testing.T) {
 	for !same(number, "", "GL") && len(number) < 32 {
 		number += "1"
 	}
-	wantInSpec(t, `must have (\d+) characters or more`, fmt.Sprint(len(number)))
+	suitetest.WantInSpec(t, `must have (\d+) characters or more`, fmt.Sprint(len(number)))
 
 	var skipped []string
 	for word := range strings.FieldsSeq("AND DE DER FOR OF THE VAN VOOR") {
@@ -61,5 +62,5 @@ func TestFrozenSameNumber(t *testing.T) {
 			skipped = append(skipped, word)
 		}
 	}
-	wantInSpec(t, `initials without the words (.*?)\.`, skipped...)
+	suitetest.WantInSpec(t, `initials without the words (.*?)\.`, skipped...)
 }
