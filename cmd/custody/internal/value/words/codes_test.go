@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/reference/codes.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/codes.md and glossary.txt")
 
 // declaredCodes returns the codes that any package of the client spells out.
 func declaredCodes(t *testing.T) []string {
