@@ -102,7 +102,7 @@ func checkDeclaration(t *testing.T, folder string, want map[string]uint64) {
 				t.Errorf("%s: the %s of a supplier that never answered is %s", item.Label, m.Material, m.Text)
 			}
 			if m.Kind != "unknown" && m.Evidence != "stated" {
-				t.Errorf("%s: a supplier's word on %s counts as %s", item.Label, m.Material, m.Evidence)
+				t.Errorf("%s: a supplier's statement on %s counts as %s", item.Label, m.Material, m.Evidence)
 			}
 		}
 	}

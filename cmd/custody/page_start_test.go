@@ -76,7 +76,7 @@ func (c *clickedComputer) doubleClick() (reused bool) {
 func (c *clickedComputer) quit() {
 	c.t.Helper()
 	c.Click("Quit", "Quit now")
-	c.Shows("The page is closed")
+	c.Shows("The app is closed")
 	if err := c.process.Wait(); err != nil {
 		c.t.Errorf("after Quit: %v", err)
 	}

@@ -15,7 +15,7 @@ func demoCommand() *cobra.Command {
 		Use:   "demo",
 		Short: "Play the whole story on three nodes of this machine",
 		Long: `Starts a ledger of three made-up associations on this machine, and follows a
-jeweler: a stock list, a supplier's answer, a corrected slip, an invoice, its
+jeweler: a stock list, a supplier's answer, a correction, an invoice, its
 declaration of origin, and a customer's check. Each step shows its custody commands.
 The ledger then faces heavy trade, a crashed node, cheats and forgery. index.html
 has every act in detail.

@@ -197,7 +197,7 @@ func TestSortedIsTheSortersWord(t *testing.T) {
 		t.Errorf("sorted from two: %+v", c)
 	}
 	if c := level(t, g, one[0], documented); c.Sorted {
-		t.Error("sorted from one component is marked as a sorter's word")
+		t.Error("sorted from one component is marked as a sorter's statement")
 	}
 }
 

@@ -27,7 +27,8 @@ func (r *Report) Text(w io.Writer) {
 	}
 	p("  ledger            %s, %d entries, %s\n", selfkept.Name(r.LedgerName), r.Size, telling.Moment(r.Time))
 	p("  weakest level     %s\n", r.Weakest)
-	p("  made of           %d items, themselves included; the record begins in %s\n", r.Upstream, telling.Count(len(r.Begins), "place"))
+	p("  made of           %s, including the goods themselves; the record begins in %s\n",
+		telling.Count(r.Upstream, "item"), telling.Count(len(r.Begins), "place"))
 	for _, c := range r.Coverage {
 		p("  %-17s %s: weakest %s%s\n", c.Substance, c.Text, c.Weakest, levels(c))
 	}

@@ -33,7 +33,7 @@ func (r OriginRow) Short() string {
 
 // BasisLegend explains a basis in a table's legend.
 func BasisLegend(b provenance.Basis) string {
-	return [...]string{"Nobody has said", "Seller's word", "Document on file, not verified", "Confirmed by an accredited issuer"}[b]
+	return [...]string{"Nobody has said", "Seller's statement", "Document on file, not verified", "Confirmed by an accredited issuer"}[b]
 }
 
 // TagNameOf is PartNameOf, and marks the total weight of several stones as ctw.

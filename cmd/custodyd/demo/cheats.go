@@ -35,7 +35,7 @@ func (p *play) cheats(ctx context.Context, act *story.Act) {
 		table.Rows = append(table.Rows, []string{c.attempt, string(c.reason), sentence})
 	}
 	table.Rows = append(table.Rows, []string{"gold of a sanctioned country is called recycled", "recorded", "No rule can stop it: no ledger sees what was melted before. It stays a statement, and a screening says undetermined, never clear."})
-	act.Sentence = fmt.Sprintf("Five cheats around the ring: %d are refused, each by its own rule. The fifth is a lie about the world outside, which no ledger can see; it is shown as what it is, somebody's word.", len(attempts))
+	act.Sentence = fmt.Sprintf("Five cheats around the ring: %d are refused, each by its own rule. The fifth is a lie about the world outside, which no ledger can see; it is shown as what it is, an unchecked statement.", len(attempts))
 	act.Details = []story.Detail{
 		{Table: table},
 		story.Text("In this story the 2 g of gold called recycled were mined in a country under sanctions. Nothing on the ledger tells, and the next act does not claim that it does."),

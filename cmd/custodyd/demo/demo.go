@@ -177,7 +177,7 @@ func (p *play) acts(ctx context.Context) error {
 		{"Another ring is followed from mine to customer. Four cheats are refused; no ledger can detect a fifth.", []scene{
 			{"A ring is made of a stone, melee, an emerald and gold", p.makeRing},
 			{"The ring goes on memo, is bought, and goes to a consumer", p.sellRing},
-			{"Of five cheats around the ring, four are refused and one stays somebody's word", p.cheats},
+			{"Of five cheats around the ring, four are refused and one stays an unchecked statement", p.cheats},
 			{"A report tells what is in the ring, and what is not known", p.answers},
 		}},
 		{"An auditor checks every entry, and a buyer checks one stone offline.", []scene{

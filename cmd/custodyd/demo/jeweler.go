@@ -140,7 +140,7 @@ func (p *play) customerChecks(ctx context.Context, act *story.Act) {
 	p.write(customerSummary, download(ctx, link+".summary?version=2"))
 	verified := p.atHome(ctx, "verify", customerSummary)
 	mustSay(verified, "mined in Botswana", "gold was recycled", "supplier declaration")
-	act.Details = append(act.Details, story.Text("The page behind the QR code checks this signed summary in the customer's browser."))
+	act.Details = append(act.Details, story.Text("The check page behind the QR code verifies this signed summary in the customer's browser."))
 	show(act, verified, "The summary verifies")
 	p.jeweler(ctx, "bundle", soldRing, "-o", bundle)
 	mustSay(p.atHome(ctx, "verify", bundle), "The bundle verifies.")
@@ -150,7 +150,7 @@ func (p *play) customerChecks(ctx context.Context, act *story.Act) {
 	}
 	mustKeepNamesPrivate("the link's bundle", download(ctx, link+".custody"))
 	act.Sentence = "The certificate's QR code opens the ring's record: diamonds from Botswana and recycled gold, " +
-		"on a supplier's word. It names neither the supplier nor the customer."
+		"on a supplier's statement. It names neither the supplier nor the customer."
 }
 
 func (p *play) lateAnswer(ctx context.Context, act *story.Act) {

@@ -93,7 +93,7 @@ func (p *play) openPages(ctx context.Context) {
 	fmt.Fprint(p.options.Out, "\nOr click through a made-up day in your browser:\n\n")
 	for _, dealer := range []int{supplier, shop} {
 		address := p.openPage(ctx, dealer)
-		fmt.Fprintf(p.options.Out, "The page of %s: %s\n", p.businessName(dealer), address)
+		fmt.Fprintf(p.options.Out, "The shop app of %s: %s\n", p.businessName(dealer), address)
 	}
 }
 

@@ -68,7 +68,7 @@ func TestCheckPage(t *testing.T) {
 
 // clickThrough follows the address that the demo ends with, up to the check behind a certificate.
 func clickThrough(t *testing.T, dir, said string) {
-	address := regexp.MustCompile(`The page of Corner Shop: (\S+)`).FindStringSubmatch(said)
+	address := regexp.MustCompile(`The shop app of Corner Shop: (\S+)`).FindStringSubmatch(said)
 	if address == nil {
 		t.Fatal("the demo names no page")
 	}

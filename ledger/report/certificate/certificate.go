@@ -134,7 +134,7 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
 	if d.Layer != "" && slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return telling.MayBePlatingOf(s, p) }) {
-		c.Notes = append(c.Notes, "That it is "+string(d.Layer)+" is the shop's word.")
+		c.Notes = append(c.Notes, "That it is "+string(d.Layer)+" is the shop's statement.")
 	}
 	if telling.RestsOnAnswer(s) {
 		c.Notes = append(c.Notes, AnswerLegend)

@@ -146,13 +146,13 @@ func (m Material) whoSays() string {
 	case o.Basis == provenance.BasisIssuer:
 		return "Confirmed by " + o.Who + "."
 	case o.Basis == provenance.BasisCopy && restsOnAnswer:
-		return "A supplier's word, kept on file."
+		return "A supplier's statement, kept on file."
 	case o.Basis == provenance.BasisCopy:
 		return telling.Capital(cmp.Or(o.Who, "a document")) + ", kept on file."
 	case o.Who != "":
 		return "According to " + o.Who + "."
 	}
-	return "Our own or an earlier seller's word."
+	return "Our own or an earlier seller's statement."
 }
 
 func countriesInWords(codes []string, conjunction string) string {

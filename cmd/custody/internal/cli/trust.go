@@ -29,14 +29,14 @@ func NotProven(path string, err error) error {
 		return &ExitError{
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
 			Hint: "'custody verify', without a genesis or policy, shows whether it is whole. " +
-				"'custody import' takes its declaration as the supplier's word; you can then screen the goods.",
+				"'custody import' takes its declaration as the supplier's statement; you can then screen the goods.",
 		}
 	}
 	if errors.Is(err, proof.ErrOtherLedger) {
 		return &ExitError{
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
 			Hint: "Check it with --genesis FILE of that ledger. Get the genesis from an association that you trust, " +
-				"not from the sender: anybody can found a ledger. 'custody import' takes its declaration as the supplier's word.",
+				"not from the sender: anybody can found a ledger. 'custody import' takes its declaration as the supplier's statement.",
 		}
 	}
 	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {

@@ -55,6 +55,6 @@ func (h *host) reopen(s *site.Server) {
 	next := s.Account.Fork(account.NoPrompt)
 	if err != nil || !association.ActsForOne(next) || h.openPage(next) != nil {
 		next.Close()
-		s.SetProblem("This key now acts for an association. Quit, and start the page again.")
+		s.SetProblem("This key now acts for an association. Quit, and start the app again.")
 	}
 }

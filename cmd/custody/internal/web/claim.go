@@ -51,7 +51,7 @@ func claimPage(ctx context.Context, a *account.Account, reuse bool) (*pageClaim,
 		select {
 		case <-tick:
 		case <-ctx.Done():
-			return nil, nil, errors.New("your page is running but does not answer; close its window, and try again")
+			return nil, nil, errors.New("the app is running but does not answer; close its window, and try again")
 		}
 	}
 }

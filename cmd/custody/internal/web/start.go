@@ -114,7 +114,7 @@ func newStarter(h *host) *starter {
 	})
 	s.routes.HandleFunc("POST /start/quit", func(w http.ResponseWriter, r *http.Request) {
 		h.settings.Agents().Lock()
-		_ = s.visit(w, r).render("start-closed", "The page is closed", nil) // the browser has gone
+		_ = s.visit(w, r).render("start-closed", "The app is closed", nil) // the browser has gone
 		h.quit()
 	})
 	return s
@@ -199,7 +199,7 @@ func (s *starter) visit(w http.ResponseWriter, r *http.Request) *startVisit {
 // take shows a step or submits it. After an error it shows the step again.
 func (v *startVisit) take(step startStep) {
 	if v.host.ctx.Err() != nil {
-		http.Error(v.w, "The page is closed.", http.StatusServiceUnavailable)
+		http.Error(v.w, "The app is closed.", http.StatusServiceUnavailable)
 		return
 	}
 	if v.r.Method == http.MethodPost && step.submit != nil {

@@ -140,7 +140,7 @@ function declarantCards({ manifest: { own_word: own }, signature }) {
       'Member': [el('code', own.party), el('small', 'Its association can tell you whose id this is.')],
       'Signed': `As of ${day(signature.time)}, when it ${listed(relations)}`,
     })),
-    titledCard('Not proven', signature ? "The declarant's own word" : 'What the file claims', facts({
+    titledCard('Not proven', signature ? "The declarant's own statement" : 'What the file claims', facts({
       'Name': own.name, 'Address': own.address, 'Member': !signature && el('code', own.party),
       [memo ? 'Memo' : 'Invoice']: phrase(invoice, dated && `of ${dated}`), 'Destination': destinationWords[own.for] ?? 'None named',
       'Seller': sellerText, 'Buyer': buyerText, 'Exported from': capital(saidCountry(from)), 'Dated': own.day,
@@ -179,7 +179,7 @@ function totalsCard({ totals, gold_refiners: refiners, counts, items }, alone) {
     el('ul.sources', [...totals].sort((a, b) => a.material_code.localeCompare(b.material_code)).map(totalRow)),
     facts({ 'Gold refiners': paragraphsOf(refiners.map(({ name, mass }) => `${name || 'Not known'}: ${totalWeight(mass, 'metal')}`)) }),
     el('footer', el('small', !alone && `Accredited issuers confirm the origin of ${confirmed} of ${counts.materials} materials. ` +
-      "Any other origin is a business's word. ", 'Metals count by their fine weight.')));
+      "Any other origin is a business's statement. ", 'Metals count by their fine weight.')));
 }
 
 /** @type {(items: Labeled[]) => unknown} */

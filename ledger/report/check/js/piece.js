@@ -229,7 +229,7 @@ function aboutRecord(item, { state, since, file }) {
       'Made in': goods.processed_in && country(goods.processed_in),
       'Customs origin': goods.customs_origin && country(goods.customs_origin),
       'Evidence': levels[level] && level > 0 && `${capital(word('Evidence', levels[level]))}, for the origin of its weakest part`,
-      'Loss and theft': since && !confirmedAt(item) && 'What was reported after the last entry shown is the word of this web site, not proven.',
+      'Loss and theft': since && !confirmedAt(item) && 'What was reported after the last entry shown is stated by this web site, not proven.',
       'Ledger': [`${state.name}, ${state.note.size} entries, root `, el('code', hex(state.note.root))],
       'Proof': [download, ` (${Math.ceil(file.size / 1000)} KB), to be checked without a network`],
     })));

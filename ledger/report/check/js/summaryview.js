@@ -144,7 +144,7 @@ function materialRow({ name, parts, place, partial, disputed, word, who, asides,
   return el('li',
     el('p', capital(title), details.map(text => el('small', text)), mass && !name.includes(mass) && el('small', mass)),
     el('p', el('b', place ? capital(claim) : 'Unknown'), el('small', sign, place ? capital(who) : 'Not on record'),
-      asides && el('small', capital(asides)), sorted && el('small', "Sorted out of a mixed lot: this is the sorter's word"),
+      asides && el('small', capital(asides)), sorted && el('small', "Sorted out of a mixed lot: this is the sorter's statement"),
       alsoNamed && el(namedLate ? 'b.named' : 'small', capital(alsoNamed))));
 }
 
@@ -175,7 +175,7 @@ function disclosureCard(summary) {
 /** @type {(document: Document) => string} */
 function documentLine(document) {
   const confirmed = `confirmed by ${document.confirmed_by_other ? 'another' : 'an'} accredited issuer`;
-  const standing = ['', "the seller's word", 'a filed copy, not checked with its issuer', confirmed][document.basis];
+  const standing = ['', "the seller's statement", 'a filed copy, not checked with its issuer', confirmed][document.basis];
   return `${phrase(capital(documentTitle(document)), document.count > 1 && `(${document.count} of them)`)}: ${standing}.`;
 }
 

@@ -46,7 +46,7 @@ func (s bookStatus) Text(w io.Writer) {
 		fmt.Fprintf(w, "Left out: %s of the backup, written by a computer that may only read, or was removed.\n", telling.Count(s.Refused, "part"))
 	}
 	if s.OneNode {
-		fmt.Fprintln(w, "Which computers may open and change the backup is one node's word. Leave out --node to have a second confirm it.")
+		fmt.Fprintln(w, "Which computers may open and change the backup is reported by one node without proof. Leave out --node to have a second confirm it.")
 	}
 	if s.Missing > 0 {
 		fmt.Fprintln(w, cli.Advised([]business.Warning{dealer.IncompleteWarning(s.Missing)})[0])

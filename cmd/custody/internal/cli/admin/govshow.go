@@ -74,7 +74,7 @@ func (g *governance) Text(w io.Writer) {
 		fmt.Fprintln(w, note)
 	}
 	if g.Rules > ledger.RulesVersion1 {
-		fmt.Fprintf(w, "  as of %d entries: members and votes are proven; progress is one node's word\n", g.Size)
+		fmt.Fprintf(w, "  as of %d entries: members and votes are proven; progress is reported by one node without proof\n", g.Size)
 		return
 	}
 	fmt.Fprintf(w, "  as of %d entries%s; an audit proves it\n", g.Size, words.ReaderOf(w).Choose(": one node says so", ""))

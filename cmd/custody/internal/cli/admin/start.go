@@ -102,7 +102,7 @@ type started struct {
 func (r started) Text(w io.Writer) {
 	fmt.Fprintf(w, `%s keeps its records on this computer. Commands act for it, as the profile %s.
 Print your recovery sheet, and then delete its file: %s
-Next: 'custody import LIST.csv' and 'custody declare', or 'custody open' for the page.
+Next: 'custody import LIST.csv' and 'custody declare', or 'custody open' for the shop app.
 'custody book backup FOLDER' keeps a backup on another drive.
 `, r.Name, r.Profile, r.Sheet)
 }

@@ -80,7 +80,7 @@ func (r *receiptResult) Text(w io.Writer) {
 	if r.Proven {
 		fmt.Fprintf(w, "  verified  the entry holds the event and stands under root %s of %d entries\n", r.TreeRoot, r.TreeSize)
 	} else {
-		fmt.Fprintln(w, "  not verified: the node does not show you this event, so you have only its word that the leaf belongs to it")
+		fmt.Fprintln(w, "  not verified: the node does not show you this event, so you have only its statement that the leaf belongs to it")
 	}
 	if r.Final != nil {
 		fmt.Fprintf(w, "  final     %s\n", r.Final)

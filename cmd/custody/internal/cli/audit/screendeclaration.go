@@ -132,7 +132,7 @@ func (r screenedDeclaration) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s\n\n", declaration.MovedNotice)
 	}
 	if len(r.Corrections) > 0 {
-		r.Corrections.Write(w, "Not clear, by the declarant's own word")
+		r.Corrections.Write(w, "Not clear, according to the declarant")
 		fmt.Fprintln(w)
 	}
 	screeningResult{Screening: r.Screening, details: "add -o json"}.Text(w)

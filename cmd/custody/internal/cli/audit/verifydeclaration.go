@@ -269,7 +269,7 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 	r.NotShown = []string{
 		"That what the parties state about the goods is true, or that an object before you is one of them.",
 		notSigned,
-		"The declarant's name, the date, stock numbers, names of goods and businesses, suppliers and invoices: they are the declarant's own word.",
+		"The declarant's name, the date, stock numbers, names of goods and businesses, suppliers and invoices: they are the declarant's own statement.",
 		fmt.Sprintf("Anything after entry %d, or after %s.", r.Size-1, r.ProofDay),
 	}
 	if r.Basis == proof.BySignatures {
@@ -355,7 +355,7 @@ func writeShipment(w io.Writer, h declaration.Heading) {
 		}
 	}
 	if len(clauses) > 0 {
-		fmt.Fprintf(w, "  %-12s %s, by the declarant's word\n", paper, strings.Join(clauses, " "))
+		fmt.Fprintf(w, "  %-12s %s, according to the declarant\n", paper, strings.Join(clauses, " "))
 	}
 }
 
@@ -367,7 +367,7 @@ func (r *declarationResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s Ask the sender for a new one.\n\n", text)
 	}
 	if len(r.Adverse())+len(r.AgainstStatements()) > 0 {
-		fmt.Fprintln(w, "ATTENTION: the record or the declarant's own word speaks against the goods or a statement.")
+		fmt.Fprintln(w, "ATTENTION: the record or the declarant's own statement speaks against the goods or a statement.")
 		r.Adverse().Write(w, "Concerns")
 		r.AgainstStatements().Write(w, "Against the statements on diamonds")
 		fmt.Fprintln(w)
@@ -382,7 +382,7 @@ func (r *declarationResult) Text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "\n  fingerprint  %s\n  ledger       %s, %s\n", r.Fingerprint, selfkept.Name(r.LedgerName), r.Ledger)
 	if s := r.Signature; s != nil {
-		fmt.Fprintf(w, "  declared by  %s %s, by its own word %.80q\n  signed       as of %s, when it %s\n",
+		fmt.Fprintf(w, "  declared by  %s %s, by its own statement %.80q\n  signed       as of %s, when it %s\n",
 			strings.ToLower(r.PartyTerm()), s.Party, r.Declarant.Name, s.Day, s.RelationsText())
 	}
 	writeShipment(w, r.Declarant)

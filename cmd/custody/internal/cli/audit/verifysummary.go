@@ -83,10 +83,10 @@ func verifySummaries(file []byte, trust proof.Trust, documents checkedFiles) (cl
 	r.Proves = []string{fmt.Sprintf("Enough associations of ledger %s signed each summary, and it was not altered.", r.Name)}
 	r.NotShown = []string{
 		limit,
-		"That the summary follows from the entries: that is the associations' word. An auditor with the whole log can check it.",
+		"That the summary follows from the entries: that is the associations' statement. An auditor with the whole log can check it.",
 		"Anything after " + telling.Moment(oldest) + ". Ask for a newer summary.",
 		"Who has the goods today: owners and repairs after the sale or offer that it was made for are not shown.",
-		"That what the parties state about the goods is true: the summary shows whose word it is.",
+		"That what the parties state about the goods is true: the summary shows who stated it.",
 		"That the object before you is this item. Compare its numbers, weight and stones.",
 	}
 	if selfkept.Is(r.Name) {

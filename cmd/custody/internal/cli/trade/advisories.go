@@ -95,7 +95,7 @@ func (l advisoryList) Text(w io.Writer) {
 			fmt.Fprintf(w, "  %s: %s\n", c.Rank, c.Text)
 		}
 		for _, late := range item.Late {
-			fmt.Fprintf(w, "  late news: %s\n    event %s about item %s\n", late.Text, late.Event, late.EventItem)
+			fmt.Fprintf(w, "  reported after the sale: %s\n    event %s about item %s\n", late.Text, late.Event, late.EventItem)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func CheckPage(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check-page FILE",
 		Short: "Write the web page that checks this ledger's bundles without a network",
-		Long: `Write the page behind the QR codes as one file, and print its SHA-256. Whoever opens it
+		Long: `Write the check page behind the QR codes as one file, and print its SHA-256. Whoever opens it
 and drops a bundle on it has the browser verify the bundle; no node is asked or trusted.
 Every node of the same version serves the same file as /C/check.html.`,
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -25,7 +25,7 @@ func Countersign(a *cli.App) *cobra.Command {
 		Short: "Sign an event that another party drafted, and send it when all have signed",
 		Long: `Show an event that another party drafted and signed, sign it with your key, and,
 if yours was the last signature that it needs, send it. Otherwise it goes on to the
-next signer. Read what it says: your signature is your word.
+next signer. Read what it says: by signing, you agree to it.
 
 Name a draft by its number in 'custody inbox', by its id, or as a file. A file is written
 back for the next signer, unless an association says --post.`,

@@ -20,7 +20,7 @@ func Open(a *cli.App) *cobra.Command {
 	var noBrowser bool
 	cmd := &cobra.Command{
 		Use:   "open",
-		Short: "Open your page in the browser",
+		Short: "Open the shop app or association app in your browser",
 		Long: `Open your shop's page: what is waiting, what is out, your stock and your sales, with
 buttons to sell, send, import and print. It runs on this computer until you quit it
 there or press Ctrl-C. Without a business yet, it offers to join or to recover one. Its
@@ -39,7 +39,7 @@ prepare; whatever is signed or changed, you confirm on this computer.`,
 	}
 	cmd.Flags().Uint16Var(&o.Port, "port", 0, "`port` to serve on; default: any free one")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the address")
-	cmd.Flags().BoolVar(&o.Launched, "launch", false, "as a double-click does: use the page that is running, and keep an error on the screen")
+	cmd.Flags().BoolVar(&o.Launched, "launch", false, "as a double-click does: use the app that is running, and keep an error on the screen")
 	cmd.Flags().StringVar(&o.LAN, "lan", "", "let your phone in; --lan=`IP` chooses among this computer's addresses")
 	cmd.Flags().Lookup("lan").NoOptDefVal = site.AnyLAN
 	return cli.Everyday(cmd)
@@ -64,7 +64,7 @@ func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) er
 type pageAddresses site.Addresses
 
 func (r pageAddresses) Text(w io.Writer) {
-	fmt.Fprintf(w, "Your page: %s\n", r.Computer)
+	fmt.Fprintf(w, "Your app: %s\n", r.Computer)
 	if r.Reused {
 		fmt.Fprintln(w, "It was running already.")
 		return
@@ -75,5 +75,5 @@ func (r pageAddresses) Text(w io.Writer) {
 	} else {
 		fmt.Fprintln(w, "To let your phone in, start it with 'custody open --lan'.")
 	}
-	fmt.Fprintln(w, "Leave this window open. Quit, under Settings, or Ctrl-C closes the page.")
+	fmt.Fprintln(w, "Leave this window open. Quit, under Settings, or Ctrl-C closes the app.")
 }

@@ -94,7 +94,7 @@ type shipmentView struct {
 func (r shipmentView) Text(w io.Writer) {
 	title := telling.Capital(r.Title())
 	if r.NameIsOwnWord {
-		title += fmt.Sprintf(" (its own word; it is not in your address book: %.8s)", r.Partner)
+		title += fmt.Sprintf(" (its own statement; it is not in your address book: %.8s)", r.Partner)
 	}
 	if !r.Until.IsZero() {
 		title += ", due back by " + telling.Day(uint64(r.Until.UnixMilli()))

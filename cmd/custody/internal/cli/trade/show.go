@@ -38,7 +38,7 @@ func Show(a *cli.App) *cobra.Command {
 you had is shown as it was when it left you. --details adds its entries and checkpoints.
 
 With --final an item is shown as it is under the last final checkpoint, and nothing
-of it is a node's word: enough associations have signed that this is its state, and
+of it rests on one node: enough associations have signed that this is its state, and
 their signatures are verified here.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if party, err := cli.ParseParty(args[0]); err == nil && !final {
@@ -113,7 +113,7 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID, details bool
 			"goods with the same number are reported stolen")))
 	}
 	if stated.Summary != nil {
-		a.Warn(errors.New("trade is confidential: the associations signed what the goods are; who holds and owns them is one node's word"))
+		a.Warn(errors.New("trade is confidential: the associations signed what the goods are; who holds and owns them is reported by one node without proof"))
 	}
 	r.Stated = &format.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	r.details = details || a.ShowsIDs()

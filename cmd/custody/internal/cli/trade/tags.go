@@ -21,7 +21,7 @@ func tagsCommand(a *cli.App) *cobra.Command {
 		Use:   "tags [ITEM...] --html FILE",
 		Short: "Small tags for a scanner, for some items or all your stock",
 		Long: `Write tags with stock number, name, and a QR code of 16 digits. The code names the item in
-every command and on the page. It is no link, and shows a stranger nothing.`,
+every command and in the shop app. It is no link, and shows a stranger nothing.`,
 		Example: "  custody paper tags R-1 R-2 --paper roll --html tags.html",
 		Args:    cobra.ArbitraryArgs,
 		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {

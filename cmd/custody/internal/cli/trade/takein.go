@@ -33,7 +33,7 @@ are shown the loss of metal and asked to confirm it.
 
 Anything else is a trade-in, whose record begins with you: leave ITEM out, and describe
 it as for 'custody register'. If it has a certificate of this ledger, give the link behind
-its QR code to --earlier. That is your word, and does not let you read the earlier record.`,
+its QR code to --earlier. That is your own statement, and does not let you read the earlier record.`,
 		Args: cli.Arguments("[ITEM]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fields := goodsFields(cmd)

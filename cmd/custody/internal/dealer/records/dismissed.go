@@ -64,7 +64,7 @@ func (s *Reader) LateStatementText(ctx context.Context, event ledger.EventID, it
 	notice, _ := s.Client.ItemNotice(ctx, item) // on an error, the caller falls back to a general description
 	for _, late := range s.LateStatements(notice) {
 		if late.Event == event.String() {
-			return "the late news of event " + late.Event + " (" + late.Text + ")"
+			return "the information reported after the sale in event " + late.Event + " (" + late.Text + ")"
 		}
 	}
 	return ""

@@ -40,7 +40,7 @@ func (item *Item) InvoiceName() string {
 		return item.PaperName()
 	}
 	correction := telling.Correction(unrecorded.FigureConcern(item.Figures))
-	return words.Join(". ", item.PaperName(), "By the seller's word, "+correction)
+	return words.Join(". ", item.PaperName(), "According to the seller, "+correction)
 }
 
 // outline returns the materials, numbers and stated countries of the goods in the form of a summary. That is enough to

@@ -43,7 +43,7 @@ func (b *Box) warnUnconfirmed(why string) {
 	}
 	b.warned.Do(func() {
 		if err := keyfile.WriteNew(filepath.Join(b.config.Dir, "one-node"), nil, 0o600); !errors.Is(err, fs.ErrExist) {
-			b.config.Warn(fault.New(Unconfirmed, "", "the keys for prices and documents are one node's word, because %s", why))
+			b.config.Warn(fault.New(Unconfirmed, "", "the keys for prices and documents are reported by one node without proof, because %s", why))
 		}
 	})
 }

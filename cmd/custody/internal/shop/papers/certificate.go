@@ -78,7 +78,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	c.Listed = certificate.ListingsOf(d.Summary, policies.Listed)
 	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {
-		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's word.")
+		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's statement.")
 	}
 	c.Warnings = slices.Concat(c.Warnings, link.repairs, link.claim.caveats)
 	if link.claim.corrected && link.claim.linkable && c.Notice == "" {

@@ -142,7 +142,7 @@ func (d *Declaration) notices(signs format.Locale, isBuyer bool) []string {
 	all := []string{
 		"The declaration is of " + selfkept.Describe(d.LedgerName) + ". It was checked only against itself: " +
 			"that shows that it is whole, not who made it or that it is true.",
-		"Goods, origins and earlier owners are recorded as the supplier's word. " +
+		"Goods, origins and earlier owners are recorded as the supplier's statement. " +
 			"Stops, warnings and sanctioned countries stay with the goods, and the import of goods that have one cannot be undone.",
 		"News after " + business.DayIn(signs, d.ProofDay) + ", such as a theft or a recall, will not reach you. Import a newer declaration to add it.",
 	}

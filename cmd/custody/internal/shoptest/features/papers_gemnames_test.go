@@ -70,7 +70,7 @@ func TestGemNames(t *testing.T) {
 		WantEqual(t, number, s.printedGems(number), want)
 	}
 	d := Must(s.Papers.Declare(ctx, papers.DeclareRequest{For: declaration.Customer, Items: []ledger.ItemID{s.item("A-1").ID}}))
-	WantEqual(t, "the declarant's word", gemsIn(d.Lines[0].Name), "moissanite")
+	WantEqual(t, "the declarant's statement", gemsIn(d.Lines[0].Name), "moissanite")
 	WantEqual(t, "the declared record", gemsIn(d.Lines[0].What), "stone")
 	if _, err := typedgoods.ParseGoods("species=moissanite nature=natural mass=1ct"); err == nil {
 		t.Error("natural moissanite is accepted")

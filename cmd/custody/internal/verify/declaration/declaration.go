@@ -319,7 +319,7 @@ var Limits = []string{
 	"This is the declarant's statement, not that of an authority or association. Whoever signs it answers for it.",
 	"The associations confirm who recorded what, and when. They do not confirm that an origin or a weight is true.",
 	"The declarant's name, the date, the choice of goods, stock numbers, names of goods and businesses, suppliers and invoices " +
-		"are the declarant's own word. The proof does not cover them.",
+		"are the declarant's own statement. The proof does not cover them.",
 	"The ledger holds the hashes of documents, not their contents.",
 	"Nothing here shows that an object in your hand is the one described.",
 }

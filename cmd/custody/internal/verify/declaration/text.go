@@ -207,7 +207,7 @@ func (o *Overview) WriteTotals(out io.Writer) {
 		fmt.Fprintf(w, "  %s\t%s\n", r, r.Mass)
 	}
 	if len(o.Suppliers) > 0 {
-		fmt.Fprintln(w, "\nSuppliers outside the ledger, by the declarant's word")
+		fmt.Fprintln(w, "\nSuppliers outside the ledger, according to the declarant")
 	}
 	for _, s := range o.Suppliers {
 		fmt.Fprintf(w, "  %s\t%s\n", s.Name, s.Text)

@@ -67,7 +67,7 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Ledger", fmt.Sprintf("%s, at %d entries", selfkept.Name(d.LedgerName), d.Size)},
 		{"Proof", d.RestsOn()},
 		{"Fingerprint", d.Fingerprint},
-		{ownMark, "The declarant's own word, which the proof does not cover."},
+		{ownMark, "The declarant's own statement, which the proof does not cover."},
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},
 		{"Owners", "Oldest first. [Brackets] mark where the ledger does not show who owned the goods."},
 	}

@@ -65,9 +65,9 @@ func chainSteps(c summary.Chain) (steps []chainStep) {
 		steps = append(steps, chainStep{})
 	}
 	if c.Earlier.Unordered {
-		addSet(c.Earlier.Owners, "supplier's word")
+		addSet(c.Earlier.Owners, "supplier's statement")
 	} else {
-		add(c.Earlier.Owners, "supplier's word")
+		add(c.Earlier.Owners, "supplier's statement")
 	}
 	addSet(c.Pooled, "before it was mixed")
 	add(c.Owners, "")

@@ -100,7 +100,7 @@ var forms = []*form{
 		Note: "It becomes your stock again. Its history shows the sale, and the time with the customer. " +
 			"The sale leaves your totals; your till keeps the refund. " +
 			"Pieces that were sold together all come back; sell again those that the customer keeps. " +
-			"For a slip, choose Change the sale or Void this sale instead.",
+			"For a mistake, choose Change the sale or Void this sale instead.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "Whoever checks its record is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},

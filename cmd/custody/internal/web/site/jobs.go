@@ -174,7 +174,7 @@ func (v *Visit) AnswerJob() error {
 	case err != nil:
 		return err
 	case v.Phone:
-		return errors.New("a phone cannot confirm anything; use the page on the computer")
+		return errors.New("a phone cannot confirm anything; use the app on the computer")
 	case v.R.PostFormValue("cancel") != "":
 		j.cancel()
 		j.Await(v.R.Context(), func(p Progress) bool { return p.Prompt == nil })

@@ -98,7 +98,7 @@ func (e *Entrance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case startsWith(r.URL.Path+"/", base), e.redeem(r.URL.Path):
 		http.Redirect(w, r, base, http.StatusSeeOther)
 	default:
-		http.Error(w, "This address is not, or no longer, that of your page. Double-click the program again, "+
+		http.Error(w, "This address is not, or no longer, that of your app. Double-click the program again, "+
 			"or use the address in the window where you started it.", http.StatusNotFound)
 	}
 }
