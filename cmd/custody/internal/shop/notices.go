@@ -2,8 +2,11 @@ package shop
 
 import (
 	"context"
+	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 )
 
 // Unsettled describes the requests that are pending or were refused late, the disputes that have ended lately, and
@@ -26,11 +29,28 @@ func (s *Service) Warnings(ctx context.Context) ([]business.Warning, error) {
 	}
 	ofFeatures, featuresErr := collect(s.Recovery.LossWarnings, s.Retail.QueueWarnings, s.Received.Warnings,
 		s.Registry.KeptWarnings, func() ([]business.Warning, error) { return s.Supplier.LeftWarnings(ctx) })
-	all, err := s.core.Warnings(ctx, members, ofFeatures)
+	all, err := s.core.Warnings(ctx, members, append(ofFeatures, s.noticeWarnings(ctx)...))
 	if err != nil {
 		return all, err
 	}
 	return all, featuresErr
+}
+
+// noticesTimeout bounds how long a silent node delays the other warnings.
+const noticesTimeout = 2 * time.Second
+
+// noticeWarnings warns if the address for e-mail notices is at a node that no longer keeps the mailbox.
+func (s *Service) noticeWarnings(ctx context.Context) []business.Warning {
+	if s.core.IsSelfKept() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, noticesTimeout)
+	defer cancel()
+	notices, err := s.Mail.Notices(ctx)
+	if err != nil || notices.Elsewhere == nil { // after an error, the next call asks again
+		return nil
+	}
+	return []business.Warning{{Code: mail.NoticesLeftBehind, Message: strings.Join(notices.Remarks(), " ")}}
 }
 
 // collect joins the results of all sources, so that a source that fails hides no other. It returns the first error.

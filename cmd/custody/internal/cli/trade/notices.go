@@ -38,7 +38,7 @@ Without a flag, this shows the present address.`,
 		}),
 	}
 	cmd.Flags().StringVar(&address, "address", "", "the e-mail `address`; a first message goes there at once")
-	cmd.Flags().BoolVar(&off, "off", false, "end the notices, and have the node forget the address")
+	cmd.Flags().BoolVar(&off, "off", false, "end the notices, and have every node forget the address")
 	cmd.MarkFlagsMutuallyExclusive("address", "off")
 	return cmd
 }
@@ -47,11 +47,15 @@ type notices mail.Notices
 
 func (n notices) Text(w io.Writer) {
 	switch {
+	case n.Address == "" && n.Elsewhere != nil: // the remarks say it all
 	case !n.Offered:
 		fmt.Fprintln(w, "Your association's node sends no e-mail.")
 	case n.Address == "":
-		fmt.Fprintln(w, "You get no e-mail notices. Ask for them with --address.")
+		fmt.Fprintf(w, "You get no e-mail notices from %s. Ask for them with --address.\n", n.Association)
 	default:
 		fmt.Fprintf(w, "When something waits for you, an e-mail goes to %s.\n", n.Address)
+	}
+	for _, remark := range mail.Notices(n).Remarks() {
+		fmt.Fprintln(w, remark)
 	}
 }

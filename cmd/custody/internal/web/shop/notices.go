@@ -1,6 +1,8 @@
 package shop
 
 import (
+	"strings"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -16,6 +18,12 @@ func fillNotices(v *visit, f *filled) error {
 	f.Values["address"] = state.Address
 	if err == nil && !state.Offered {
 		f.Problem.Text = "Your association sends no e-mail notices. Ask it if you want them."
+	}
+	if remarks := state.Remarks(); remarks != nil {
+		f.Problem.Text = strings.Join(remarks, " ")
+	}
+	if state.Address == "" && state.Elsewhere != nil {
+		f.Values["address"] = state.Elsewhere[0].Address
 	}
 	return err
 }
