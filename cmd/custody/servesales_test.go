@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -66,6 +67,33 @@ func TestAPISellsBesideAnOpenShipment(t *testing.T) {
 		}
 	}
 	s.refuses(fault.Invalid, s.token, "/sales?cursor=x", nil)
+}
+
+func TestAPIReportsAllOfADividedSale(t *testing.T) {
+	t.Parallel()
+	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
+	buyer := newPageDealer(t, n, 0, "North Gems").author.Party().String()
+	s := serveMember(t, newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER))
+	ask[api.Result](s, "/items", bands("C-1", 300, nil))
+	sent := ask[api.Result](s, "/shipments", object{"kind": "sale", "to": buyer, "lines": []object{{"item": "C-1", "part": "200"}}})
+	ask[api.Result](s, "/shipments/"+sent.Shipment+"/withdrawal", object{})
+
+	for _, row := range []struct {
+		sale   object
+		pieces string
+	}{
+		{object{"count": 200, "price": "12000 USD", "dry_run": true}, "200 pieces"},
+		{object{"all": true, "price": "36000 USD"}, "300 pieces"},
+		{object{"all": true, "price": "36000 USD"}, "300 pieces"}, // a repeat
+	} {
+		row.sale["item"] = "C-1"
+		row.sale["payments"] = []object{{"means": "cash", "amount": row.sale["price"]}}
+		r := ask[api.Result](s, "/sales", row.sale, "Idempotency-Key", "divided")
+		namesAll := strings.Contains(r.Text, row.pieces) && strings.Count(r.Text, "equal pieces") == 2
+		if !namesAll || strings.Count(r.Text, "Form 8300") != 1 || len(r.Warnings) != 1 {
+			t.Errorf("%v: %+v", row.sale, r)
+		}
+	}
 }
 
 func TestAPIFollowsHTTPStandards(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -58,6 +59,18 @@ type Outcome struct {
 	Draft   *ledger.Draft   // signed, for the caller to pass on
 	Posted  *Posting        // signed and posted
 	Planned *planning.Batch // of a dry run, unless its request is a repeat
+}
+
+// FullText describes the shipment, or else every result.
+func (o Outcome) FullText() string {
+	if len(o.Results) < 2 || o.Results[0].Whole != nil {
+		return o.Text
+	}
+	var texts []string
+	for _, r := range o.Results {
+		texts = append(texts, r.Text)
+	}
+	return strings.Join(texts, " ")
 }
 
 // Execute is the only way from a plan to the ledger. It answers a repeated request with the first outcome. Otherwise

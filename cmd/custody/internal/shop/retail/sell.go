@@ -44,6 +44,7 @@ type Sale struct {
 
 	shipment   string // the id that several lines share
 	partNumber string // for what goes; empty for the next free one
+	isShare    bool   // of a sale that spans several items
 }
 
 func (s Sale) hasDetails() bool {
@@ -229,6 +230,9 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	}
 	p.Say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.Change().Trade = &sale
+	if to.isShare { // see remindOfAllCash
+		return nil
+	}
 	if reminder := s.CashReminder(sale); reminder != "" {
 		p.Note(reminder)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -27,13 +28,19 @@ func (s *Service) planByNumber(ctx context.Context, reason custodyv1.OutsideReas
 func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Plan, error)) (plans []*planning.Plan, _ error) {
 	all, err := ShelfOf(s.core, to.Number)
 	shelf := Like(all, to.Like)
-	switch total := Pieces(shelf...); {
-	case err != nil || shelf == nil:
+	if err != nil || shelf == nil {
 		return nil, err
+	}
+	if to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 {
+		if to.Count, err = s.countOfWholeLot(to.Number, shelf); err != nil {
+			return nil, err
+		}
+	}
+	switch total := Pieces(shelf...); {
 	case to.Count > total:
 		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", total)
 	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && Pieces(shelf[0]) > 1:
-		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries or returned parts; say how many go", to.Number, total)
+		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
 	case to.Count <= Pieces(shelf[0]):
 		p, err := plan(shelf[0].ID, to)
 		return []*planning.Plan{p}, err
@@ -56,8 +63,45 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 		}
 		plans = append(plans, p)
 	}
+	s.sayTotal(plans, to)
 	s.remindOfAllCash(plans)
+	dropRepeatedWarnings(plans)
 	return plans, nil
+}
+
+// countOfWholeLot counts the pieces of a shelf that is one lot with its returned parts. It returns 0 for any other shelf.
+func (s *Service) countOfWholeLot(number string, shelf []*stock.Item) (uint32, error) {
+	deliveries, err := LoadDeliveries(s.core)
+	if err != nil {
+		return 0, err
+	}
+	lot, err := deliveries.WithReturnedParts(strings.TrimPrefix(strings.TrimSpace(number), "stock:"))
+	if err != nil || !slices.EqualFunc(lot, shelf, func(a, b *stock.Item) bool { return a.ID == b.ID }) {
+		return 0, err
+	}
+	return Pieces(lot...), nil
+}
+
+// sayTotal puts the total of a divided sale before its questions, and after its results.
+func (s *Service) sayTotal(plans []*planning.Plan, whole Sale) {
+	total := fmt.Sprintf("The total is %d pieces", whole.Count)
+	if _, hasAmount := whole.Price.Cents(); hasAmount && whole.Price.Is(money.Total) {
+		total += " for " + s.core.Signs().Price(whole.Price)
+	}
+	plans[0].Question = total + ". " + plans[0].Question
+	plans[len(plans)-1].Text += " " + total + "."
+}
+
+// dropRepeatedWarnings keeps the first of equal warnings about a divided sale. Each part keeps its own concerns.
+func dropRepeatedWarnings(plans []*planning.Plan) {
+	seen := map[string]bool{}
+	for _, p := range plans {
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool {
+			isRepeat := seen[w.Message] && w.Concern == nil
+			seen[w.Message] = true
+			return isRepeat
+		})
+	}
 }
 
 // share returns the sale of count pieces after the first ones. The shares of each amount add up to the cent.
@@ -79,6 +123,7 @@ func (s Sale) share(before, count uint32) Sale {
 	}
 	s.Price = divide(s.Price)
 	s.Count = count
+	s.isShare = true
 	return s
 }
 
@@ -93,7 +138,7 @@ func (s *Service) remindOfAllCash(plans []*planning.Plan) {
 	for _, p := range plans {
 		whole.Payments = append(whole.Payments, p.Change().Trade.Payments...)
 	}
-	if reminder := s.CashReminder(whole); reminder != "" && !slices.Contains(last.Notes, reminder) {
+	if reminder := s.CashReminder(whole); reminder != "" {
 		last.Note(reminder)
 	}
 }

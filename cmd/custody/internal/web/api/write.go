@@ -144,7 +144,7 @@ func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
 		decided = b
 		return c.decide(b.Warnings)
 	}})
-	r := Result{Text: private(c, done.Text), Shipment: done.Shipment, Items: []string{}, Entries: []Entry{}}
+	r := Result{Text: private(c, done.FullText()), Shipment: done.Shipment, Items: []string{}, Entries: []Entry{}}
 	r.Repeated = done.Duplicate
 	if r.Warnings = mapped(done.Warnings, newWarning); decided != nil {
 		r.Warnings = c.warnings(decided.Warnings)
@@ -154,8 +154,9 @@ func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
 		r.Concerns = mapped(b.Concerns, newConcern)
 		if b.Action != nil {
 			r.Text = private(c, b.Action.Question)
-		} else if len(b.Plans) > 0 {
-			r.Text = private(c, b.Plans[0].Question)
+		} else {
+			questions := mapped(b.Plans, func(p *planning.Plan) string { return p.Question })
+			r.Text = private(c, strings.Join(questions, " "))
 		}
 	}
 	for _, result := range done.Results {

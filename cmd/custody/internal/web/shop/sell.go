@@ -32,14 +32,15 @@ func fitSale(v *visit, f *filled) error {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
 	m := f.Line.Goods
-	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && m.GetCount() > 1 && !workshop.IsSpool(f.Line) {
+	count := max(m.GetCount(), retail.Pieces(shelf...))
+	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && count > 1 && !workshop.IsSpool(f.Line) {
 		f.Values["pieces"] = "1"
-		if f.Line.Price.Is(money.Total) { // of all pieces
+		if f.Line.Price.Is(money.Total) && m.GetCount() > 1 { // of all pieces
 			f.Values["price"] = ""
 		}
 		f.Fields = slices.Clone(f.Fields)
 		at := slices.IndexFunc(f.Fields, func(field site.Field) bool { return field.Name == "pieces" })
-		f.Fields[at].Label = fmt.Sprintf("How many, of %d", max(m.GetCount(), retail.Pieces(shelf...)))
+		f.Fields[at].Label = fmt.Sprintf("How many, of %d", count)
 	}
 	if err != nil {
 		return err
@@ -87,8 +88,8 @@ func (t *task) sellNow() error {
 		Plan:   func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },
 		Decide: t.confirmForm,
 	})
+	t.Text = words.Join(" ", t.Text, done.FullText())
 	for _, result := range done.Results {
-		t.Text = words.Join(" ", t.Text, result.Text)
 		if made := result.Made(); made != nil {
 			t.item = made[0]
 		} else { // it may be a part, or of another delivery
