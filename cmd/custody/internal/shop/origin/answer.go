@@ -143,6 +143,9 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	stated := map[records.PartPlace]bool{}
 	for _, st := range a.statements {
 		stated[st.id] = true
+		if m := byID[st.id]; m != nil && m.resoldLot != nil {
+			stated[m.resoldLot.id()] = true
+		}
 	}
 	named := slices.DeleteFunc(slices.Clone(materials), func(m *Material) bool {
 		inLot := func(split book.Split) bool { return stated[records.PartPlace{Item: split.From, Line: m.stableLine}] }

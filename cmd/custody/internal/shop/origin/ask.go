@@ -164,12 +164,20 @@ func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
 func (s *Suppliers) shopCode() string { return s.book.Party.String()[:inquiry.ShopChars] }
 
 // oncePerPurchase leaves out the parts of a lot that is asked about as a whole, since its answer reaches them too.
+// Nothing can be filed on a divided lot from a member, so that lot is left out instead; see linkToResoldLots.
 func (s *Suppliers) oncePerPurchase(gaps []*Material) []*Material {
 	whole := map[records.PartPlace]bool{}
+	hasListedRest := map[records.PartPlace]bool{}
 	for _, m := range gaps {
+		if m.member != (ledger.PartyID{}) && m.isSplitOffPurchase() {
+			hasListedRest[records.PartPlace{Item: m.purchased, Line: m.stableLine}] = true
+		}
 		whole[m.id()] = (m.ForCustomer || m.Gone) && m.member == ledger.PartyID{} && s.core.Records.HasSeenLateNews()
 	}
 	return slices.DeleteFunc(slices.Clone(gaps), func(m *Material) bool {
+		if m.ForCustomer && hasListedRest[m.id()] {
+			return true
+		}
 		return slices.ContainsFunc(m.splits, func(split book.Split) bool { return whole[records.PartPlace{Item: split.From, Line: m.stableLine}] })
 	})
 }
@@ -207,8 +215,7 @@ func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {
 // does not take them for the stones of a piece.
 func (m *Material) askedGoods() string {
 	isWholeItem := m.Part == ledger.ItemID{} && m.stableLine == 0
-	isAsBought := m.purchased == m.Item ||
-		slices.ContainsFunc(m.splits, func(s book.Split) bool { return s.From == m.purchased })
+	isAsBought := m.purchased == m.Item || m.isSplitOffPurchase()
 	if isWholeItem && isAsBought && !matching.ParseRow(m.Name, "").IsMetal {
 		return inquiry.LooseGoods(m.goods)
 	}

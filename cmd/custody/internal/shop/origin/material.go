@@ -76,6 +76,7 @@ type Material struct {
 	lacksLateNews bool           // it is gone, and the nodes pass on no late news
 	refused       string         // see refusedNote
 	resale        *resale        // nil unless it came from a member, and some of that purchase is sold
+	resoldLot     *Material      // the partly sold purchase from a member that it was split off, or nil
 }
 
 // id identifies the material in notes and requests, also after an earlier line is removed.
@@ -86,6 +87,11 @@ func (m *Material) id() records.PartPlace {
 // place is where the summary has the material.
 func (m *Material) place() records.PartPlace {
 	return records.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
+}
+
+// isSplitOffPurchase reports whether the material is a part or the rest of the lot that was bought.
+func (m *Material) isSplitOffPurchase() bool {
+	return slices.ContainsFunc(m.splits, func(split book.Split) bool { return split.From == m.purchased })
 }
 
 // loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.

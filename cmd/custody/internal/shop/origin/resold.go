@@ -74,7 +74,22 @@ func (s *Suppliers) resoldMaterials(purchased []ledger.ItemID, inStock []*Materi
 		}
 	}
 	slices.SortStableFunc(gone, func(a, b *Material) int { return bytes.Compare(a.order, b.order) })
+	linkToResoldLots(inStock, gone)
 	return gone, nil
+}
+
+// linkToResoldLots lets an answer about the rest of a divided lot count for the parts that were sold.
+func linkToResoldLots(inStock, gone []*Material) {
+	lots := map[records.PartPlace]*Material{}
+	for _, lot := range gone {
+		lots[lot.id()] = lot
+	}
+	for _, m := range inStock {
+		lot := lots[records.PartPlace{Item: m.purchased, Line: m.stableLine}]
+		if m.isSplitOffPurchase() && lot != nil && lot.Name == m.Name {
+			m.resoldLot = lot
+		}
+	}
 }
 
 // resalesOf returns the resale of each purchased item that has one.
@@ -107,6 +122,10 @@ func (s *Suppliers) resalesOf(reach map[ledger.ItemID]*lineage.Reach) (map[ledge
 
 // weighResale says whom a statement does not reach. The book keeps bad news, so that the papers of the sold goods give it.
 func (a *Answer) weighResale(st Statement, m *Material) {
+	if m.resoldLot != nil { // the sold parts descend from the lot, and not from its rest
+		m = m.resoldLot
+		st.id = m.id()
+	}
 	st.origin, _ = withoutName(st.origin, a.Supplier)
 	st.Material = m
 	if st.origin.Kind == 0 && m.isResold() && m.gap && !book.IsObjection(m.Said) {
@@ -126,7 +145,11 @@ func (a *Answer) weighResale(st Statement, m *Material) {
 	}
 	sold := *m
 	sold.Gone = true
-	a.Withheld = append(a.Withheld, Withheld{&sold, Resold, st.origin.Of(m.Name) + ". " + advice + telling.List(m.resale.customers, "and")})
+	message := st.origin.Of(m.Name) + ". " + advice + telling.List(m.resale.customers, "and")
+	isRepeat := func(w Withheld) bool { return w.Code == Resold && w.id() == m.id() && w.Message == message }
+	if !slices.ContainsFunc(a.Withheld, isRepeat) {
+		a.Withheld = append(a.Withheld, Withheld{&sold, Resold, message})
+	}
 }
 
 // resaleNotes end the wait of customers' questions that the answer has settled, although the ledger cannot show it.

@@ -345,7 +345,7 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 	if err != nil {
 		return nil, err
 	}
-	gone := slices.DeleteFunc(materials, func(m *Material) bool { return !m.Gone })
+	gone := slices.DeleteFunc(slices.Clone(materials), func(m *Material) bool { return !m.Gone })
 	all, gapsErr := s.Gaps(supplier)
 	email, emailErr := s.EmailOf(supplier)
 	if err := cmp.Or(gapsErr, emailErr); err != nil {
@@ -358,6 +358,11 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 	listed := map[records.PartPlace]bool{}
 	for _, m := range g.Gaps {
 		listed[m.id()] = true
+	}
+	for _, m := range materials {
+		if m.resoldLot != nil && listed[m.id()] { // the rest of a lot stands for its sold parts too
+			listed[m.resoldLot.id()] = true
+		}
 	}
 	g.Gaps = append(g.Gaps, slices.DeleteFunc(gone, func(m *Material) bool { return !m.gap || listed[m.id()] })...)
 	if g.Items = CountItems(g.Gaps); g.Items == 0 {

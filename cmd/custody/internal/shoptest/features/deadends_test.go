@@ -65,14 +65,29 @@ func TestAskerIsToldThatItsSupplierHasLeft(t *testing.T) {
 
 func TestMiddleOwnerIsToldWhomToWarn(t *testing.T) {
 	t.Parallel()
+	t.Run("offered as a part", func(t *testing.T) { checkMiddleOwnerIsToldWhomToWarn(t, false) })
+	t.Run("split off", func(t *testing.T) { checkMiddleOwnerIsToldWhomToWarn(t, true) })
+}
+
+func checkMiddleOwnerIsToldWhomToWarn(t *testing.T, splitOff bool) {
 	importer, wholesaler, shop := threeMembers(t)
 	rings := importer.typeIn(Castings, "INV-1", "IMP", "1", "2", "3")
 	lot := importer.buy("LOT", Castings, unknownLot).Item
 	importer.sell(wholesaler, append(rings, lot)...)
 	wholesaler.sell(shop, rings[0])
 	wholesaler.sellOutside(secondShop, "W-1", rings[1])
-	shop.AcceptAll(wholesaler.Fresh().Ship(shipping.SaleShipment, shop.Shop, PartOf(lot, "5ct/50")))
+	part := PartOf(lot, "5ct/50")
+	part.SplitOff = splitOff
+	shop.AcceptAll(wholesaler.Fresh().Ship(shipping.SaleShipment, shop.Shop, part))
+	rest := Must(wholesaler.Fresh().Stock.ResolveItem(t.Context(), Must(wholesaler.Book.PrivateOf(lot)).Stock))
+	aboutRest := Must(wholesaler.Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{
+		Supplier: "Importer", Material: "diamond", Items: []ledger.ItemID{rest}, Reply: inquiry.Reply{Countries: "Russia"}, ByPhone: true,
+	}))
+	WantEqual(t, "an answer about the rest reaches the lot", len(aboutRest.Withheld) == 1 && aboutRest.Withheld[0].Item == lot, true)
 	WantEqual(t, "items to ask about", Must(wholesaler.Fresh().Supplier.GapsWithSold(t.Context(), "Importer")).Items, 4)
+	Must(0, shop.Relay.Mail(t.Context(), Must(shop.Fresh().Supplier.GapsOf("Wholesaler")).Gaps))
+	gaps := Must(wholesaler.Fresh().Supplier.GapsWithSold(t.Context(), "Importer"))
+	WantEqual(t, "items in the request once the customer has asked", Must(wholesaler.Supplier.PlanInquiry(gaps, "")).Items, 4)
 
 	a := wholesaler.RecordAnswer(wholesaler.planPhoneAnswer("Importer", "Russia"))
 	WantEqual(t, "recorded", a.Recorded, 2)
@@ -85,7 +100,7 @@ func TestMiddleOwnerIsToldWhomToWarn(t *testing.T) {
 	}
 	kept := Must(wholesaler.Fresh().Unrecorded.ContraryAnswers())
 	WantEqual(t, "kept on the sold ring", len(kept[rings[1]]), 1)
-	WantEqual(t, "kept on the stock, which has it on record", len(kept[rings[2]])+len(kept[lot]), 0)
+	WantEqual(t, "kept on the stock, which has it on record", len(kept[rings[2]])+len(kept[rest]), 0)
 	WantEqual(t, "replies due", fmt.Sprint(wholesaler.waiting()), "["+secondShop+"]")
 }
 
