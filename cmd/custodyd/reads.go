@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/readlist"
 	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 func readsCommand() *cobra.Command {
@@ -30,10 +31,21 @@ node may not have saved its last five seconds. Clerks use 'custody reads' instea
 		if err != nil {
 			return err
 		}
+		list.NameAssociations(membersForNames(config))
 		if output == "json" {
 			return printJSON(command.OutOrStdout(), list)
 		}
 		list.Text(command.OutOrStdout())
 		return nil
 	})
+}
+
+// membersForNames returns no members if their files cannot be read. The record then shows associations by id.
+func membersForNames(config node.Config) client.Members {
+	_, genesis, err := node.ReadGenesis(config.Genesis)
+	if err != nil {
+		return client.Members{}
+	}
+	members, _ := client.ReadMembers(genesis, config.MembersProof(genesis))
+	return members
 }

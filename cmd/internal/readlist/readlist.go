@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,6 +20,10 @@ type Query struct {
 
 // List is a part of the record, the latest day first.
 type List struct {
+	// Node and Association say whose record this is. They are empty for a record that was read from a data folder.
+	Node        string `json:"node,omitempty"`
+	Association string `json:"association,omitempty"`
+
 	Days    []Day  `json:"days"`
 	Earlier string `json:"earlier_day,omitempty"` // the latest recorded day before these
 	Unsaved bool   `json:"unsaved"`               // the node cannot write the record
@@ -76,6 +81,17 @@ func Read(q Query, fetch func(day string) (*custodyv1.ListReadsResponse, error))
 		}
 	}
 	return list, nil
+}
+
+// NameAssociations names the readers that are associations.
+func (l *List) NameAssociations(members client.Members) {
+	for _, day := range l.Days {
+		for _, row := range day.Reads {
+			if association, ok := members.Association(row.Reader); ok && row.ReaderKind == "association" {
+				row.ReaderName = association.Name
+			}
+		}
+	}
 }
 
 func dayOf(response *custodyv1.ListReadsResponse) Day {

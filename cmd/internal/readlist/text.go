@@ -48,15 +48,25 @@ func (r *Row) Who() string {
 // Details says when the reader read what, in one to three sentences.
 func (r *Row) Details() []string {
 	clock := func(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format(time.TimeOnly) }
-	lines := []string{fmt.Sprintf("Read %s from %s to %s UTC, in %s.",
-		cmp.Or(readTitles[r.What], r.What), clock(r.FirstMs), clock(r.LastMs), telling.Count(int(r.Answers), "answer"))}
+	when := "at " + clock(r.FirstMs)
+	if clock(r.FirstMs) != clock(r.LastMs) {
+		when = "from " + clock(r.FirstMs) + " to " + clock(r.LastMs)
+	}
+	lines := []string{fmt.Sprintf("Read %s %s UTC, in %s.",
+		cmp.Or(readTitles[r.What], r.What), when, telling.Count(int(r.Answers), "answer"))}
 	var ranges []string
 	for _, entries := range r.Ranges {
-		ranges = append(ranges, fmt.Sprintf("%d to %d", entries.First, entries.Last))
+		text := fmt.Sprint(entries.First)
+		if entries.Last != entries.First {
+			text += fmt.Sprintf(" to %d", entries.Last)
+		}
+		ranges = append(ranges, text)
 	}
 	switch {
 	case r.RangesJoined:
 		lines = append(lines, "Some or all of entries "+strings.Join(ranges, ", ")+".")
+	case len(ranges) == 1 && r.Ranges[0].First == r.Ranges[0].Last:
+		lines = append(lines, "Entry "+ranges[0]+".")
 	case len(ranges) > 0:
 		lines = append(lines, "Entries "+strings.Join(ranges, ", ")+".")
 	}
@@ -82,9 +92,13 @@ func (l *List) Warnings() (warnings []string) {
 	return warnings
 }
 
-// Limits says what the record cannot show.
-func (*List) Limits() string {
-	return "This is one node's own record. It lacks reads at other nodes and followers, and does not bind a dishonest operator."
+// Limits says whose record this is, and what the record cannot show.
+func (l *List) Limits() string {
+	whose := "This is one node's own record."
+	if l.Node != "" {
+		whose = fmt.Sprintf("This is the record of node %s, which %s runs.", l.Node, l.Association)
+	}
+	return whose + " It lacks reads at other nodes and followers, and does not bind a dishonest operator."
 }
 
 // Text prints the list for a terminal.

@@ -83,6 +83,9 @@ func signerOf(s *account.Session) signer {
 	return signer{s.LedgerID(), s.Author.Party(), s.Key.Private.Public()}
 }
 
+// Node returns the association's node.
+func (o *Office) Node() ledger.PolicyNode { return o.node }
+
 // Close ends the connection to the association's node.
 func (o *Office) Close() { _ = o.joinNode.Close() }
 

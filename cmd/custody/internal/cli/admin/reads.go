@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
@@ -19,7 +21,16 @@ trade at your association's node, when, and which entries or goods.
 
 The node keeps this record itself, so it does not bind a dishonest operator.`,
 		RunE: cli.With(a.Office, func(cmd *cobra.Command, s *office.Service, _ []string) error {
-			return a.Show(s.Reads(cmd.Context(), q))
+			list, err := s.Reads(cmd.Context(), q)
+			if err != nil {
+				return err
+			}
+			if cmd.Flags().Changed("node") {
+				if status, err := s.Client.Status(cmd.Context()); err != nil || status.GetNodeId() != list.Node {
+					a.Warn(fmt.Errorf("--node does not choose the record: your key sees only that of your own node, %s", list.Node))
+				}
+			}
+			return a.Print(list)
 		}),
 	}
 	cmd.Flags().IntVar(&q.Days, "days", readlist.DaysDefault, "`number` of days with reads to show")

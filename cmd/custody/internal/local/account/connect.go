@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net"
+	"os"
 	"reflect"
 	"slices"
 	"time"
@@ -60,6 +61,10 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 	if a.Profile != nil {
 		config.Association = a.Profile.Association
 	}
+	if name := a.clerksAssociation(members); name != "" && len(nodes) == 0 {
+		// Another node would record what the clerk asks, so it does not come first even if it answered last.
+		config.Association, config.Prefer = name, ""
+	}
 	if own := a.OwnNode(); own != nil {
 		config = own.clientConfig(config)
 	}
@@ -69,6 +74,29 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 		a.clients = append(a.clients, madeClient{c, file, len(nodes) == 0})
 	}
 	return c, err
+}
+
+// clerksAssociation returns the name of the association that the account acts for, or "" if there is no such
+// association with a node. It asks no node.
+func (a *Account) clerksAssociation(members client.Members) string {
+	if info, err := os.Stat(a.KeyPath); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		return ""
+	}
+	file, err := ReadKeyFile(a.KeyPath) // KeyFile would keep a file that the command may still rewrite
+	if err != nil {
+		return ""
+	}
+	party, err := a.actingFor(file.Party)
+	if err != nil {
+		return ""
+	}
+	for _, association := range members.Associations {
+		_, hasNode := members.InForce.NodeOf(association.Name)
+		if hasNode && (association.ID == party || slices.Contains(association.Keys, file.Public)) {
+			return association.Name
+		}
+	}
+	return ""
 }
 
 // nodeHere returns the address of the node that runs on this machine: an association's own
