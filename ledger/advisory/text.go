@@ -29,11 +29,10 @@ func (a Advisory) what() string {
 		}
 		return "an accredited issuer denied a filed copy of a document"
 	case Contrary:
-		found := natureWords.Replace(a.Detail)
-		if a.Finding == Producer {
-			found = a.Detail
+		if a.Finding == Producer { // Detail is the document's producer, even if only its refiner differs
+			return "a document that names " + a.Detail + " has another producer or refiner than the record"
 		}
-		return "a document finds another " + string(a.Finding) + " than the record has" + aside(found)
+		return "a document finds another " + string(a.Finding) + " than the record has" + aside(natureWords.Replace(a.Detail))
 	case IssuerRevoked:
 		return "the issuer of a document lost its accreditation for cause"
 	case Recalled:
