@@ -189,10 +189,15 @@ func metalChoices(text string, found []parse.Alloy) []string {
 		return []string{ambiguousSS.ReplaceAllString(text, "sterling"), ambiguousSS.ReplaceAllString(text, "steel")}
 	}
 	var names []string
-	for _, alloy := range parse.MergeMetals(found) {
+	alloys := parse.MergeMetals(found)
+	for _, alloy := range alloys {
 		names = append(names, alloyName(alloy))
 	}
-	return []string{cmp.Or(strings.Join(names, " and "), unknownAnswer)}
+	choices := []string{cmp.Or(strings.Join(names, " and "), unknownAnswer)}
+	if len(alloys) == 1 && alloys[0].Metal == gold && !alloys[0].Plating { // the unknown word may mean plated
+		choices = append(choices, "gold plated")
+	}
+	return choices
 }
 
 // readExportedMetals reads the metals of a bill that 'custody list' wrote, each with its origin.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -189,5 +190,17 @@ func TestBookKeepsAnAnsweredVariety(t *testing.T) {
 	}
 	if kept != "Cat's Eye" {
 		t.Errorf("the book has %q", kept)
+	}
+}
+
+func TestUnknownWordBesideGoldMayMeanPlated(t *testing.T) {
+	const list = "Name,Metal,Purity\nRing,Zorped with gold,18K"
+	choices := metalChoices("Zorped with gold", []parse.Alloy{{Metal: gold}})
+	l, err := readMapped(list, "metal:Zorped with gold="+choices[len(choices)-1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := outcomeOf(l); got != "piece: base metal ?; gold ?" {
+		t.Errorf("the last of %q gives %s", choices, got)
 	}
 }
