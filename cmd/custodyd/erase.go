@@ -44,7 +44,7 @@ and the numbers of invitations.`,
 		}
 		if len(args) == 1 {
 			if request.Party, err = ledger.ParsePartyID(args[0]); err != nil {
-				return fmt.Errorf("%w; `custody party requests --all` shows whole party ids", err)
+				return fmt.Errorf("%w; `custody party list` and `custody party requests --all` show whole party ids", err)
 			}
 		}
 		if !yes {
