@@ -120,6 +120,9 @@ func (b *bill) checkOtherCells() {
 		if isUnchecked && !hasGrown && b.speaksOfGrowth(c) {
 			b.doubtNatures(c)
 		}
+		if hasGrown && rank != unread && mayNameColorOfSubstitute(b.text(c)) {
+			b.doubtNatures(c)
+		}
 		if b.mapping == nil && rank != unread && len(b.stones) > 0 && parse.AbbreviatesTreatment(text) {
 			b.checkTreatments()
 		}
@@ -138,6 +141,21 @@ func (b *bill) checkOtherCells() {
 		}
 		b.checkFurtherRows()
 	}
+}
+
+var beforeSubstitute = lazyregexp.New(`(?i)(\pL+)[ -](?:cz|cubic zirconia|moissanite)s?\b`)
+
+// mayNameColorOfSubstitute reports whether a text has words such as "ruby CZ", which may be two kinds of stones, or only
+// red cubic zirconia.
+func mayNameColorOfSubstitute(text string) bool {
+	for _, match := range beforeSubstitute.FindAllStringSubmatch(text, -1) {
+		for _, stone := range parse.Stones(match[1]) {
+			if stone.Material == diamond || stone.Material == gem && stone.Species != "" && stone.Nature <= natural {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkKarat leaves a weight of "18" carats unknown beside gold without a fineness.

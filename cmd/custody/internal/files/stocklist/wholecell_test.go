@@ -114,6 +114,9 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		{"Metal,Description\n14K,Ruby pendant 0.75 inch", "", "piece: gold 585 ?; natural ruby ?"},
 
 		// Plating, growth and treatment.
+		{"Metal,Stone\n14K,Ruby CZ", "",
+			"piece: gold 585 ?; ruby ?, nature unknown; imitation other gem ?; other parts unknown #unclear-nature"},
+		{"Metal,Stone\n14K,Ruby and CZ", "", "piece: gold 585 ?; natural ruby ?; imitation other gem ?"},
 		{"Name,Metal,Purity\nRing,Chapado en oro,18K", "", "piece: base metal ?; gold ?"},
 		{"Name,Metal,Purity\nRing,Zorped with gold,18K", "", "piece: other parts unknown #no-metal #unused-cell"},
 		{"Name,Metal\nRing,14K or platinum", "", "piece: other parts unknown #no-metal #unused-cell"},
