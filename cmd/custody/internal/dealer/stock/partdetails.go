@@ -3,6 +3,7 @@ package stock
 import (
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -33,6 +34,7 @@ type OriginDetail struct {
 	Kind          string   `json:"kind"`
 	Metal         string   `json:"metal,omitempty"`
 	Alloying      bool     `json:"alloying,omitempty"`
+	OfAlloy       bool     `json:"of_alloy,omitempty"` // the origin was stated for the alloy, not for this metal
 	Micrograms    uint64   `json:"micrograms,omitempty"`
 	Countries     []string `json:"countries,omitempty"`
 	Mine          string   `json:"mine,omitempty"`
@@ -59,6 +61,7 @@ func (s *Summary) PartDetails() []PartDetail {
 		}
 		for j, o := range p.Origins {
 			parts[i].Origins[j] = newOriginDetail(o, s.Current)
+			parts[i].Origins[j].OfAlloy = !o.Unknown() && alloy.RepeatsOrigin(o, p.Origins)
 		}
 	}
 	return parts
