@@ -48,8 +48,16 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			if err != nil {
 				return err
 			}
-			proposals, err := s.Supplier.Proposals()
-			return a.Show(boughtResult{Done: done, Items: items, proposals: proposals}, err)
+			lookalikes, err := s.Received.LookalikeWarnings(flags.Supplier, items)
+			if err != nil {
+				return err
+			}
+			result := boughtResult{Done: done, Items: items}
+			for _, w := range lookalikes {
+				result.Notes = append(result.Notes, w.Message)
+			}
+			result.proposals, err = s.Supplier.Proposals()
+			return a.Show(result, err)
 		}),
 	}
 	flags.add(cmd, "")
@@ -121,11 +129,15 @@ func itemsNamed(a *cli.App, names []string) (items []ledger.ItemID, err error) {
 type boughtResult struct {
 	Done      string          `json:"done"`
 	Items     []ledger.ItemID `json:"items"`
+	Notes     []string        `json:"notes,omitempty"`
 	proposals []*origin.SupplierGaps
 }
 
 func (r boughtResult) Text(w io.Writer) {
 	fmt.Fprintln(w, r.Done)
+	for _, note := range r.Notes {
+		fmt.Fprintln(w, note)
+	}
 	fmt.Fprint(w, proposalsText(r.proposals))
 }
 

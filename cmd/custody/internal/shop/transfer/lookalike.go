@@ -1,11 +1,14 @@
 package transfer
 
 import (
+	"math"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -40,6 +43,44 @@ func (l *Lookalikes) Concern(suppliers []string) (bool, error) {
 
 // Warning returns the text for the code MayHaveComeBack, or "" if the supplier got no such goods from the business.
 func (l *Lookalikes) Warning(supplier string, goods *custodyv1.ItemRegister) (string, error) {
+	similar, err := l.similarTo(supplier, goods, math.MaxUint64)
+	if similar == "" {
+		return "", err
+	}
+	return "These goods look like your " + similar + ", which you sold or returned to this supplier. " +
+		"A new record would not say that. If they are the same goods, take that item back into stock instead", nil
+}
+
+// LookalikeWarnings is like Lookalikes.Warning for goods that are registered already, and whose supplier is named later.
+func (s *Service) LookalikeWarnings(supplier string, items []ledger.ItemID) (warnings []business.Warning, _ error) {
+	l, err := s.Lookalikes()
+	if err != nil || l == nil || supplier == "" {
+		return nil, err
+	}
+	rows, err := s.book.RowsByID(items)
+	if err != nil {
+		return nil, err
+	}
+	for _, item := range items {
+		row := rows[item]
+		if row == nil {
+			continue
+		}
+		similar, err := l.similarTo(supplier, row.Goods, row.View.GetRegisteredIndex())
+		if err != nil {
+			return nil, err
+		}
+		if similar != "" {
+			warnings = append(warnings, business.Warning{Code: MayHaveComeBack, Routine: true, Message: s.core.RowLabel(row) +
+				" looks like your " + similar + ", which you sold or returned to this supplier. " +
+				"If they are the same goods, undo the new registration, and take the earlier item back into stock."})
+		}
+	}
+	return warnings, nil
+}
+
+// similarTo names the supplier's goods with bad news that had left before an entry and may be among some goods.
+func (l *Lookalikes) similarTo(supplier string, goods *custodyv1.ItemRegister, before uint64) (string, error) {
 	candidates, err := l.sentTo(supplier)
 	if err != nil || len(candidates) == 0 {
 		return "", err
@@ -47,7 +88,8 @@ func (l *Lookalikes) Warning(supplier string, goods *custodyv1.ItemRegister) (st
 	arrived := matching.OfRegistration(goods)
 	var similar []string
 	for _, d := range candidates {
-		if mayBeAmong(matching.OfSummary(d.goods), arrived) {
+		hadLeft := d.row.View.GetCustody().GetOutside().GetSinceIndex() < before
+		if hadLeft && mayBeAmong(matching.OfSummary(d.goods), arrived) {
 			similar = append(similar, l.service.core.RowLabel(d.row)+" ("+badNewsOf(d.goods)+")")
 		}
 	}
@@ -55,8 +97,7 @@ func (l *Lookalikes) Warning(supplier string, goods *custodyv1.ItemRegister) (st
 		return "", nil
 	}
 	const shownMax = 3
-	return "These goods look like your " + words.Some(similar, shownMax, "or") + ", which you sold or returned to this supplier. " +
-		"A new record would not say that. If they are the same goods, take that item back into stock instead", nil
+	return words.Some(similar, shownMax, "or"), nil
 }
 
 // sentTo returns the goods with bad news that a supplier has from the business.

@@ -177,6 +177,7 @@ func TestGoodsThatComeBackKeepBadNews(t *testing.T) {
 func TestTypedGoodsThatMayHaveComeBack(t *testing.T) {
 	t.Parallel()
 	seller := alone(t, "Example Gems")
+	twin := seller.enter("TWIN", diamond+"mass=1.5ct").Item
 	seller.sellOutside("Corner Shop", "K-560",
 		seller.enter("A", diamond+"mass=1.5ct origin=RU").Item, seller.enter("B", diamond+"mass=2ct origin=CA").Item)
 	warns := func(supplier, is string, bill ...string) bool {
@@ -195,6 +196,10 @@ func TestTypedGoodsThatMayHaveComeBack(t *testing.T) {
 	Must(0, seller.Intake.WarnOfListed(i))
 	WantEqual(t, "a list's first warning", i.List.Preview.Warnings[0].Code, transfer.MayHaveComeBack)
 	WantEqual(t, "its rows", i.List.Preview.Warnings[0].Count, 1)
+
+	// The supplier is named afterward. A stone that was in stock before the sale cannot be the sold stone.
+	both := []ledger.ItemID{twin, seller.enter("LATER", diamond+"mass=1.5ct").Item}
+	WantEqual(t, "warnings", len(Must(seller.Fresh().Received.LookalikeWarnings("Corner Shop", both))), 1)
 }
 
 func TestImportPassesOnNoLabels(t *testing.T) {

@@ -200,7 +200,11 @@ func saveBought(t *task) error {
 	if err := cmp.Or(affectedErr, err, t.Dealer.Supplier.CheckBought(b)); err != nil {
 		return err
 	}
-	if err := t.confirm("Change "+telling.Count(len(affected), "item")+"?", warnings...); err != nil {
+	lookalikes, err := t.Dealer.Received.LookalikeWarnings(b.Supplier, items)
+	if err != nil {
+		return err
+	}
+	if err := t.confirm("Change "+telling.Count(len(affected), "item")+"?", append(lookalikes, warnings...)...); err != nil {
 		return err
 	}
 	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
