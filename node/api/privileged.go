@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"google.golang.org/grpc/peer"
 
@@ -100,12 +101,23 @@ func overSocket(ctx context.Context) bool {
 	return ok
 }
 
-// recordText makes somebody's text fit for the record: short, valid UTF-8, and with nothing that JSON would expand.
+// recordText makes somebody's text fit for the record: printable, and at most readTextBytesMax bytes long in JSON.
 func recordText(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) || r == '"' || r == '\\' {
-			return '?'
+	const cutMark = "…"
+	var kept strings.Builder
+	room := readTextBytesMax - len(cutMark)
+	for _, r := range text {
+		if !unicode.IsPrint(r) {
+			r = '?'
 		}
-		return r
-	}, strings.ToValidUTF8(text[:min(len(text), readTextBytesMax)], ""))
+		room -= utf8.RuneLen(r)
+		if r == '"' || r == '\\' {
+			room-- // JSON escapes these two
+		}
+		if room < 0 {
+			return kept.String() + cutMark
+		}
+		kept.WriteRune(r)
+	}
+	return kept.String()
 }
