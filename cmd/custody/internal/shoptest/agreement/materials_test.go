@@ -212,7 +212,7 @@ func TestInvoicesKeepTheSellersWord(t *testing.T) {
 	p.play("register --stock KEPT --supplier Gems " + madeUpStone)
 	wantRow(t, []string{p.play(answer)}, "Russia", "--amend")
 	wantRow(t, []string{p.play("page item/{KEPT}")}, "Russia", "Amend the record")
-	wantRow(t, []string{p.types("declare", "KEPT", "--out", p.path(""))}, "Supplier 1", "answered in part", "no answer on record")
+	wantRow(t, []string{p.types("declare", "KEPT", "--out", p.path(""))}, "Supplier 1", "answered:", "no answer on record")
 }
 
 // textsAfterStyle returns the markup of a paper's body as one row for wantRow.

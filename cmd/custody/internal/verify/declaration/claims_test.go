@@ -102,7 +102,7 @@ func TestSupplierIsCreditedOnlyWithItsAnswers(t *testing.T) {
 	refiner := s.Declaration(ring, 1)
 	refiner.Refiner = "Example Refinery"
 	s.Do(s.party, refiner)
-	check("answered in part: it gave the origin of 0 of 2 materials")
+	check("answered: it gave the origin of 0 of 2 materials")
 	s.Do(s.party, s.Declaration(ring, 1, "PE"))
 	s.Do(s.party, s.Declaration(ring, 2, "BW"))
 	check("answered in full: it gave the origin of 2 of 2 materials")
@@ -111,7 +111,7 @@ func TestSupplierIsCreditedOnlyWithItsAnswers(t *testing.T) {
 func TestContraryAnswerIsAnAnswer(t *testing.T) {
 	s := newShop(t)
 	s.Do(s.party, s.Declaration(s.buy("D-1", pt.Diamond(natural, pt.Mined(pt.Carat, "CA"))), 0, "RU"))
-	wantAll(t, s.declare().Suppliers[0].Text, "answered in part: it gave the origin of 0 of 1 material, not counting 1")
+	wantAll(t, s.declare().Suppliers[0].Text, "answered: it gave the origin of 0 of 1 material, not counting 1")
 }
 
 func TestStatementWarnsOnlyOfItsItems(t *testing.T) {
