@@ -128,6 +128,12 @@ func (r *released) says(want string, arguments ...string) {
 
 var properNames = regexp.MustCompile(`[A-Z]\w+`)
 
+// correctedAlloys corrects a wrong result of the releases, which gave the gold's origin to the other metals of an alloy.
+var correctedAlloys = strings.NewReplacer(
+	"; 0.5 g silver recycled (stated); 0.5 g copper recycled (stated)",
+	"; 0.5 g silver, origin not known separately; 0.5 g copper, origin not known separately",
+)
+
 // missing names the first part of want that got does not have. Objects may have
 // further fields.
 func missing(at string, want, got any) string {
@@ -150,6 +156,9 @@ func missing(at string, want, got any) string {
 			return ""
 		}
 		if isProse := strings.HasSuffix(at, ".stone") || strings.HasSuffix(at, ".goods"); isProse && got == strings.ReplaceAll(want, " k gold", "K gold") {
+			return ""
+		}
+		if strings.HasSuffix(at, ".origin") && got == correctedAlloys.Replace(want) {
 			return ""
 		}
 	case []any:
