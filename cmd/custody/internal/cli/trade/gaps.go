@@ -97,7 +97,7 @@ func (l gapList) Text(w io.Writer) {
 
 func writeGaps(w io.Writer, gaps []*origin.Material, material string) {
 	for _, m := range gaps {
-		if m.Name != material {
+		if m.Name != material || m.RestIsListed {
 			continue
 		}
 		line := ""

@@ -78,11 +78,12 @@ type Answer struct {
 	screened   int  // further sold items, of the same lots, that get only the countries and names
 	old        bool // the book has it already, so it is no reply to the last request
 	said       map[records.PartPlace]string
-	kept       keptAnswers                // the book's contrary answers
-	keep       keptAnswers                // the lists of those that this answer changes
-	closed     map[records.PartPlace]bool // the gaps that the changes close
-	divided    map[records.PartPlace]bool // see findDivided
-	excepted   map[records.PartPlace]bool // the divided lots of which this answer itself excepts a part
+	kept       keptAnswers                    // the book's contrary answers
+	keep       keptAnswers                    // the lists of those that this answer changes
+	closed     map[records.PartPlace]bool     // the gaps that the changes close
+	divided    map[records.PartPlace]bool     // see findDivided
+	excepted   map[records.PartPlace]bool     // the divided lots of which this answer itself excepts a part
+	toPassOn   map[records.PartPlace][]string // the messages of Withheld with the code Resold
 }
 
 // Statement is what an answer says of one material.
@@ -130,6 +131,7 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	a.GoneItems = []string{}
 	a.Contrary = 0
 	a.keep = keptAnswers{}
+	a.toPassOn = map[records.PartPlace][]string{}
 	var err error
 	if a.kept, err = s.keptAnswers(); err != nil {
 		return err

@@ -61,13 +61,17 @@ func (s *Suppliers) GapsIn(supplier, material string) ([]*SupplierGaps, error) {
 	if err != nil {
 		return nil, err
 	}
-	materials, materialsErr := s.materials(c)
-	sold, err := s.soldGaps(c)
-	if err := cmp.Or(materialsErr, err); err != nil {
+	materials, err := s.materials(c)
+	if err != nil {
+		return nil, err
+	}
+	groups := groupsOf(materials)
+	sold, err := s.soldGaps(c, groups)
+	if err != nil {
 		return nil, err
 	}
 	materials = append(materials, sold...)
-	all, err := s.countGaps(groupsOf(materials), c)
+	all, err := s.countGaps(append(groups, groupsOf(sold)...), c)
 	byKey := map[string]*SupplierGaps{}
 	for _, g := range all {
 		byKey[parse.Key(g.Supplier)] = g
@@ -86,9 +90,12 @@ func (s *Suppliers) CountGaps(supplier, material string) ([]*SupplierGaps, error
 	if err != nil {
 		return nil, err
 	}
-	groups, groupsErr := s.groups()
-	sold, err := s.soldGaps(c)
-	if err := cmp.Or(groupsErr, err); err != nil {
+	groups, err := s.groups()
+	if err != nil {
+		return nil, err
+	}
+	sold, err := s.soldGaps(c, groups)
+	if err != nil {
 		return nil, err
 	}
 	return s.countGaps(append(groups, groupsOf(sold)...), c)
@@ -147,6 +154,10 @@ func (s *Suppliers) countGaps(groups []*group, c choice) ([]*SupplierGaps, error
 			from := byKey[key]
 			from.Supplier = *cmp.Or(c.supplier, new(max(from.Supplier, p.Supplier)))
 			m := from.material(p.Name)
+			if p.RestIsListed {
+				m.ForCustomers += g.stored.Count
+				continue
+			}
 			if !counted[[2]string{key}] {
 				from.Items += g.stored.Count
 			}

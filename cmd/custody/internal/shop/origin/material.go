@@ -48,6 +48,9 @@ type Material struct {
 	Gone bool `json:"gone,omitzero"`
 	// ForCustomer marks a purchase that went into goods which a customer has asked about.
 	ForCustomer bool `json:"asked_by_customer,omitzero"`
+	// RestIsListed marks such a purchase if it was divided, and its rest in stock has the same gap. Lists and counts
+	// then give only the rest. A request may need the purchase instead; see oncePerPurchase.
+	RestIsListed bool `json:"rest_is_listed,omitzero"`
 	// PassedOn says that the supplier has asked its own supplier.
 	PassedOn bool `json:"passed_on,omitzero"`
 	// BackFrom is the member from which the business has bought the goods back. Supplier is then that of the first purchase.

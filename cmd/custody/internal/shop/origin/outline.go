@@ -25,16 +25,17 @@ type outline struct {
 
 // outlinePart has the fields of a Material.
 type outlinePart struct {
-	Supplier    string                  `json:"s,omitzero"`
-	Name        string                  `json:"n,omitzero"`
-	Said        string                  `json:"a,omitzero"`
-	Asked       bool                    `json:"q,omitzero"`
-	Gap         bool                    `json:"g,omitzero"`
-	Kind        custodyv1.Material      `json:"k,omitzero"`
-	Material    string                  `json:"m,omitzero"` // of its shares
-	Knowledge   []declaration.Knowledge `json:"o"`          // of each share
-	PassedOn    bool                    `json:"t,omitzero"`
-	ForCustomer bool                    `json:"-"`
+	Supplier     string                  `json:"s,omitzero"`
+	Name         string                  `json:"n,omitzero"`
+	Said         string                  `json:"a,omitzero"`
+	Asked        bool                    `json:"q,omitzero"`
+	Gap          bool                    `json:"g,omitzero"`
+	Kind         custodyv1.Material      `json:"k,omitzero"`
+	Material     string                  `json:"m,omitzero"` // of its shares
+	Knowledge    []declaration.Knowledge `json:"o"`          // of each share
+	PassedOn     bool                    `json:"t,omitzero"`
+	ForCustomer  bool                    `json:"-"`
+	RestIsListed bool                    `json:"-"`
 }
 
 // The figures of a part are those below, and then the micrograms of each share.
@@ -50,7 +51,10 @@ func outlineOf(materials []*Material) (o outline, figures string) {
 	var text []byte
 	add := func(n int64) { text = append(strconv.AppendInt(text, n, 10), ' ') }
 	for _, m := range materials {
-		p := outlinePart{m.Supplier, m.Name, m.Said, m.asked, m.gap, m.kind, m.shares[0].Material, nil, m.PassedOn, m.ForCustomer}
+		p := outlinePart{
+			Supplier: m.Supplier, Name: m.Name, Said: m.Said, Asked: m.asked, Gap: m.gap, Kind: m.kind, Material: m.shares[0].Material,
+			PassedOn: m.PassedOn, ForCustomer: m.ForCustomer, RestIsListed: m.RestIsListed,
+		}
 		add(int64(m.registered))
 		add(m.boughtAt)
 		for _, share := range m.shares {

@@ -360,15 +360,45 @@ func (s *Suppliers) asDelivered(row *book.Row, p sourcePart) *Material {
 	return m
 }
 
-// soldGaps returns the chosen ones of forCustomers that are not in stock. A chart's material is that of the stock alone.
-func (s *Suppliers) soldGaps(c choice) ([]*Material, error) {
+// soldGaps returns the chosen ones of forCustomers that are not in stock. own has the outlines of the goods in stock.
+// A chart's material is that of the stock alone.
+func (s *Suppliers) soldGaps(c choice, own []*group) ([]*Material, error) {
 	if c.material != "" {
 		return nil, nil
 	}
 	gaps, inStock, err := s.forCustomers()
-	return slices.DeleteFunc(gaps, func(m *Material) bool {
+	gaps = slices.DeleteFunc(gaps, func(m *Material) bool {
 		return inStock[m.Item] || c.supplier != nil && !equalNames(m.Supplier, *c.supplier)
-	}), err
+	})
+	if err != nil || len(gaps) == 0 {
+		return nil, err
+	}
+	return gaps, s.markListedRests(gaps, c, own)
+}
+
+// markListedRests sets RestIsListed for the sold gaps that an item in stock has inherited through a split.
+func (s *Suppliers) markListedRests(sold []*Material, c choice, own []*group) error {
+	splits, err := s.book.Splits()
+	if err != nil {
+		return err
+	}
+	byLot := map[ledger.ItemID][]*Material{}
+	for _, m := range sold {
+		byLot[m.Item] = append(byLot[m.Item], m)
+	}
+	for _, g := range own {
+		for _, rest := range g.items() {
+			for _, split := range splits.Of(rest) {
+				for _, m := range byLot[split.From] {
+					isSameGap := func(p outlinePart) bool {
+						return c.admits(&g.outline, p) && p.Name == m.Name && equalNames(p.Supplier, m.Supplier)
+					}
+					m.RestIsListed = m.RestIsListed || slices.ContainsFunc(g.Parts, isSameGap)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // Unasked returns the gaps that customers wait for, and that no request has had, by supplier. It asks no node.

@@ -146,8 +146,8 @@ func (a *Answer) weighResale(st Statement, m *Material) {
 	sold := *m
 	sold.Gone = true
 	message := st.origin.Of(m.Name) + ". " + advice + telling.List(m.resale.customers, "and")
-	isRepeat := func(w Withheld) bool { return w.Code == Resold && w.id() == m.id() && w.Message == message }
-	if !slices.ContainsFunc(a.Withheld, isRepeat) {
+	if !slices.Contains(a.toPassOn[m.id()], message) {
+		a.toPassOn[m.id()] = append(a.toPassOn[m.id()], message)
 		a.Withheld = append(a.Withheld, Withheld{&sold, Resold, message})
 	}
 }

@@ -365,7 +365,7 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 		}
 	}
 	g.Gaps = append(g.Gaps, slices.DeleteFunc(gone, func(m *Material) bool { return !m.gap || listed[m.id()] })...)
-	if g.Items = CountItems(g.Gaps); g.Items == 0 {
+	if g.Items = CountItems(s.oncePerPurchase(g.Gaps)); g.Items == 0 {
 		if err := s.checkFullCircle(supplier); err != nil {
 			return nil, err
 		}

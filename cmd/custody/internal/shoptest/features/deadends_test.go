@@ -2,6 +2,7 @@ package features
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,6 +89,11 @@ func checkMiddleOwnerIsToldWhomToWarn(t *testing.T, splitOff bool) {
 	Must(0, shop.Relay.Mail(t.Context(), Must(shop.Fresh().Supplier.GapsOf("Wholesaler")).Gaps))
 	gaps := Must(wholesaler.Fresh().Supplier.GapsWithSold(t.Context(), "Importer"))
 	WantEqual(t, "items in the request once the customer has asked", Must(wholesaler.Supplier.PlanInquiry(gaps, "")).Items, 4)
+
+	WantEqual(t, "items to ask about once the customer has asked", gaps.Items, 4)
+	for _, listed := range slices.Concat(Must(wholesaler.Supplier.Gaps("")), Must(wholesaler.Supplier.CountGaps("", ""))) {
+		WantEqual(t, "listed: the ring in stock, the ring that was asked about, and the lot", listed.Items, 3)
+	}
 
 	a := wholesaler.RecordAnswer(wholesaler.planPhoneAnswer("Importer", "Russia"))
 	WantEqual(t, "recorded", a.Recorded, 2)

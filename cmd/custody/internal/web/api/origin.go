@@ -52,7 +52,7 @@ func listGaps(c *call, in *Page) (list GapList, err error) {
 	byItem := map[ledger.ItemID][]Gap{}
 	for _, g := range suppliers {
 		for _, m := range g.Gaps {
-			if id := m.Item.String(); bytes.Compare(m.Item[:], after[:]) > 0 {
+			if id := m.Item.String(); bytes.Compare(m.Item[:], after[:]) > 0 && !m.RestIsListed {
 				byItem[m.Item] = append(byItem[m.Item], Gap{
 					id, m.Stock, m.Name, m.Quantity, m.Line, c.concernsOf(id, m.Concerns), private(c, g.Supplier), private(c, m.Invoice), g.Asked,
 				})
