@@ -3,15 +3,18 @@ package main
 import (
 	"bytes"
 	"crypto/rand"
+	"encoding/json"
 	"mime/multipart"
 	"net/http"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var hiddenInput = regexp.MustCompile(`type="hidden" name="([^"]+)" value="([^"]*)"`)
@@ -79,4 +82,44 @@ func TestRestockByPageAndCommand(t *testing.T) {
 	d.says(register)
 	d.isRefused("already", register)
 	wantText(t, d.types("sell", "C-1", "--part=7", "--yes"), "any of 4 deliveries")
+}
+
+func TestPageShowsAllOfADividedSale(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	d := newPageMember(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop", "US", custodyv1.Role_ROLE_RETAILER)
+	deliver := func(count string, flags ...string) {
+		d.file("made-up.csv", "SKU,Name,Metal,Qty,Gold origin\nC-1,Chain,14K,"+count+",Peru\n")
+		d.types(append([]string{"import", "made-up.csv", "--confirm-materials", "--answer=quantity=each"}, flags...)...)
+	}
+	sales := func() (r retail.SalesRecords) {
+		sure(0, json.Unmarshal([]byte(d.types("sales", "-o", "json")), &r))
+		return r
+	}
+	deliver("75")
+	first := d.id("C-1")
+	deliver("120", "--record=delivery")
+
+	// Neither part reaches the limit for cash, and no name or invoice links them.
+	d.open("--passphrase-file=passphrase")
+	job, _ := d.post("do/sell", "pieces=130&price=13000+USD&paid=cash&item="+first+"&request-id="+rand.Text())
+	result := d.replies(job, "choice=yes")
+	customers := sales().Customers
+	if len(customers) != 1 || len(customers[0].Sales) != 2 || len(customers[0].Flags) != 1 {
+		t.Fatalf("want one customer with two parts and one reminder, got %s", sure(json.Marshal(customers)))
+	}
+	wantText(t, result, customers[0].Flags[0])
+	for _, part := range customers[0].Sales {
+		wantText(t, result, `name="item" value="`+part.Item, "do/void-sale?item="+part.Item)
+	}
+
+	action := regexp.MustCompile(`name="id" value="(\w+)"`).FindStringSubmatch(result)
+	if action == nil {
+		t.Fatalf("the result offers no undo:\n%s", result)
+	}
+	job, _ = d.post("do/undo", "id="+action[1]+"&request-id="+rand.Text())
+	d.replies(job, "choice=yes")
+	if left := sales().Customers; len(left) > 0 {
+		t.Errorf("the undo has left %s", sure(json.Marshal(left)))
+	}
 }

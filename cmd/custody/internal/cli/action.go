@@ -185,12 +185,12 @@ func (c *Action) confirm(a *App, b *planning.Batch) error {
 	if b.NeedsDraft() && c.requestID != "" && (c.Draft != "" || a.shop.MayPost()) {
 		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
 	}
-	for _, p := range b.Plans {
+	for _, d := range planning.Decisions(b.Plans) {
 		confirm := c.confirmUnasked
 		if c.asks(a) {
 			confirm = confirmByAsking
 		}
-		if err := confirm(a, p); err != nil {
+		if err := confirm(a, d); err != nil {
 			return err
 		}
 	}
@@ -214,17 +214,17 @@ func (a *App) warnOf(w business.Warning) {
 	}
 }
 
-func confirmByAsking(a *App, p *planning.Plan) error {
-	if len(p.Warnings) == 0 || a.DryRun {
+func confirmByAsking(a *App, d planning.Decision) error {
+	if len(d.Warnings) == 0 || a.DryRun {
 		return nil
 	}
 	var lines []string
-	for _, w := range p.Warnings {
+	for _, w := range d.Warnings {
 		if w.Code != planning.Irreversible {
 			lines = append(lines, warningText(w))
 		}
 	}
-	return a.Confirm(strings.Join(append(lines, p.Question), "\n"))
+	return a.Confirm(strings.Join(append(lines, d.Question), "\n"))
 }
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
@@ -232,12 +232,12 @@ var stopScripts = []fault.Code{
 	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, retail.Further,
 }
 
-func (c *Action) confirmUnasked(a *App, p *planning.Plan) error {
-	for _, w := range p.Warnings {
+func (c *Action) confirmUnasked(a *App, d planning.Decision) error {
+	for _, w := range d.Warnings {
 		switch {
 		case w.Code == planning.Irreversible:
-			if a.OldScript() && !c.Yes && a.Output != "json" && p.Obstacle == nil && !a.DryRun {
-				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
+			if a.OldScript() && !c.Yes && a.Output != "json" && d.Obstacle == nil && !a.DryRun {
+				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", d.Question))
 			}
 		case w.Code == planning.PartlyExposed: // the command explains it at length
 		case w.Routine, c.Yes, w.Code == planning.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):

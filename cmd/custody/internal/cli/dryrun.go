@@ -59,11 +59,8 @@ func NewPreview(o outbox.Outcome) Preview {
 			e.Item = p.Item.String()
 		}
 		r.Plan.Events = append(r.Plan.Events, e)
-		r.lines = append(r.lines, p.Question)
 	}
-	if b.Action != nil {
-		r.lines = []string{b.Action.Question}
-	}
+	r.lines = b.Questions()
 	return r
 }
 

@@ -194,7 +194,11 @@ func outcomeOf(results []*Result) Outcome {
 	o := Outcome{Results: results, Text: results[0].Text, Shipment: results[0].Shipment}
 	for _, r := range results {
 		o.Concerns = append(o.Concerns, r.Concerns...)
-		o.Warnings = append(o.Warnings, r.Accepted...)
+		for _, w := range r.Accepted {
+			if isRepeat := r.IsLaterPart && w.Concern == "" && slices.Contains(o.Warnings, w); !isRepeat {
+				o.Warnings = append(o.Warnings, w)
+			}
+		}
 	}
 	o.Duplicate = results[0].Receipt.Duplicate
 	if results[0].BookOnly {

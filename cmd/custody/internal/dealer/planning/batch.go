@@ -22,8 +22,10 @@ func Several(plans []*Plan, err error) (*Batch, error) {
 		return nil, err
 	}
 	b := &Batch{Plans: plans}
+	for _, d := range Decisions(plans) {
+		b.Warnings = append(b.Warnings, d.Warnings...)
+	}
 	for _, p := range plans {
-		b.Warnings = append(b.Warnings, p.Warnings...)
 		b.Concerns = append(b.Concerns, p.Concerns...)
 	}
 	return b, nil

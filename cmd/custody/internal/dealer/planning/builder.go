@@ -142,8 +142,12 @@ func (p *Plan) Say(verb, past string, rest ...string) {
 
 // Note adds a sentence to the question and the result.
 func (p *Plan) Note(sentence string) {
-	p.Notes = append(p.Notes, sentence)
 	p.Question = sentence + " " + p.Question
+	p.noteInResult(sentence)
+}
+
+func (p *Plan) noteInResult(sentence string) {
+	p.Notes = append(p.Notes, sentence)
 	p.Text += " " + sentence
 }
 

@@ -42,6 +42,7 @@ type Plan struct {
 	undoEdits  []book.Edit // see NoteUntilUndone
 	attachment Attachment  // see Attach
 	reserved   bool        // see UseReservation
+	remarks    []string    // see Combine
 
 	work        *book.Step           // see LogWork
 	placeholder ledger.EventID       // see Output
@@ -82,6 +83,8 @@ type Summary struct {
 	// Shipment is the id of the shipment that a signed offer belongs to.
 	Shipment string `json:"shipment,omitzero"`
 	Whole    *Whole `json:"whole,omitzero"`
+	// IsLaterPart says that the plan is one Decision with the plan before it; see Combine.
+	IsLaterPart bool `json:"is_later_part,omitzero"`
 }
 
 // Codes of warnings.

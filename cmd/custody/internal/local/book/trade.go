@@ -29,6 +29,8 @@ type Trade struct {
 	Invoice  string         `json:"invoice,omitzero"`
 	Note     string         `json:"note,omitzero"`
 	Payments []Payment      `json:"payments,omitzero"` // oldest first
+	// PartOf is an id that the trades of one sale share, if its pieces came from several items.
+	PartOf string `json:"part_of,omitzero"`
 
 	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
 	TakenBack time.Time `json:"-"` // zero unless the item came back
@@ -42,6 +44,9 @@ type Trade struct {
 	Queued    bool           `json:"-"` // it waits for a node
 	Clash     string         `json:"-"` // the code of what a person must decide
 }
+
+// tradePartOf is the note that keeps Trade.PartOf, by the trade's event.
+const tradePartOf Kind = "trade part of"
 
 // Waits reports whether the trade is a sale that is not on the ledger yet.
 func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
@@ -75,6 +80,9 @@ func (t *Tx) AddTrade(r Trade) {
 	t.exec(`INSERT INTO trades (event, item, purchase, partner, name, address, at, part, price, invoice, note, entry)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`+mergeTrade,
 		r.Event.String(), r.Item.String(), r.Purchase, partner, r.Name, r.Address, r.At.UnixMilli(), r.Part, r.Price, r.Invoice, r.Note, r.Entry)
+	if r.PartOf != "" {
+		t.SetNote(tradePartOf, r.Event.String(), r.PartOf)
+	}
 	for _, p := range r.Payments {
 		t.AddPayment(r.Event, p)
 	}
@@ -193,13 +201,13 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 	)
 	targets := []any{
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
-		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
+		&r.PartOf, &p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
 	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+rareNoteOf(tradeName, "event")+`, name),
 		coalesce(`+rareNoteOf(tradeAddress, "event")+`, address),
 		coalesce(CAST(`+rareNoteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
 		coalesce(`+rareNoteOf(tradePrice, "event")+`, price), coalesce(`+rareNoteOf(tradeInvoice, "event")+`, invoice),
-		t.note, entry, taken_back,
+		t.note, entry, taken_back, coalesce(`+rareNoteOf(tradePartOf, "event")+`, ''),
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
 		FROM trades t LEFT JOIN payments p ON trade IN (event, `+rareNoteOf(paidUnder, "event")+`) AND `+rareNoteOf(paymentRemoved, "p.id")+` IS NULL
 		WHERE entry > 0 AND `+rareNoteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,

@@ -21,18 +21,31 @@ const (
 	cashMax          = 10_000_00
 )
 
-// link groups sales by the customer's name; one without a name goes with its invoice. The
+// transactionOf returns a key that the lines of one invoice share, or else the parts of one divided sale.
+func transactionOf(sale book.Trade) string {
+	switch {
+	case sale.Invoice != "":
+		return "#invoice " + sale.Invoice
+	case sale.PartOf != "":
+		return "#parts " + sale.PartOf
+	}
+	return "#event " + sale.Event.String()
+}
+
+// link groups sales by the customer's name; a sale without a name goes with the rest of its transaction. The
 // sales are given oldest first, and stay so within a group.
 func link(all []book.Trade) (groups [][]book.Trade) {
-	invoiced := map[string]string{}
+	customers := map[string]string{} // by transaction
 	for _, sale := range all {
-		if sale.Invoice != "" {
-			invoiced[sale.Invoice] = cmp.Or(NameKey(sale.Name), invoiced[sale.Invoice], "#"+sale.Invoice)
+		if sale.Invoice != "" || sale.PartOf != "" {
+			transaction := transactionOf(sale)
+			customers[transaction] = cmp.Or(NameKey(sale.Name), customers[transaction])
 		}
 	}
 	places := map[string]int{}
 	for _, sale := range slices.Backward(all) {
-		key := cmp.Or(NameKey(sale.Name), invoiced[sale.Invoice], sale.Event.String())
+		transaction := transactionOf(sale)
+		key := cmp.Or(NameKey(sale.Name), customers[transaction], transaction)
 		if _, seen := places[key]; !seen {
 			places[key] = len(groups)
 			groups = append(groups, nil)

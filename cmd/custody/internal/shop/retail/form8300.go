@@ -1,7 +1,6 @@
 package retail
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -46,10 +45,10 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 		sale  string
 	}
 	var all []receipt
-	for i, sale := range linked {
+	for _, sale := range linked {
 		for _, p := range inCash(sale) {
 			if cents, ok := p.Amount.CentsIn("USD"); ok {
-				all = append(all, receipt{p.At, cents, cmp.Or(sale.Invoice, fmt.Sprint(" ", i))})
+				all = append(all, receipt{p.At, cents, transactionOf(sale)})
 			}
 		}
 	}

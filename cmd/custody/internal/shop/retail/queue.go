@@ -131,11 +131,13 @@ func (s *Service) queueBatch(plans []*planning.Plan, sales WaitingSales) *planni
 		}
 	}
 	b := &planning.Batch{Action: a}
+	for _, d := range planning.Decisions(plans) {
+		a.Question = words.Join(" ", a.Question, d.Question)
+		b.Warnings = planning.WithWarnings(b.Warnings, d.Warnings)
+	}
 	for i, p := range plans {
-		a.Question = words.Join(" ", a.Question, p.Question)
 		a.Text = words.Join(" ", a.Text, p.Text)
 		a.Notes = append(a.Notes, sales[i].Note())
-		b.Warnings = planning.WithWarnings(b.Warnings, p.Warnings)
 		b.Concerns = append(b.Concerns, p.Concerns...)
 	}
 	a.Text += " " + waits

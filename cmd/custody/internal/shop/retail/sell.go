@@ -44,7 +44,7 @@ type Sale struct {
 
 	shipment   string // the id that several lines share
 	partNumber string // for what goes; empty for the next free one
-	isShare    bool   // of a sale that spans several items
+	partOf     string // see book.Trade.PartOf
 }
 
 func (s Sale) hasDetails() bool {
@@ -213,7 +213,9 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	}
 	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
 	p.WarnIfRate("price", to.Price)
-	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
+	sale := book.Trade{
+		At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note, PartOf: to.partOf,
+	}
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
 		payment.At = cmp.Or(payment.At, to.Day)
@@ -230,7 +232,7 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	}
 	p.Say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.Change().Trade = &sale
-	if to.isShare { // see remindOfAllCash
+	if to.partOf != "" { // see remarksOnWhole
 		return nil
 	}
 	if reminder := s.CashReminder(sale); reminder != "" {

@@ -50,6 +50,7 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	if err != nil {
 		return nil, err
 	}
+	to.partOf = newShipmentID()
 	for i, before := 0, uint32(0); before < to.Count; i++ {
 		part := to.share(before, min(Pieces(shelf[i]), to.Count-before))
 		before += part.Count
@@ -63,9 +64,7 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 		}
 		plans = append(plans, p)
 	}
-	s.sayTotal(plans, to)
-	s.remindOfAllCash(plans)
-	dropRepeatedWarnings(plans)
+	planning.Combine(plans, s.remarksOnWhole(plans, to)...)
 	return plans, nil
 }
 
@@ -82,26 +81,25 @@ func (s *Service) countOfWholeLot(number string, shelf []*stock.Item) (uint32, e
 	return Pieces(lot...), nil
 }
 
-// sayTotal puts the total of a divided sale before its questions, and after its results.
-func (s *Service) sayTotal(plans []*planning.Plan, whole Sale) {
+// remarksOnWhole returns the total of a divided sale, and any reminder about the cash of all its parts.
+func (s *Service) remarksOnWhole(parts []*planning.Plan, whole Sale) []string {
 	total := fmt.Sprintf("The total is %d pieces", whole.Count)
 	if _, hasAmount := whole.Price.Cents(); hasAmount && whole.Price.Is(money.Total) {
 		total += " for " + s.core.Signs().Price(whole.Price)
 	}
-	plans[0].Question = total + ". " + plans[0].Question
-	plans[len(plans)-1].Text += " " + total + "."
-}
-
-// dropRepeatedWarnings keeps the first of equal warnings about a divided sale. Each part keeps its own concerns.
-func dropRepeatedWarnings(plans []*planning.Plan) {
-	seen := map[string]bool{}
-	for _, p := range plans {
-		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool {
-			isRepeat := seen[w.Message] && w.Concern == nil
-			seen[w.Message] = true
-			return isRepeat
-		})
+	remarks := []string{total + "."}
+	if isSale := parts[0].Change().Trade != nil; !isSale {
+		return remarks
 	}
+	sale := *parts[0].Change().Trade
+	sale.Payments = nil
+	for _, p := range parts {
+		sale.Payments = append(sale.Payments, p.Change().Trade.Payments...)
+	}
+	if reminder := s.CashReminder(sale); reminder != "" {
+		remarks = append(remarks, reminder)
+	}
+	return remarks
 }
 
 // share returns the sale of count pieces after the first ones. The shares of each amount add up to the cent.
@@ -123,24 +121,7 @@ func (s Sale) share(before, count uint32) Sale {
 	}
 	s.Price = divide(s.Price)
 	s.Count = count
-	s.isShare = true
 	return s
-}
-
-// remindOfAllCash checks the cash of a divided sale as one sum.
-func (s *Service) remindOfAllCash(plans []*planning.Plan) {
-	last := plans[len(plans)-1]
-	if last.Change().Trade == nil {
-		return
-	}
-	whole := *last.Change().Trade
-	whole.Payments = nil
-	for _, p := range plans {
-		whole.Payments = append(whole.Payments, p.Change().Trade.Payments...)
-	}
-	if reminder := s.CashReminder(whole); reminder != "" {
-		last.Note(reminder)
-	}
 }
 
 // noteDeliveries has the book keep which deliveries a piece may be from, and returns an item of each other one.

@@ -152,12 +152,7 @@ func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
 	r.Concerns = mapped(done.Concerns, newConcern)
 	if b := done.Planned; b != nil {
 		r.Concerns = mapped(b.Concerns, newConcern)
-		if b.Action != nil {
-			r.Text = private(c, b.Action.Question)
-		} else {
-			questions := mapped(b.Plans, func(p *planning.Plan) string { return p.Question })
-			r.Text = private(c, strings.Join(questions, " "))
-		}
+		r.Text = private(c, strings.Join(b.Questions(), " "))
 	}
 	for _, result := range done.Results {
 		items := result.Made()

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
@@ -47,7 +48,8 @@ type outcome struct {
 	Undoable     string // the id of the action that the job has logged
 	PartlyUndone bool
 
-	item ledger.ItemID // that the job made
+	item ledger.ItemID   // that the job made
+	sold []ledger.ItemID // all items of a sale to a customer
 }
 
 // prompt is the detail of a site.Prompt. One of the fields after Error is set.
@@ -123,6 +125,8 @@ type jobPage struct {
 	site.JobPage
 	outcome
 	Form filled // with the item as it is now
+	// SoldParts replaces the form's item after a sale whose pieces came from several items.
+	SoldParts []*stock.Item
 }
 
 func (v *visit) showJob() error {
@@ -148,6 +152,14 @@ func (v *visit) showJob() error {
 	}
 	if p.item != (ledger.ItemID{}) {
 		p.Form.Line, _ = v.Dealer.Item(p.item) // nil until a sync has found it
+	}
+	if len(p.sold) > 1 {
+		p.Form.Line = nil
+		for _, item := range p.sold {
+			if part, _ := v.Dealer.Item(item); part != nil { // nil until a sync has found it
+				p.SoldParts = append(p.SoldParts, part)
+			}
+		}
 	}
 	if p.Reopen != "" && p.Reopen != p.Form.Name {
 		p.Form.Form = formNamed(p.Reopen).shown()

@@ -32,7 +32,7 @@ func fitSale(v *visit, f *filled) error {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
 	m := f.Line.Goods
-	count := max(m.GetCount(), retail.Pieces(shelf...))
+	count := max(m.GetCount(), retail.Pieces(retail.Like(shelf, f.Line.ID)...))
 	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && count > 1 && !workshop.IsSpool(f.Line) {
 		f.Values["pieces"] = "1"
 		if f.Line.Price.Is(money.Total) && m.GetCount() > 1 { // of all pieces
@@ -41,6 +41,9 @@ func fitSale(v *visit, f *filled) error {
 		f.Fields = slices.Clone(f.Fields)
 		at := slices.IndexFunc(f.Fields, func(field site.Field) bool { return field.Name == "pieces" })
 		f.Fields[at].Label = fmt.Sprintf("How many, of %d", count)
+		if count > m.GetCount() {
+			f.Fields[at].Label = fmt.Sprintf("How many, of all %d with this stock number", count)
+		}
 	}
 	if err != nil {
 		return err
@@ -95,6 +98,7 @@ func (t *task) sellNow() error {
 		} else { // it may be a part, or of another delivery
 			t.item = result.Item
 		}
+		t.sold = append(t.sold, t.item)
 	}
 	return err
 }

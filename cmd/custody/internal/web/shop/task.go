@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -99,7 +99,6 @@ func (t *task) planForm() (*planning.Batch, error) {
 
 // confirmForm refuses goods that have changed since the form showed them, and asks about the warnings.
 func (t *task) confirmForm(b *planning.Batch) error {
-	var question string
 	seen := t.target()
 	for _, p := range b.Plans {
 		otherDelivery := t.Name == "sell" && p.Goods.ID != seen.Item
@@ -108,9 +107,8 @@ func (t *task) confirmForm(b *planning.Batch) error {
 		if t.form.scope == itemSeen && !otherDelivery && hasChanged {
 			return &client.Refused{Reason: ledger.StalePrev}
 		}
-		question = words.Join(" ", question, p.Question)
 	}
-	return t.confirm(question, append(t.resubmission(), b.Warnings...)...)
+	return t.confirm(strings.Join(b.Questions(), " "), append(t.resubmission(), b.Warnings...)...)
 }
 
 // resubmission warns if the form has made a record already: the person went back and changed a value.
