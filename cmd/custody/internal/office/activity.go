@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -113,7 +114,7 @@ func (a *Activity) LastBackup() string {
 }
 
 // sortableDay writes a day in UTC so that a spreadsheet can sort by it.
-func sortableDay(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format(time.DateOnly) }
+func sortableDay(ms uint64) string { return format.ISODay(time.UnixMilli(int64(ms)).UTC()) }
 
 // String describes the activity in one line.
 func (a *Activity) String() string {

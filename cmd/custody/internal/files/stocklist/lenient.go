@@ -232,7 +232,7 @@ func (r *reading) looseText() string {
 func (b *bill) hasOnlyKarat(m *metalLine) bool {
 	namesGold := func(c *column) bool {
 		isGold := func(a parse.Alloy) bool { return a.Metal == gold }
-		return c.plays("metal", "materials") && !slices.Contains(b.unread, c) && slices.ContainsFunc(c.metalsIn(b.text(c)), isGold)
+		return c.plays("metal", "materials") && !b.isUnread(c) && slices.ContainsFunc(c.metalsIn(b.text(c)), isGold)
 	}
 	return m.Metal == gold && b.byRole["fineness"] != nil && !slices.ContainsFunc(b.columns, namesGold)
 }

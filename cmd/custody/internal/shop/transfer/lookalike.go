@@ -53,8 +53,11 @@ func (l *Lookalikes) Warning(supplier string, goods *custodyv1.ItemRegister) (st
 
 // LookalikeWarnings is like Lookalikes.Warning for goods that are registered already, and whose supplier is named later.
 func (s *Service) LookalikeWarnings(supplier string, items []ledger.ItemID) (warnings []business.Warning, _ error) {
+	if supplier == "" {
+		return nil, nil
+	}
 	l, err := s.Lookalikes()
-	if err != nil || l == nil || supplier == "" {
+	if err != nil || l == nil {
 		return nil, err
 	}
 	rows, err := s.book.RowsByID(items)

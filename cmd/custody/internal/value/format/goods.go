@@ -69,7 +69,10 @@ func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, microgram
 // origins says where goods came from, as it was stated or follows from what was.
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) Phrase {
 	var all []summary.Origin
-	main := mainMetalOf(components)
+	var main custodyv1.Metal
+	if slices.ContainsFunc(components, func(c *custodyv1.OriginComponent) bool { return c.Metal != custodyv1.Metal_METAL_UNSPECIFIED }) {
+		main = mainMetalOf(components)
+	}
 	for _, c := range rules.Registered(ledger.ItemID{}, &custodyv1.ItemRegister{Origin: components}).Origin {
 		all = append(all, summary.Origin{
 			Source: c.Source, Micrograms: c.Micrograms, Harvested: material == custodyv1.Material_MATERIAL_PEARL,
