@@ -98,7 +98,7 @@ func TestPageShowsAllOfADividedSale(t *testing.T) {
 	}
 	deliver("75")
 	first := d.id("C-1")
-	deliver("120", "--record=delivery")
+	deliver("195", "--record=delivery") // the list gives the new total
 
 	// Neither part reaches the limit for cash, and no name or invoice links them.
 	d.open("--passphrase-file=passphrase")
@@ -106,7 +106,7 @@ func TestPageShowsAllOfADividedSale(t *testing.T) {
 	result := d.replies(job, "choice=yes")
 	customers := sales().Customers
 	if len(customers) != 1 || len(customers[0].Sales) != 2 || len(customers[0].Flags) != 1 {
-		t.Fatalf("want one customer with two parts and one reminder, got %s", sure(json.Marshal(customers)))
+		t.Fatalf("want one customer with two parts and one reminder, got %s after\n%s", sure(json.Marshal(customers)), result)
 	}
 	wantText(t, result, customers[0].Flags[0])
 	for _, part := range customers[0].Sales {
