@@ -118,7 +118,7 @@ func TestPageShowsAllOfADividedSale(t *testing.T) {
 		t.Fatalf("the result offers no undo:\n%s", result)
 	}
 	job, _ = d.post("do/undo", "id="+action[1]+"&request-id="+rand.Text())
-	d.replies(job, "choice=yes")
+	d.replies(job, "choice=yes&tick=0")
 	if left := sales().Customers; len(left) > 0 {
 		t.Errorf("the undo has left %s", sure(json.Marshal(left)))
 	}

@@ -31,7 +31,8 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	if text = strings.TrimSpace(text); text == "" {
 		return id, errors.New("no item is named; give its stock number or report number")
 	}
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
+	byNumber := s.byNumber(slices.Contains(prefer, InStock))
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
 		if rows, err := find(text); err != nil {
 			return id, err
 		} else if len(rows) > 0 {
@@ -47,11 +48,18 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	return s.onLedger(ctx, text)
 }
 
-func (s *Service) byNumber(text string) ([]*book.Row, error) {
+// byNumber returns the search by stock number or report number. Only for a caller that wants goods in stock does the
+// number of a sold lot stand for the lot's returned parts. Any other caller means the goods that were sold.
+func (s *Service) byNumber(wantsStock bool) func(string) ([]*book.Row, error) {
+	return func(text string) ([]*book.Row, error) { return s.rowsNumbered(text, wantsStock) }
+}
+
+func (s *Service) rowsNumbered(text string, wantsStock bool) ([]*book.Row, error) {
 	number, onlyStock := strings.CutPrefix(text, "stock:")
 	rows, err := s.Book.Rows(book.WithStock(number))
 	isLeft := func(row *book.Row) bool { return row.Place != book.Gone }
-	if err == nil && len(rows) > 1 && !slices.ContainsFunc(rows, isLeft) {
+	isSoldOutLot := len(rows) > 1 && !slices.ContainsFunc(rows, isLeft)
+	if err == nil && wantsStock && isSoldOutLot {
 		rows, err = s.orReturnedPart(number, rows)
 	}
 	lab, report, _ := parse.Report(text)
@@ -148,6 +156,10 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 			rows = rest
 		}
 	}
+	rows, err := s.withoutDividedLots(rows)
+	if err != nil {
+		return ledger.ItemID{}, err
+	}
 	if len(rows) == 1 {
 		return rows[0].ID, nil
 	}
@@ -160,6 +172,28 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status())))
 	}
 	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
+}
+
+// withoutDividedLots leaves out the lots that a split has used up, if their rest is among the rows and still exists.
+func (s *Service) withoutDividedLots(rows []*book.Row) ([]*book.Row, error) {
+	isUsedUp := func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED }
+	if len(rows) < 2 || !slices.ContainsFunc(rows, isUsedUp) {
+		return rows, nil
+	}
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	hasRest := map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		if isUsedUp(row) {
+			continue
+		}
+		for _, split := range splits.Of(row.ID) {
+			hasRest[split.From] = true
+		}
+	}
+	return slices.DeleteFunc(rows, func(row *book.Row) bool { return isUsedUp(row) && hasRest[row.ID] }), nil
 }
 
 func whichDelivery(s *Service, text string, rows []*book.Row) error {

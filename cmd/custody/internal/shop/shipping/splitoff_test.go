@@ -65,6 +65,22 @@ func TestRestOfALotStaysFreeAndThePartComesBack(t *testing.T) {
 	}
 }
 
+func TestNumberOfASoldLotMeansTheSoldGoods(t *testing.T) {
+	m, ctx := NewMarket(t), t.Context()
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	seller.Lots(t)
+	id := seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 4, "120 EUR each"))
+	seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
+	rest := Must(seller.Fresh().Stock.ResolveItem(ctx, "C"))
+	Must(0, sellPieces(seller, "C", 7)) // the rest, and one piece of the returned part
+
+	WantEqual(t, "for a paper or a theft", Must(seller.Fresh().Stock.ResolveItem(ctx, "C")), rest)
+	WantEqual(t, "for a payment", Must(seller.Stock.ResolveItem(ctx, "C", stock.Gone)), rest)
+	toShip := Must(seller.Stock.Item(Must(seller.Stock.ResolveItem(ctx, "C", stock.InStock))))
+	WantEqual(t, "pieces for a shipment", retail.Pieces(toShip), 3)
+	Must(0, sellPieces(seller, "C", 3))
+}
+
 func TestSplitPartOfAParcelKeepsItsGrades(t *testing.T) {
 	for _, discreet := range []bool{false, true} {
 		m := NewMarket(t)
