@@ -178,7 +178,7 @@ func (r *shownItem) followPiece(ctx context.Context, s *shop.Service, view *cust
 func (r *shownItem) Text(w io.Writer) {
 	item := *r.ItemReport
 	if r.isSplitOff { // whoever divides a lot has not made the goods
-		item.Begins = "part of a divided lot"
+		item.Begins = format.PartOfDividedLot
 	}
 	if r.details {
 		item.Text(w)

@@ -10,8 +10,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -38,7 +40,7 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	}
 	switch total := Pieces(shelf...); {
 	case to.Count > total:
-		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", total)
+		return nil, s.errTooFewPieces(shelf)
 	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && Pieces(shelf[0]) > 1:
 		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
 	case to.Count <= Pieces(shelf[0]):
@@ -66,6 +68,33 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	}
 	planning.Combine(plans, s.remarksOnWhole(plans, to)...)
 	return plans, nil
+}
+
+// errTooFewPieces refuses a sale of more pieces than a shelf has. It names the other parts of the same lot that are in
+// stock under numbers of their own, such as after a voided sale.
+func (s *Service) errTooFewPieces(shelf []*stock.Item) error {
+	deliveries, err := s.book.Deliveries()
+	if err != nil {
+		return err
+	}
+	relatives, err := s.core.Stock.Items(book.WithID(deliveries.Splits.From(deliveries.Of(shelf[0].ID))...))
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(relatives, stock.ByNumber)
+	var others []string
+	for _, part := range relatives {
+		isOnShelf := slices.ContainsFunc(shelf, func(goods *stock.Item) bool { return goods.ID == part.ID })
+		if part.State == stock.InStock && !isOnShelf {
+			others = append(others, part.Label)
+		}
+	}
+	advice := ""
+	if others != nil {
+		const shownMax = 5
+		advice = "; more of this lot is in stock as " + words.Some(others, shownMax, "and") + ", which you sell separately"
+	}
+	return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d%s", Pieces(shelf...), advice)
 }
 
 // countOfWholeLot counts the pieces of a shelf that is one lot with its returned parts. It returns 0 for any other shelf.

@@ -81,7 +81,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 // numberReturned says under which stock number goods come back, unless that is the one that they were sold under.
 func (r *planner) numberReturned(l *Line, p *planning.Plan) error {
 	if v := p.Goods.Raw().View; v.Output != nil && v.RegisteredIndex+1 == l.step.Entry && len(v.Matter.GetChildren()) == 0 {
-		l.Caveat = words.Join(" ", l.Caveat, "It is back in stock under this number, beside the rest of its lot.")
+		l.Caveat = words.Join(" ", l.Caveat, "It returns to stock under this number, beside the rest of its lot.")
 	}
 	err := r.core.CheckLabel(l.Item, business.Label{Stock: p.Goods.Stock})
 	if fault.CodeOf(err) != fault.Invalid {

@@ -291,8 +291,11 @@ func (r *ItemReport) write(w io.Writer, details bool) {
 		fmt.Fprintf(w, "  earlier record %s, according to who registered it\n", r.Earlier)
 	}
 	begins, by := "record begins", "registered"
-	if r.Begins == madeOfOthers {
+	switch r.Begins {
+	case madeOfOthers:
 		begins, by = "made", "made"
+	case PartOfDividedLot:
+		by = "divided"
 	}
 	if r.Begins == confidential || r.FromLot != nil && r.FromLot.Confidential {
 		fmt.Fprintln(w, "  earlier trade  confidential; your association can see it")
@@ -410,3 +413,6 @@ func (r *ItemReport) StateText() string {
 	}
 	return state
 }
+
+// PartOfDividedLot is the value of ItemReport.Begins in a text about goods that were split off a lot.
+const PartOfDividedLot = "part of a divided lot"
