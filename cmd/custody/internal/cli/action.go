@@ -236,7 +236,9 @@ func (c *Action) confirmUnasked(a *App, d planning.Decision) error {
 	for _, w := range d.Warnings {
 		switch {
 		case w.Code == planning.Irreversible:
-			if a.OldScript() && !c.Yes && a.Output != "json" && d.Obstacle == nil && !a.DryRun {
+			isUnconfirmed := a.OldScript() && !c.Yes
+			willRecord := d.Obstacle == nil && !a.DryRun
+			if isUnconfirmed && willRecord && a.Output != "json" {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", d.Question))
 			}
 		case w.Code == planning.PartlyExposed: // the command explains it at length
