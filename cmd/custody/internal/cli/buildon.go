@@ -28,6 +28,17 @@ func (on *BuildOn) AddOffer(cmd *cobra.Command) {
 // Target reads the flags, and the argument that names the item.
 func (on BuildOn) Target(a *App, item string, prefer ...stock.State) (stock.Target, error) {
 	t, err := a.Target(item, prefer...)
+	return on.complete(a, t, err)
+}
+
+// TargetInLot is like Target, but calls App.TargetInLot.
+func (on BuildOn) TargetInLot(a *App, item string, prefer ...stock.State) (stock.Target, error) {
+	t, err := a.TargetInLot(item, prefer...)
+	return on.complete(a, t, err)
+}
+
+// complete adds the flags to a target that was found.
+func (on BuildOn) complete(a *App, t stock.Target, err error) (stock.Target, error) {
 	if err == nil && on.prev != "" {
 		t.Prev, err = ledger.ParseEventID(on.prev)
 	}

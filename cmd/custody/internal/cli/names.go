@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -71,8 +72,25 @@ func (a *App) Item(text string) (ledger.ItemID, error) {
 }
 
 // Target reads an id, a number of the inbox, or whatever shop.ResolveItem takes. Of several items
-// that fit, one in a preferred state is meant.
-func (a *App) Target(text string, prefer ...stock.State) (t stock.Target, err error) {
+// that fit, one in a preferred state is meant. It warns if a stock number leaves out pieces that a seller counts toward it.
+func (a *App) Target(text string, prefer ...stock.State) (stock.Target, error) {
+	earlier := a.items
+	t, err := a.TargetInLot(text, prefer...)
+	if err != nil {
+		return t, err
+	}
+	// A script may read its JSON together with standard error, and finds the item in the result.
+	mayWarn := a.typedName && a.Output != "json" && !slices.Contains(earlier, t.Item)
+	if !mayWarn {
+		return t, nil
+	}
+	warnings, err := a.shop.Retail.WarnOfOtherPieces(text, t.Item)
+	a.Advise(warnings)
+	return t, err
+}
+
+// TargetInLot is Target without the warning, for a command that passes the text on, and so covers the other pieces too.
+func (a *App) TargetInLot(text string, prefer ...stock.State) (t stock.Target, err error) {
 	defer func() { a.items = append(a.items, t.Item) }()
 	if t.Item, err = ledger.ParseItemID(words.Unspaced(text)); err == nil {
 		return t, nil

@@ -61,7 +61,7 @@ func Pay(a *cli.App) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
 	cli.Parsed(cmd, &day, parse.DayStart, "on", "the `day` of the payment; default: today")
-	cmd.Flags().StringVar(&sale, "sale", "", "the buyer or the `invoice`, if parts of a parcel went to several buyers")
+	cmd.Flags().StringVar(&sale, "sale", "", "the buyer or the `invoice`, if parts of a parcel or lot went to several buyers")
 	cmd.Flags().BoolVar(&undo, "undo", false, "remove this payment; the item is enough if it has only one")
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask about too much, or another currency")
 	cmd.Flags().BoolVar(&invoice, "invoice", false, "ITEM is the number of an invoice; the payment goes to its open lines in order")
@@ -95,11 +95,12 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 	if err != nil {
 		return err
 	}
-	t, err := a.Target(item, stock.Gone)
+	t, err := a.TargetInLot(item, stock.Gone)
 	if err != nil {
 		return err
 	}
 	r.Item = t.Item
+	r.Name = item
 	if r.Key, err = a.RequestKey(requestID); err != nil {
 		return err
 	}

@@ -133,7 +133,7 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 	return f.Commit(cmd.Context(), a, func(s *shop.Service) (plans []*planning.Plan, _ error) {
 		for _, name := range items {
 			checkout := retail.Checkout{Sale: f.Sale, Reason: reason}
-			checkout.Target, checkout.LookupErr = f.Target(a, name, f.Prefer...)
+			checkout.Target, checkout.LookupErr = f.TargetInLot(a, name, f.Prefer...)
 			if !f.HasPrev() { // an event is on one exact item
 				checkout.Number = name
 			}

@@ -73,11 +73,11 @@ it again.`,
 }
 
 func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {
-	t, err := a.Target(f.sale, stock.Gone)
+	t, err := a.TargetInLot(f.sale, stock.Gone)
 	if err != nil {
 		return err
 	}
-	id, err := s.Undo.LastSale(t.Item)
+	id, err := s.Undo.LastSaleAs(t.Item, f.sale)
 	if err != nil {
 		return err
 	}

@@ -48,6 +48,14 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	return s.onLedger(ctx, text)
 }
 
+// NumberIn returns the stock number in a name that somebody gave, without the prefix "stock:".
+func NumberIn(name string) string { return strings.TrimPrefix(strings.TrimSpace(name), "stock:") }
+
+// HasNumber reports whether a name that somebody gave is the item's stock number.
+func (l *Item) HasNumber(name string) bool {
+	return l.Stock != "" && strings.EqualFold(l.Stock, NumberIn(name))
+}
+
 // byNumber returns the search by stock number or report number. Only for a caller that wants goods in stock does the
 // number of a sold lot stand for the lot's returned parts. Any other caller means the goods that were sold.
 func (s *Service) byNumber(wantsStock bool) func(string) ([]*book.Row, error) {

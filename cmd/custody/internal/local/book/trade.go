@@ -31,6 +31,8 @@ type Trade struct {
 	Payments []Payment      `json:"payments,omitzero"` // oldest first
 	// PartOf is an id that the trades of one sale share, if its pieces came from several items.
 	PartOf string `json:"part_of,omitzero"`
+	// SoldAs is the stock number that the seller gave, if that number stood for several items.
+	SoldAs string `json:"sold_as,omitzero"`
 
 	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
 	TakenBack time.Time `json:"-"` // zero unless the item came back
@@ -45,8 +47,21 @@ type Trade struct {
 	Clash     string         `json:"-"` // the code of what a person must decide
 }
 
-// tradePartOf is the note that keeps Trade.PartOf, by the trade's event.
-const tradePartOf Kind = "trade part of"
+// These notes keep Trade.PartOf and Trade.SoldAs, by the trade's event.
+const (
+	tradePartOf Kind = "trade part of"
+	tradeSoldAs Kind = "trade sold as"
+)
+
+// IsSoldAs reports whether the trade was made under a stock number that stood for several items.
+func (t Trade) IsSoldAs(number string) bool {
+	return t.SoldAs != "" && strings.EqualFold(t.SoldAs, number)
+}
+
+// IsOneSaleWith reports whether two trades are the same, or are parts of the same sale.
+func (t Trade) IsOneSaleWith(other Trade) bool {
+	return t.Event == other.Event || t.PartOf != "" && t.PartOf == other.PartOf
+}
 
 // Waits reports whether the trade is a sale that is not on the ledger yet.
 func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
@@ -61,6 +76,18 @@ type Payment struct {
 	Amount money.Price `json:"amount"` // such as "500 EUR"
 	Means  string      `json:"means"`  // such as cash or card
 	Note   string      `json:"note,omitzero"`
+	// ShareOf is an id that the shares of one payment have in common, if it was divided among the parts of a sale.
+	// The book stores it as a part of the ID; see IsShareWith.
+	ShareOf string `json:"share_of,omitzero"`
+}
+
+// shareMark joins Payment.ShareOf and the trade's event in the ID of a share.
+const shareMark = " shared with "
+
+// IsShareWith reports whether two stored payments are shares of the same payment.
+func (p Payment) IsShareWith(other Payment) bool {
+	whole, _, isShare := strings.Cut(p.ID, shareMark)
+	return isShare && strings.HasPrefix(other.ID, whole+shareMark)
 }
 
 // mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that
@@ -83,6 +110,9 @@ func (t *Tx) AddTrade(r Trade) {
 	if r.PartOf != "" {
 		t.SetNote(tradePartOf, r.Event.String(), r.PartOf)
 	}
+	if r.SoldAs != "" {
+		t.SetNote(tradeSoldAs, r.Event.String(), r.SoldAs)
+	}
 	for _, p := range r.Payments {
 		t.AddPayment(r.Event, p)
 	}
@@ -97,6 +127,9 @@ func (t *Tx) FillPrices() {
 
 // AddPayment links a payment to a trade.
 func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
+	if p.ShareOf != "" {
+		p.ID = p.ShareOf + shareMark + trade.String()
+	}
 	t.exec(`INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?)`,
 		cmp.Or(p.ID, rand.Text()), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 }
@@ -191,6 +224,16 @@ func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
 	return b.trades(string(kind)+` AND item = ?`, item.String())
 }
 
+// SalesAs is like Trades for the sales that were made under a stock number; see Trade.SoldAs.
+func (b *Book) SalesAs(number string) ([]Trade, error) {
+	return b.trades(`event IN (SELECT subject FROM notes WHERE kind = ? AND value = ? COLLATE NOCASE)`, string(tradeSoldAs), number)
+}
+
+// PartsOfSale returns the trades with an id as their PartOf, including those that were voided.
+func (b *Book) PartsOfSale(id string) ([]Trade, error) {
+	return b.storedTrades(`event IN (SELECT subject FROM notes WHERE kind = ? AND value = ?)`, string(tradePartOf), id)
+}
+
 // storedTrades includes voided trades and returns for credit.
 func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) {
 	var (
@@ -201,13 +244,14 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 	)
 	targets := []any{
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
-		&r.PartOf, &p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
+		&r.PartOf, &r.SoldAs, &p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
 	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+rareNoteOf(tradeName, "event")+`, name),
 		coalesce(`+rareNoteOf(tradeAddress, "event")+`, address),
 		coalesce(CAST(`+rareNoteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
 		coalesce(`+rareNoteOf(tradePrice, "event")+`, price), coalesce(`+rareNoteOf(tradeInvoice, "event")+`, invoice),
-		t.note, entry, taken_back, coalesce(`+rareNoteOf(tradePartOf, "event")+`, ''),
+		t.note, entry, taken_back,
+		coalesce(`+rareNoteOf(tradePartOf, "event")+`, ''), coalesce(`+rareNoteOf(tradeSoldAs, "event")+`, ''),
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
 		FROM trades t LEFT JOIN payments p ON trade IN (event, `+rareNoteOf(paidUnder, "event")+`) AND `+rareNoteOf(paymentRemoved, "p.id")+` IS NULL
 		WHERE entry > 0 AND `+rareNoteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -57,7 +56,7 @@ func LoadDeliveries(core *dealer.Core) (*Deliveries, error) {
 // Shelf returns the stock of a restocked number, or of a lot with parts that have come back, in the order of sale.
 // It returns nil for any other text.
 func (x *Deliveries) Shelf(number string) ([]*stock.Item, error) {
-	number = strings.TrimPrefix(strings.TrimSpace(number), "stock:")
+	number = stock.NumberIn(number)
 	if number == "" {
 		return nil, nil
 	}

@@ -101,11 +101,10 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Res
 		result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", text, s.CashReminder(whole))}}
 		return result, s.storePayments(r, result, func(t *book.Tx) {
 			p := whole.Payments[len(whole.Payments)-1]
-			for i, left := 0, cents; left > 0; i++ {
-				share, _ := Unpaid(lines[i]).Cents()
-				share = min(share, left)
-				left -= share
-				p.Amount = money.New(share, open.Currency())
+			for i, share := range shareOut(amount, lines) {
+				if p.Amount = share; share.IsZero() {
+					continue
+				}
 				if r.Key.ID != "" {
 					p.ID = words.Join(" ", r.Key.ID, r.Key.Digest, lines[i].Event.String())
 				}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -131,12 +132,17 @@ const (
 // PaymentRequest notes a payment in the book.
 type PaymentRequest struct {
 	Item ledger.ItemID
-	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
+	// Name is what a person called the item, if anything. A stock number also stands for the pieces that were sold
+	// under it together with the item, or later.
+	Name string
+	Sale string // buyer, invoice or event id; needed if several sales out of a parcel or lot are unpaid
 	book.Payment
 	Key      planning.RequestKey
 	Accepted []fault.Code // the warnings that the caller has accepted
 	Action   *book.Action // that the payment is undone with, if any; it needs a Key
 }
+
+func (r PaymentRequest) number() string { return stock.NumberIn(r.Name) }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
@@ -146,14 +152,14 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, er
 			return nil, err
 		}
 	}
-	result, err := s.ChangePayments(ctx, r, s.AddPayment)
+	result, err := s.ChangePayments(ctx, r, s.payWholeSale)
 	if fault.CodeOf(err) != NoSale {
 		return result, err
 	}
 	if added, addErr := s.addBareSale(ctx, r.Item); !added {
 		return nil, cmp.Or(addErr, err)
 	}
-	return s.ChangePayments(ctx, r, s.AddPayment)
+	return s.ChangePayments(ctx, r, s.payWholeSale)
 }
 
 // ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
@@ -175,24 +181,35 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Resu
 	if err != nil {
 		return nil, err
 	}
-	if r.Key.ID != "" {
-		r.ID = r.Key.ID + " " + r.Key.Digest
-	}
-	if err := s.appendPayment(&sale, r.Payment); err != nil {
+	payment, err := s.acceptPayment(&sale, r)
+	if err != nil {
 		return nil, err
 	}
-	if text := s.mismatch(sale); text != "" && !slices.Contains(r.Accepted, planning.PaymentMismatch) {
-		return nil, fault.New(planning.PaymentMismatch, "", "%s", text)
-	}
-	result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", s.paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
+	text := words.Join(" ", s.paymentText(sale, sale.Item.String()), s.CashReminder(sale))
+	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: sale.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
-		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
+		t.AddPayment(sale.Event, payment)
 		t.UpholdSale(sale.Event)
 		t.Log(r.Action, book.Step{
-			Verb: book.Paid, Item: r.Item, Event: sale.Event, Payment: r.ID,
+			Verb: book.Paid, Item: sale.Item, Event: sale.Event, Payment: payment.ID,
 			Edits: []book.Edit{{Slot: book.Slot{Kind: book.Undone, Subject: r.Key.ID}, Was: "yes"}},
 		})
 	})
+}
+
+// acceptPayment completes the payment of a request, and appends it to a sale. A payment that does not fit the price is
+// an error until the request accepts the warning.
+func (s *Service) acceptPayment(sale *book.Trade, r PaymentRequest) (none book.Payment, _ error) {
+	if r.Key.ID != "" {
+		r.ID = r.Key.ID + " " + r.Key.Digest
+	}
+	if err := s.appendPayment(sale, r.Payment); err != nil {
+		return none, err
+	}
+	if text := s.mismatch(*sale); text != "" && !slices.Contains(r.Accepted, planning.PaymentMismatch) {
+		return none, fault.New(planning.PaymentMismatch, "", "%s", text)
+	}
+	return sale.Payments[len(sale.Payments)-1], nil
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
@@ -214,7 +231,11 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	if len(sales) == 0 {
 		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.core.ItemName(r.Item))
 	}
-	return chooseSales(sales, r.Sale, s.core.ItemName(r.Item))
+	later, err := s.laterSales(r.Name, sales[len(sales)-1])
+	if err != nil {
+		return nil, err
+	}
+	return chooseSales(append(sales, later...), r.Sale, s.core.ItemName(r.Item))
 }
 
 // chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.
@@ -233,11 +254,13 @@ func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
 
 func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	last := sales[len(sales)-1]
+	// An item that a customer has bought was sold before only if it came back, so only its last sale can be open.
+	isOnlyCandidate := !last.WithMember() && last.Clash == "" && sales[0].Item == last.Item
 	open := slices.DeleteFunc(sales, func(t book.Trade) bool {
 		return !t.TakenBack.IsZero() || !t.Price.IsZero() && !isUnclear(t) && Unpaid(t).IsZero()
 	})
 	switch {
-	case !last.WithMember() && last.Clash == "" || len(open) == 0:
+	case isOnlyCandidate || len(open) == 0:
 		return last, nil
 	case len(open) == 1:
 		return open[0], nil
@@ -258,10 +281,10 @@ func severalSales(problem string, sales []book.Trade) error {
 }
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
-func (s *Service) paymentText(sale book.Trade) string {
+func (s *Service) paymentText(sale book.Trade, goods string) string {
 	signs := s.core.Signs()
 	last := sale.Payments[len(sale.Payments)-1]
-	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, sale.Item)
+	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, goods)
 	if sale.WithMember() {
 		text += " from " + sale.Partner.String()
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -25,17 +26,15 @@ func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*outbox.
 }
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
-	var found book.Payment
-	var of ledger.EventID
+	var found notedPayment
 	var choices []string
 	for _, sale := range sales {
-		for _, p := range sale.Payments {
-			if !r.matches(sale, p) {
-				continue
-			}
-			found = p
-			of = sale.Event
-			choice := newPayment(p).String()
+		payments, err := s.paymentsMeant(r, sale)
+		if err != nil {
+			return nil, err
+		}
+		for _, found = range payments {
+			choice := newPayment(found.Payment).String()
 			if len(sales) > 1 {
 				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
 			}
@@ -49,9 +48,70 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.R
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
 	}
-	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found).text(s.core.Signs()), r.Item)
-	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: r.Item}}
-	return result, s.storePayments(r, result, func(t *book.Tx) { dropPayment(t, of, found) })
+	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found.Payment).text(s.core.Signs()), goodsOfSale(found.sales))
+	if found.alsoFor != nil {
+		text += " It was a share of a larger payment, whose rest stays noted for " + goodsOfSale(found.alsoFor) + "."
+	}
+	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: found.sales[0].Item}}
+	return result, s.storePayments(r, result, func(t *book.Tx) {
+		for i, share := range found.shares {
+			dropPayment(t, found.sales[i].Event, share)
+		}
+	})
+}
+
+// notedPayment is a payment as a person has noted it. The book has one share of it for each part of the sale that it paid.
+type notedPayment struct {
+	book.Payment // with the sum of the shares
+
+	shares  []book.Payment
+	sales   []book.Trade // one for each share
+	alsoFor []book.Trade // the parts whose shares are left out
+}
+
+// paymentsMeant returns the payments of a sale that fit a request. A payment that was divided among the parts of the
+// sale is meant as a whole if the request has the number that the sale was made under, or the whole amount.
+// Otherwise only the named part's share is meant.
+func (s *Service) paymentsMeant(r PaymentRequest, sale book.Trade) (meant []notedPayment, _ error) {
+	others, err := s.OtherParts(sale)
+	if err != nil {
+		return nil, err
+	}
+	namesWholeSale := sale.IsSoldAs(r.number())
+	for _, whole := range joinShares(append([]book.Trade{sale}, others...)) {
+		own := notedPayment{Payment: whole.shares[0], shares: whole.shares[:1], sales: whole.sales[:1]}
+		if len(whole.sales) > 1 {
+			own.alsoFor = whole.sales[1:]
+		}
+		isOwn := own.sales[0].Event == sale.Event
+		mayMeanWhole := namesWholeSale || isOwn && !r.Amount.IsZero()
+		switch {
+		case mayMeanWhole && r.matches(sale, whole.Payment):
+			meant = append(meant, whole)
+		case isOwn && r.matches(sale, own.Payment):
+			meant = append(meant, own)
+		}
+	}
+	return meant, nil
+}
+
+// joinShares returns the payments of a sale's parts, with the shares of each payment added up.
+func joinShares(parts []book.Trade) (payments []notedPayment) {
+	for _, part := range parts {
+		for _, share := range part.Payments {
+			at := slices.IndexFunc(payments, func(p notedPayment) bool { return share.IsShareWith(p.Payment) })
+			if at < 0 {
+				payments = append(payments, notedPayment{Payment: share, shares: []book.Payment{share}, sales: []book.Trade{part}})
+				continue
+			}
+			whole := &payments[at]
+			whole.shares = append(whole.shares, share)
+			whole.sales = append(whole.sales, part)
+			currency := whole.Amount.Currency()
+			whole.Amount = money.New(sumOf(whole.shares).Cents(currency), currency)
+		}
+	}
+	return payments
 }
 
 // dropPayment removes a payment, and keeps it among the earlier values of its sale.

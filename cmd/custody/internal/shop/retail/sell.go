@@ -45,6 +45,7 @@ type Sale struct {
 	shipment   string // the id that several lines share
 	partNumber string // for what goes; empty for the next free one
 	partOf     string // see book.Trade.PartOf
+	soldAs     string // see book.Trade.SoldAs
 }
 
 func (s Sale) hasDetails() bool {
@@ -214,7 +215,8 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
 	p.WarnIfRate("price", to.Price)
 	sale := book.Trade{
-		At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note, PartOf: to.partOf,
+		At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note,
+		PartOf: to.partOf, SoldAs: to.soldAs,
 	}
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -33,6 +32,7 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	if err != nil || shelf == nil {
 		return nil, err
 	}
+	to.soldAs = stock.NumberIn(to.Number)
 	if to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 {
 		if to.Count, err = s.countOfWholeLot(to.Number, shelf); err != nil {
 			return nil, err
@@ -103,7 +103,7 @@ func (s *Service) countOfWholeLot(number string, shelf []*stock.Item) (uint32, e
 	if err != nil {
 		return 0, err
 	}
-	lot, err := deliveries.WithReturnedParts(strings.TrimPrefix(strings.TrimSpace(number), "stock:"))
+	lot, err := deliveries.WithReturnedParts(stock.NumberIn(number))
 	if err != nil || !slices.EqualFunc(lot, shelf, func(a, b *stock.Item) bool { return a.ID == b.ID }) {
 		return 0, err
 	}
@@ -147,6 +147,7 @@ func (s Sale) share(before, count uint32) Sale {
 			p.Amount = amount
 		}
 		s.Payments[i].Amount = divide(p.Amount)
+		s.Payments[i].ShareOf = fmt.Sprint(s.partOf, " ", i)
 	}
 	s.Price = divide(s.Price)
 	s.Count = count

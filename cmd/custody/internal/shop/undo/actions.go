@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -171,6 +172,9 @@ func (s *Service) find(id string) (*Action, error) {
 	if a, err := s.shipmentAction(id); a != nil || err != nil {
 		return a, err
 	}
+	if a, err := s.wholeSaleAction(id); a != nil || err != nil {
+		return a, err
+	}
 	answers, err := s.Answers()
 	if at := slices.IndexFunc(answers, func(a *Action) bool { return a.ID == id }); at >= 0 {
 		return answers[at], err
@@ -218,25 +222,47 @@ func (s *Service) saleAction(event ledger.EventID) (*Action, error) {
 	return a, s.describe(a)
 }
 
+// wholeSaleAction returns all parts of the sale whose book.Trade.PartOf is id, or nil.
+func (s *Service) wholeSaleAction(id string) (*Action, error) {
+	parts, err := s.book.PartsOfSale(id)
+	if err != nil || len(parts) == 0 {
+		return nil, err
+	}
+	title := words.OneLine(parts[0].Name)
+	a := &Action{Action: book.Action{ID: id, Kind: book.SaleAction, At: parts[0].At, Title: title}}
+	for _, part := range parts {
+		a.steps = append(a.steps, book.Step{Verb: book.Sold, Item: part.Item, Event: part.Event, Entry: part.Entry})
+	}
+	return a, s.describe(a)
+}
+
 // LastSale returns the id under which an item's last sale is undone. That sale may be voided already, so that a repeat
 // never reaches an earlier one.
-func (s *Service) LastSale(item ledger.ItemID) (string, error) {
-	sales, salesErr := s.book.TradesOf(item, book.Sales)
+func (s *Service) LastSale(item ledger.ItemID) (string, error) { return s.LastSaleAs(item, "") }
+
+// LastSaleAs is LastSale for an item that a person has named. If the name is a stock number under which pieces of other
+// items were sold too, together with the item or later, the id is that of the last such sale, with all its parts.
+func (s *Service) LastSaleAs(item ledger.ItemID, name string) (string, error) {
+	number := stock.NumberIn(name)
+	own, ownErr := s.book.TradesOf(item, book.Sales)
+	others, othersErr := s.book.SalesAs(number)
 	voided, err := s.book.VoidedSales()
-	var last book.Trade
-	for _, sale := range slices.Concat(sales, voided) {
-		if sale.Item == item && sale.Entry > last.Entry {
-			last = sale
-		}
-	}
-	switch err := cmp.Or(salesErr, err); {
-	case err != nil:
+	if err := cmp.Or(ownErr, othersErr, err); err != nil {
 		return "", err
-	case last.Entry == 0:
+	}
+	sales := slices.DeleteFunc(slices.Concat(own, others, voided), func(sale book.Trade) bool {
+		return sale.Item != item && !sale.IsSoldAs(number)
+	})
+	if !slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Item == item }) {
 		return "", fault.New(retail.NoSale, "", "your book has no recorded sale of %s; a piece out of a lot has a number "+
 			"of its own, which your sales show", s.core.ItemName(item))
+	}
+	switch last := slices.MaxFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) }); {
 	case last.WithMember():
 		return "", fault.New(WithMember, "", "a member has bought %s; ask them to return it for credit", s.core.ItemName(item))
+	case last.PartOf != "" && last.IsSoldAs(number):
+		return last.PartOf, nil
+	default:
+		return last.Event.String(), nil
 	}
-	return last.Event.String(), nil
 }

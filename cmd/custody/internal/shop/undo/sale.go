@@ -75,7 +75,28 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 	p.Say("Void the "+what+" of", "Voided the "+what+" of")
 	p.Change().Notes = sale.VoidNotes()
 	l.will(text, p)
+	if err := r.mentionOtherParts(l, sale); err != nil {
+		return err
+	}
 	return r.numberReturned(l, p)
+}
+
+// mentionOtherParts names the parts of a sale that stay sold, because the action that is undone lacks them.
+func (r *planner) mentionOtherParts(l *Line, sale book.Trade) error {
+	parts, err := r.retail.OtherParts(sale)
+	if err != nil {
+		return err
+	}
+	var staying []string
+	for _, part := range parts {
+		if !slices.ContainsFunc(r.steps, func(step book.Step) bool { return step.Event == part.Event }) {
+			staying = append(staying, r.label(book.Step{Item: part.Item}))
+		}
+	}
+	if staying != nil {
+		l.Caveat = words.Join(" ", l.Caveat, "The rest of the same sale stays sold: "+telling.List(staying, "and")+".")
+	}
+	return nil
 }
 
 // numberReturned says under which stock number goods come back, unless that is the one that they were sold under.

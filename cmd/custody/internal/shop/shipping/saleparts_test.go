@@ -1,0 +1,188 @@
+package shipping_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// lotSeller has a made-up lot of ten chains as two items: six as C, and four that came back from a shipment as C.1.
+type lotSeller struct {
+	*Shop
+	ctx context.Context
+}
+
+func newLotSeller(t *testing.T) lotSeller {
+	m := NewMarket(t)
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	seller.Lots(t)
+	id := seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 4, "120 EUR each"))
+	seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(t.Context(), id))
+	return lotSeller{seller, t.Context()}
+}
+
+func (s lotSeller) item(name string) ledger.ItemID {
+	return Must(s.Fresh().Stock.ResolveItem(s.ctx, name, stock.Gone))
+}
+
+// sell sells chains as C, at 100 EUR each.
+func (s lotSeller) sell(count uint32, customer string, queue bool, paid ...string) {
+	sale := retail.Sale{Number: "C", Count: count, Customer: customer, Country: "BE", Price: money.New(100_00*uint64(count), "EUR")}
+	for _, text := range paid {
+		sale.Payments = append(sale.Payments, Must(retail.ParsePayment(text)))
+	}
+	checkout := retail.Checkout{Sale: sale, Queue: queue, Target: stock.Target{Item: s.item("C")}}
+	plan := func() (*planning.Batch, error) { return s.Retail.PlanCheckout(s.ctx, checkout) }
+	Must(s.Outbox.Execute(s.ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll}))
+}
+
+func (s lotSeller) request(name, payment string) retail.PaymentRequest {
+	return retail.PaymentRequest{Item: s.item(name), Name: name, Payment: Must(retail.ParsePayment(payment))}
+}
+
+// balances lists the price and the open amount of each trade, the dearest first.
+func (s lotSeller) balances() string {
+	var all []string
+	for _, sale := range Must(s.Retail.WithWaitingSales(Must(s.Book.Trades(book.Sales)))) {
+		open, _ := retail.Unpaid(sale).Cents()
+		price, _ := sale.Price.Cents()
+		all = append(all, fmt.Sprint(price/100, ":", open/100))
+	}
+	slices.Sort(all)
+	slices.Reverse(all)
+	return strings.Join(all, " ")
+}
+
+func (s lotSeller) voidLastSale(name string) *undo.Reversal {
+	reversal := Must(s.Undo.Plan(s.ctx, Must(s.Undo.LastSaleAs(s.item(name), name))))
+	Must(0, s.Undo.Commit(s.ctx, reversal, true))
+	return reversal
+}
+
+func TestPaymentsOfASaleInParts(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(8, "A Customer", false, "cash 80") // six as C, and two as C.3
+	WantEqual(t, "at the sale", s.balances(), "600:540 200:180")
+
+	for i, step := range []struct {
+		remove        bool
+		name, payment string
+		wantCode      fault.Code
+		want          string
+	}{
+		{name: "C", payment: "card 721", wantCode: planning.PaymentMismatch, want: "600:540 200:180"},
+		{name: "C", payment: "card 720 USD", wantCode: planning.PaymentMismatch, want: "600:540 200:180"},
+		{name: "C", payment: "card 600", want: "600:0 200:120"},
+		{remove: true, name: "C", payment: "card 600", want: "600:540 200:180"},
+		{name: "stock:c", payment: "card", want: "600:0 200:0"},
+		{remove: true, name: "C.3", payment: "card", want: "600:0 200:180"},
+		{name: "C", payment: "transfer", want: "600:0 200:0"},
+		{remove: true, name: "C", payment: "transfer", want: "600:0 200:180"},
+		{remove: true, name: "C", payment: "card", want: "600:540 200:180"},
+		{remove: true, name: "C.3", payment: "cash 80", want: "600:600 200:200"},
+		{name: "C.3", payment: "card", want: "600:600 200:0"},
+		{name: "C.3", payment: "card", wantCode: fault.Missing, want: "600:600 200:0"},
+		{name: "C.3", payment: "cash 50", want: "600:550 200:0"},
+	} {
+		change := s.Retail.Pay
+		if step.remove {
+			change = s.Retail.RemovePayment
+		}
+		_, err := change(s.ctx, s.request(step.name, step.payment))
+		if fault.CodeOf(err) != step.wantCode || (err == nil) != (step.wantCode == "") {
+			t.Fatalf("step %d: %v, want the code %q", i, err, step.wantCode)
+		}
+		WantEqual(t, fmt.Sprint("after step ", i), s.balances(), step.want)
+	}
+
+	overpaid := s.request("C", "card 1000")
+	overpaid.Accepted = []fault.Code{planning.PaymentMismatch}
+	overpaid.Key = planning.RequestKey{ID: "made-up", Digest: "made-up"}
+	for range 2 {
+		Must(s.Retail.Pay(s.ctx, overpaid))
+	}
+	var paid money.Sum
+	for _, sale := range Must(s.Book.Trades(book.Sales)) {
+		for _, payment := range sale.Payments {
+			paid.Add(payment.Amount)
+		}
+	}
+	WantEqual(t, "an overpayment is noted in full, and once", paid.Cents("EUR"), 1250_00)
+}
+
+func TestPaymentOfAQueuedSaleInParts(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(8, "A Customer", true, "cash 80")
+	Must(s.Retail.Pay(s.ctx, s.request("C", "card")))
+	WantEqual(t, "paid", s.balances(), "600:0 200:0")
+	Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 80")))
+	WantEqual(t, "without the cash", s.balances(), "600:60 200:20")
+}
+
+func TestNumberOfASoldLotReachesItsLaterSales(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(8, "A Customer", false)
+	s.sell(1, "B Customer", false)
+
+	_, err := s.Retail.Pay(s.ctx, s.request("C", "card"))
+	WantEqual(t, "two open sales", fault.CodeOf(err), retail.SeveralSales)
+	named := s.request("C", "card")
+	named.Sale = "A Customer"
+	Must(s.Retail.Pay(s.ctx, named))
+	WantEqual(t, "the named sale", s.balances(), "600:0 200:0 100:100")
+	Must(s.Retail.Pay(s.ctx, s.request("C", "cash 40")))
+	WantEqual(t, "the only open sale", s.balances(), "600:0 200:0 100:60")
+
+	for range 2 { // a repeat must not reach the earlier sale
+		s.voidLastSale("C")
+		WantEqual(t, "after voiding", s.balances(), "600:0 200:0")
+	}
+}
+
+func TestVoidingASaleInParts(t *testing.T) {
+	for name, want := range map[string]string{"C": "", "C.3": "600:600"} {
+		s := newLotSeller(t)
+		s.sell(8, "A Customer", false)
+		reversal := s.voidLastSale(name)
+		WantEqual(t, "left after voiding "+name, s.balances(), want)
+		namesRest := slices.ContainsFunc(reversal.Lines, func(l *undo.Line) bool { return strings.Contains(l.Caveat, ": C.") })
+		WantEqual(t, "the part that stays is named", namesRest, want != "")
+	}
+}
+
+func TestWarningOfOtherPieces(t *testing.T) {
+	s := newLotSeller(t)
+	namedWith := func(name string) (numbers []string) {
+		for _, warning := range Must(s.Retail.WarnOfOtherPieces(name, s.item(name))) {
+			WantEqual(t, "code", warning.Code, retail.OtherPieces)
+			for _, number := range []string{"C.1", "C.1.1", "C.3"} {
+				if strings.Contains(warning.Message, " "+number+" ") {
+					numbers = append(numbers, number)
+				}
+			}
+		}
+		return numbers
+	}
+	WantEqual(t, "in stock", fmt.Sprint(namedWith("C")), "[C.1]")
+	s.sell(8, "A Customer", false)
+	WantEqual(t, "sold", fmt.Sprint(namedWith("C")), "[C.1 C.3]")
+	s.sell(1, "B Customer", false)
+	WantEqual(t, "sold again", fmt.Sprint(namedWith("C")), "[C.1 C.1.1 C.3]")
+	for _, name := range []string{"C.1.1", "C.3", "M", s.item("C").String()} {
+		WantEqual(t, name+" means one item", len(namedWith(name)), 0)
+	}
+}
