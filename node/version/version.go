@@ -22,8 +22,8 @@ const NodeFormats = "custody-data/v1, custody-backup/v1, store 7 to 11"
 // Set by the linker in a release. Other builds have what the go command recorded.
 var release, commit string
 
-// Development is the version of the work in progress. CHANGELOG.md lists the releases before it.
-const Development = "0.6.0-dev"
+// Development is the version of this source code. It ends with "-dev" between two releases, which CHANGELOG.md lists.
+const Development = "0.6.0"
 
 // Release is the version that a release was built with, or else Development. Text also names the commit.
 func Release() string {

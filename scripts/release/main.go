@@ -85,14 +85,16 @@ func describeCommit() release {
 		output, _ := exec.Command("git", arguments...).Output() // empty where there is no answer
 		return strings.TrimSpace(string(output))
 	}
+	// Only a tag makes the packages of a release. Those of any other commit must sort before that release.
+	prerelease := "v" + strings.TrimSuffix(nodeversion.Development, "-dev") + "-dev"
 	var r release
 	var seconds int64
 	if _, err := fmt.Sscan(git("show", "--no-patch", "--no-show-signature", "--format=%H %ct"), &r.commit, &seconds); err != nil {
-		return release{"v" + nodeversion.Development, "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		return release{prerelease, "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	r.time = time.Unix(seconds, 0).UTC()
 	r.version = cmp.Or(git("describe", "--tags", "--match=v[0-9]*", "--exact-match"),
-		module.PseudoVersion("", "v"+nodeversion.Development, r.time, r.commit[:12]))
+		module.PseudoVersion("", prerelease, r.time, r.commit[:12]))
 	if git("status", "--porcelain", "--untracked-files=no") != "" {
 		r.version += "-dirty"
 	}
