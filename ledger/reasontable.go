@@ -49,7 +49,7 @@ var reasonTable = []struct {
 	{KeyInUse, codes.AlreadyExists, "The new key is on the ledger already; a key belongs to one party and is added once, so make a new one."},
 	{LastAdministerKey, codes.FailedPrecondition, "This is the last key that can administer the party; add another one first."},
 	{UnknownParty, codes.NotFound, "That party is not on this ledger; check the party id, or have an association admit it."},
-	{PartySuspended, codes.FailedPrecondition, "The party is suspended by all its associations; it may return what it does not own, decline and withdraw, and nothing else."},
+	{PartySuspended, codes.FailedPrecondition, "The party is suspended by all its associations; it may still return what it does not own, decline and withdraw, but it may not trade."},
 	{NotAssociation, codes.PermissionDenied, "Only an association of this ledger may do this; sign with its governance key."},
 	{NotSponsor, codes.FailedPrecondition, "Your association does not sponsor that party now, so there is nothing to suspend."},
 	{AlreadySponsor, codes.FailedPrecondition, "Your association sponsors that party already; there is nothing to change."},
