@@ -33,7 +33,8 @@ var dealerAdvice = advice{
 	business.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	business.NameTaken:      "'custody contact add' lets you choose another name.",
 	planning.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	retail.NoSale:           "If it is unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
+	retail.NoSale: "Pieces that were sold out of a lot have their own number, which 'custody sales' shows. " +
+		"If the goods are unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
 
 	shipping.UnknownShipment:   "'custody shipment list' shows your shipments.",
 	retail.SaleHeld:            "To record it: custody sell $item --record-waiting. If it is off: custody shipment cancel-sale $item",

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Pay is 'custody pay'.
@@ -95,11 +96,9 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 	if err != nil {
 		return err
 	}
-	t, err := a.TargetInLot(item, stock.Gone)
-	if err != nil {
+	if r.Item, err = soldItem(a, s, item); err != nil {
 		return err
 	}
-	r.Item = t.Item
 	r.Name = item
 	if r.Key, err = a.RequestKey(requestID); err != nil {
 		return err
@@ -109,6 +108,20 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 		return err
 	}
 	return a.Print(paid{result.Text, result.Receipt.Duplicate})
+}
+
+// soldItem finds the item of a sale. It returns zero for a stock number that fits several items, if the number alone
+// leads to their sales.
+func soldItem(a *cli.App, s *shop.Service, name string) (none ledger.ItemID, _ error) {
+	t, lookupErr := a.TargetInLot(name, stock.Gone)
+	if !errors.Is(lookupErr, stock.ErrChoose) {
+		return t.Item, lookupErr
+	}
+	hasSales, err := s.Retail.HasSalesUnder(name)
+	if err != nil || hasSales {
+		return none, err
+	}
+	return none, lookupErr
 }
 
 func payInvoice(a *cli.App, requestID string, r retail.PaymentRequest) error {

@@ -2,6 +2,7 @@ package trade
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -9,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
@@ -73,11 +73,11 @@ it again.`,
 }
 
 func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {
-	t, err := a.TargetInLot(f.sale, stock.Gone)
+	item, err := soldItem(a, s, f.sale)
 	if err != nil {
 		return err
 	}
-	id, err := s.Undo.LastSaleAs(t.Item, f.sale)
+	id, err := s.Undo.LastSaleAs(item, f.sale)
 	if err != nil {
 		return err
 	}
@@ -110,6 +110,9 @@ func (f undoFlags) undoFix(a *cli.App, s *shop.Service) error {
 
 func (f undoFlags) reverse(a *cli.App, s *shop.Service, id string) error {
 	r, err := s.Undo.Plan(a.Context(), id)
+	if isRepeat := err == nil && f.sale != "" && r.Action.Undone; isRepeat && a.Output != "json" {
+		a.Warn(errors.New("the last sale of these goods is already voided; 'custody undo' lists the earlier sales"))
+	}
 	if err != nil || a.DryRun {
 		return a.Show(reversal{r}, err)
 	}

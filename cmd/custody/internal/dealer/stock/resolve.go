@@ -20,6 +20,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// ErrChoose is wrapped by the errors that say that a name fits several of the business's items.
+var ErrChoose = errors.New("name one of them")
+
 // ResolveItem finds the item that a person means: by its id, tag, share link, stock number, report number, name,
 // or the start of its id. Goods in a preferred state come first, then those that the shop has;
 // beyond that it never chooses between two. Call Sync first.
@@ -179,7 +182,7 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 		choices = append(choices,
 			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status())))
 	}
-	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
+	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; %w: %s", text, len(rows), ErrChoose, words.Some(choices, 5, "or"))
 }
 
 // withoutDividedLots leaves out the lots that a split has used up, if their rest is among the rows and still exists.
@@ -210,8 +213,8 @@ func whichDelivery(s *Service, text string, rows []*book.Row) error {
 		supplier, _ := s.lineage.SupplierOf(row.ID) // the id is enough to choose by
 		choices = append(choices, fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", from ", row.Stone, supplier)))
 	}
-	return fault.New(business.SeveralDeliveries, "", "%.60q has %d deliveries; scan a tag, or name one of them: %s",
-		text, len(rows), words.Some(choices, 5, "or"))
+	return fault.New(business.SeveralDeliveries, "", "%.60q has %d deliveries; scan a tag, or %w: %s",
+		text, len(rows), ErrChoose, words.Some(choices, 5, "or"))
 }
 
 // onLedger asks for a report number that the book does not have; an association's people see such items.

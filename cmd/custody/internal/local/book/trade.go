@@ -58,9 +58,11 @@ func (t Trade) IsSoldAs(number string) bool {
 	return t.SoldAs != "" && strings.EqualFold(t.SoldAs, number)
 }
 
-// IsOneSaleWith reports whether two trades are the same, or are parts of the same sale.
+// IsOneSaleWith reports whether two trades are the same, or are parts of the same sale. A part whose customer was
+// changed to another is a sale of its own.
 func (t Trade) IsOneSaleWith(other Trade) bool {
-	return t.Event == other.Event || t.PartOf != "" && t.PartOf == other.PartOf
+	arePartsOfOneSale := t.PartOf != "" && t.PartOf == other.PartOf && t.Name == other.Name
+	return t.Event == other.Event || arePartsOfOneSale
 }
 
 // Waits reports whether the trade is a sale that is not on the ledger yet.
@@ -222,16 +224,6 @@ func (b *Book) Trades(kind TradeKind) ([]Trade, error) { return b.trades(string(
 // TradesOf is like Trades for one item.
 func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
 	return b.trades(string(kind)+` AND item = ?`, item.String())
-}
-
-// SalesAs is like Trades for the sales that were made under a stock number; see Trade.SoldAs.
-func (b *Book) SalesAs(number string) ([]Trade, error) {
-	return b.trades(`event IN (SELECT subject FROM notes WHERE kind = ? AND value = ? COLLATE NOCASE)`, string(tradeSoldAs), number)
-}
-
-// PartsOfSale returns the trades with an id as their PartOf, including those that were voided.
-func (b *Book) PartsOfSale(id string) ([]Trade, error) {
-	return b.storedTrades(`event IN (SELECT subject FROM notes WHERE kind = ? AND value = ?)`, string(tradePartOf), id)
 }
 
 // storedTrades includes voided trades and returns for credit.

@@ -132,8 +132,8 @@ const (
 // PaymentRequest notes a payment in the book.
 type PaymentRequest struct {
 	Item ledger.ItemID
-	// Name is what a person called the item, if anything. A stock number also stands for the pieces that were sold
-	// under it together with the item, or later.
+	// Name is what a person called the item, if anything. A stock number also stands for the other items that were sold
+	// under it. Item may then be zero; see HasSalesUnder.
 	Name string
 	Sale string // buyer, invoice or event id; needed if several sales out of a parcel or lot are unpaid
 	book.Payment
@@ -181,11 +181,16 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Resu
 	if err != nil {
 		return nil, err
 	}
+	return s.payOne(r, sale, "")
+}
+
+// payOne adds a payment to one trade. The result's text ends with the remark.
+func (s *Service) payOne(r PaymentRequest, sale book.Trade, remark string) (*outbox.Result, error) {
 	payment, err := s.acceptPayment(&sale, r)
 	if err != nil {
 		return nil, err
 	}
-	text := words.Join(" ", s.paymentText(sale, sale.Item.String()), s.CashReminder(sale))
+	text := words.Join(" ", s.paymentText(sale, sale.Item.String()), s.CashReminder(sale), remark)
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: sale.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, payment)
@@ -218,7 +223,8 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 		return nil, err
 	}
 	for _, pending := range requests {
-		if slices.Contains(pending.Locks, r.Item) {
+		mayBeOfNumber := r.Item == ledger.ItemID{} && len(pending.Locks) > 0
+		if mayBeOfNumber || slices.Contains(pending.Locks, r.Item) {
 			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
 			return nil, fault.New(planning.ItemPending, "",
 				"the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
@@ -228,14 +234,21 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(sales) == 0 {
-		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.core.ItemName(r.Item))
-	}
-	later, err := s.laterSales(r.Name, sales[len(sales)-1])
-	if err != nil {
+	if sales, err = s.withSalesUnder(r.Name, sales); err != nil {
 		return nil, err
 	}
-	return chooseSales(append(sales, later...), r.Sale, s.core.ItemName(r.Item))
+	if len(sales) == 0 {
+		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.goodsMeant(r))
+	}
+	return chooseSales(sales, r.Sale, s.goodsMeant(r))
+}
+
+// goodsMeant names the goods of a request, for an error.
+func (s *Service) goodsMeant(r PaymentRequest) string {
+	if r.Item == (ledger.ItemID{}) {
+		return words.OneLine(r.number())
+	}
+	return s.core.ItemName(r.Item)
 }
 
 // chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.
@@ -255,17 +268,29 @@ func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
 func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	last := sales[len(sales)-1]
 	// An item that a customer has bought was sold before only if it came back, so only its last sale can be open.
-	isOnlyCandidate := !last.WithMember() && last.Clash == "" && sales[0].Item == last.Item
-	open := slices.DeleteFunc(sales, func(t book.Trade) bool {
-		return !t.TakenBack.IsZero() || !t.Price.IsZero() && !isUnclear(t) && Unpaid(t).IsZero()
-	})
+	areOfOneItem := !slices.ContainsFunc(sales, func(t book.Trade) bool { return t.Item != last.Item })
+	isOnlyCandidate := areOfOneItem && !last.WithMember() && last.Clash == ""
+	open := openSales(sales)
 	switch {
 	case isOnlyCandidate || len(open) == 0:
 		return last, nil
 	case len(open) == 1:
 		return open[0], nil
 	}
+	isOtherInvoice := func(t book.Trade) bool { return t.Invoice != open[0].Invoice || t.Waits() }
+	if open[0].Invoice != "" && !slices.ContainsFunc(open, isOtherInvoice) {
+		return none, fault.New(SeveralSales, "sale", "%d lines of invoice %.60q are unpaid, so note the payment for the invoice",
+			len(open), open[0].Invoice)
+	}
 	return none, severalSales("several sales are unpaid", open)
+}
+
+// openSales returns the sales that are not known to be paid or taken back.
+func openSales(sales []book.Trade) []book.Trade {
+	return slices.DeleteFunc(slices.Clone(sales), func(t book.Trade) bool {
+		isPaid := !t.Price.IsZero() && !isUnclear(t) && Unpaid(t).IsZero()
+		return isPaid || !t.TakenBack.IsZero()
+	})
 }
 
 func severalSales(problem string, sales []book.Trade) error {

@@ -27,14 +27,14 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 		partsByEvent[sale.Event.String()] = parts
 		totals = append(totals, totalOf(parts))
 	}
-	total, err := saleToPay(totals)
+	total, remark, err := saleToPayUnder(r, totals)
 	if err != nil {
 		return nil, err
 	}
 	parts := partsByEvent[total.Event.String()]
 	named := parts[0]
 	if len(parts) == 1 {
-		return s.AddPayment(r, parts)
+		return s.payOne(r, named, remark)
 	}
 
 	// Whoever names one part and gives no amount pays the rest of that part.
@@ -51,7 +51,7 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 
 	// The limits on cash apply to the payment as a whole.
 	named.Payments = append(slices.Clone(named.Payments), payment)
-	text := words.Join(" ", s.paymentText(total, "the sale of "+goodsOfSale(parts)), s.CashReminder(named))
+	text := words.Join(" ", s.paymentText(total, "the sale of "+goodsOfSales(parts)), s.CashReminder(named), remark)
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: named.Item}}
 	share := book.Payment{At: payment.At, Means: payment.Means, Note: payment.Note, ShareOf: cmp.Or(payment.ID, rand.Text())}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
@@ -62,6 +62,22 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 			}
 		}
 	})
+}
+
+// saleToPayUnder is saleToPay for the sales under a stock number. The item that has the number goes before sales that
+// were made earlier, whose goods have other numbers. If such sales are open too, the remark names their goods.
+func saleToPayUnder(r PaymentRequest, sales []book.Trade) (sale book.Trade, remark string, err error) {
+	earlier, rest := splitAtItem(sales, r.Item)
+	if len(openSales(rest)) == 0 {
+		sale, err = saleToPay(sales)
+		return sale, "", err
+	}
+	if open := openSales(earlier); len(open) > 0 {
+		remark = "An earlier sale under this number is open too: " + goodsOfSales(open) +
+			". If the payment was for that sale, remove the payment, and note it again with the buyer's name."
+	}
+	sale, err = saleToPay(rest)
+	return sale, remark, err
 }
 
 // payableParts returns a sale, followed by its other parts. It returns the sale alone if the goods came back, or if the

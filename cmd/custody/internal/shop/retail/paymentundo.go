@@ -26,31 +26,25 @@ func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*outbox.
 }
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
-	var found notedPayment
-	var choices []string
-	for _, sale := range sales {
-		payments, err := s.paymentsMeant(r, sale)
-		if err != nil {
-			return nil, err
-		}
-		for _, found = range payments {
-			choice := newPayment(found.Payment).String()
-			if len(sales) > 1 {
-				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
-			}
-			choices = append(choices, choice)
-		}
+	// As for a new payment, the item that has the number goes before earlier sales under that number.
+	earlier, rest := splitAtItem(sales, r.Item)
+	found, choices, err := s.findPayment(r, rest)
+	if err == nil && len(choices) == 0 {
+		found, choices, err = s.findPayment(r, earlier)
+	}
+	if err != nil {
+		return nil, err
 	}
 	switch choices = slices.Compact(choices); {
 	case len(choices) == 0:
-		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.core.ItemName(r.Item))
+		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.goodsMeant(r))
 	case len(choices) > 1:
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
 	}
-	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found.Payment).text(s.core.Signs()), goodsOfSale(found.sales))
+	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found.Payment).text(s.core.Signs()), goodsOfSales(found.sales))
 	if found.alsoFor != nil {
-		text += " It was a share of a larger payment, whose rest stays noted for " + goodsOfSale(found.alsoFor) + "."
+		text += " It was a share of a larger payment, whose rest stays noted for " + goodsOfSales(found.alsoFor) + "."
 	}
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: found.sales[0].Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
@@ -58,6 +52,25 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.R
 			dropPayment(t, found.sales[i].Event, share)
 		}
 	})
+}
+
+// findPayment returns the last payment of some sales that fits a request, and a description of each payment that fits.
+func (s *Service) findPayment(r PaymentRequest, sales []book.Trade) (found notedPayment, choices []string, _ error) {
+	for _, sale := range sales {
+		payments, err := s.paymentsMeant(r, sale)
+		if err != nil {
+			return found, nil, err
+		}
+		for _, found = range payments {
+			choice := newPayment(found.Payment).String()
+			if len(sales) > 1 {
+				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
+				choice += words.After(" to ", words.OneLine(sale.Name))
+			}
+			choices = append(choices, choice)
+		}
+	}
+	return found, choices, nil
 }
 
 // notedPayment is a payment as a person has noted it. The book has one share of it for each part of the sale that it paid.

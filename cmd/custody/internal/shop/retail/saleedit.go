@@ -66,6 +66,10 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 	if err != nil {
 		return "", err
 	}
+	others, err := s.OtherParts(was)
+	if err != nil {
+		return "", err
+	}
 	now, err := s.edited(was, e)
 	if err != nil {
 		return "", err
@@ -86,7 +90,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 	if err != nil {
 		return "", err
 	}
-	return s.describeEdit(was, now), nil
+	return words.Join(" ", s.describeEdit(was, now), s.unchangedParts(others)), nil
 }
 
 // edited returns the sale after an edit. New payments have no id.
@@ -171,6 +175,18 @@ func (s *Service) describeEdit(was, now book.Trade) string {
 		text += " If a certificate names the earlier customer, print a new one."
 	}
 	return words.Join(" ", text, s.CashReminder(now))
+}
+
+// unchangedParts describes the other parts of a sale that an edit has left alone, or returns "".
+func (s *Service) unchangedParts(others []book.Trade) string {
+	var parts []string
+	for _, part := range others {
+		parts = append(parts, s.core.ItemName(part.Item)+" ("+DescribeSale(s.core.Signs(), part)+")")
+	}
+	if parts == nil {
+		return ""
+	}
+	return "The same sale has other parts, which are not changed: " + words.Some(parts, namedItemsMax, "and") + "."
 }
 
 // DescribeSale returns customer, price, invoice and payments in one line.

@@ -91,8 +91,7 @@ func (s *Service) errTooFewPieces(shelf []*stock.Item) error {
 	}
 	advice := ""
 	if others != nil {
-		const shownMax = 5
-		advice = "; more of this lot is in stock as " + words.Some(others, shownMax, "and") + ", which you sell separately"
+		advice = "; more of this lot is in stock as " + words.Some(others, namedItemsMax, "and") + ", which you sell separately"
 	}
 	return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d%s", Pieces(shelf...), advice)
 }

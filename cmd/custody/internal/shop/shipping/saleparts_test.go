@@ -2,6 +2,7 @@ package shipping_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,19 +12,22 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // lotSeller has a made-up lot of ten chains as two items: six as C, and four that came back from a shipment as C.1.
 type lotSeller struct {
 	*Shop
-	ctx context.Context
+	buyer *Shop
+	ctx   context.Context
 }
 
 func newLotSeller(t *testing.T) lotSeller {
@@ -32,11 +36,16 @@ func newLotSeller(t *testing.T) lotSeller {
 	seller.Lots(t)
 	id := seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 4, "120 EUR each"))
 	seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(t.Context(), id))
-	return lotSeller{seller, t.Context()}
+	return lotSeller{seller, buyer, t.Context()}
 }
 
+// item returns zero for a name that fits several items, as the commands do.
 func (s lotSeller) item(name string) ledger.ItemID {
-	return Must(s.Fresh().Stock.ResolveItem(s.ctx, name, stock.Gone))
+	id, err := s.Fresh().Stock.ResolveItem(s.ctx, name, stock.Gone)
+	if errors.Is(err, stock.ErrChoose) && Must(s.Retail.HasSalesUnder(name)) {
+		return ledger.ItemID{}
+	}
+	return Must(id, err)
 }
 
 // sell sells chains as C, at 100 EUR each.
@@ -182,7 +191,83 @@ func TestWarningOfOtherPieces(t *testing.T) {
 	WantEqual(t, "sold", fmt.Sprint(namedWith("C")), "[C.1 C.3]")
 	s.sell(1, "B Customer", false)
 	WantEqual(t, "sold again", fmt.Sprint(namedWith("C")), "[C.1 C.1.1 C.3]")
+	s.voidLastSale("C")
+	WantEqual(t, "with the voided piece", fmt.Sprint(namedWith("C")), "[C.1 C.1.1 C.3]")
 	for _, name := range []string{"C.1.1", "C.3", "M", s.item("C").String()} {
 		WantEqual(t, name+" means one item", len(namedWith(name)), 0)
 	}
+}
+
+func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(8, "A Customer", false, "card")
+	rest := Must(s.Fresh().Stock.ResolveItem(s.ctx, "C", stock.InStock))
+	s.buyer.AcceptAll(s.Ship(shipping.SaleShipment, s.buyer, shipping.LineRequest{Item: rest, Price: money.Stored("150 EUR")}))
+	s.Fresh()
+	Must(s.Retail.Pay(s.ctx, s.request("C", "transfer 100")))
+	WantEqual(t, "balances", s.balances(), "600:0 200:0 150:50")
+	_, err := s.Undo.LastSaleAs(s.item("C"), "C")
+	WantEqual(t, "voiding", fault.CodeOf(err), undo.WithMember)
+}
+
+func TestPaymentAfterAPartWasTakenBackOrGotAnotherCustomer(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(8, "A Customer", false)
+	s.Do(s.Retail.PlanTakeBack(s.ctx, stock.Target{Item: s.item("C")}, retail.TakingIn{}))
+	Must(s.Retail.Pay(s.ctx, s.request("C", "card")))
+	WantEqual(t, "only the part that stays sold is paid", s.balances(), "600:600 200:0")
+
+	s = newLotSeller(t)
+	s.sell(8, "A Customer", false)
+	Must(s.Retail.EditSale(s.ctx, retail.SaleEdit{Item: s.item("C"), Customer: "B Customer"}, nil))
+	_, err := s.Retail.Pay(s.ctx, s.request("C.3", "card 300"))
+	WantEqual(t, "more than this customer owes", fault.CodeOf(err), planning.PaymentMismatch)
+}
+
+func TestSalesOfSeveralDeliveriesAreFoundByTheirNumber(t *testing.T) {
+	s := lotSeller{Shop: NewMarket(t).Trader("North Gems"), ctx: t.Context()}
+	for i := range 3 {
+		fields := typedgoods.Fields{"is": "form=piece count=4 mass=12g", "acquired": "produced"}
+		registration := Must(registry.ParseRegistration(fields, "silver 925 form=part count=4 mass=12g"))
+		registration.Label.Stock = "C"
+		registration.Delivery = i > 0
+		s.Do(s.Registry.PlanRegistration(s.ctx, registration))
+	}
+	sell := func(count uint32, customer string) {
+		sale := retail.Sale{Number: "C", Count: count, Customer: customer, Price: money.New(100_00*uint64(count), "EUR")}
+		plan := func() (*planning.Batch, error) {
+			return s.Fresh().Retail.PlanCheckout(s.ctx, retail.Checkout{Sale: sale})
+		}
+		Must(s.Outbox.Execute(s.ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll}))
+	}
+	sell(5, "A Customer")
+	Must(s.Retail.Pay(s.ctx, s.request("C", "cash 450")))
+	WantEqual(t, "the only sale", s.balances(), "400:0 100:50")
+
+	sell(5, "B Customer")
+	_, err := s.Retail.Pay(s.ctx, s.request("C", "card"))
+	WantEqual(t, "two open sales", fault.CodeOf(err), retail.SeveralSales)
+	named := s.request("C", "card")
+	named.Sale = "A Customer"
+	Must(s.Retail.Pay(s.ctx, named))
+	WantEqual(t, "the named sale", s.balances(), "400:0 300:300 200:200 100:0")
+	Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 450")))
+	WantEqual(t, "without the cash", s.balances(), "400:400 300:300 200:200 100:50")
+
+	s.voidLastSale("C")
+	WantEqual(t, "without the last sale", s.balances(), "400:400 100:50")
+}
+
+func TestShippingALotWithoutACountNamesThePiecesThatStay(t *testing.T) {
+	s := newLotSeller(t)
+	line := func(number string) shipping.LineRequest {
+		return shipping.LineRequest{Item: Must(s.Fresh().Stock.ResolveItem(s.ctx, number)), Price: money.Stored("900 EUR"), SplitOff: true}
+	}
+	warns := func(lines ...shipping.LineRequest) bool {
+		request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: s.buyer.Book.Party, Lines: lines}
+		return slices.Contains(Must(s.Shipping.PlanShipment(s.ctx, request)).Codes(), retail.OtherPieces)
+	}
+	WantEqual(t, "the rest alone", warns(line("C")), true)
+	WantEqual(t, "both items", warns(line("C"), line("C.1")), false)
+	WantEqual(t, "a count", warns(pieces(s.Shop, "C", 3, "300 EUR")), false)
 }

@@ -147,7 +147,16 @@ func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*Shipmen
 		return nil, err
 	}
 	r.Lines = lines
-	return s.planShipment(ctx, r, true)
+	warnings, err := s.warnOfPiecesLeft(lines)
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.planShipment(ctx, r, true)
+	if err != nil {
+		return nil, err
+	}
+	p.Warnings = append(p.Warnings, warnings...)
+	return p, nil
 }
 
 func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPrices bool) (*ShipmentPlan, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -145,6 +146,35 @@ func (s *Service) drawOnReturnedParts(requested []LineRequest) (lines []LineRequ
 		lines = append(lines, line.spreadOver(shelf)...)
 	}
 	return lines, nil
+}
+
+// warnOfPiecesLeft warns of each line without a count whose lot has further pieces in stock under other numbers.
+// Such a line takes only one item, although the sender may mean all pieces, and may have priced the line so.
+func (s *Service) warnOfPiecesLeft(lines []LineRequest) (warnings []business.Warning, _ error) {
+	isSent := map[ledger.ItemID]bool{}
+	for _, line := range lines {
+		isSent[line.Item] = true
+	}
+	items := s.core.Stock.ReadableItems(slices.Collect(maps.Keys(isSent)))
+	for _, line := range lines {
+		item := items[line.Item]
+		isWholeByNumber := line.SplitOff && line.Part == nil && item != nil && item.Stock != ""
+		if !isWholeByNumber || item.Goods.GetForm() != custodyv1.Form_FORM_PIECE {
+			continue
+		}
+		lot, err := s.book.LotNumber(item.Stock)
+		if err != nil {
+			return nil, err
+		}
+		left, err := s.retail.OtherStock(lot)
+		if err != nil {
+			return nil, err
+		}
+		if left = slices.DeleteFunc(left, func(other *stock.Item) bool { return isSent[other.ID] }); len(left) > 0 {
+			warnings = append(warnings, retail.OtherPiecesWarning(item, left))
+		}
+	}
+	return warnings, nil
 }
 
 // shelfBehind returns a lot with its returned parts, if the item is what the lot's number stands for: the rest of the

@@ -241,28 +241,36 @@ func (s *Service) wholeSaleAction(id string) (*Action, error) {
 func (s *Service) LastSale(item ledger.ItemID) (string, error) { return s.LastSaleAs(item, "") }
 
 // LastSaleAs is LastSale for an item that a person has named. If the name is a stock number under which pieces of other
-// items were sold too, together with the item or later, the id is that of the last such sale, with all its parts.
+// items were sold too, the id is that of the last sale under the number, with all its parts. The item may then be zero.
 func (s *Service) LastSaleAs(item ledger.ItemID, name string) (string, error) {
 	number := stock.NumberIn(name)
 	own, ownErr := s.book.TradesOf(item, book.Sales)
-	others, othersErr := s.book.SalesAs(number)
+	others, othersErr := s.book.SalesUnder(number)
 	voided, err := s.book.VoidedSales()
 	if err := cmp.Or(ownErr, othersErr, err); err != nil {
 		return "", err
 	}
-	sales := slices.DeleteFunc(slices.Concat(own, others, voided), func(sale book.Trade) bool {
-		return sale.Item != item && !sale.IsSoldAs(number)
-	})
-	if !slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Item == item }) {
+	voided = slices.DeleteFunc(voided, func(sale book.Trade) bool { return sale.Item != item && !sale.IsSoldAs(number) })
+	sales := slices.Concat(own, others, voided)
+	goods := words.OneLine(number)
+	if item != (ledger.ItemID{}) {
+		goods = s.core.ItemName(item)
+	}
+	if len(sales) == 0 {
 		return "", fault.New(retail.NoSale, "", "your book has no recorded sale of %s; a piece out of a lot has a number "+
-			"of its own, which your sales show", s.core.ItemName(item))
+			"of its own, which your sales show", goods)
 	}
-	switch last := slices.MaxFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) }); {
+	last := slices.MaxFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) })
+	hasOtherCustomer := func(part book.Trade) bool { return part.PartOf == last.PartOf && !part.IsOneSaleWith(last) }
+	isWholeSaleMeant := last.PartOf != "" && last.IsSoldAs(number) && !slices.ContainsFunc(sales, hasOtherCustomer)
+	switch {
+	case last.WithMember() && last.Item != item:
+		return "", fault.New(WithMember, "", "a member has bought the last pieces of %s; ask them to return those for credit, "+
+			"or choose an earlier sale from the list of actions", goods)
 	case last.WithMember():
-		return "", fault.New(WithMember, "", "a member has bought %s; ask them to return it for credit", s.core.ItemName(item))
-	case last.PartOf != "" && last.IsSoldAs(number):
+		return "", fault.New(WithMember, "", "a member has bought %s; ask them to return it for credit", goods)
+	case isWholeSaleMeant:
 		return last.PartOf, nil
-	default:
-		return last.Event.String(), nil
 	}
+	return last.Event.String(), nil
 }

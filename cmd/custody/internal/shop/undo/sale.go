@@ -75,10 +75,10 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 	p.Say("Void the "+what+" of", "Voided the "+what+" of")
 	p.Change().Notes = sale.VoidNotes()
 	l.will(text, p)
-	if err := r.mentionOtherParts(l, sale); err != nil {
+	if err := r.numberReturned(l, p); err != nil {
 		return err
 	}
-	return r.numberReturned(l, p)
+	return r.mentionOtherParts(l, sale)
 }
 
 // mentionOtherParts names the parts of a sale that stay sold, because the action that is undone lacks them.
@@ -93,8 +93,13 @@ func (r *planner) mentionOtherParts(l *Line, sale book.Trade) error {
 			staying = append(staying, r.label(book.Step{Item: part.Item}))
 		}
 	}
-	if staying != nil {
-		l.Caveat = words.Join(" ", l.Caveat, "The rest of the same sale stays sold: "+telling.List(staying, "and")+".")
+	if staying == nil {
+		return nil
+	}
+	l.Caveat = words.Join(" ", l.Caveat, "The rest of the same sale stays sold: "+telling.List(staying, "and")+".")
+	if len(sale.Payments) > 0 {
+		l.Caveat += " This part's share of the payments leaves your book and your cash totals. " +
+			"Refund that share, or note it again for the rest of the sale."
 	}
 	return nil
 }
