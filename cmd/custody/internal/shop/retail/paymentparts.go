@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -26,6 +27,11 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 		}
 		partsByEvent[sale.Event.String()] = parts
 		totals = append(totals, totalOf(parts))
+	}
+	if r.Sale == "" && len(openSales(totals)) == 0 {
+		if err := s.checkNothingOffered(r.number()); err != nil {
+			return nil, err
+		}
 	}
 	total, remark, err := saleToPayUnder(r, totals)
 	if err != nil {
@@ -62,6 +68,22 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 			}
 		}
 	})
+}
+
+// checkNothingOffered refuses a payment under a stock number if a member has yet to accept some of its pieces. The
+// payment is then more likely that member's than a second one for a sale that is paid.
+func (s *Service) checkNothingOffered(number string) error {
+	parts, err := s.core.Stock.Items(book.SentPartsOf(number))
+	if err != nil {
+		return err
+	}
+	for _, part := range parts {
+		if part.State == stock.Sent {
+			return fault.New(SeveralSales, "sale", "the recorded sales of %.60q are paid, and %s is %s; wait until that shipment is "+
+				"accepted, or name the buyer of a recorded sale", number, part.Label, part.Status())
+		}
+	}
+	return nil
 }
 
 // saleToPayUnder is saleToPay for the sales under a stock number. The item that has the number goes before sales that

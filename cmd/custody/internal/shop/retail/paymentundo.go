@@ -29,15 +29,20 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.R
 	// As for a new payment, the item that has the number goes before earlier sales under that number.
 	earlier, rest := splitAtItem(sales, r.Item)
 	found, choices, err := s.findPayment(r, rest)
-	if err == nil && len(choices) == 0 {
-		found, choices, err = s.findPayment(r, earlier)
-	}
 	if err != nil {
 		return nil, err
 	}
+	foundEarlier, earlierChoices, err := s.findPayment(r, earlier)
+	if err != nil {
+		return nil, err
+	}
+	if len(choices) == 0 {
+		found, choices, earlierChoices = foundEarlier, earlierChoices, nil
+	}
 	switch choices = slices.Compact(choices); {
 	case len(choices) == 0:
-		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.goodsMeant(r))
+		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales, where the payment of a whole invoice "+
+			"is divided among its lines", s.goodsMeant(r))
 	case len(choices) > 1:
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
@@ -45,6 +50,9 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.R
 	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found.Payment).text(s.core.Signs()), goodsOfSales(found.sales))
 	if found.alsoFor != nil {
 		text += " It was a share of a larger payment, whose rest stays noted for " + goodsOfSales(found.alsoFor) + "."
+	}
+	if len(earlierChoices) > 0 {
+		text += " An earlier sale under this number has such a payment too, which stays: " + goodsOfSales(foundEarlier.sales) + "."
 	}
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: found.sales[0].Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {

@@ -202,11 +202,14 @@ func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false, "card")
 	rest := Must(s.Fresh().Stock.ResolveItem(s.ctx, "C", stock.InStock))
-	s.buyer.AcceptAll(s.Ship(shipping.SaleShipment, s.buyer, shipping.LineRequest{Item: rest, Price: money.Stored("150 EUR")}))
+	sent := s.Ship(shipping.SaleShipment, s.buyer, shipping.LineRequest{Item: rest, Price: money.Stored("150 EUR")})
+	_, err := s.Retail.Pay(s.ctx, s.request("C", "transfer 100"))
+	WantEqual(t, "before the member accepts", fault.CodeOf(err), retail.SeveralSales)
+	s.buyer.AcceptAll(sent)
 	s.Fresh()
 	Must(s.Retail.Pay(s.ctx, s.request("C", "transfer 100")))
 	WantEqual(t, "balances", s.balances(), "600:0 200:0 150:50")
-	_, err := s.Undo.LastSaleAs(s.item("C"), "C")
+	_, err = s.Undo.LastSaleAs(s.item("C"), "C")
 	WantEqual(t, "voiding", fault.CodeOf(err), undo.WithMember)
 }
 
@@ -256,6 +259,29 @@ func TestSalesOfSeveralDeliveriesAreFoundByTheirNumber(t *testing.T) {
 
 	s.voidLastSale("C")
 	WantEqual(t, "without the last sale", s.balances(), "400:400 100:50")
+}
+
+func TestItemWithTheNumberGoesBeforeEarlierSalesWhichAreNamed(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(2, "A Customer", false, "cash 5") // as C.2
+	s.sell(4, "B Customer", false)           // the rest, as C
+	earlier := s.item("C.2").String()
+
+	paid := Must(s.Retail.Pay(s.ctx, s.request("C", "cash 5")))
+	WantEqual(t, "paid", s.balances(), "400:395 200:195")
+	removed := Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 5")))
+	WantEqual(t, "removed", s.balances(), "400:400 200:195")
+	for _, result := range []*outbox.Result{paid, removed} {
+		WantEqual(t, "the earlier sale is named", strings.Contains(result.Text, earlier), true)
+	}
+}
+
+func TestVoidingEqualPartsGivesThePriceOfEach(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(2, "A Customer", false)
+	s.sell(8, "B Customer", false) // four from each item
+	texts := Must(s.Undo.Plan(s.ctx, Must(s.Undo.LastSaleAs(s.item("C"), "C")))).Texts(undo.ToUndo)
+	WantEqual(t, "one text, marked as being for each part", len(texts) == 1 && strings.Contains(texts[0], "(each)"), true)
 }
 
 func TestShippingALotWithoutACountNamesThePiecesThatStay(t *testing.T) {

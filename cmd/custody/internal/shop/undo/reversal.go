@@ -130,8 +130,10 @@ func (r *Reversal) Caveats() []string {
 
 func (r *Reversal) group(textOf func(*Line) (string, bool)) (texts []string) {
 	stocks := map[string][]string{}
+	isOfSale := map[string]bool{} // such a text has the price of one line
 	for _, l := range r.Lines {
 		if text, ok := textOf(l); ok {
+			isOfSale[text] = l.Was == book.Sold && text == l.Text && l.Outcome != Stays
 			if stocks[text] == nil {
 				texts = append(texts, text)
 			}
@@ -144,6 +146,9 @@ func (r *Reversal) group(textOf func(*Line) (string, bool)) (texts []string) {
 		named := words.Join(", ", ranges(distinct)...)
 		if r.Action.Kind == book.RestateAction && lines > len(distinct) { // a lot and its sold pieces share a stock number
 			named += " (" + telling.Count(lines, "line") + ")"
+		}
+		if isOfSale[text] && lines > 1 {
+			named += " (each)"
 		}
 		texts[i] = words.OneLine(words.Join(": ", named, telling.Capital(strings.TrimSuffix(text, "."))+"."))
 	}
