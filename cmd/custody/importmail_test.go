@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // mailWith returns a made-up message, sent on a day of January 2026, with files attached as file-1 and so on.
@@ -111,6 +112,7 @@ func storedAsReleased(archive []byte) []byte {
 }
 
 func TestImportTakesEveryAnswerInAFile(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop, computer := serveAlone(t)
 	first, second := replyOfNewSupplier(t, shop, "A-1", "CA"), replyOfNewSupplier(t, shop, "B-1", "PE")
@@ -158,6 +160,7 @@ func TestImportTakesEveryAnswerInAFile(t *testing.T) {
 }
 
 func TestAPITakesEveryAnswerInAFile(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop, _ := serveAlone(t)
 	castings, findings := shop.buyAndAsk("C-1", "Example Castings"), shop.buyAndAsk("F-1", "Example Findings")
@@ -185,6 +188,7 @@ func TestAPITakesEveryAnswerInAFile(t *testing.T) {
 
 // Scripts read the result of one supplier's workbooks as a single answer.
 func TestWorkbooksOfOneSupplierAddUp(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop, computer := serveAlone(t)
 	first := filledIn(shop.buyAndAsk("C-1", "Example Castings"), "Ghana")

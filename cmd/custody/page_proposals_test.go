@@ -73,6 +73,7 @@ func TestProposalsOnThePage(t *testing.T) {
 }
 
 func TestAPIWithoutProposals(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	if listed := ask[api.ProposalList](s, "/proposals", nil).Proposals; len(listed) > 0 {

@@ -9,10 +9,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("B-1", 300, nil))
@@ -50,6 +52,7 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 }
 
 func TestAPIAdoptsAContradictingAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	stone := diamond("D-1", "Botswana")

@@ -17,10 +17,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestAPISellsBesideAnOpenShipment(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
 	buyer := newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER).author.Party().String()
@@ -70,6 +72,7 @@ func TestAPISellsBesideAnOpenShipment(t *testing.T) {
 }
 
 func TestAPIReportsAllOfADividedSale(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
 	buyer := newPageDealer(t, n, 0, "North Gems").author.Party().String()
@@ -97,6 +100,7 @@ func TestAPIReportsAllOfADividedSale(t *testing.T) {
 }
 
 func TestAPIFollowsHTTPStandards(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("B-1", 10, nil))

@@ -14,10 +14,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestAPIRefusesTextThatIsNotUTF8(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("\ufffd-1", 1, nil)) // what a lenient decoder makes of each number below
@@ -36,6 +38,7 @@ func TestAPIRefusesTextThatIsNotUTF8(t *testing.T) {
 
 // Each sale gives the rest of the lot a new id.
 func TestAPIFindsALotThatCommandsSellFrom(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("B-1", 100, object{"supplier": "Example Castings"}))
@@ -72,6 +75,7 @@ func TestAPIFindsALotThatCommandsSellFrom(t *testing.T) {
 }
 
 func TestAPIFilesAContraryAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	stone := diamond("D-1", "Botswana")
@@ -98,6 +102,7 @@ func TestAPIFilesAContraryAnswer(t *testing.T) {
 }
 
 func TestAPIStopsAtAContradictingAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("B-1", 10, object{"supplier": "Example Castings"}))

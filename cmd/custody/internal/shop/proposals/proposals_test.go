@@ -31,6 +31,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -141,6 +142,7 @@ func (b trader) wantWarned(item ledger.ItemID, want bool) {
 }
 
 func TestUndoneAndDeclinedProposalsGoOn(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		ring := maker.sell(dealer, maker.ring())
 		maker.fix(ring, "1.material=gold 14k")
@@ -171,6 +173,7 @@ func TestUndoneAndDeclinedProposalsGoOn(t *testing.T) {
 }
 
 func TestReplaceAndWithdrawAfterAdoption(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		ring := maker.sell(dealer, maker.ring())
 		maker.fix(ring, "1.weight=3.9g", "2.colour=H")
@@ -192,6 +195,7 @@ func TestReplaceAndWithdrawAfterAdoption(t *testing.T) {
 }
 
 func TestPartOfLotThatWasSplitSetAndSoldOn(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		lot := maker.goods(parcel)
 		part := maker.ship(dealer, PartOf(lot, "4ct/40"))
@@ -213,6 +217,7 @@ func TestPartOfLotThatWasSplitSetAndSoldOn(t *testing.T) {
 }
 
 func TestTwoSellersDisagree(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		ring := maker.sell(dealer, maker.ring())
 		dealer.sell(maker, ring)
@@ -225,6 +230,7 @@ func TestTwoSellersDisagree(t *testing.T) {
 }
 
 func TestWithdrawalReachesALaterBuyer(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		ring := dealer.sell(shop, maker.sell(dealer, maker.ring()))
 		for _, value := range []string{"2.material=", "1.material=gold 14k"} {
@@ -243,6 +249,7 @@ func TestWithdrawalReachesALaterBuyer(t *testing.T) {
 }
 
 func TestMixedGoodsAreFixedByHand(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		bar := maker.sell(dealer, maker.goods("gold 18k 10g"))
 		melting := workshop.Melting{
@@ -260,6 +267,7 @@ func TestMixedGoodsAreFixedByHand(t *testing.T) {
 }
 
 func TestFirstRecorderFilesDeclaration(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		item := dealer.sell(shop, maker.sell(dealer, maker.goods(stone)))
 		WantEqual(t, "filings", len(maker.fix(item, "origin=RU").Results), 1)
@@ -284,6 +292,7 @@ func TestFirstRecorderFilesDeclaration(t *testing.T) {
 }
 
 func TestOnlyTheSellerProposes(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, shop trader) {
 		own := dealer.goods(stone)
 		bought := maker.sell(dealer, maker.goods(stone))
@@ -329,6 +338,7 @@ func sellToCorner(
 }
 
 func TestReplyWarnsUnderOlderRules(t *testing.T) {
+	suitetest.NeedLong(t)
 	m := NewMarket(t, ledgertest.OnVersion5)
 	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
 	ring := maker.sell(dealer, maker.ring())
@@ -342,6 +352,7 @@ func TestReplyWarnsUnderOlderRules(t *testing.T) {
 }
 
 func TestReplyCarriesProposal(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		ring := maker.sell(dealer, maker.ring())
 		corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion5)
@@ -381,6 +392,7 @@ func TestAmendToAnswer(t *testing.T) {
 }
 
 func TestAnswerReturnsWithTheOldOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, b, _, _ trader) {
 		ctx := t.Context()
 		item := b.goods(stone)
@@ -434,6 +446,7 @@ func TestAdoptionOnADividedLot(t *testing.T) {
 }
 
 func TestAdoptedWithdrawalIsAnUndo(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		ring := maker.sell(dealer, maker.goods("form=piece", stone, "gold 18k 4g"))
 		for _, value := range []string{"1.material=", "2.material=gold 14k"} {
@@ -449,6 +462,7 @@ func TestAdoptedWithdrawalIsAnUndo(t *testing.T) {
 }
 
 func TestStonesOfOnePiece(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		small, large := maker.goods(stone), maker.goods(diamond+"mass=2ct")
 		assembly := workshop.Transformation{

@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // lotSeller has a made-up lot of ten chains as two items: six as C, and four that came back from a shipment as C.1.
@@ -143,6 +144,7 @@ func TestPaymentOfAQueuedSaleInParts(t *testing.T) {
 }
 
 func TestNumberOfASoldLotReachesItsLaterSales(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false)
 	s.sell(1, "B Customer", false)
@@ -163,6 +165,7 @@ func TestNumberOfASoldLotReachesItsLaterSales(t *testing.T) {
 }
 
 func TestVoidingASaleInParts(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for name, want := range map[string]string{"C": "", "C.3": "600:600"} {
 		s := newLotSeller(t)
 		s.sell(8, "A Customer", false)
@@ -174,6 +177,7 @@ func TestVoidingASaleInParts(t *testing.T) {
 }
 
 func TestWarningOfOtherPieces(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	namedWith := func(name string) (numbers []string) {
 		for _, warning := range Must(s.Retail.WarnOfOtherPieces(name, s.item(name))) {
@@ -199,6 +203,7 @@ func TestWarningOfOtherPieces(t *testing.T) {
 }
 
 func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false, "card")
 	rest := Must(s.Fresh().Stock.ResolveItem(s.ctx, "C", stock.InStock))
@@ -214,6 +219,7 @@ func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
 }
 
 func TestPaymentAfterAPartWasTakenBackOrGotAnotherCustomer(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false)
 	s.Do(s.Retail.PlanTakeBack(s.ctx, stock.Target{Item: s.item("C")}, retail.TakingIn{}))

@@ -15,6 +15,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,6 +33,7 @@ func sellPieces(s *Shop, number string, count uint32) error {
 }
 
 func TestRestOfALotStaysFreeAndThePartComesBack(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for _, end := range []string{"declined", "withdrawn", "withdrawn by the lot", "expired"} {
 		t.Run(end, func(t *testing.T) {
 			m, ctx := NewMarket(t), t.Context()

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -65,6 +66,7 @@ func TestAskerIsToldThatItsSupplierHasLeft(t *testing.T) {
 }
 
 func TestMiddleOwnerIsToldWhomToWarn(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	t.Run("offered as a part", func(t *testing.T) { checkMiddleOwnerIsToldWhomToWarn(t, false) })
 	t.Run("split off", func(t *testing.T) { checkMiddleOwnerIsToldWhomToWarn(t, true) })
@@ -126,6 +128,7 @@ func TestAnswerWithoutMiningCountryOnResoldGoods(t *testing.T) {
 }
 
 func TestQuestionDoesNotCircle(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	importer, wholesaler, shop := threeMembers(t)
 	rings := importer.typeIn(Castings, "INV-1", "IMP", "1", "2", "3")

@@ -58,6 +58,7 @@ func hasRussia(p summary.Part) bool {
 }
 
 func TestWrongHandMatchIsCorrected(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	p := newPair(t, "CA", "BW", "RU")
 	ring := p.shop.typeIn("Example Gems", "K-560", "S", "wrong")[0]
 	reply := p.supplier.reply(p.supplier.open(p.shop.request("Example Gems")).Name)
@@ -128,6 +129,7 @@ func TestWorkbookRowMustStillDescribeItsGoods(t *testing.T) {
 }
 
 func TestOlderDeclarationAfterAVoid(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	supplier.sellOutside("Corner Shop", "K-560", supplier.buy("D", Castings, diamond+"mass=1.5ct").Item)
@@ -141,6 +143,7 @@ func TestOlderDeclarationAfterAVoid(t *testing.T) {
 }
 
 func TestGoodsBoughtAgainReachStock(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	p := newPair(t, "CA")
 	first := p.supplier.declarationOf("K-560")
 	p.shop.CarryOut(p.shop.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
@@ -157,6 +160,7 @@ func TestGoodsBoughtAgainReachStock(t *testing.T) {
 }
 
 func TestGoodsThatComeBackKeepBadNews(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	seller, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	seller.sellOutside("Corner Shop", "K-560",
@@ -203,6 +207,7 @@ func TestTypedGoodsThatMayHaveComeBack(t *testing.T) {
 }
 
 func TestImportPassesOnNoLabels(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	maker, dealer := alone(t, "Makerworks"), alone(t, "Example Gems")
 	for n, keep := range []*bool{nil, new(true), nil} { // the choice is remembered

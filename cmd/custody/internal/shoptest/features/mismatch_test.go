@@ -13,10 +13,12 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestReturnedGoodsKeepBadNews(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	deliver := func(invoice, parcel, country string) []byte {
@@ -43,6 +45,7 @@ func TestReturnedGoodsKeepBadNews(t *testing.T) {
 }
 
 func TestLooseStoneIsNoRing(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	supplier.sellOutside("Corner Shop", "INV-D",
@@ -73,6 +76,7 @@ func TestLooseStoneIsNoRing(t *testing.T) {
 }
 
 func TestBuyingBackLeaksNoNumber(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	importer, wholesaler, shop := threeMembers(t)
 	rings := importer.typeIn(Castings, "INV-1", "IMP", "ZX", "ZX")
@@ -91,6 +95,7 @@ func TestBuyingBackLeaksNoNumber(t *testing.T) {
 }
 
 func TestAnswerOnResoldGoodsKeepsItsRank(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	importer, wholesaler, _ := threeMembers(t)
 	shop := alone(t, secondShop)

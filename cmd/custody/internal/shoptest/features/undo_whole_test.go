@@ -11,6 +11,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // asOneStep carries out a batch as the page does, and returns the action that the page could offer to undo.
@@ -21,6 +22,7 @@ func (b *bench) asOneStep(plan func() (*planning.Batch, error)) *book.Action {
 }
 
 func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	b := newBench(t, ledgertest.OnVersion4)
 	ring := b.buy("R", Castings, "form=piece", "gold 14k 4g")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
@@ -40,6 +42,7 @@ func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 }
 
 func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	b := newBench(t, ledgertest.OnVersion4)
 	ctx := t.Context()
 	isOffered := func(p *planning.Plan, err error) bool {

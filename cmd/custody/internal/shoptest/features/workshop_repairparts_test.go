@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -38,6 +39,7 @@ func (b *bench) customersToCall() []stock.Notice {
 }
 
 func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	b, parcel := repairWithStone(t)
 	ring := b.item("R").Item
 	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{HandBack: true}))
@@ -127,6 +129,7 @@ func TestPapersOfARepairedPieceNameTheListedCountryOfItsNewStone(t *testing.T) {
 }
 
 func TestWarningLeavesARepairedPieceWithItsStone(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	b, _ := repairWithStone(t)
 	b.do(b.replace("R", workshop.Lost))
 	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{HandBack: true}))

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // newCase returns a computer for a fixed case that needs a whole node.
@@ -27,6 +28,7 @@ func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
 }
 
 func TestSaleAfterALostDisputeIsRecordedAgain(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newCase(t)
 	c.loseDispute(stock.Target{Item: c.register(100)})
 	c.look()

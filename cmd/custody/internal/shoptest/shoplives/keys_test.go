@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -192,6 +193,7 @@ func (c *computer) ledgerKeys() (keys []string) {
 }
 
 func TestKeyOfAnUnusedComputerIsLostInARestore(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newCase(t)
 	c.replaceSibling()
 	c = c.sibling() // so that the ledger also loses the computer that lets the new one in
