@@ -101,7 +101,7 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
 test: ## run the quick tests
-	$(GO) build -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
+	$(GO) build -buildvcs=false -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
 	CUSTODY_TEST_PROGRAMS='$(CURDIR)/bin/test' $(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) $(TEST_PACKAGES)
 
 test-all: ## run test-long, then test-concurrency

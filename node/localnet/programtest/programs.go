@@ -66,7 +66,8 @@ var build = sync.OnceValue(func() error {
 	if built != "" {
 		return errors.Join(link("custody"), link("custodyd"))
 	}
-	_, err := goCommand("build", "-ldflags=-w", "-o", folder+string(filepath.Separator))
+	// A test binary names no commit. If the programs did, each would discard the summaries that the other has cached.
+	_, err := goCommand("build", "-buildvcs=false", "-ldflags=-w", "-o", folder+string(filepath.Separator))
 	return err
 })
 
