@@ -31,11 +31,19 @@ func TestFullDisk(t *testing.T) {
 	})
 	load := n.trade(100)
 	n.finish(load)
-	free := n.fill(small, 0)
-	load = n.trade(500)
-	n.finish(load) // by the two others, if need be
+
+	// The node may write into space that it has reserved, or free a file after the disk was filled.
+	const roundsMax = 20
+	var fillers []func()
+	for len(fillers) < roundsMax && small.Running() {
+		fillers = append(fillers, n.fill(small, 0))
+		n.finish(n.trade(500)) // by the two others, if need be
+	}
+	t.Logf("the disk was filled %d times", len(fillers))
 	n.endedSaying(small, "Free some space")
-	free()
+	for _, free := range fillers {
+		free()
+	}
 	n.must(small.Restart(n.ctx))
 	n.verify()
 }
