@@ -43,6 +43,8 @@ func TestReleased(t *testing.T) {
 	t.Run("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
 	t.Run("db0827aa/members", func(t *testing.T) { releasedLateNews(t, "db0827aa") })
 	t.Run("db0827aa/alone", func(t *testing.T) { releasedReply(t, "db0827aa") })
+	t.Run("4746d3ee/members", func(t *testing.T) { releasedRevisions(t, "4746d3ee") })
+	t.Run("4746d3ee/alone", func(t *testing.T) { releasedNewSheet(t, "4746d3ee") })
 }
 
 // released is an unpacked archive, in which today's custody is run.
