@@ -114,7 +114,7 @@ const (
 // figures gives every line of the design's numbers, in its order.
 func figures(r *Report) []Figure {
 	list := []Figure{
-		r.ratio("signed appends, streamed, the trade's mix", nameMix, 0, 3.5, 4.5).headline(true),
+		r.ratio("signed appends, streamed, the trade's mix", nameMix, 0, 3.5, 4.5),
 		r.ratio("signed appends, streamed, registrations only", nameStreamed, 0, 2.5, 4.5),
 	}
 	for _, row := range r.Rows {
