@@ -122,15 +122,22 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 		policies: a.State.policies(),
 		report:   &Report{Ledger: a.State.id, From: a.State.head.Size, Sources: make([]SourceReport, len(a.Sources))},
 	}
+	if run.earlier = a.State.Expected(); run.earlier == nil {
+		run.earlier = a.State.SavedCheckpoint()
+	}
+	run.wantExpected()
+	run.compareExpected()
 	order := run.claims(ctx)
 	for _, at := range order {
 		run.source(ctx, a.Sources[at], &run.report.Sources[at])
+		run.compareExpected()
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 	}
 	run.checkpoints()
 	run.readCopies(ctx)
+	run.checkAccess(ctx)
 	run.prove(ctx)
 	run.remember()
 	run.report.Head = a.State.TreeHead()
@@ -170,6 +177,8 @@ type auditRun struct {
 	base   *edge
 	start  TreeHead
 	before TreeHead // what was verified before
+	// earlier is the largest final checkpoint that was verified before, also by an audit whose state is gone; nil if none.
+	earlier *SavedCheckpoint
 	// trees are those at the sizes of all heads of all sources, once verified, and
 	// nil until then.
 	trees    map[uint64]*edge
@@ -463,6 +472,9 @@ var headOnly = []Kind{RootDiffers, EntryMissing, TileMissing, TileWrong, GroupBr
 
 // checkpoints judges the signed heads of all sources.
 func (a *auditRun) checkpoints() {
+	if saved := a.State.Expected(); saved != nil {
+		a.words = append(a.words, wordsOf(a.policy(saved.note.Size), saved.note)...)
+	}
 	for i := range a.report.Sources {
 		for _, h := range a.report.Sources[i].heads {
 			a.judge(h)
@@ -482,9 +494,29 @@ func (a *auditRun) checkpoints() {
 		if wrong == nil {
 			wrong = a.gone(a.Sources[i], r)
 		}
+		// A source whose signatures are invalid is reported for that, and not for what they claim.
+		if len(validNotes(r)) == len(r.heads) {
+			wrong = cmp.Or(a.againstExpected(r), wrong)
+		}
 		if wrong != nil {
 			wrong.Source = r.Name
 			r.Finding = wrong
+		}
+	}
+}
+
+// checkAccess fails the sources that seem to hold only because they were not asked for entries. It comes after the
+// signed heads are judged, so that a source cannot hide a shorter ledger by refusing the auditor.
+func (a *auditRun) checkAccess(ctx context.Context) {
+	for i, source := range a.Sources {
+		r := &a.report.Sources[i]
+		guarded, ok := source.(GuardedSource)
+		if !ok || r.Finding != nil || r.Err != nil {
+			continue
+		}
+		if err := guarded.CheckAccess(ctx); err != nil {
+			*r = SourceReport{Name: r.Name, Head: r.Head}
+			r.fail("read", err)
 		}
 	}
 }

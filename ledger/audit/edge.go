@@ -11,6 +11,8 @@ import (
 type edge struct {
 	tree merkle.Frontier
 	rows [8][]merkle.Hash
+	// completed has the last complete tile of each level, which never changes. It is not saved.
+	completed [8][]merkle.Hash
 }
 
 const edgeRow = 256
@@ -20,9 +22,40 @@ func (e *edge) append(leaf merkle.Hash) { e.tree.Append(leaf, e.emit) }
 func (e *edge) emit(level uint8, index uint64, h merkle.Hash) {
 	row := append(e.rows[level], h)
 	if index%edgeRow == edgeRow-1 {
-		row = row[:0]
+		e.completed[level] = row
+		row = make([]merkle.Hash, 0, edgeRow)
 	}
 	e.rows[level] = row
+}
+
+// proveLast returns the last leaf and its inclusion proof. Both are empty for a tree that ends with a complete tile
+// and has not grown since it was loaded.
+func (e *edge) proveLast() (merkle.Hash, []merkle.Hash) {
+	// Go back to the tiles as they were before the last leaf completed some of them.
+	size := e.tree.Size()
+	before := edge{rows: e.rows}
+	for level := 0; rowLen(size, level) == 0; level++ {
+		if e.completed[level] == nil {
+			return merkle.Hash{}, nil
+		}
+		before.rows[level] = e.completed[level]
+	}
+	if err := before.rebuild(size - 1); err != nil {
+		return merkle.Hash{}, nil
+	}
+
+	// Follow the last leaf into that tree.
+	leaf := before.rows[0][rowLen(size-1, 0)]
+	trail, err := merkle.NewTrail(&before.tree, size-1)
+	if err != nil {
+		return merkle.Hash{}, nil
+	}
+	trail.Append(leaf)
+	proof, err := trail.Proof()
+	if err != nil {
+		return merkle.Hash{}, nil
+	}
+	return leaf, proof
 }
 
 // rowLen is the number of hashes in the incomplete tile of a level.

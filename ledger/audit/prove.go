@@ -87,6 +87,11 @@ func (a *auditRun) differingEvidence(ctx context.Context, trust *evidence.Trust,
 	if two, twoErr := a.twoWords(trust, r); twoErr == nil {
 		return two, nil
 	}
+	if r.Finding.Kind == NotConsistent {
+		if fork, forkErr := a.forkOfEarlier(ctx, trust, source, r); forkErr == nil {
+			return fork, nil
+		}
+	}
 	return nil, err
 }
 
@@ -193,6 +198,9 @@ func (a *auditRun) remembered() []*checkpoint.Note {
 	var notes []*checkpoint.Note
 	if final := a.State.memory.final; final != nil {
 		notes = append(notes, final)
+	}
+	if saved := a.State.Expected(); saved != nil {
+		notes = append(notes, saved.note)
 	}
 	for _, w := range a.State.memory.words {
 		notes = append(notes, w.note)

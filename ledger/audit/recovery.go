@@ -9,18 +9,24 @@ import (
 // Recoveries lists the new beginnings of the verified ledger, oldest first.
 func (s *State) Recoveries() []bundle.Recovery { return s.recoveries }
 
-// Supersedes finds the recovery that explains why s does not continue an earlier state: both
-// have the same events and members up to it. One that lost a decision of the associations, or
-// final entries without saying so, explains nothing: former members could have signed it.
+// Supersedes finds the recovery that explains why s does not continue an earlier state. Both states must have the same
+// events and members up to the recovery, and the recovery must account for all the entries that are gone.
 func (s *State) Supersedes(earlier *State) (bundle.Recovery, bool) {
 	n := len(earlier.recoveries)
 	if len(s.recoveries) <= n || !slices.Equal(s.recoveries[:n], earlier.recoveries) {
 		return bundle.Recovery{}, false
 	}
 	r := s.recoveries[n]
-	final, _ := earlier.Final()
-	return r, r.Index < earlier.head.Size && earlier.policy.Revision().Index < r.Index && (r.Lost > 0 || final.Size <= r.Index) &&
-		slices.Equal(s.events.rows[:r.Index], earlier.events.rows[:r.Index])
+	if r.Index >= earlier.head.Size || !accountsFor(r, earlier.policy.Revision().Index+1, earlier.head.Size) {
+		return r, false
+	}
+	return r, slices.Equal(s.events.rows[:r.Index], earlier.events.rows[:r.Index])
+}
+
+// accountsFor reports whether a recovery declares the loss of every verified entry that it drops, and keeps the first
+// mustKeep entries. Those include all decisions of the associations: former members could sign a recovery that drops one.
+func accountsFor(r bundle.Recovery, mustKeep, verified uint64) bool {
+	return r.Index >= mustKeep && verified <= r.Index+r.Lost
 }
 
 // recoveries follow the policy in a state file: index, time and loss of each cluster but the first.

@@ -35,6 +35,14 @@ type CheckpointSource interface {
 	Checkpoint(ctx context.Context) (final, own []byte, err error)
 }
 
+// GuardedSource is a Source that shows its heads to everybody, but its entries only to some readers.
+type GuardedSource interface {
+	Source
+	// CheckAccess returns an error if the source would not give its entries. It is called after Head in every run,
+	// because a run that finds nothing new reads no entry.
+	CheckAccess(ctx context.Context) error
+}
+
 // TileSource is a Source that has tree hashes too, to be judged with the rest.
 type TileSource interface {
 	Source

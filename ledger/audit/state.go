@@ -27,6 +27,8 @@ type State struct {
 	edge    edge
 	memory  memory
 
+	expected expectation
+
 	events        *table[ledger.EventID, ledger.EventID] // by entry index; zero for entries without one
 	parties       *table[ledger.PartyID, rules.Party]
 	keys          *table[sign.KeyID, keyRow]

@@ -10,7 +10,7 @@ import (
 
 // clone gives an independent copy.
 func (e *edge) clone() *edge {
-	c := &edge{tree: e.tree}
+	c := &edge{tree: e.tree, completed: e.completed}
 	for level, row := range e.rows {
 		c.rows[level] = slices.Clone(row)
 	}
