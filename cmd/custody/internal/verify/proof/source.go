@@ -2,6 +2,7 @@ package proof
 
 import (
 	"context"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -12,30 +13,58 @@ func NodeSource(c *client.Client, address string) audit.Source {
 	return &nodeSource{client: c, address: address}
 }
 
+// accessCheckEvery is how often a node that works is asked whether it still lets the auditor in.
+const accessCheckEvery = time.Minute
+
 // nodeSource is one node. It answers from what it has applied itself: an audit
 // wants this node's ledger, not the leader's.
 type nodeSource struct {
 	client  *client.Client
 	address string
-	unread  uint64 // the entry at which the node gave none last; 0 if it did
+
+	size     uint64    // of the last head
+	unread   uint64    // the entry from which the node last failed to give entries; 0 if it gave them
+	admitted time.Time // when CheckAccess last succeeded; zero after any failure
 }
+
+var _ audit.GuardedSource = (*nodeSource)(nil)
 
 func (s *nodeSource) Name() string { return "node " + s.address }
 
-// Head gives none while the node gives no entries: everybody may have its heads, and an
-// audit that goes on would take a node with nothing new for one that it has read.
 func (s *nodeSource) Head(ctx context.Context) (audit.TreeHead, error) {
-	if s.unread != 0 {
-		if err := s.Entries(ctx, s.unread, s.unread+1, func([]byte) error { return nil }); err != nil {
-			return audit.TreeHead{}, err
-		}
-	}
 	head, err := s.client.TreeHead(ctx, 0, client.Stale)
+	if err != nil {
+		s.admitted = time.Time{}
+	}
+	s.size = head.Size
 	return audit.TreeHead{Size: head.Size, Root: head.Root}, err
 }
 
+// CheckAccess reads the entry at which the node last failed, and then the genesis. A node shows the genesis entry only
+// to readers of the whole log, while any other entry might concern the caller's own party.
+func (s *nodeSource) CheckAccess(ctx context.Context) error {
+	discard := func([]byte) error { return nil }
+	if s.unread != 0 && s.unread < s.size {
+		if err := s.Entries(ctx, s.unread, s.unread+1, discard); err != nil {
+			return err
+		}
+	}
+	if time.Since(s.admitted) < accessCheckEvery {
+		return nil
+	}
+	if err := s.Entries(ctx, 0, 1, discard); err != nil {
+		return err
+	}
+	s.admitted = time.Now()
+	return nil
+}
+
 func (s *nodeSource) Checkpoint(ctx context.Context) (final, own []byte, err error) {
-	return s.client.SignedHeads(ctx)
+	final, own, err = s.client.SignedHeads(ctx)
+	if err != nil {
+		s.admitted = time.Time{}
+	}
+	return final, own, err
 }
 
 func (s *nodeSource) Entries(ctx context.Context, from, to uint64, yield func([]byte) error) error {
@@ -47,7 +76,7 @@ func (s *nodeSource) Entries(ctx context.Context, from, to uint64, yield func([]
 	})
 	s.unread = 0
 	if err != nil && !judged {
-		s.unread = max(from, 1)
+		s.unread, s.admitted = from, time.Time{}
 	}
 	return err
 }
