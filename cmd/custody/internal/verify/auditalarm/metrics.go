@@ -33,6 +33,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	gauge("verified_entries", "Entries that the audit has verified.", c.verified, nil)
 	gauge("final_entries", "Entries under the newest verified final checkpoint.", c.newest.size, nil)
 	gauge("checkpoint_timestamp_seconds", "Time of the oldest cosignature of that checkpoint; 0 before the first.", c.newest.signedAt, nil)
+	gauge("lost_entries", "Final entries that the ledger's recoveries have declared lost.", c.lostEntries, nil)
 	for _, s := range c.sources {
 		gauge("source_up", "1 if the last round could read the source.", oneIf(s.failingSince.IsZero()), prometheus.Labels{"source": label(s.name)})
 	}

@@ -15,6 +15,16 @@ import (
 // ledger again every five minutes, and may miss a turn.
 const IdleAge = 15 * time.Minute
 
+// A source is unstable from its UnstableOutages-th outage in a row, until StableAfter has passed without another one.
+// The count leaves room for an upgrade, and the time is longer than the delays of a service that restarts.
+const (
+	UnstableOutages = 5
+	StableAfter     = 15 * time.Minute
+)
+
+// LossAlarmLasts is how long the alarm about a recovery's lost entries stays raised. The loss itself never ends.
+const LossAlarmLasts = 24 * time.Hour
+
 // Limits say how long a problem may last before it raises an alarm.
 type Limits struct {
 	CheckpointAge time.Duration
@@ -29,9 +39,12 @@ const (
 	Stale       Kind = "checkpoint-stale"   // no source has brought a new final checkpoint
 	Unreachable Kind = "source-unreachable" // a source is down, hangs or refuses the auditor
 	Behind      Kind = "source-behind"      // a source answers, but stays behind the verified ledger
+	Unstable    Kind = "source-unstable"    // a source fails again and again, as in a crash loop
+	EntriesLost Kind = "entries-lost"       // a recovery has lost final entries
+	CannotSave  Kind = "cannot-save"        // the audit cannot write what it has verified
 )
 
-// Alarm is one problem. Source is empty for Stale.
+// Alarm is one problem. Source is empty unless the problem is that of one source.
 type Alarm struct {
 	Kind   Kind
 	Source string
@@ -48,6 +61,10 @@ type Monitor struct {
 	dueSince time.Time // since when a checkpoint is due; zero while the ledger is known to be idle
 	verified uint64
 	sources  []source
+
+	lostEntries uint64    // by all recoveries
+	lossNoticed time.Time // when the audit first saw the newest loss
+	cannotSave  bool
 }
 
 // position orders final checkpoints. Its time is that of the oldest cosignature, which one node alone cannot renew.
@@ -76,6 +93,8 @@ type source struct {
 	failingSince time.Time
 	behindSince  time.Time
 	missing      position // the newest checkpoint at behindSince
+	outages      int      // in a row, each within StableAfter of the one before
+	lastOutage   time.Time
 }
 
 // New returns a monitor that expects its first checkpoint from now on.
@@ -126,11 +145,36 @@ func (m *Monitor) Observe(report *audit.Report) {
 	}
 }
 
+// ObserveLoss takes the number of final entries that all recoveries lost, and the time at which the audit first saw the
+// newest of those recoveries. The time in the recovery's record does not count, because its signers choose it.
+func (m *Monitor) ObserveLoss(entries uint64, noticed time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.lostEntries, m.lossNoticed = entries, noticed
+}
+
+// ObserveSaving takes the error that keeps the audit from saving, or nil.
+func (m *Monitor) ObserveSaving(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.cannotSave = err != nil
+}
+
 // after returns the state of a source after a round. On a busy ledger a source is often one checkpoint behind, so its
 // time starts again whenever it gets the checkpoint that it was missing.
 func (s source) after(report audit.SourceReport, newest position, now time.Time) source {
 	s.name = report.Name
+	if outageBegins := report.Err != nil && s.failingSince.IsZero(); outageBegins {
+		if now.Sub(s.lastOutage) > StableAfter {
+			s.outages = 0
+		}
+		s.outages++
+		s.lastOutage = now
+	}
 	s.failingSince = since(s.failingSince, report.Err != nil, now)
+	if report.Err != nil {
+		return s // only catching up ends the time behind, and a failure does not
+	}
 	at := positionOf(report.Final)
 	if report.Finding == nil && !at.before(s.missing) {
 		s.behindSince = time.Time{}
@@ -138,7 +182,7 @@ func (s source) after(report audit.SourceReport, newest position, now time.Time)
 	if s.behindSince.IsZero() {
 		s.missing = newest
 	}
-	s.behindSince = since(s.behindSince, report.Finding != nil || report.Err == nil && at.before(newest), now)
+	s.behindSince = since(s.behindSince, report.Finding != nil || at.before(newest), now)
 	return s
 }
 
@@ -172,8 +216,12 @@ func (m *Monitor) eachAlarm(visit func(alarm Alarm, raised bool)) {
 	exceeds := func(began time.Time, limit time.Duration) bool { return !began.IsZero() && now.Sub(began) > limit }
 	age := m.limits.CheckpointAge
 	visit(Alarm{Kind: Stale}, exceeds(m.dueSince, age) || exceeds(m.advanced, max(age, IdleAge)))
+	visit(Alarm{Kind: EntriesLost}, m.lostEntries > 0 && !exceeds(m.lossNoticed, LossAlarmLasts))
+	visit(Alarm{Kind: CannotSave}, m.cannotSave)
 	for _, s := range m.sources {
-		visit(Alarm{Unreachable, s.name}, exceeds(s.failingSince, m.limits.Silence))
-		visit(Alarm{Behind, s.name}, exceeds(s.behindSince, age))
+		unreachable := exceeds(s.failingSince, m.limits.Silence)
+		visit(Alarm{Unreachable, s.name}, unreachable)
+		visit(Alarm{Behind, s.name}, !unreachable && exceeds(s.behindSince, age))
+		visit(Alarm{Unstable, s.name}, s.outages >= UnstableOutages && !exceeds(s.lastOutage, StableAfter))
 	}
 }

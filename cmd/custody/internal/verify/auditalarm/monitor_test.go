@@ -2,7 +2,9 @@ package auditalarm
 
 import (
 	"errors"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,4 +63,62 @@ func TestAlarms(t *testing.T) {
 			t.Errorf("%s: %v stay raised", name, got)
 		}
 	}
+}
+
+// Node b fails in a rhythm for an hour, and then works. The limits are the defaults, and there is a round every second.
+func TestNodeThatKeepsFailing(t *testing.T) {
+	behind, unstable := Alarm{Behind, "b"}, Alarm{Unstable, "b"}
+	for name, c := range map[string]struct {
+		downFor, every uint64 // seconds
+		keepsUp        bool
+		want           []Alarm
+	}{
+		"a crash loop":                  {50, 55, false, []Alarm{behind, unstable}},
+		"a crash loop that keeps up":    {50, 55, true, []Alarm{unstable}},
+		"a failure in four minutes":     {1, 240, false, []Alarm{behind, unstable}},
+		"rare failures, and behind":     {1, 1000, false, []Alarm{behind}},
+		"rare failures of a sound node": {30, 1000, true, nil},
+	} {
+		now := time.Unix(1, 0)
+		m := New(Limits{CheckpointAge: 5 * time.Minute, Silence: time.Minute}, func() time.Time { return now })
+		play := func(second uint64, b audit.SourceReport) {
+			m.Observe(round(100+second, up("a", 100+second, second), b))
+			now = now.Add(time.Second)
+		}
+		const hour = 3600
+		for second := range uint64(hour) {
+			switch {
+			case second%c.every < c.downFor:
+				play(second, down("b"))
+			case c.keepsUp:
+				play(second, up("b", 100+second, second))
+			default:
+				play(second, up("b", 100, 0))
+			}
+			if got := m.Alarms(); second > hour/2 && !slices.Equal(got, c.want) {
+				t.Fatalf("%s, second %d: %v, want %v", name, second, got, c.want)
+			}
+		}
+		for second := uint64(hour); second <= hour+uint64(StableAfter.Seconds()); second++ {
+			play(second, up("b", 100+second, second))
+		}
+		if got := m.Alarms(); got != nil {
+			t.Errorf("%s: %v stay raised", name, got)
+		}
+	}
+}
+
+// An alarm without a rule would page nobody.
+func TestEveryAlarmHasAnAlertRule(t *testing.T) {
+	rules, err := os.ReadFile("../../../../../deploy/audit-alerts.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := New(Limits{}, time.Now)
+	m.Observe(round(1, down("a")))
+	m.eachAlarm(func(alarm Alarm, _ bool) {
+		if !strings.Contains(string(rules), `custody_audit_alarm{kind="`+string(alarm.Kind)+`"} > 0`) {
+			t.Errorf("no rule for %s", alarm.Kind)
+		}
+	})
 }
