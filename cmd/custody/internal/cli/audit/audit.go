@@ -1,24 +1,20 @@
 package audit
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditstore"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Audit is 'custody audit'.
@@ -41,9 +37,10 @@ or a copy of it, while no node runs on it; --dir a folder with tiles, as
 With --state the audit goes on from a file that an earlier audit wrote, and writes
 it again if nothing was found. A ledger or a checkpoint that does not continue what
 was verified then, or is older, is refused. Folders are read in full even so; nodes
-and servers only from there on. Keep the file where nobody else can
-change it. If a recovery has lost entries of it, the audit says so, begins at entry 0
-again, and keeps the old file beside the new one.
+and servers only from there on. Each final checkpoint is saved in FILE.checkpoint
+before it is printed. Keep both files where nobody else can change them. If a recovery
+declares verified entries lost, the audit says so, goes on with the recovered ledger,
+and keeps the old files beside the new ones. Any other loss is a finding.
 
 With --policy the ledger must also be the one of that policy file, its first or today's, and
 have the outside witnesses that the file demands. --dir then needs no genesis file.
@@ -56,9 +53,11 @@ from the audited entries. One that differs is evidence against its signers. This
 needs custodyd, and holds the ledger in memory.
 
 With --watch the audit goes on: it looks every second, prints a line for every new
-final checkpoint, and ends with exit code 5 at the first finding. It prints an alarm,
-and goes on, if a node cannot be read or no new checkpoint comes. An idle ledger may
-go 15 minutes without a new checkpoint, or --max-age if that is longer.
+final checkpoint, and ends with exit code 5 at the first finding. With --state it
+repeats that finding at every start, until FILE.finding is moved away. It prints an
+alarm, and goes on, if a node cannot be read or keeps failing, no new checkpoint comes,
+a recovery has lost final entries, or it cannot save. An idle ledger may go 15 minutes
+without a new checkpoint, or --max-age if that is longer.
 
 Exit code 5: something does not hold; the index and what it is are named.
 Exit code 3: a source could not be read to its end; the others were audited.`,
@@ -105,7 +104,18 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 			a.GenesisPath = filepath.Join(flags.log.Dirs[0], tile.GenesisPath) // proven by the policy in the end
 		}
 	}
-	state, err := startState(a, flags.state)
+	store := auditstore.New(flags.state)
+	if err := repeatFinding(a, store, flags.watch); err != nil {
+		return err
+	}
+	genesis, _, err := a.Genesis()
+	if err != nil {
+		return err
+	}
+	state, err := store.Load(genesis)
+	if _, ok := errors.AsType[*auditstore.OtherLedgerError](err); ok {
+		return fmt.Errorf("%w; name the genesis file of that ledger with --genesis, or another state file with --state", err)
+	}
 	if err != nil {
 		return err
 	}
@@ -115,28 +125,29 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	}
 	defer closeAll()
 	progress := cli.Progress{App: a}
-	auditor := &audit.Auditor{State: state, Sources: sources, Progress: progress.Show}
+	s := newSession(a, flags, store, &audit.Auditor{State: state, Sources: sources, Progress: progress.Show})
 	if flags.watch {
 		nodes := newTodaysNodes(a, flags.log, state)
 		defer func() { nodes.close() }()
-		return watchAudit(ctx, a, flags, auditor, nodes, &progress)
+		return watchAudit(ctx, s, nodes, &progress)
 	}
 	if len(flags.summaryPaths) > 0 {
 		checking, stop := context.WithCancel(ctx)
 		defer stop()
-		if flags.summaries, err = startSummaryCheck(checking, flags.summaryPaths, auditor); err != nil {
+		if s.flags.summaries, err = startSummaryCheck(checking, flags.summaryPaths, s.auditor); err != nil {
 			return err
 		}
 	}
-	report, err := auditor.Run(ctx)
+	report, err := s.auditor.Run(ctx)
 	if err == nil {
-		report, _, err = acrossRecovery(ctx, a, flags, auditor, report)
+		report, _, err = s.acrossRecovery(ctx, report)
 	}
 	progress.Bar.Done()
 	if err != nil {
 		return err
 	}
-	err = conclude(a, flags, report, auditor.State)
+	s.warnOfLoss()
+	err = s.conclude(report)
 	for _, source := range sources {
 		if folder, ok := source.(*cli.DataFolder); ok && err == nil {
 			err = folder.CheckMail()
@@ -145,41 +156,32 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 	return err
 }
 
-// acrossRecovery audits from the genesis again where findings may come of an earlier state.
-// If a recovery explains them, the auditor goes on from the new state, and its result is given.
-// recovered reports whether the sources have a new recovery, even one that does not explain the findings.
-func acrossRecovery(
-	ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, report *audit.Report,
-) (_ *audit.Report, recovered bool, _ error) {
-	earlier, anew := auditor.State, *auditor
-	if len(report.Findings()) == 0 || report.From == 1 || earlier.Policy().Council == nil {
-		return report, false, nil
-	}
-	anew.State, _ = audit.Start(earlier.GenesisFile()) // it was started from before
-	again, err := anew.Run(ctx)
-	recovery, ok := anew.State.Supersedes(earlier)
-	if err != nil || !ok || len(again.Findings()) > 0 {
-		if later := anew.State.Recoveries(); len(later) > len(earlier.Recoveries()) {
-			recovered = true
-			fmt.Fprintf(a.Err, "%sIts record does not account for all that was verified before. Keep the saved state, and ask the associations.\n", format.Recoveries(later[len(earlier.Recoveries()):]))
-		}
-		return report, recovered, err
-	}
-	fmt.Fprintf(a.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n", recovery.Index, earlier.Head().Size-1)
-	auditor.State = anew.State
-	if flags.state != "" {
-		err = keyfile.Stream(fmt.Sprintf("%s.cluster-%d", flags.state, recovery.Cluster-1), 0o600, earlier.Save)
-	}
-	return again, true, err
+// session is one call of 'custody audit', with or without --watch.
+type session struct {
+	app     *cli.App
+	flags   auditFlags
+	store   *auditstore.Store
+	auditor *audit.Auditor
+
+	loadedSize uint64                 // of the state that the session began with
+	expected   *audit.SavedCheckpoint // the saved checkpoint, until warnOfLoss has seen what became of it
+	superseded *audit.State           // the state that a recovery has replaced, until warnOfLoss has reported that
+	remark     string                 // about a recovery that does not explain the findings
 }
 
-// conclude keeps state and evidence, prints the result and gives the verdict.
-func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.State) error {
-	r, err := newAuditResult(report, state, flags.evidence)
-	if err != nil {
-		return err
+func newSession(a *cli.App, flags auditFlags, store *auditstore.Store, auditor *audit.Auditor) *session {
+	state := auditor.State
+	return &session{app: a, flags: flags, store: store, auditor: auditor, loadedSize: state.Head().Size, expected: state.Expected()}
+}
+
+// conclude saves what was verified, prints the result and gives the verdict.
+func (s *session) conclude(report *audit.Report) error {
+	state, flags := s.auditor.State, s.flags
+	r := newAuditResult(report, state)
+	if r.findings > 0 {
+		return s.concludeWithFinding(r)
 	}
-	if r.findings == 0 && r.read > 0 && flags.policy != nil {
+	if r.read > 0 && flags.policy != nil {
 		if err := state.Under(flags.policy); err != nil {
 			return &cli.ExitError{
 				Code: cli.ExitTampered, Err: fmt.Errorf("audit: the ledger does not hold under %s: %w", flags.policyPath, err),
@@ -187,48 +189,23 @@ func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.S
 			}
 		}
 	}
-	if r.findings == 0 && r.read > 0 && flags.state != "" {
-		if err := keyfile.Stream(flags.state, 0o600, state.Save); err != nil {
+	if state.Expected() != nil { // the sources that have the saved checkpoint could not be read
+		r.withholdFinal()
+	} else if r.read > 0 {
+		if err := s.store.SaveState(state); err != nil {
 			return err
 		}
 		r.State = flags.state
 	}
-	if r.findings == 0 && r.read > 0 && flags.summaries != nil {
+	if r.read > 0 && flags.summaries != nil {
+		var err error
 		if r.Summaries, err = flags.summaries.finish(state, flags.evidence); err != nil {
 			return err
 		}
 		r.OK = r.OK && r.Summaries.verdict() == nil
 	}
-	if err := a.Print(r); err != nil {
+	if err := s.app.Print(r); err != nil {
 		return err
 	}
 	return cmp.Or(r.Summaries.verdict(), r.verdict())
-}
-
-// startState loads the saved state, or starts at the genesis.
-func startState(a *cli.App, path string) (*audit.State, error) {
-	file, _, err := a.Genesis()
-	if err != nil {
-		return nil, err
-	}
-	if path == "" {
-		return audit.Start(file)
-	}
-	f, err := os.Open(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return audit.Start(file)
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	state, err := audit.Load(bufio.NewReaderSize(f, 1<<20))
-	if err != nil {
-		return nil, fmt.Errorf("saved state %s: %w; delete it to begin at index 0 again", path, err)
-	}
-	if id := ledger.GenesisID(file); state.LedgerID() != id {
-		return nil, fmt.Errorf("saved state %s is of ledger %s, the genesis file is of ledger %s; name the genesis file of that ledger with --genesis",
-			path, state.LedgerID(), id)
-	}
-	return state, nil
 }

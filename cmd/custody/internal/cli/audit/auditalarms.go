@@ -94,6 +94,12 @@ func alarmText(alarm auditalarm.Alarm) string {
 		return alarm.Source + " cannot be read; check your connection and access, and call its association"
 	case auditalarm.Behind:
 		return alarm.Source + " answers, but stays behind the verified ledger; call its association"
+	case auditalarm.Unstable:
+		return alarm.Source + " fails again and again, and may be in a crash loop; check your connection, and call its association"
+	case auditalarm.EntriesLost:
+		return "a recovery of the ledger has lost final entries; ask the associations what was lost, and whether the dealers know"
+	case auditalarm.CannotSave:
+		return "the audit cannot save what it has verified; free some space, or repair the folder of the state file"
 	}
 	return "no new final checkpoint was verified in time; ask the associations whether a quorum of nodes runs"
 }

@@ -51,12 +51,11 @@ type sourceResult struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// newAuditResult puts the result into words, and evidence into a folder unless
-// that is "".
-func newAuditResult(report *audit.Report, state *audit.State, folder string) (*auditResult, error) {
+// newAuditResult turns a report into the command's result.
+func newAuditResult(report *audit.Report, state *audit.State) *auditResult {
 	r := &auditResult{
 		Ledger: report.Ledger.String(), From: report.From, Size: report.Head.Size, Root: report.Head.Root.String(),
-		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), kept: folder != "",
+		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(),
 	}
 	for _, s := range report.Sources {
 		line := sourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: s.Finding}
@@ -72,16 +71,36 @@ func newAuditResult(report *audit.Report, state *audit.State, folder string) (*a
 		default:
 			r.read++
 		}
-		if line.Finding != nil && line.Finding.Evidence != nil && r.kept {
-			var err error
-			if line.Evidence, err = keepEvidence(folder, line.Finding.Evidence); err != nil {
-				return nil, err
-			}
-		}
 		r.Sources = append(r.Sources, line)
 	}
 	r.OK = r.findings == 0 && r.unread == nil
-	return r, nil
+	return r
+}
+
+// withholdFinal removes the final checkpoints from a result, because the saved checkpoint does not cover them.
+func (r *auditResult) withholdFinal() {
+	r.Final = nil
+	for i := range r.Sources {
+		if r.Sources[i].Finding == nil {
+			r.Sources[i].Final = nil
+		}
+	}
+}
+
+// saveEvidence writes the evidence of the findings into a folder.
+func (r *auditResult) saveEvidence(folder string) error {
+	r.kept = true
+	for i, s := range r.Sources {
+		if s.Finding == nil || s.Finding.Evidence == nil {
+			continue
+		}
+		path, err := keepEvidence(folder, s.Finding.Evidence)
+		if err != nil {
+			return err
+		}
+		r.Sources[i].Evidence = path
+	}
+	return nil
 }
 
 // answerContradicts: a node's answers contradict each other or what was asked.
@@ -200,21 +219,26 @@ func (s sourceResult) nextStep() string {
 	case f.Kind == audit.CheckpointInvalid || f.Kind == audit.GenesisDiffers || f.Kind == audit.NotFinal:
 		return "Check that the genesis file is of this ledger. If it is, the source is damaged: export into a new folder, or tell the node's association."
 	}
-	return "Keep the source and the state file, audit the other nodes, and tell all associations."
+	return "Keep the source, the state file and the saved checkpoint, audit the other nodes, and tell all associations."
 }
 
-// verdict gives the findings as an error, which decides the exit code.
+// conviction gives the findings as an error, with what to do about them.
+func (r *auditResult) conviction() *cli.ExitError {
+	var all []error
+	var steps []string
+	for _, s := range r.Sources {
+		if s.Finding != nil {
+			all = append(all, s.Finding)
+			steps = words.AppendOnce(steps, s.nextStep())
+		}
+	}
+	return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...)), Hint: strings.Join(steps, " ")}
+}
+
+// verdict gives the result as an error, which decides the exit code.
 func (r *auditResult) verdict() error {
 	if r.findings > 0 {
-		var all []error
-		var steps []string
-		for _, s := range r.Sources {
-			if s.Finding != nil {
-				all = append(all, s.Finding)
-				steps = words.AppendOnce(steps, s.nextStep())
-			}
-		}
-		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...)), Hint: strings.Join(steps, " ")}
+		return r.conviction()
 	}
 	if r.unread == nil {
 		return nil

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +12,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
@@ -20,65 +21,66 @@ const (
 	watchEvery = time.Second
 	// watchSaveEvery is how often it saves its state, which may be large.
 	watchSaveEvery = 10 * time.Minute
+	// watchRetrySaveAfter is how long it waits after a failure to save the state.
+	watchRetrySaveAfter = time.Minute
 )
 
 // watchAudit follows the sources. An interrupt ends it in order.
-func watchAudit(ctx context.Context, a *cli.App, flags auditFlags, auditor *audit.Auditor, nodes *todaysNodes, progress *cli.Progress) error {
-	monitor, stop, err := startAlarms(ctx, a, flags.alarms)
+func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, progress *cli.Progress) error {
+	monitor, stop, err := startAlarms(ctx, s.app, s.flags.alarms)
 	if err != nil {
 		return err
 	}
 	defer stop()
+	w := watching{session: s, monitor: monitor, problems: map[string]string{}}
+	return w.follow(ctx, nodes, progress)
+}
+
+// follow plays one round after the other, until a finding or an interrupt.
+func (v *watching) follow(ctx context.Context, nodes *todaysNodes, progress *cli.Progress) error {
 	again := time.NewTicker(watchEvery)
 	defer again.Stop()
-	w := watching{app: a, problems: map[string]string{}}
-	save := func() error {
-		if flags.state == "" {
-			return nil
-		}
-		return keyfile.Stream(flags.state, 0o600, auditor.State.Save)
-	}
-	saved := a.Now()
 	for ctx.Err() == nil {
-		report, convicted, err := w.round(ctx, flags, auditor)
+		report, convicted, err := v.round(ctx)
 		progress.Bar.Done()
-		auditor.Progress = nil
+		v.auditor.Progress = nil
 		switch {
 		case err != nil && !errors.Is(err, ctx.Err()):
 			return err
 		case err != nil && report != nil && len(report.Findings()) > 0:
-			return nil // interrupted, and nothing is saved of a round with findings
+			return v.saveLastGoodState(report) // interrupted before the findings were judged
 		case err != nil:
-			return save()
+			return v.store.SaveState(v.auditor.State)
 		case convicted:
-			return conclude(a, flags, report, auditor.State)
+			verdict := v.conclude(report)
+			v.warnUnsaved("the state", v.saveLastGoodState(report))
+			return verdict
 		}
-		monitor.Observe(report)
-		if err := w.show(report, auditor.State.Recoveries()); err != nil {
+		v.warnOfLoss()
+		if err := v.saveAndShow(report); err != nil {
 			return err
 		}
-		if err := nodes.update(ctx, auditor); err != nil && ctx.Err() == nil {
+		if err := nodes.update(ctx, v.auditor); err != nil && ctx.Err() == nil {
 			return err
-		}
-		if a.Now().Sub(saved) >= watchSaveEvery {
-			saved = a.Now()
-			if err := save(); err != nil {
-				return err
-			}
 		}
 		select {
 		case <-again.C:
 		case <-ctx.Done():
 		}
 	}
-	return save()
+	return v.store.SaveState(v.auditor.State)
 }
 
 // round audits what is new, and reports whether a finding ends the audit.
-func (v *watching) round(ctx context.Context, flags auditFlags, auditor *audit.Auditor) (_ *audit.Report, convicted bool, _ error) {
-	report, err := auditor.Run(ctx)
-	if err != nil || len(report.Findings()) == 0 {
+func (v *watching) round(ctx context.Context) (_ *audit.Report, convicted bool, _ error) {
+	report, err := v.auditor.Run(ctx)
+	if err != nil {
 		return report, false, err
+	}
+	// The monitor hears of an outage now, because the search for a recovery may take long.
+	v.observe(report)
+	if len(report.Findings()) == 0 {
+		return report, false, nil
 	}
 	// Looking for a recovery reads the whole ledger, so it is not repeated while the sources stand still.
 	lagging := laggingHeads(report)
@@ -86,15 +88,60 @@ func (v *watching) round(ctx context.Context, flags auditFlags, auditor *audit.A
 		return report, false, nil
 	}
 	v.lagging = lagging
-	report, recovered, err := acrossRecovery(ctx, v.app, flags, auditor, report)
+	report, recovered, err := v.acrossRecovery(ctx, report)
 	if err != nil {
 		return report, false, err
 	}
 	if len(report.Findings()) == 0 {
+		v.observe(report)
 		v.final = audit.TreeHead{} // the recovered ledger may be shorter
+		v.stateDue = time.Time{}
 		return report, false, nil
 	}
 	return report, recovered || lagging == nil, nil
+}
+
+// saveAndShow ends a round that convicted nobody. It prints a new final checkpoint only if that is on the disk.
+// A failure to save raises an alarm and does not end the watch, which can still detect a rollback while it runs.
+func (v *watching) saveAndShow(report *audit.Report) error {
+	state, now := v.auditor.State, v.app.Now()
+
+	// 1. Save and print the checkpoint.
+	checkpointErr := v.store.SaveCheckpoint(state)
+	if checkpointErr == nil && state.Expected() == nil {
+		if err := v.showFinal(report, state.Recoveries()); err != nil {
+			return err
+		}
+	}
+
+	// 2. Save the large state when it is due.
+	if checkpointErr == nil && v.store.IsBehind(state) && !now.Before(v.stateDue) {
+		v.stateDue = now.Add(watchSaveEvery)
+		if v.stateErr = v.store.SaveState(state); v.stateErr != nil {
+			v.stateDue = now.Add(watchRetrySaveAfter)
+		}
+	}
+
+	// 3. Raise the alarms.
+	loss, lossErr := v.store.NoticeLoss(state.Recoveries(), now)
+	v.monitor.ObserveLoss(loss.Entries, loss.Noticed)
+	failure := cmp.Or(checkpointErr, v.stateErr, lossErr)
+	v.monitor.ObserveSaving(failure)
+	if failure != nil && !v.cannotSave {
+		fmt.Fprintf(v.app.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
+	}
+	v.cannotSave = failure != nil
+	return nil
+}
+
+// saveLastGoodState saves the state as it was before a round with findings. If that round has added entries, which
+// may be of a false history, the state file stays as it is, and the saved checkpoint covers what came since.
+func (v *watching) saveLastGoodState(report *audit.Report) error {
+	state := v.auditor.State
+	if state.Head().Size != report.From || !v.store.IsBehind(state) {
+		return nil
+	}
+	return v.store.SaveState(state)
 }
 
 // laggingHeads returns the heads of the sources with findings if an outage explains all of those findings, and nil
@@ -116,9 +163,15 @@ func laggingHeads(report *audit.Report) (heads []audit.TreeHead) {
 	return heads
 }
 
-// watching prints what changes while an audit goes on.
+// watching saves and prints what changes while an audit goes on.
 type watching struct {
-	app        *cli.App
+	*session
+	monitor *auditalarm.Monitor
+
+	stateDue   time.Time // when the state is saved next; zero for as soon as it has changed
+	stateErr   error     // of the last attempt to save the state
+	cannotSave bool      // a failure to save was printed, and lasts
+
 	final      audit.TreeHead    // printed last
 	recoveries int               // printed so far
 	problems   map[string]string // of sources that cannot be read, by name
@@ -138,7 +191,9 @@ func (l watchLine) Text(w io.Writer) {
 	fmt.Fprintf(w, "final: %d entries, root %s, cosigned by %s; at %s\n", l.Size, l.Root, cosigners(&audit.SignedReport{Cosigned: l.Cosigned}), strings.Join(l.Sources, ", "))
 }
 
-func (v *watching) show(report *audit.Report, recoveries format.Recoveries) error {
+// observe passes a round to the monitor, and prints which sources have failed or returned.
+func (v *watching) observe(report *audit.Report) {
+	v.monitor.Observe(report)
 	for _, s := range report.Sources {
 		problem := ""
 		if s.Err != nil {
@@ -152,6 +207,10 @@ func (v *watching) show(report *audit.Report, recoveries format.Recoveries) erro
 		}
 		v.problems[s.Name] = problem
 	}
+}
+
+// showFinal prints the report's final checkpoint if it is new.
+func (v *watching) showFinal(report *audit.Report, recoveries format.Recoveries) error {
 	if report.Final == nil || report.Final.Size <= v.final.Size {
 		return nil
 	}

@@ -1,0 +1,82 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger/audit"
+)
+
+// acrossRecovery audits from the genesis again where findings may come of an earlier state.
+// If a recovery explains them, the auditor goes on from the new state, and its result is given.
+// recovered reports whether the sources have a new recovery, even one that does not explain the findings.
+func (s *session) acrossRecovery(ctx context.Context, report *audit.Report) (_ *audit.Report, recovered bool, _ error) {
+	earlier, anew := s.auditor.State, *s.auditor
+	if len(report.Findings()) == 0 || report.From == 1 || earlier.Policy().Council == nil {
+		return report, false, nil
+	}
+	anew.State, _ = audit.Start(earlier.GenesisFile()) // it was started from before
+	anew.State.Expect(earlier.Expected())
+	again, err := anew.Run(ctx)
+	recovery, ok := anew.State.Supersedes(earlier)
+	if err == nil && ok && len(again.Findings()) == 0 {
+		s.auditor.State, s.superseded = anew.State, earlier
+		s.store.Retire(earlier, recovery.Cluster-1)
+		return again, true, nil
+	}
+	known := len(earlier.Recoveries())
+	if len(anew.State.Recoveries()) <= known {
+		return report, false, err
+	}
+	s.remark = unaccountedLoss(anew.State.Recoveries()[known:], verifiedSize(earlier, earlier.Expected()))
+	return report, true, err
+}
+
+// verifiedSize returns the number of entries that a state or a saved checkpoint covers. Each may be nil.
+func verifiedSize(state *audit.State, saved *audit.SavedCheckpoint) (size uint64) {
+	if state != nil {
+		size = state.Head().Size
+	}
+	if saved != nil {
+		size = max(size, saved.TreeHead().Size)
+	}
+	return size
+}
+
+// unaccountedLoss describes new recoveries, of which the first does not explain what became of the verified entries.
+func unaccountedLoss(recoveries format.Recoveries, verified uint64) string {
+	text := recoveries.String() + "Its record does not account for all that was verified before."
+	if declaredEnd := recoveries[0].Index + recoveries[0].Lost; declaredEnd < verified {
+		text += fmt.Sprintf(" Entries %d to %d are gone, and are not declared lost.", declaredEnd, verified-1)
+	}
+	return text + " Keep the saved state, and ask the associations.\n"
+}
+
+// warnOfLoss says once that a recovery has declared the loss of entries which this auditor had verified.
+func (s *session) warnOfLoss() {
+	state, superseded := s.auditor.State, s.superseded
+	s.superseded = nil
+
+	// The saved checkpoint may have reached further than the state.
+	var lostCheckpoint *audit.SavedCheckpoint
+	var firstLost uint64
+	if s.expected != nil && state.Expected() == nil {
+		if recovery, lost := s.expected.LostIn(state); lost {
+			lostCheckpoint, firstLost = s.expected, recovery.Index
+		}
+		s.expected = nil
+	}
+	if superseded != nil {
+		firstLost = state.Recoveries()[len(superseded.Recoveries())].Index
+	} else if lostCheckpoint == nil {
+		return
+	}
+
+	fmt.Fprintf(s.app.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n",
+		firstLost, verifiedSize(superseded, lostCheckpoint)-1)
+	if lostCheckpoint != nil && s.loadedSize < firstLost {
+		fmt.Fprintf(s.app.Err, "warning: the state file does not cover entries %d to %d, and the saved checkpoint alone cannot show that "+
+			"the recovery kept all of them unchanged; compare them with an earlier export\n", s.loadedSize, firstLost-1)
+	}
+}

@@ -1,0 +1,220 @@
+package audit
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditstore"
+	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
+)
+
+// steppedWatch is a watch whose rounds and clock a test controls.
+type steppedWatch struct {
+	watching
+	t   *testing.T
+	now time.Time
+	out bytes.Buffer
+}
+
+func newSteppedWatch(w world, statePath string, now time.Time) *steppedWatch {
+	s := &steppedWatch{t: w.t, now: now}
+	clock := func() time.Time { return s.now }
+	app := &cli.App{Out: &s.out, Err: io.Discard, Output: "json", Account: account.Account{Now: clock}}
+	store := auditstore.New(statePath)
+	s.watching = watching{
+		session:  newSession(app, auditFlags{watch: true, state: statePath}, store, &audit.Auditor{State: must(store.Load(w.File))}),
+		monitor:  auditalarm.New(auditalarm.Limits{CheckpointAge: time.Hour, Silence: time.Minute}, clock),
+		problems: map[string]string{},
+	}
+	return s
+}
+
+func (w world) source() audit.CheckpointSource {
+	folder := must(audit.OpenTiles(w.exported()))
+	w.t.Cleanup(func() { folder.Close() })
+	return folder
+}
+
+// step plays a round that must convict nobody, and reports whether the watch printed a checkpoint.
+func (s *steppedWatch) step(sources ...audit.Source) (printed bool) {
+	s.t.Helper()
+	s.out.Reset()
+	s.auditor.Sources = sources
+	report, convicted, err := s.round(s.t.Context())
+	if err != nil || convicted {
+		s.t.Fatalf("%+v, %v", report, err)
+	}
+	must(0, s.saveAndShow(report))
+	return s.out.Len() > 0
+}
+
+func (s *steppedWatch) raises(kind auditalarm.Kind) bool {
+	return slices.Contains(s.monitor.Alarms(), auditalarm.Alarm{Kind: kind})
+}
+
+func (s *steppedWatch) metrics() string {
+	answer := httptest.NewRecorder()
+	s.monitor.Handler().ServeHTTP(answer, httptest.NewRequest("GET", "/metrics", nil))
+	return answer.Body.String()
+}
+
+func TestWatchThatCannotSave(t *testing.T) {
+	w := newWorld(t)
+	folder := filepath.Join(t.TempDir(), "disk")
+	state := filepath.Join(folder, "state")
+	watch := newSteppedWatch(w, state, time.Unix(1, 0))
+	if watch.step(w.source()) || !watch.raises(auditalarm.CannotSave) {
+		t.Fatalf("without its folder, the watch printed %q and raised %v", &watch.out, watch.monitor.Alarms())
+	}
+	demands(t, watch.metrics(), `custody_audit_alarm{kind="cannot-save",source=""} 1`)
+
+	// The checkpoint can be saved, but a folder is in the way of the state.
+	must(0, os.MkdirAll(filepath.Join(state, "obstacle"), 0o700))
+	if !watch.step(w.source()) || !watch.raises(auditalarm.CannotSave) {
+		t.Fatalf("without its state, the watch printed %q and raised %v", &watch.out, watch.monitor.Alarms())
+	}
+	must(0, os.RemoveAll(state))
+	watch.now = watch.now.Add(watchRetrySaveAfter)
+	if watch.step(w.source()); watch.raises(auditalarm.CannotSave) {
+		t.Error("the alarm stays raised")
+	}
+	must(os.Stat(state))
+}
+
+func TestWatchKeepsTheLastGoodState(t *testing.T) {
+	early := newWorld(t)
+	late := early.grown(1, time.Minute)
+	for name, c := range map[string]struct {
+		sources []audit.Source
+		want    world // whose state is in the file
+	}{
+		"a rollback":                    {[]audit.Source{early.source()}, late},
+		"a fork that the state follows": {[]audit.Source{late.grown(2, time.Minute).source(), late.grown(1, time.Hour).source()}, early},
+	} {
+		state := filepath.Join(t.TempDir(), "state")
+		watch := newSteppedWatch(early, state, time.Unix(1, 0))
+		watch.step(early.source())
+		watch.step(late.source())
+		watch.auditor.Sources = c.sources
+		err := watch.follow(t.Context(), &todaysNodes{named: true}, &cli.Progress{})
+		saved := must(audit.Load(bytes.NewReader(must(os.ReadFile(state)))))
+		if cli.ExitCode(err) != cli.ExitTampered || saved.TreeHead().Root != c.want.Root() {
+			t.Errorf("%s: %v; the state has %d entries", name, err, saved.Head().Size)
+		}
+	}
+}
+
+// The alarm lasts a day from the first sight of the recovery, however often the watch starts.
+func TestLossRaisesAnAlarm(t *testing.T) {
+	w := newWorld(t)
+	lost := w.grown(2, time.Minute)
+	recovered := w.grown(0, time.Hour)
+	recovered.RecoverWithout(lost.Ledger)
+	for name, seen := range map[string]world{"the lost entries were verified": lost, "they were not": w} {
+		state, noticed := filepath.Join(t.TempDir(), "state"), time.Unix(1, 0)
+		watch := newSteppedWatch(w, state, noticed)
+		if watch.step(seen.source()); watch.raises(auditalarm.EntriesLost) {
+			t.Errorf("%s: an alarm before the recovery", name)
+		}
+		if !watch.step(recovered.source()) {
+			t.Errorf("%s: the recovered ledger's checkpoint was not printed", name)
+		}
+		demands(t, watch.metrics(), `custody_audit_alarm{kind="entries-lost",source=""} 1`, "custody_audit_lost_entries 2")
+		for after, want := range map[time.Duration]bool{time.Hour: true, auditalarm.LossAlarmLasts + time.Hour: false} {
+			restarted := newSteppedWatch(w, state, noticed.Add(after))
+			if restarted.step(recovered.source()); restarted.raises(auditalarm.EntriesLost) != want {
+				t.Errorf("%s, a restart after %v: %v", name, after, restarted.monitor.Alarms())
+			}
+		}
+	}
+}
+
+// hookedSource calls a function before it gives entries. An error of that function is the source's.
+type hookedSource struct {
+	audit.CheckpointSource
+	name   string
+	before func(from uint64) error
+}
+
+func (s hookedSource) Name() string { return s.name }
+
+func (s hookedSource) Entries(ctx context.Context, from, to uint64, yield func([]byte) error) error {
+	if err := s.before(from); err != nil {
+		return err
+	}
+	return s.CheckpointSource.Entries(ctx, from, to, yield)
+}
+
+type downSource struct{ audit.Source }
+
+func (downSource) Name() string { return "down" }
+
+func (downSource) Head(context.Context) (audit.TreeHead, error) {
+	return audit.TreeHead{}, errors.New("connection refused")
+}
+
+func TestOutageIsObservedBeforeTheSearchForARecovery(t *testing.T) {
+	early := newWorld(t)
+	watch := newSteppedWatch(early, "", time.Unix(1, 0))
+	watch.step(early.grown(1, time.Minute).source())
+	var duringSearch string
+	watch.step(downSource{}, hookedSource{early.source(), "lagging", func(uint64) error {
+		duringSearch = watch.metrics()
+		return nil
+	}})
+	demands(t, duringSearch, `custody_audit_source_up{source="down"} 0`)
+}
+
+// A source breaks off after it has shown another history. The next round must not take that history for verified.
+func TestBrokenOffPassRemembersTheOtherHistory(t *testing.T) {
+	early := newWorld(t)
+	late, other := early.grown(1, time.Minute), early.grown(3, time.Hour)
+	watch := newSteppedWatch(early, leftovers["no state"](early, late), time.Unix(1, 0))
+	if watch.step(breakingSource{other.source()}, downSource{}); watch.auditor.State.Expected() == nil {
+		t.Fatal("the saved checkpoint was given up")
+	}
+	watch.auditor.Sources = []audit.Source{other.source()}
+	if _, convicted, err := watch.round(t.Context()); err != nil || !convicted {
+		t.Errorf("convicted is %t, %v", convicted, err)
+	}
+}
+
+// breakingSource gives its entries, but fails when the last of them are compared with its tiles.
+type breakingSource struct{ audit.CheckpointSource }
+
+func (breakingSource) CheckTile(context.Context, tile.Tile, []merkle.Hash) error {
+	return errors.New("connection reset")
+}
+
+// refusingSource shows its heads, and refuses the auditor.
+type refusingSource struct{ audit.CheckpointSource }
+
+func (refusingSource) CheckAccess(context.Context) error { return errors.New("refused") }
+
+func TestRefusingSourceOfAnIdleLedger(t *testing.T) {
+	early := newWorld(t)
+	late := early.grown(1, time.Minute)
+	watch := newSteppedWatch(early, "", time.Unix(1, 0))
+	watch.step(late.source())
+	watch.step(refusingSource{hookedSource{late.source(), "closed", func(uint64) error { return nil }}})
+	demands(t, watch.metrics(), `custody_audit_source_up{source="closed"} 0`)
+
+	// Refusing hides no rollback.
+	watch.auditor.Sources = []audit.Source{refusingSource{early.source()}}
+	if _, convicted, err := watch.round(t.Context()); err != nil || !convicted {
+		t.Errorf("convicted is %t, %v", convicted, err)
+	}
+}
