@@ -42,12 +42,16 @@ func forgedHistory(t *testing.T, lie func(at uint64, entries []*ledger.Entry) []
 	r.stepDown()
 	n.runs(honest...)
 
-	// An auditor who was here before; with another node's help, what it remembers convicts. One who was not asks two.
+	// An auditor who was here before convicts with what it remembers, alone or beside another node. One who was not asks two.
 	l.open(forged, nil, head)
-	for _, f := range n.audits(remembered, l.member).Findings() {
-		if f.Kind != audit.NotConsistent || f.NoEvidence == "" {
-			t.Errorf("the audit finds %v, and says %q", f, f.NoEvidence)
+	alone := n.audits(remembered, l.member)
+	for _, f := range alone.Findings() {
+		if f.Kind != audit.NotConsistent {
+			t.Errorf("the audit finds %v", f)
 		}
+	}
+	for _, e := range n.finds(alone, l.member) {
+		n.convict(e, nil, l.member)
 	}
 	for _, e := range n.finds(n.audits(remembered, honest[0], l.member), l.member) {
 		n.convict(e, nil, l.member)
