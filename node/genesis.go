@@ -50,8 +50,8 @@ func (f Founding) Genesis(parts []Part) ([]byte, error) {
 	}
 	if f.Confidential {
 		if genesis.RulesVersion < ledger.RulesVersion4 {
-			return nil, fmt.Errorf("%w: confidential trade needs rules version 4, and the parts are for version %d; "+
-				"all founders must run `custodyd init node --rules 4`", ledger.ErrGenesis, genesis.RulesVersion)
+			return nil, fmt.Errorf("%w: confidential trade needs rules version 4 or later, and the parts are for version %d; "+
+				"all founders must run `custodyd init node --rules %d`", ledger.ErrGenesis, genesis.RulesVersion, ledger.RulesVersionNewest)
 		}
 		genesis.Format = ledger.GenesisFormat3
 	}

@@ -77,6 +77,9 @@ terminal the default is version 1.`,
 			if request.RecoverySheet != "" {
 				command.PrintErrln(paperkey.SheetAdvice(request.RecoverySheet))
 			}
+			if request.RulesVersion == ledger.RulesVersion1 {
+				command.PrintErrln(version1PartWarning)
+			}
 			return printIdentity(command.OutOrStdout(), dir, part)
 		},
 	}
@@ -241,6 +244,9 @@ func printGenesis(command *cobra.Command, path string, file []byte) error {
 		fmt.Fprintf(&text, "node:        %s of %s, peers %s, clients %s\n", n.ID, n.Association, n.PeerAddress, n.ClientAddress)
 	}
 	_, err = io.WriteString(command.OutOrStdout(), text.String())
+	if genesis.RulesVersion == ledger.RulesVersion1 {
+		command.PrintErrln(version1GenesisWarning)
+	}
 	return err
 }
 

@@ -11,6 +11,16 @@ import (
 	"github.com/custodyledger/custodyledger/node"
 )
 
+// The warnings go to standard error, so that scripts keep their results.
+var (
+	version1PartWarning = fmt.Sprintf("warning: these keys can join a running ledger, but a new ledger founded with them would be on rules version 1, "+
+		"which has no recovery: if most nodes lose their data, the ledger ends. "+
+		"To found a ledger, run this command again with --rules %d and a new --dir.", ledger.RulesVersionNewest)
+	version1GenesisWarning = fmt.Sprintf("warning: this genesis is on rules version 1, which has no recovery: if most nodes lose their data, the ledger ends. "+
+		"If no node has started yet, have every founder run 'custodyd init node --rules %d', and build a new genesis. "+
+		"A running ledger moves up with 'custody gov activate'.", ledger.RulesVersionNewest)
+)
+
 // recoverySheetPath checks the flags --rules and --sheet. It returns the file for a founder's
 // recovery sheet, or "" for rules version 1, whose genesis has no recovery keys.
 func recoverySheetPath(rulesVersion uint32, sheet, identityDir string) (string, error) {
