@@ -132,6 +132,10 @@ func (n *Node) start() (err error) {
 	return nil
 }
 
+// Withdraw ends the node's part in the cluster at once, as a fatal error does: the node votes, leads and
+// acknowledges no more. Config.Fatal is called, unless it has been.
+func (n *Node) Withdraw(reason error) { n.fatal(reason) }
+
 // fatal ends the node's part in the cluster at once and asks for the end of
 // the process. It does not block: it is called with locks held, and while a
 // write hangs.

@@ -24,6 +24,11 @@ groups:
         for: 5m
         annotations:
           summary: "Node {{ $labels.instance }} is not ready: /readyz says why"
+      - alert: CustodyNodeWaitsForPeer
+        expr: custody_waiting_for_peer == 1
+        for: 1m
+        annotations:
+          summary: "Node {{ $labels.instance }} has started, and neither votes nor signs until {{ $labels.peer }} answers"
       - alert: CustodyDiskLow
         expr: custody_disk_free_bytes < 0.1 * custody_disk_size_bytes
         for: 5m

@@ -61,6 +61,10 @@ type Config struct {
 	// PeerAddresses replaces the addresses that the genesis gives for other
 	// nodes, by node id.
 	PeerAddresses map[string]string `yaml:"peer_addresses"`
+	// WaitForAllPeers keeps a starting node from voting and signing until every other node has said what it holds
+	// of this node's signatures. Without it, a node that was restored from an image while a peer is down can make a
+	// second history final. With it, a restart needs every peer. Default: false.
+	WaitForAllPeers bool `yaml:"wait_for_all_peers"`
 
 	// Witnesses are cosigners outside the ledger (C2SP tlog-witness) that this node
 	// asks, when it leads, to sign every checkpoint before it becomes final. Their

@@ -58,23 +58,28 @@ func (e *evidence) keep(name string, b []byte) (fresh bool, err error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return false, err
 	}
-	files, err := os.ReadDir(e.dir)
+	sameKind, err := e.ofKind(kindOf(name))
 	if err != nil {
 		return false, err
 	}
-	kind, count := kindOf(name), 0
-	for _, f := range files {
-		if kindOf(f.Name()) == kind {
-			count++
-		}
-	}
-	if count >= evidencePerKindMax {
+	if len(sameKind) >= evidencePerKindMax {
 		return false, errEvidenceFull
 	}
 	if err := keyfile.WriteNew(path, b, 0o600); err != nil {
 		return false, err
 	}
 	return true, nil
+}
+
+// ofKind returns the names of the files of one kind, in order.
+func (e *evidence) ofKind(kind string) (names []string, err error) {
+	files, err := os.ReadDir(e.dir)
+	for _, f := range files {
+		if kindOf(f.Name()) == kind {
+			names = append(names, f.Name())
+		}
+	}
+	return names, err
 }
 
 // kindOf is what stands before the last hyphen of a name.

@@ -35,16 +35,19 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 	}
 	n.evidence = kept
 	n.registry.MustRegister(kept.metric())
-	n.cosigner, err = cosign.New(cosign.Config{
+	cosigner, err := cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		Lists: n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
 		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
 		Endorse: new(access.Cache).Endorse, SignEndorsement: n.calls.SignEndorsement,
-		Rejoining: folder.Origin == originRejoined && !folder.Joined,
-		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
+		Rejoining:       folder.Origin == originRejoined && !folder.Joined,
+		WaitForAllPeers: n.config.WaitForAllPeers && !n.isLedgerEmpty(),
+		Witnesses:       witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,
 	})
+	n.cosigner = cosigner
+	n.recalling.Store(cosigner)
 	return err
 }
 
@@ -305,17 +308,4 @@ func (d described) Status() *custodyv1.GetStatusResponse {
 		m.ClientAddress = d.book.client(m.NodeId)
 	}
 	return response
-}
-
-// recall asks the others, before raft starts, what this node has signed.
-func (n *Node) recall(options Options) error {
-	patience := options.RecallPatience
-	if n.store.Position().IsZero() {
-		patience = 0 // it has followed no cluster: there is nothing that it could have forgotten
-	}
-	err := n.cosigner.Recall(n.ctx, patience)
-	if errors.Is(err, cosign.ErrRolledBack) {
-		return fmt.Errorf("%w. Move the data folder away, keep it, and come back with `custodyd rejoin`", err)
-	}
-	return err
 }

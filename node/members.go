@@ -56,7 +56,7 @@ func (n *Node) openRoster(folder server, now time.Time) error {
 		}
 	}
 	if !folder.Joined {
-		n.fetchMembers()
+		n.fetchMembers(n.ctx)
 	}
 	var orders [][]byte
 	if b, err := os.ReadFile(own(ordersFile)); err == nil && json.Unmarshal(b, &orders) == nil {
@@ -77,8 +77,8 @@ func (n *Node) newerCluster() error {
 }
 
 // fetchMembers asks the other nodes for later members than this one knows.
-func (n *Node) fetchMembers() {
-	ctx, cancel := context.WithTimeout(n.ctx, fetchTimeout)
+func (n *Node) fetchMembers(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	state := n.roster.State()
 	for _, proof := range roster.Fetch(ctx, clientAddresses(state), state.Revision()) {
@@ -87,8 +87,8 @@ func (n *Node) fetchMembers() {
 }
 
 // fetchKeys asks the other nodes for their proofs, in case this one has missed a change of keys.
-func (n *Node) fetchKeys() {
-	ctx, cancel := context.WithTimeout(n.ctx, fetchTimeout)
+func (n *Node) fetchKeys(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	for _, proof := range roster.FetchAll(ctx, clientAddresses(n.roster.State())) {
 		n.learn(proof)
@@ -120,9 +120,7 @@ func (n *Node) followMembers(clock func() time.Time) {
 	n.every(membersPause, func() {
 		if nodes := n.Replica().Admitted(); !slices.Equal(nodes, admitted) {
 			admitted = nodes
-			n.reloadTLS()
-			n.book.follow(nodes)
-			n.port.SetKeys(pinsOf(nodes))
+			n.admitPeers(nodes)
 		}
 		if held := n.roster.Orders(clock()); !slices.EqualFunc(held, orders, bytes.Equal) {
 			orders = held
@@ -138,9 +136,9 @@ func (n *Node) followMembers(clock func() time.Time) {
 			n.reloadTLS() // the others may know of a new key before this node does
 		}
 		if refuses := n.Replica().RefusesLeader(); refuses && n.roster.State().Council == nil {
-			n.fetchKeys()
+			n.fetchKeys(n.ctx)
 		} else if refuses || n.leaderless() > 0 || slices.ContainsFunc(n.Replica().Progress().Nodes, isSilent) {
-			n.fetchMembers()
+			n.fetchMembers(n.ctx)
 		}
 		if n.roster.State().Revision().Cluster > n.cluster {
 			n.stopProcess(n.newerCluster())
@@ -150,6 +148,13 @@ func (n *Node) followMembers(clock func() time.Time) {
 		}
 	})
 	n.running.Go(n.saveMembersAtStop)
+}
+
+// admitPeers makes the peer port use the keys and addresses of these nodes.
+func (n *Node) admitPeers(nodes []ledger.PolicyNode) {
+	n.reloadTLS()
+	n.book.follow(nodes)
+	n.port.SetKeys(pinsOf(nodes))
 }
 
 // saveMembersAtStop adds the changes of the last moment to the proof in the identity folder.

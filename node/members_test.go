@@ -444,7 +444,7 @@ func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
 		t.Error("new keys count without a proof")
 	}
 	eventually(t, func() error {
-		if away.running.fetchKeys(); !known.ProvesFinal(note) {
+		if away.running.fetchKeys(t.Context()); !known.ProvesFinal(note) {
 			return errors.New("the new keys do not count")
 		}
 		return nil

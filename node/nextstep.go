@@ -47,7 +47,11 @@ func (c Config) nextStep(err error) string {
 		return "Another process has this data folder; if it is this node, `custodyd status` answers. Stop it first"
 	case errors.Is(err, store.ErrNewerFormat):
 		return "Install the newer release again and " + start
-	case errors.Is(err, cosign.ErrForked), errors.Is(err, consensus.ErrDiverged), errors.Is(err, follower.ErrContradicted):
+	case isFork(err):
+		return fmt.Sprintf("Keep %s as it is, run `custody audit --data %[1]s`, and call the other associations. "+
+			"Follow \"A node that disagrees\" in docs/association/runbook.md before anybody runs `custodyd rejoin`: "+
+			"this node may have the only copy of final entries", c.DataDir)
+	case errors.Is(err, follower.ErrContradicted):
 		return fmt.Sprintf("Run `custody audit --data %s` and call the other associations. If this copy is the wrong one, move it away, keep it, and %s", c.DataDir, refill)
 	case isDamage(err), errors.Is(err, store.ErrNotFounded), errors.Is(err, errForeignFolder), errors.Is(err, cosign.ErrRolledBack):
 		return fmt.Sprintf("Move the data folder %s away and keep it, then %s", c.DataDir, refill)

@@ -49,6 +49,8 @@ type Options struct {
 	// to say what this one has signed; default RecallPatienceDefault. Without it
 	// the node runs and votes, and signs no heads until they have.
 	RecallPatience time.Duration
+	// ForkNotice is how long a node that has seen a fork still answers its peers; default ForkNoticeDefault.
+	ForkNotice time.Duration
 	// Private replaces all ports and sockets of a ledger's only node. Whoever it accepts is the operator.
 	Private net.Listener
 	// CheckWrite, if set, is called for each request to write. The node refuses the request with the error's text.
@@ -69,12 +71,19 @@ var ErrFatal = errors.New("the node must stop")
 // Run starts a node, runs it until ctx ends, and stops it. Only an error that
 // wraps ErrFatal leaves goroutines and files behind: the process ends then.
 func Run(ctx context.Context, config Config, options Options) error {
-	n, err := Start(config, options)
+	n, err := StartUntil(ctx, config, options)
+	if errors.Is(err, errStartEnded) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
 	select {
 	case <-ctx.Done():
+		if n.failed.Load() {
+			n.cancel() // a node that is telling its peers of a fork stops that, and still reports the fork
+			return fmt.Errorf("%w: %w", ErrFatal, <-n.Fatal())
+		}
 	case err := <-n.Fatal():
 		return fmt.Errorf("%w: %w", ErrFatal, err)
 	}
@@ -104,8 +113,10 @@ type Node struct {
 	disk     *disk
 	private  net.Listener // see Options.Private
 
-	logFileBytes int          // see Options.LogFileBytes
-	checkWrite   func() error // see Options.CheckWrite
+	logFileBytes int           // see Options.LogFileBytes
+	checkWrite   func() error  // see Options.CheckWrite
+	forkNotice   time.Duration // see Options.ForkNotice
+	opened       chan struct{} // closed when the start has ended, also with an error
 	scrubbed     prometheus.Gauge
 	fatal        chan error  // capacity 1
 	failed       atomic.Bool // fatal has its error, or is about to
@@ -125,6 +136,7 @@ type Node struct {
 	evidence   *evidence
 	shares     *share.Shares
 	cosigner   *cosign.Cosigner
+	recalling  atomic.Pointer[cosign.Cosigner] // cosigner again, for HTTP, which starts before it
 	peers      *peer.Server
 	replica    atomic.Pointer[replica.Replica] // HTTP and peers ask it while it is being started
 	api        *api.Server
@@ -157,7 +169,8 @@ type Node struct {
 type Addresses struct{ Peer, Client, HTTP, Metrics, Public, Pprof string }
 
 // Start starts a node on its data folder. It returns when the node listens,
-// before a leader is known. The errors say what to do. After one that wraps
+// before a leader is known, and with Config.WaitForAllPeers only after every peer has answered.
+// The errors say what to do. After one that wraps
 // ErrFatal the process must end: something may still hang in it.
 //
 // Order: what is on disk, then the ports (so that a port in use is found before
@@ -165,14 +178,22 @@ type Addresses struct{ Peer, Client, HTTP, Metrics, Public, Pprof string }
 // node that starts for a long time can be asked why; then the peer port, over
 // which nodes tell each other what they have signed before any of them votes.
 func Start(config Config, options Options) (*Node, error) {
+	return StartUntil(context.Background(), config, options)
+}
+
+// errStartEnded is wrapped by the error of a start that was given up while it waited for peers.
+var errStartEnded = errors.New("the node was stopped while it waited for its peers")
+
+// StartUntil is Start that gives up waiting for peers when ctx ends. ctx has no effect on a node that has started.
+func StartUntil(ctx context.Context, config Config, options Options) (*Node, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	start := startMember
 	if config.Follow != "" {
-		start = startFollower
+		n, err := startFollower(config, options.withDefaults())
+		return n, config.withNextStep(err)
 	}
-	n, err := start(config, options.withDefaults())
+	n, err := startMember(ctx, config, options.withDefaults())
 	return n, config.withNextStep(err)
 }
 
@@ -186,11 +207,14 @@ func (o Options) withDefaults() Options {
 	if o.RecallPatience == 0 {
 		o.RecallPatience = RecallPatienceDefault
 	}
+	if o.ForkNotice == 0 {
+		o.ForkNotice = ForkNoticeDefault
+	}
 	return o
 }
 
 // startMember is Start for a member's node.
-func startMember(config Config, options Options) (*Node, error) {
+func startMember(ctx context.Context, config Config, options Options) (*Node, error) {
 	identity, genesis, file, err := loadMembership(config)
 	if err != nil {
 		return nil, err
@@ -205,7 +229,7 @@ func startMember(config Config, options Options) (*Node, error) {
 	n := newNode(config, options, server.Node, genesis, file)
 	n.server = server
 	n.identity.Store(identity)
-	return n.launch(options, func(listeners listeners) error { return n.start(identity, file, folder, listeners, options) })
+	return n.launch(options, func(listeners listeners) error { return n.start(ctx, identity, file, folder, listeners, options) })
 }
 
 func newNode(config Config, options Options, name string, genesis *ledger.Genesis, file []byte) *Node {
@@ -214,6 +238,7 @@ func newNode(config Config, options Options, name string, genesis *ledger.Genesi
 		id: ledger.GenesisID(file), genesis: genesis, fatal: make(chan error, 1),
 		disk:    &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
 		private: options.Private, checkWrite: options.CheckWrite, logFileBytes: options.LogFileBytes,
+		forkNotice: options.ForkNotice, opened: make(chan struct{}),
 		shares: share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
@@ -226,9 +251,15 @@ func (n *Node) launch(options Options, serve func(listeners) error) (*Node, erro
 	n.logger.Info("ledger", "name", n.genesis.Name, "fingerprint", n.id.Fingerprint())
 	n.warnOfOpenReads()
 	started := make(chan error, 1)
-	go func() { started <- n.open(options, serve) }()
+	go func() {
+		defer close(n.opened)
+		started <- n.open(options, serve)
+	}()
 	select {
 	case err := <-started:
+		if err != nil && n.failed.Load() {
+			return nil, fmt.Errorf("%w: %w", ErrFatal, <-n.fatal)
+		}
 		if err != nil {
 			n.logger.Debug("start failed, stopping", "error", err)
 			return nil, errors.Join(err, n.Close())
@@ -279,7 +310,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	return nil
 }
 
-func (n *Node) start(identity *Identity, file []byte, folder server, listeners listeners, options Options) (err error) {
+func (n *Node) start(ctx context.Context, identity *Identity, file []byte, folder server, listeners listeners, options Options) (err error) {
 	n.logger.Info("raft", "server", n.server.String())
 	if err := n.openRoster(folder, options.Clock()); err != nil {
 		return err
@@ -301,7 +332,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 	if err := n.startPeers(identity, file, folder, listeners.take("peer"), options); err != nil {
 		return err
 	}
-	if err := n.recall(options); err != nil {
+	if err := n.recall(ctx, options); err != nil {
 		return err
 	}
 	if err := n.startReplica(identity, folder, options); err != nil {
@@ -324,6 +355,7 @@ func (n *Node) start(identity *Identity, file []byte, folder server, listeners l
 		n.keepBackedUp()
 	}
 	n.every(healthPause, n.checkHealth)
+	n.every(reportsPause, n.checkReports)
 	n.every(addressesPeriod, func() { n.book.exchange(n.ctx, n.calls) })
 	if !folder.Joined {
 		n.running.Go(func() { n.join(folder) })
@@ -477,6 +509,9 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, liste
 	config.SummarySigner = n.cosigner
 	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.config.isFollower
+	if n.private == nil { // a shop on its own would report to itself
+		config.ReportLoss = n.takeReport
+	}
 	backend := diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}
 	if !folder.Joined {
 		return n.serveAPI(config, newcomer{backend}, listeners)
@@ -546,6 +581,10 @@ func (n *Node) stopProcess(err error) {
 		return
 	}
 	n.rememberDamage(err)
+	if isFork(err) && n.hasPeers() {
+		go n.endAfterFork(err)
+		return
+	}
 	n.fatal <- n.config.withNextStep(err)
 }
 
@@ -581,6 +620,9 @@ func (n *Node) NotReady() []string {
 			reasons = append(reasons, reason)
 		}
 		return append(reasons, r.NotReady()...)
+	}
+	if missing := n.waitsFor(); len(missing) > 0 {
+		return append(reasons, waitingReason(missing))
 	}
 	return append(reasons, "starting")
 }

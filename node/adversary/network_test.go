@@ -174,7 +174,7 @@ func (n *network) tryStart(m *member) error {
 	if os.Getenv("CUSTODY_TEST_LOG") != "" {
 		logger = slog.New(slog.NewTextHandler(os.Stderr, nil))
 	}
-	running, err := node.Start(m.config, node.Options{Logger: logger, Clock: n.clock.now, LogFileBytes: 2 << 20})
+	running, err := node.Start(m.config, node.Options{Logger: logger, Clock: n.clock.now, LogFileBytes: 2 << 20, ForkNotice: 6 * time.Second})
 	if err == nil {
 		m.running = running
 	}

@@ -19,10 +19,11 @@ import (
 // auditService is AuditService.
 type auditService struct {
 	custodyv1.UnimplementedAuditServiceServer
-	shares *share.Shares
-	reader reader
-	signer Signer       // may be nil
-	trust  bundle.Trust // in the genesis
+	shares     *share.Shares
+	reader     reader
+	signer     Signer                                          // may be nil
+	trust      bundle.Trust                                    // in the genesis
+	reportLoss func(note []byte) (alarmRaised bool, err error) // may be nil
 }
 
 // GetTreeHead gives the root of a size.

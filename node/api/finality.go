@@ -148,6 +148,18 @@ func (s *auditService) GetCheckpoint(ctx context.Context, _ *custodyv1.GetCheckp
 	return answer(response, err)
 }
 
+// ReportLoss passes a dealer's final checkpoint on to the node, which judges it.
+func (s *auditService) ReportLoss(_ context.Context, request *custodyv1.ReportLossRequest) (*custodyv1.ReportLossResponse, error) {
+	if _, err := checkpoint.ParseNote(request.Checkpoint); err != nil {
+		return nil, invalid(contract.ReasonInvalidArgument, "checkpoint", "it is not a signed checkpoint; send the note that a receipt ends with")
+	}
+	if s.reportLoss == nil {
+		return &custodyv1.ReportLossResponse{}, nil
+	}
+	alarmRaised, err := s.reportLoss(request.Checkpoint)
+	return answer(&custodyv1.ReportLossResponse{AlarmRaised: alarmRaised}, err)
+}
+
 // describeFinal fills in what is final.
 func (s *ledgerService) describeFinal(ctx context.Context, response *custodyv1.GetStatusResponse) {
 	if s.config.Signer != nil {

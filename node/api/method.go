@@ -55,6 +55,7 @@ var methods = map[string]method{
 	custodyv1.AuditService_Entries_FullMethodName:             {shows: access.Items, long: true},
 	custodyv1.AuditService_GetInclusionProof_FullMethodName:   {shows: access.Public},
 	custodyv1.AuditService_GetConsistencyProof_FullMethodName: {shows: access.Public},
+	custodyv1.AuditService_ReportLoss_FullMethodName:          {shows: access.Public, anyRules: true},
 
 	custodyv1.IssuerService_ListCopies_FullMethodName: {shows: access.Self, long: true},
 

@@ -130,6 +130,7 @@ var readCalls = map[string]readCall{
 	"LedgerService/GetStatus":          {},
 	"AuditService/GetTreeHead":         {},
 	"AuditService/GetCheckpoint":       {},
+	"AuditService/ReportLoss":          {},
 	"AuditService/GetPolicy":           {},
 	"AuditService/GetPolicyProof":      {},
 	"AuditService/GetConsistencyProof": {},

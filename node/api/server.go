@@ -156,6 +156,8 @@ type Config struct {
 	CheckWrite func() error
 	// Signer signs for the node. Default: it signs nothing.
 	Signer Signer
+	// ReportLoss takes a signed note that is said to cover lost entries. Default: reports are ignored.
+	ReportLoss func(note []byte) (alarmRaised bool, err error)
 	// StatementSigner gathers statements of several nodes. Default: there are none, and no
 	// bundles.
 	StatementSigner StatementSigner
@@ -262,7 +264,7 @@ func New(config Config, backend Backend) (*Server, error) {
 	s.service = &ledgerService{config: config, backend: backend, guard: s.guard, verifiers: s.verifiers, workers: newWorkers(), trust: trust}
 	custodyv1.RegisterLedgerServiceServer(s.guard, s.service)
 	custodyv1.RegisterAuditServiceServer(s.guard, &auditService{
-		reader: reader{backend}, shares: config.Shares, signer: config.Signer, trust: trust,
+		reader: reader{backend}, shares: config.Shares, signer: config.Signer, trust: trust, reportLoss: config.ReportLoss,
 	})
 	if config.Governor != nil {
 		custodyv1.RegisterGovernanceServiceServer(s.guard, &governanceService{governor: config.Governor, busy: make(chan struct{}, 1)})

@@ -437,7 +437,7 @@ func TestReadPolicy(t *testing.T) {
 		"GetItem": true, "ItemHistory": true, "ListItems": true, "ListChanged": true, "GetParty": true, "Watch": true, "Entries": true,
 		"GetBundle": true, "GetAbsence": true, "FindClaim": true, "GetCheckpoint": false, "GetPolicy": false, "GetPolicyProof": false,
 		"Append": false, "AppendGroup": false, "AppendStream": false, "GetReceipt": false, "GetStatus": false,
-		"GetTreeHead": false, "GetInclusionProof": false, "GetConsistencyProof": false,
+		"GetTreeHead": false, "GetInclusionProof": false, "GetConsistencyProof": false, "ReportLoss": false,
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()

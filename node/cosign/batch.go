@@ -172,7 +172,7 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*c
 		}
 		signed++
 	}
-	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
+	if keys, err := s.signerUnder(policy); err == nil {
 		add(s.node, b.sign(keys.statement, payloads))
 	}
 	for signed < quorum {

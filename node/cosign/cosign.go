@@ -162,6 +162,9 @@ type Config struct {
 	// Rejoining says that this node lost what it had and is being taken in again:
 	// heads that it signed before may be larger than its ledger.
 	Rejoining bool
+	// WaitForAllPeers makes Recall wait for every other node, and keeps this node from signing a history that
+	// lacks what one of them has signed. A node whose disk went back to an older image then signs no second history.
+	WaitForAllPeers bool
 	// Witnesses outside the ledger are asked for a cosignature too.
 	Witnesses []Witness
 	// WitnessWait is how long a round waits for them once it has its quorum; default WitnessWaitDefault.
@@ -198,6 +201,7 @@ type Cosigner struct {
 	demand   demand
 	quickest []string // who filled the quorum in the last round; belongs to lead
 	kept     keptStatements
+	fork     atomic.Pointer[error] // why the node signs nothing any more; see StopSigning
 
 	// signing is held over SignHead, so that what is signed is what was stored.
 	signing  sync.Mutex
@@ -243,7 +247,7 @@ func New(c Config) (*Cosigner, error) {
 		listing:        make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
-	s.recall.init(s.otherIDs)
+	s.recall.init(s.otherIDs, c.WaitForAllPeers)
 	for _, w := range c.Witnesses {
 		client, err := newWitnessClient(w)
 		if err != nil {

@@ -129,7 +129,7 @@ func (s *Cosigner) gather(ctx context.Context, final store.Final, request *custo
 // all nodes were asked and too few gave one, after stateHedgesMax hedges, or when ctx ends.
 func (s *Cosigner) collect(ctx context.Context, policy ledger.Policy, request *custodyv1.StateRequest, payload []byte, payloadType string) (signatures []*custodyv1.NodeSignature) {
 	signed := sign.PAE(payloadType, payload)
-	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
+	if keys, err := s.signerUnder(policy); err == nil {
 		signatures = append(signatures, &custodyv1.NodeSignature{NodeId: s.node, Signature: keys.statement.Sign(signed)})
 	}
 	others := s.askOrder(policy)

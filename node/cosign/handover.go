@@ -45,7 +45,7 @@ func (s *Cosigner) signers() (all []signer, err error) {
 		all = append(all, inForce)
 	}
 	if next, ok := s.adopted(); ok {
-		if keys, err := s.config.Keys.under(next, s.node); err == nil && keys.node.Cosigner != inForce.node.Cosigner {
+		if keys, err := s.signerUnder(next); err == nil && keys.node.Cosigner != inForce.node.Cosigner {
 			return append(all, keys), nil
 		}
 	}

@@ -64,5 +64,17 @@ func (s *Cosigner) signer() (signer, error) {
 	if err != nil {
 		return signer{}, err
 	}
+	return s.signerUnder(policy)
+}
+
+// signerUnder gives this node's keys under a policy, unless StopSigning was called.
+func (s *Cosigner) signerUnder(policy ledger.Policy) (signer, error) {
+	if fork := s.fork.Load(); fork != nil {
+		return signer{}, fmt.Errorf("%w: %w", errNotSigning, *fork)
+	}
 	return s.config.Keys.under(policy, s.node)
 }
+
+// StopSigning ends all signing for good, because the node has seen a fork. Heads still answers, so that the
+// other nodes see the fork too.
+func (s *Cosigner) StopSigning(fork error) { s.fork.CompareAndSwap(nil, &fork) }

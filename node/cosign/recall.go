@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrRolledBack: other nodes hold a head with this node's own cosignature that
+// ErrRolledBack: other nodes hold a head with this node's own signature that
 // is larger than its ledger. What it had was on disk when it signed, so that the
 // folder is an older copy of itself: its votes are as old.
 var ErrRolledBack = errors.New("this node once signed more than its ledger holds now: the data folder is an older copy. It must not vote again as it is")
@@ -42,14 +42,22 @@ type recall struct {
 	others   func() []string
 	answered map[string]bool
 	heads    map[string]checkpoint.Checkpoint // newest own head, by who holds it
-	sure     bool
-	since    time.Time // when this process began to ask
+	// theirs is the last head that each other node has signed. It is nil unless the node waits for all peers, and
+	// from the first time that the node is sure. See lacksPeersHead.
+	theirs  map[string]checkpoint.Checkpoint
+	waiting bool // Recall has yet to hear every other node
+	sure    bool
+	since   time.Time // when this process began to ask
 }
 
-func (r *recall) init(others func() []string) {
+func (r *recall) init(others func() []string, waitForAll bool) {
 	r.since = time.Now()
 	r.answered, r.heads = map[string]bool{}, map[string]checkpoint.Checkpoint{}
 	r.others = others
+	r.waiting = waitForAll
+	if waitForAll {
+		r.theirs = map[string]checkpoint.Checkpoint{}
+	}
 }
 
 // enough tells whether those that have answered are, with this node, a majority
@@ -67,11 +75,20 @@ func (r *recall) missing() []string {
 	return missing
 }
 
-// Recall asks the other nodes, before raft starts, what this one has signed. It
-// returns when all have answered, a moment after enough of them have, or when
-// patience is over and all have been asked once. The error is that of ctx or wraps ErrRolledBack: the node
-// must not run.
+// Recall asks the other nodes, before raft starts, what this one has signed.
+//
+// With Config.WaitForAllPeers, it returns only when all have answered. Otherwise it also returns a moment after
+// enough of them have, or when patience is over and all have been asked once.
+//
+// The error is that of ctx, or wraps ErrRolledBack or ErrForked: the node must not run.
 func (s *Cosigner) Recall(ctx context.Context, patience time.Duration) error {
+	if s.config.WaitForAllPeers {
+		return s.recallFromAll(ctx)
+	}
+	return s.recallFromMajority(ctx, patience)
+}
+
+func (s *Cosigner) recallFromMajority(ctx context.Context, patience time.Duration) error {
 	began := time.Now()
 	asking, cancel := context.WithTimeout(ctx, max(patience, recallOnce))
 	defer cancel()
@@ -132,20 +149,26 @@ func (s *Cosigner) recallMissing() []string {
 func (s *Cosigner) noteRecall(node string, response *custodyv1.HeadsResponse) {
 	head, at, known := s.ownHead(response.Yours)
 	s.notBefore(at)
+	// A peer's own note has the log signature of the leader that asked for it. That signature is all that the peer
+	// can show if this node was the leader, and died before the peer had applied the final checkpoint.
+	if asked, _, led := s.ownHead(response.Own); led && asked.Size > head.Size {
+		head, known = asked, true
+	}
 	s.recall.mu.Lock()
 	defer s.recall.mu.Unlock()
 	if !slices.Contains(s.recall.others(), node) {
 		return
 	}
 	s.recall.answered[node] = true
+	s.notePeersHead(node, response.Own)
 	if known && head.Size >= s.recall.heads[node].Size && s.recall.heads[node] != head {
 		s.recall.heads[node] = head
 		s.recall.sure = false
 	}
 }
 
-// ownHead reads a note that is said to carry this node's cosignature; any of its
-// keys counts, so that a change of keys forgets nothing.
+// ownHead reads a note that is said to carry this node's cosignature or log signature; any of its
+// keys counts, so that a change of keys forgets nothing. at is the time of a cosignature.
 func (s *Cosigner) ownHead(raw []byte) (head checkpoint.Checkpoint, at uint64, ok bool) {
 	if len(raw) == 0 {
 		return head, 0, false
@@ -154,31 +177,35 @@ func (s *Cosigner) ownHead(raw []byte) (head checkpoint.Checkpoint, at uint64, o
 	if err != nil || !s.config.Genesis.HasOrigin(note.Origin) {
 		return head, 0, false
 	}
+	// The names of the keys are the same under every policy: a change of keys changes neither the node nor its association.
+	policy := ledger.Policy{Origin: note.Origin, Nodes: s.members().Nodes()}
+	own, _ := policy.Node(s.node)
 	for _, private := range s.config.Keys.Cosigner {
-		key := checkpoint.Key{Name: s.cosignerName(), Type: checkpoint.CosignerKey, Public: private.Public()}
-		if at, err := key.Verify(note); err == nil {
+		own.Cosigner = private.Public()
+		if at, err := policy.CosignerKey(own).Verify(note); err == nil {
 			return note.Checkpoint, at, true
+		}
+	}
+	for _, private := range s.config.Keys.Log {
+		own.Log = private.Public()
+		if _, err := policy.LogKey(own).Verify(note); err == nil {
+			return note.Checkpoint, 0, true
 		}
 	}
 	return head, 0, false
 }
 
-// cosignerName is the same under every policy: a change of keys changes neither
-// the node nor its association.
-func (s *Cosigner) cosignerName() string {
-	policy := ledger.Policy{Nodes: s.members().Nodes()}
-	n, _ := policy.Node(s.node)
-	return policy.CosignerKey(n).Name
-}
-
 // checkRecall compares what this node once signed with its ledger.
 func (s *Cosigner) checkRecall() error {
+	if fork := s.fork.Load(); fork != nil {
+		return *fork
+	}
 	size, _ := s.ledger.Head()
 	s.recall.mu.Lock()
 	defer s.recall.mu.Unlock()
 	for node, head := range s.recall.heads {
 		if head.Size > size && !s.config.Rejoining {
-			return fmt.Errorf("%w: node %s holds this node's cosignature of size %d, the ledger has %d entries", ErrRolledBack, node, head.Size, size)
+			return fmt.Errorf("%w: node %s holds this node's signature of size %d, the ledger has %d entries", ErrRolledBack, node, head.Size, size)
 		}
 	}
 	return nil
@@ -192,14 +219,21 @@ func (s *Cosigner) mayRecall(size uint64) error {
 	if s.recall.sure {
 		return nil
 	}
-	err := s.contradicted(size)
-	if err != nil {
-		if s.recall.enough() || time.Since(s.recall.since) >= recallLate {
+	isLate := time.Since(s.recall.since) >= recallLate
+	if err := s.contradicted(size); err != nil {
+		if s.recall.enough() || isLate {
+			s.alarms.raise(AlarmRecall, "", err.Error())
+		}
+		return err
+	}
+	if err := s.lacksPeersHead(size); err != nil {
+		if isLate { // after any restart, a node takes a moment to catch up with its peers
 			s.alarms.raise(AlarmRecall, "", err.Error())
 		}
 		return err
 	}
 	s.recall.sure = true
+	s.recall.theirs = nil
 	s.alarms.clear(AlarmRecall, "")
 	return nil
 }
@@ -211,14 +245,14 @@ func (s *Cosigner) contradicted(size uint64) error {
 	}
 	for node, head := range s.recall.heads {
 		if head.Size > size {
-			return fmt.Errorf("%w: node %s holds its cosignature of size %d, it would be of %d now", errNotSigning, node, head.Size, size)
+			return fmt.Errorf("%w: node %s holds its signature of size %d, it would be of %d now", errNotSigning, node, head.Size, size)
 		}
 		root, err := s.ledger.RootAt(head.Size)
 		if err != nil {
 			return err
 		}
 		if root != head.Root {
-			return fmt.Errorf("%w: node %s holds its cosignature of size %d with root %s, its ledger has root %s there", errNotSigning, node, head.Size, head.Root, root)
+			return fmt.Errorf("%w: node %s holds its signature of size %d with root %s, its ledger has root %s there", errNotSigning, node, head.Size, head.Root, root)
 		}
 	}
 	return nil

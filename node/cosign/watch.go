@@ -113,8 +113,10 @@ func (s *Cosigner) judgeHeads(node string, response *custodyv1.HeadsResponse) {
 // contradicts, so that one of the two is no ledger that anybody may build on.
 // What convicts is gathered and kept first.
 func (s *Cosigner) forked(node string, final *checkpoint.Note) {
+	err := fmt.Errorf("%w: node %s has %s as final, which this node's ledger contradicts; see the evidence folder", ErrForked, node, final.Checkpoint)
+	s.StopSigning(err)
 	s.lookInto(differing{node, final})
-	s.config.Stop(fmt.Errorf("%w: node %s has %s as final, which this node's ledger contradicts; see the evidence folder", ErrForked, node, final.Checkpoint))
+	s.config.Stop(err)
 }
 
 // compare raises an alarm over a head that this node's ledger contradicts, and

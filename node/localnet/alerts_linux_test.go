@@ -111,6 +111,9 @@ func TestAlerts(t *testing.T) {
 	n.writeUntilEvidence(node)
 	expect("CustodyEvidence", "CustodyAlarm")
 
+	n.must(errors.Join(node.Stop(n.ctx), node.Configure("wait_for_all_peers: true\n"), node.Start()))
+	expect("CustodyNodeWaitsForPeer")
+
 	if len(untested) > 0 {
 		t.Errorf("no fault fires %v", untested)
 	}

@@ -279,6 +279,9 @@ func (r *Replica) Close() error {
 	return r.node.Shutdown()
 }
 
+// Withdraw ends this node's part in the cluster at once; see consensus.Node.Withdraw.
+func (r *Replica) Withdraw(reason error) { r.node.Withdraw(reason) }
+
 // fitToLead is consensus.Config.MayLead.
 func (r *Replica) fitToLead() error {
 	if err := cmp.Or(r.proposer.mayPropose(), r.mayLeadAsMember()); err != nil {

@@ -42,6 +42,13 @@ func (e *examination) checkReads() {
 	}
 }
 
+// checkWaiting warns of a setting that is safe only while nobody restores the node's disk.
+func (e *examination) checkWaiting(peers int) {
+	if peers > 0 && !e.config.WaitForAllPeers {
+		e.add("config", Warning, "if this node is restored from a disk image while a peer is down, it can sign a second history; set wait_for_all_peers: true")
+	}
+}
+
 func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
 		e.add("data", Problem, "%v", err)
@@ -179,6 +186,10 @@ func (e *examination) checkPorts(ctx context.Context) {
 	own, err := e.ask(ctx, node.LocalAddress(e.config.ClientListen))
 	running := err == nil && own.NodeId == e.setup.Name
 	if !running && e.answersPeers(ctx) {
+		if reason, ok := e.config.AskWaitingReason(ctx); ok {
+			e.add("node", Problem, "%s is %s; see \"A node that waits for a peer\" in docs/association/runbook.md", e.setup.Name, reason)
+			return
+		}
 		e.add("node", Problem, "%s runs, but does not answer clients at %s. If it is new, the other nodes may not reach it: compare its "+
 			"addresses in `custody gov` with this machine's, and check the firewall. Otherwise read its log", e.setup.Name, e.config.ClientListen)
 		return

@@ -165,6 +165,98 @@ func (x *GetCheckpointResponse) GetOwn() []byte {
 	return nil
 }
 
+type ReportLossRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A signed note.
+	Checkpoint    []byte `protobuf:"bytes,1,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportLossRequest) Reset() {
+	*x = ReportLossRequest{}
+	mi := &file_custody_v1_audit_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportLossRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportLossRequest) ProtoMessage() {}
+
+func (x *ReportLossRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_audit_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportLossRequest.ProtoReflect.Descriptor instead.
+func (*ReportLossRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ReportLossRequest) GetCheckpoint() []byte {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return nil
+}
+
+type ReportLossResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The checkpoint is final under the policy in force, and either contradicts this node's
+	// ledger or has this node's own signature beyond it. Always false at a follower, and at a
+	// node that is rejoining.
+	AlarmRaised   bool `protobuf:"varint,1,opt,name=alarm_raised,json=alarmRaised,proto3" json:"alarm_raised,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportLossResponse) Reset() {
+	*x = ReportLossResponse{}
+	mi := &file_custody_v1_audit_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportLossResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportLossResponse) ProtoMessage() {}
+
+func (x *ReportLossResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_audit_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportLossResponse.ProtoReflect.Descriptor instead.
+func (*ReportLossResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ReportLossResponse) GetAlarmRaised() bool {
+	if x != nil {
+		return x.AlarmRaised
+	}
+	return false
+}
+
 type GetPolicyRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Consistency   *Consistency           `protobuf:"bytes,1,opt,name=consistency,proto3" json:"consistency,omitempty"`
@@ -174,7 +266,7 @@ type GetPolicyRequest struct {
 
 func (x *GetPolicyRequest) Reset() {
 	*x = GetPolicyRequest{}
-	mi := &file_custody_v1_audit_proto_msgTypes[3]
+	mi := &file_custody_v1_audit_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -186,7 +278,7 @@ func (x *GetPolicyRequest) String() string {
 func (*GetPolicyRequest) ProtoMessage() {}
 
 func (x *GetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[3]
+	mi := &file_custody_v1_audit_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -199,7 +291,7 @@ func (x *GetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*GetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{3}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *GetPolicyRequest) GetConsistency() *Consistency {
@@ -226,7 +318,7 @@ type GetPolicyResponse struct {
 
 func (x *GetPolicyResponse) Reset() {
 	*x = GetPolicyResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[4]
+	mi := &file_custody_v1_audit_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -238,7 +330,7 @@ func (x *GetPolicyResponse) String() string {
 func (*GetPolicyResponse) ProtoMessage() {}
 
 func (x *GetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[4]
+	mi := &file_custody_v1_audit_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -251,7 +343,7 @@ func (x *GetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*GetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{4}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *GetPolicyResponse) GetId() []byte {
@@ -318,7 +410,7 @@ type GetPolicyProofRequest struct {
 
 func (x *GetPolicyProofRequest) Reset() {
 	*x = GetPolicyProofRequest{}
-	mi := &file_custody_v1_audit_proto_msgTypes[5]
+	mi := &file_custody_v1_audit_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -330,7 +422,7 @@ func (x *GetPolicyProofRequest) String() string {
 func (*GetPolicyProofRequest) ProtoMessage() {}
 
 func (x *GetPolicyProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[5]
+	mi := &file_custody_v1_audit_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -343,7 +435,7 @@ func (x *GetPolicyProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPolicyProofRequest.ProtoReflect.Descriptor instead.
 func (*GetPolicyProofRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{5}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{7}
 }
 
 type GetPolicyProofResponse struct {
@@ -355,7 +447,7 @@ type GetPolicyProofResponse struct {
 
 func (x *GetPolicyProofResponse) Reset() {
 	*x = GetPolicyProofResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[6]
+	mi := &file_custody_v1_audit_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -367,7 +459,7 @@ func (x *GetPolicyProofResponse) String() string {
 func (*GetPolicyProofResponse) ProtoMessage() {}
 
 func (x *GetPolicyProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[6]
+	mi := &file_custody_v1_audit_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -380,7 +472,7 @@ func (x *GetPolicyProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPolicyProofResponse.ProtoReflect.Descriptor instead.
 func (*GetPolicyProofResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{6}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GetPolicyProofResponse) GetChunk() []byte {
@@ -400,7 +492,7 @@ type PolicyNode struct {
 
 func (x *PolicyNode) Reset() {
 	*x = PolicyNode{}
-	mi := &file_custody_v1_audit_proto_msgTypes[7]
+	mi := &file_custody_v1_audit_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -412,7 +504,7 @@ func (x *PolicyNode) String() string {
 func (*PolicyNode) ProtoMessage() {}
 
 func (x *PolicyNode) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[7]
+	mi := &file_custody_v1_audit_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -425,7 +517,7 @@ func (x *PolicyNode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PolicyNode.ProtoReflect.Descriptor instead.
 func (*PolicyNode) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{7}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *PolicyNode) GetAssociation() string {
@@ -455,7 +547,7 @@ type PolicyProposal struct {
 
 func (x *PolicyProposal) Reset() {
 	*x = PolicyProposal{}
-	mi := &file_custody_v1_audit_proto_msgTypes[8]
+	mi := &file_custody_v1_audit_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -467,7 +559,7 @@ func (x *PolicyProposal) String() string {
 func (*PolicyProposal) ProtoMessage() {}
 
 func (x *PolicyProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[8]
+	mi := &file_custody_v1_audit_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -480,7 +572,7 @@ func (x *PolicyProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PolicyProposal.ProtoReflect.Descriptor instead.
 func (*PolicyProposal) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{8}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PolicyProposal) GetEventId() []byte {
@@ -530,7 +622,7 @@ type TreeHead struct {
 
 func (x *TreeHead) Reset() {
 	*x = TreeHead{}
-	mi := &file_custody_v1_audit_proto_msgTypes[9]
+	mi := &file_custody_v1_audit_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -542,7 +634,7 @@ func (x *TreeHead) String() string {
 func (*TreeHead) ProtoMessage() {}
 
 func (x *TreeHead) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[9]
+	mi := &file_custody_v1_audit_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -555,7 +647,7 @@ func (x *TreeHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TreeHead.ProtoReflect.Descriptor instead.
 func (*TreeHead) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{9}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TreeHead) GetSize() uint64 {
@@ -588,7 +680,7 @@ type GetTreeHeadResponse struct {
 
 func (x *GetTreeHeadResponse) Reset() {
 	*x = GetTreeHeadResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[10]
+	mi := &file_custody_v1_audit_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -600,7 +692,7 @@ func (x *GetTreeHeadResponse) String() string {
 func (*GetTreeHeadResponse) ProtoMessage() {}
 
 func (x *GetTreeHeadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[10]
+	mi := &file_custody_v1_audit_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -613,7 +705,7 @@ func (x *GetTreeHeadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTreeHeadResponse.ProtoReflect.Descriptor instead.
 func (*GetTreeHeadResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{10}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GetTreeHeadResponse) GetHead() *TreeHead {
@@ -633,7 +725,7 @@ type EntriesRequest struct {
 
 func (x *EntriesRequest) Reset() {
 	*x = EntriesRequest{}
-	mi := &file_custody_v1_audit_proto_msgTypes[11]
+	mi := &file_custody_v1_audit_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -645,7 +737,7 @@ func (x *EntriesRequest) String() string {
 func (*EntriesRequest) ProtoMessage() {}
 
 func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[11]
+	mi := &file_custody_v1_audit_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -658,7 +750,7 @@ func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntriesRequest.ProtoReflect.Descriptor instead.
 func (*EntriesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{11}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *EntriesRequest) GetFrom() uint64 {
@@ -685,7 +777,7 @@ type EntriesResponse struct {
 
 func (x *EntriesResponse) Reset() {
 	*x = EntriesResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[12]
+	mi := &file_custody_v1_audit_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -697,7 +789,7 @@ func (x *EntriesResponse) String() string {
 func (*EntriesResponse) ProtoMessage() {}
 
 func (x *EntriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[12]
+	mi := &file_custody_v1_audit_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -710,7 +802,7 @@ func (x *EntriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntriesResponse.ProtoReflect.Descriptor instead.
 func (*EntriesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{12}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *EntriesResponse) GetFrom() uint64 {
@@ -737,7 +829,7 @@ type GetInclusionProofRequest struct {
 
 func (x *GetInclusionProofRequest) Reset() {
 	*x = GetInclusionProofRequest{}
-	mi := &file_custody_v1_audit_proto_msgTypes[13]
+	mi := &file_custody_v1_audit_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -749,7 +841,7 @@ func (x *GetInclusionProofRequest) String() string {
 func (*GetInclusionProofRequest) ProtoMessage() {}
 
 func (x *GetInclusionProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[13]
+	mi := &file_custody_v1_audit_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -762,7 +854,7 @@ func (x *GetInclusionProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetInclusionProofRequest.ProtoReflect.Descriptor instead.
 func (*GetInclusionProofRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{13}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GetInclusionProofRequest) GetIndex() uint64 {
@@ -792,7 +884,7 @@ type GetInclusionProofResponse struct {
 
 func (x *GetInclusionProofResponse) Reset() {
 	*x = GetInclusionProofResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[14]
+	mi := &file_custody_v1_audit_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -804,7 +896,7 @@ func (x *GetInclusionProofResponse) String() string {
 func (*GetInclusionProofResponse) ProtoMessage() {}
 
 func (x *GetInclusionProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[14]
+	mi := &file_custody_v1_audit_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -817,7 +909,7 @@ func (x *GetInclusionProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetInclusionProofResponse.ProtoReflect.Descriptor instead.
 func (*GetInclusionProofResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{14}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *GetInclusionProofResponse) GetIndex() uint64 {
@@ -865,7 +957,7 @@ type GetConsistencyProofRequest struct {
 
 func (x *GetConsistencyProofRequest) Reset() {
 	*x = GetConsistencyProofRequest{}
-	mi := &file_custody_v1_audit_proto_msgTypes[15]
+	mi := &file_custody_v1_audit_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -877,7 +969,7 @@ func (x *GetConsistencyProofRequest) String() string {
 func (*GetConsistencyProofRequest) ProtoMessage() {}
 
 func (x *GetConsistencyProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[15]
+	mi := &file_custody_v1_audit_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -890,7 +982,7 @@ func (x *GetConsistencyProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetConsistencyProofRequest.ProtoReflect.Descriptor instead.
 func (*GetConsistencyProofRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{15}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *GetConsistencyProofRequest) GetFrom() uint64 {
@@ -920,7 +1012,7 @@ type GetConsistencyProofResponse struct {
 
 func (x *GetConsistencyProofResponse) Reset() {
 	*x = GetConsistencyProofResponse{}
-	mi := &file_custody_v1_audit_proto_msgTypes[16]
+	mi := &file_custody_v1_audit_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -932,7 +1024,7 @@ func (x *GetConsistencyProofResponse) String() string {
 func (*GetConsistencyProofResponse) ProtoMessage() {}
 
 func (x *GetConsistencyProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_audit_proto_msgTypes[16]
+	mi := &file_custody_v1_audit_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -945,7 +1037,7 @@ func (x *GetConsistencyProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetConsistencyProofResponse.ProtoReflect.Descriptor instead.
 func (*GetConsistencyProofResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_audit_proto_rawDescGZIP(), []int{16}
+	return file_custody_v1_audit_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GetConsistencyProofResponse) GetFrom() uint64 {
@@ -995,7 +1087,13 @@ const file_custody_v1_audit_proto_rawDesc = "" +
 	"\x14GetCheckpointRequest\"?\n" +
 	"\x15GetCheckpointResponse\x12\x14\n" +
 	"\x05final\x18\x01 \x01(\fR\x05final\x12\x10\n" +
-	"\x03own\x18\x02 \x01(\fR\x03own\"M\n" +
+	"\x03own\x18\x02 \x01(\fR\x03own\"3\n" +
+	"\x11ReportLossRequest\x12\x1e\n" +
+	"\n" +
+	"checkpoint\x18\x01 \x01(\fR\n" +
+	"checkpoint\"7\n" +
+	"\x12ReportLossResponse\x12!\n" +
+	"\falarm_raised\x18\x01 \x01(\bR\valarmRaised\"M\n" +
 	"\x10GetPolicyRequest\x129\n" +
 	"\vconsistency\x18\x01 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"\xcc\x02\n" +
 	"\x11GetPolicyResponse\x12\x0e\n" +
@@ -1050,7 +1148,7 @@ const file_custody_v1_audit_proto_rawDesc = "" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x1b\n" +
 	"\troot_from\x18\x03 \x01(\fR\brootFrom\x12\x17\n" +
 	"\aroot_to\x18\x04 \x01(\fR\x06rootTo\x12\x14\n" +
-	"\x05proof\x18\x05 \x03(\fR\x05proof2\xe9\x04\n" +
+	"\x05proof\x18\x05 \x03(\fR\x05proof2\xb6\x05\n" +
 	"\fAuditService\x12N\n" +
 	"\vGetTreeHead\x12\x1e.custody.v1.GetTreeHeadRequest\x1a\x1f.custody.v1.GetTreeHeadResponse\x12T\n" +
 	"\rGetCheckpoint\x12 .custody.v1.GetCheckpointRequest\x1a!.custody.v1.GetCheckpointResponse\x12H\n" +
@@ -1058,7 +1156,9 @@ const file_custody_v1_audit_proto_rawDesc = "" +
 	"\x0eGetPolicyProof\x12!.custody.v1.GetPolicyProofRequest\x1a\".custody.v1.GetPolicyProofResponse0\x01\x12D\n" +
 	"\aEntries\x12\x1a.custody.v1.EntriesRequest\x1a\x1b.custody.v1.EntriesResponse0\x01\x12`\n" +
 	"\x11GetInclusionProof\x12$.custody.v1.GetInclusionProofRequest\x1a%.custody.v1.GetInclusionProofResponse\x12f\n" +
-	"\x13GetConsistencyProof\x12&.custody.v1.GetConsistencyProofRequest\x1a'.custody.v1.GetConsistencyProofResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x13GetConsistencyProof\x12&.custody.v1.GetConsistencyProofRequest\x1a'.custody.v1.GetConsistencyProofResponse\x12K\n" +
+	"\n" +
+	"ReportLoss\x12\x1d.custody.v1.ReportLossRequest\x1a\x1e.custody.v1.ReportLossResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
 var (
 	file_custody_v1_audit_proto_rawDescOnce sync.Once
@@ -1072,55 +1172,59 @@ func file_custody_v1_audit_proto_rawDescGZIP() []byte {
 	return file_custody_v1_audit_proto_rawDescData
 }
 
-var file_custody_v1_audit_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_custody_v1_audit_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_custody_v1_audit_proto_goTypes = []any{
 	(*GetTreeHeadRequest)(nil),          // 0: custody.v1.GetTreeHeadRequest
 	(*GetCheckpointRequest)(nil),        // 1: custody.v1.GetCheckpointRequest
 	(*GetCheckpointResponse)(nil),       // 2: custody.v1.GetCheckpointResponse
-	(*GetPolicyRequest)(nil),            // 3: custody.v1.GetPolicyRequest
-	(*GetPolicyResponse)(nil),           // 4: custody.v1.GetPolicyResponse
-	(*GetPolicyProofRequest)(nil),       // 5: custody.v1.GetPolicyProofRequest
-	(*GetPolicyProofResponse)(nil),      // 6: custody.v1.GetPolicyProofResponse
-	(*PolicyNode)(nil),                  // 7: custody.v1.PolicyNode
-	(*PolicyProposal)(nil),              // 8: custody.v1.PolicyProposal
-	(*TreeHead)(nil),                    // 9: custody.v1.TreeHead
-	(*GetTreeHeadResponse)(nil),         // 10: custody.v1.GetTreeHeadResponse
-	(*EntriesRequest)(nil),              // 11: custody.v1.EntriesRequest
-	(*EntriesResponse)(nil),             // 12: custody.v1.EntriesResponse
-	(*GetInclusionProofRequest)(nil),    // 13: custody.v1.GetInclusionProofRequest
-	(*GetInclusionProofResponse)(nil),   // 14: custody.v1.GetInclusionProofResponse
-	(*GetConsistencyProofRequest)(nil),  // 15: custody.v1.GetConsistencyProofRequest
-	(*GetConsistencyProofResponse)(nil), // 16: custody.v1.GetConsistencyProofResponse
-	(*Consistency)(nil),                 // 17: custody.v1.Consistency
-	(*ReadAt)(nil),                      // 18: custody.v1.ReadAt
-	(*NodeKeys)(nil),                    // 19: custody.v1.NodeKeys
+	(*ReportLossRequest)(nil),           // 3: custody.v1.ReportLossRequest
+	(*ReportLossResponse)(nil),          // 4: custody.v1.ReportLossResponse
+	(*GetPolicyRequest)(nil),            // 5: custody.v1.GetPolicyRequest
+	(*GetPolicyResponse)(nil),           // 6: custody.v1.GetPolicyResponse
+	(*GetPolicyProofRequest)(nil),       // 7: custody.v1.GetPolicyProofRequest
+	(*GetPolicyProofResponse)(nil),      // 8: custody.v1.GetPolicyProofResponse
+	(*PolicyNode)(nil),                  // 9: custody.v1.PolicyNode
+	(*PolicyProposal)(nil),              // 10: custody.v1.PolicyProposal
+	(*TreeHead)(nil),                    // 11: custody.v1.TreeHead
+	(*GetTreeHeadResponse)(nil),         // 12: custody.v1.GetTreeHeadResponse
+	(*EntriesRequest)(nil),              // 13: custody.v1.EntriesRequest
+	(*EntriesResponse)(nil),             // 14: custody.v1.EntriesResponse
+	(*GetInclusionProofRequest)(nil),    // 15: custody.v1.GetInclusionProofRequest
+	(*GetInclusionProofResponse)(nil),   // 16: custody.v1.GetInclusionProofResponse
+	(*GetConsistencyProofRequest)(nil),  // 17: custody.v1.GetConsistencyProofRequest
+	(*GetConsistencyProofResponse)(nil), // 18: custody.v1.GetConsistencyProofResponse
+	(*Consistency)(nil),                 // 19: custody.v1.Consistency
+	(*ReadAt)(nil),                      // 20: custody.v1.ReadAt
+	(*NodeKeys)(nil),                    // 21: custody.v1.NodeKeys
 }
 var file_custody_v1_audit_proto_depIdxs = []int32{
-	17, // 0: custody.v1.GetTreeHeadRequest.consistency:type_name -> custody.v1.Consistency
-	17, // 1: custody.v1.GetPolicyRequest.consistency:type_name -> custody.v1.Consistency
-	7,  // 2: custody.v1.GetPolicyResponse.nodes:type_name -> custody.v1.PolicyNode
-	8,  // 3: custody.v1.GetPolicyResponse.proposals:type_name -> custody.v1.PolicyProposal
-	8,  // 4: custody.v1.GetPolicyResponse.adopted:type_name -> custody.v1.PolicyProposal
-	18, // 5: custody.v1.GetPolicyResponse.read_at:type_name -> custody.v1.ReadAt
-	19, // 6: custody.v1.PolicyNode.keys:type_name -> custody.v1.NodeKeys
-	19, // 7: custody.v1.PolicyProposal.node:type_name -> custody.v1.NodeKeys
-	9,  // 8: custody.v1.GetTreeHeadResponse.head:type_name -> custody.v1.TreeHead
+	19, // 0: custody.v1.GetTreeHeadRequest.consistency:type_name -> custody.v1.Consistency
+	19, // 1: custody.v1.GetPolicyRequest.consistency:type_name -> custody.v1.Consistency
+	9,  // 2: custody.v1.GetPolicyResponse.nodes:type_name -> custody.v1.PolicyNode
+	10, // 3: custody.v1.GetPolicyResponse.proposals:type_name -> custody.v1.PolicyProposal
+	10, // 4: custody.v1.GetPolicyResponse.adopted:type_name -> custody.v1.PolicyProposal
+	20, // 5: custody.v1.GetPolicyResponse.read_at:type_name -> custody.v1.ReadAt
+	21, // 6: custody.v1.PolicyNode.keys:type_name -> custody.v1.NodeKeys
+	21, // 7: custody.v1.PolicyProposal.node:type_name -> custody.v1.NodeKeys
+	11, // 8: custody.v1.GetTreeHeadResponse.head:type_name -> custody.v1.TreeHead
 	0,  // 9: custody.v1.AuditService.GetTreeHead:input_type -> custody.v1.GetTreeHeadRequest
 	1,  // 10: custody.v1.AuditService.GetCheckpoint:input_type -> custody.v1.GetCheckpointRequest
-	3,  // 11: custody.v1.AuditService.GetPolicy:input_type -> custody.v1.GetPolicyRequest
-	5,  // 12: custody.v1.AuditService.GetPolicyProof:input_type -> custody.v1.GetPolicyProofRequest
-	11, // 13: custody.v1.AuditService.Entries:input_type -> custody.v1.EntriesRequest
-	13, // 14: custody.v1.AuditService.GetInclusionProof:input_type -> custody.v1.GetInclusionProofRequest
-	15, // 15: custody.v1.AuditService.GetConsistencyProof:input_type -> custody.v1.GetConsistencyProofRequest
-	10, // 16: custody.v1.AuditService.GetTreeHead:output_type -> custody.v1.GetTreeHeadResponse
-	2,  // 17: custody.v1.AuditService.GetCheckpoint:output_type -> custody.v1.GetCheckpointResponse
-	4,  // 18: custody.v1.AuditService.GetPolicy:output_type -> custody.v1.GetPolicyResponse
-	6,  // 19: custody.v1.AuditService.GetPolicyProof:output_type -> custody.v1.GetPolicyProofResponse
-	12, // 20: custody.v1.AuditService.Entries:output_type -> custody.v1.EntriesResponse
-	14, // 21: custody.v1.AuditService.GetInclusionProof:output_type -> custody.v1.GetInclusionProofResponse
-	16, // 22: custody.v1.AuditService.GetConsistencyProof:output_type -> custody.v1.GetConsistencyProofResponse
-	16, // [16:23] is the sub-list for method output_type
-	9,  // [9:16] is the sub-list for method input_type
+	5,  // 11: custody.v1.AuditService.GetPolicy:input_type -> custody.v1.GetPolicyRequest
+	7,  // 12: custody.v1.AuditService.GetPolicyProof:input_type -> custody.v1.GetPolicyProofRequest
+	13, // 13: custody.v1.AuditService.Entries:input_type -> custody.v1.EntriesRequest
+	15, // 14: custody.v1.AuditService.GetInclusionProof:input_type -> custody.v1.GetInclusionProofRequest
+	17, // 15: custody.v1.AuditService.GetConsistencyProof:input_type -> custody.v1.GetConsistencyProofRequest
+	3,  // 16: custody.v1.AuditService.ReportLoss:input_type -> custody.v1.ReportLossRequest
+	12, // 17: custody.v1.AuditService.GetTreeHead:output_type -> custody.v1.GetTreeHeadResponse
+	2,  // 18: custody.v1.AuditService.GetCheckpoint:output_type -> custody.v1.GetCheckpointResponse
+	6,  // 19: custody.v1.AuditService.GetPolicy:output_type -> custody.v1.GetPolicyResponse
+	8,  // 20: custody.v1.AuditService.GetPolicyProof:output_type -> custody.v1.GetPolicyProofResponse
+	14, // 21: custody.v1.AuditService.Entries:output_type -> custody.v1.EntriesResponse
+	16, // 22: custody.v1.AuditService.GetInclusionProof:output_type -> custody.v1.GetInclusionProofResponse
+	18, // 23: custody.v1.AuditService.GetConsistencyProof:output_type -> custody.v1.GetConsistencyProofResponse
+	4,  // 24: custody.v1.AuditService.ReportLoss:output_type -> custody.v1.ReportLossResponse
+	17, // [17:25] is the sub-list for method output_type
+	9,  // [9:17] is the sub-list for method input_type
 	9,  // [9:9] is the sub-list for extension type_name
 	9,  // [9:9] is the sub-list for extension extendee
 	0,  // [0:9] is the sub-list for field type_name
@@ -1139,7 +1243,7 @@ func file_custody_v1_audit_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_audit_proto_rawDesc), len(file_custody_v1_audit_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   17,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -28,6 +28,7 @@ const (
 	AuditService_Entries_FullMethodName             = "/custody.v1.AuditService/Entries"
 	AuditService_GetInclusionProof_FullMethodName   = "/custody.v1.AuditService/GetInclusionProof"
 	AuditService_GetConsistencyProof_FullMethodName = "/custody.v1.AuditService/GetConsistencyProof"
+	AuditService_ReportLoss_FullMethodName          = "/custody.v1.AuditService/ReportLoss"
 )
 
 // AuditServiceClient is the client API for AuditService service.
@@ -53,6 +54,10 @@ type AuditServiceClient interface {
 	GetInclusionProof(ctx context.Context, in *GetInclusionProofRequest, opts ...grpc.CallOption) (*GetInclusionProofResponse, error)
 	// GetConsistencyProof proves that one tree is a prefix of another.
 	GetConsistencyProof(ctx context.Context, in *GetConsistencyProofRequest, opts ...grpc.CallOption) (*GetConsistencyProofResponse, error)
+	// ReportLoss hands over a final checkpoint, such as that of a receipt, whose entries the
+	// ledger no longer has. If the checkpoint proves a loss, the node keeps it and raises an
+	// alarm. A report never stops a node.
+	ReportLoss(ctx context.Context, in *ReportLossRequest, opts ...grpc.CallOption) (*ReportLossResponse, error)
 }
 
 type auditServiceClient struct {
@@ -151,6 +156,16 @@ func (c *auditServiceClient) GetConsistencyProof(ctx context.Context, in *GetCon
 	return out, nil
 }
 
+func (c *auditServiceClient) ReportLoss(ctx context.Context, in *ReportLossRequest, opts ...grpc.CallOption) (*ReportLossResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportLossResponse)
+	err := c.cc.Invoke(ctx, AuditService_ReportLoss_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // AuditServiceServer is the server API for AuditService service.
 // All implementations must embed UnimplementedAuditServiceServer
 // for forward compatibility.
@@ -174,6 +189,10 @@ type AuditServiceServer interface {
 	GetInclusionProof(context.Context, *GetInclusionProofRequest) (*GetInclusionProofResponse, error)
 	// GetConsistencyProof proves that one tree is a prefix of another.
 	GetConsistencyProof(context.Context, *GetConsistencyProofRequest) (*GetConsistencyProofResponse, error)
+	// ReportLoss hands over a final checkpoint, such as that of a receipt, whose entries the
+	// ledger no longer has. If the checkpoint proves a loss, the node keeps it and raises an
+	// alarm. A report never stops a node.
+	ReportLoss(context.Context, *ReportLossRequest) (*ReportLossResponse, error)
 	mustEmbedUnimplementedAuditServiceServer()
 }
 
@@ -204,6 +223,9 @@ func (UnimplementedAuditServiceServer) GetInclusionProof(context.Context, *GetIn
 }
 func (UnimplementedAuditServiceServer) GetConsistencyProof(context.Context, *GetConsistencyProofRequest) (*GetConsistencyProofResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetConsistencyProof not implemented")
+}
+func (UnimplementedAuditServiceServer) ReportLoss(context.Context, *ReportLossRequest) (*ReportLossResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportLoss not implemented")
 }
 func (UnimplementedAuditServiceServer) mustEmbedUnimplementedAuditServiceServer() {}
 func (UnimplementedAuditServiceServer) testEmbeddedByValue()                      {}
@@ -338,6 +360,24 @@ func _AuditService_GetConsistencyProof_Handler(srv interface{}, ctx context.Cont
 	return interceptor(ctx, in, info, handler)
 }
 
+func _AuditService_ReportLoss_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportLossRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AuditServiceServer).ReportLoss(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: AuditService_ReportLoss_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AuditServiceServer).ReportLoss(ctx, req.(*ReportLossRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // AuditService_ServiceDesc is the grpc.ServiceDesc for AuditService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -364,6 +404,10 @@ var AuditService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "GetConsistencyProof",
 			Handler:    _AuditService_GetConsistencyProof_Handler,
+		},
+		{
+			MethodName: "ReportLoss",
+			Handler:    _AuditService_ReportLoss_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

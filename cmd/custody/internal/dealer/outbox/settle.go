@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -31,6 +32,7 @@ func (s *Outbox) settle(r *planning.Request, receipts []ledger.Receipt, proofs [
 			})
 			s.keepSigned(tx, e, receipts[i])
 		}
+		keepFinal(tx, proofs)
 		tx.Log(r.Action, r.Steps(receipts)...)
 		for _, enclosure := range r.Enclosures {
 			if err := s.hooks.StoreEnclosure(tx, enclosure, r.SignedAt); err != nil {
@@ -42,6 +44,16 @@ func (s *Outbox) settle(r *planning.Request, receipts []ledger.Receipt, proofs [
 	s.NoteWrites(len(r.Events))
 	s.Step("settled")
 	return results
+}
+
+// keepFinal keeps the checkpoint of a request's last proof, which covers the earlier events too.
+func keepFinal(tx *book.Tx, proofs []*client.Proof) {
+	if len(proofs) == 0 || proofs[len(proofs)-1] == nil {
+		return
+	}
+	if proof, err := checkpoint.SplitProof(proofs[len(proofs)-1].Text); err == nil {
+		tx.KeepFinal(proof.Note)
+	}
 }
 
 // resultsOf returns the results of a recorded request. An auxiliary event has no result of its own: the stock numbers

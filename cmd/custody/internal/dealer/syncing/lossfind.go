@@ -108,7 +108,16 @@ func (s *LossCheck) findLosses(ctx context.Context) error {
 		return err
 	}
 	s.marks = marks{latest: next, stored: stored}
-	return nil
+
+	// 5. Tell the nodes of a loss, and keep what would prove the next one. A shop on its own has nobody to tell.
+	if s.core.IsSelfKept() {
+		return nil
+	}
+	if len(recent) > 0 {
+		stored = next
+	}
+	s.keepFinal(ctx, stored)
+	return s.reportLoss(ctx)
 }
 
 // takeMark returns a mark of the book's current records and the ledger's current tree head.
@@ -264,6 +273,7 @@ func (s *LossCheck) compareAll(ctx context.Context, next *book.Mark, changed boo
 		}
 		if changed {
 			t.SetSetting(business.LossNoticedAt, s.core.Now().Format(time.RFC3339))
+			t.SetFinalAside()
 		}
 		t.ReadAllAgain()
 		t.SetMark(*next)

@@ -1,0 +1,145 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/cosign"
+)
+
+// waitingForPeers begins the reason in /readyz of a node that waits because of Config.WaitForAllPeers.
+const waitingForPeers = "waiting for "
+
+// waitingReminder is how often the log repeats which peers a node is waiting for.
+const waitingReminder = time.Minute
+
+// recall asks the others, before raft starts, what this node has signed. It gives up when stop ends.
+func (n *Node) recall(stop context.Context, options Options) error {
+	patience := options.RecallPatience
+	if n.store.Position().IsZero() {
+		patience = 0 // it has followed no cluster: there is nothing that it could have forgotten
+	}
+	ctx, cancel := context.WithCancelCause(n.ctx)
+	var attending sync.WaitGroup
+	defer attending.Wait()
+	defer cancel(nil)
+	defer context.AfterFunc(stop, func() { cancel(errStartEnded) })()
+	attending.Go(func() { cancel(n.attendWait(ctx, options.Clock)) })
+
+	switch err := n.cosigner.Recall(ctx, patience); {
+	case errors.Is(err, cosign.ErrRolledBack):
+		return fmt.Errorf("%w. Move the data folder away, keep it, and come back with `custodyd rejoin`", err)
+	case isFork(err):
+		context.AfterFunc(stop, n.cancel) // a signal ends the time in which the node tells its peers
+		n.stopProcess(err)
+		return err
+	case err != nil:
+		return context.Cause(ctx)
+	}
+	return nil
+}
+
+// isLedgerEmpty reports whether the node has neither entries after the genesis nor a part in a cluster to forget.
+func (n *Node) isLedgerEmpty() bool {
+	size, _ := n.store.Head()
+	return size <= 1 && n.store.Position().IsZero()
+}
+
+// waitsFor returns the peers that the start is waiting for.
+func (n *Node) waitsFor() []string {
+	if cosigner := n.recalling.Load(); cosigner != nil {
+		return cosigner.WaitsFor()
+	}
+	return nil
+}
+
+func waitingReason(missing []string) string {
+	return waitingForPeers + strings.Join(missing, ", ") + " to say what this node has signed (wait_for_all_peers)"
+}
+
+// AskWaitingReason asks the node of this configuration, on this machine, whether its start is waiting for peers.
+// Such a node does not answer clients yet. The reason names the peers.
+func (c Config) AskWaitingReason(ctx context.Context) (reason string, isWaiting bool) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+LocalAddress(c.HTTPListen)+"/readyz", nil)
+	if err != nil {
+		return "", false
+	}
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return "", false
+	}
+	defer response.Body.Close()
+	page, _ := io.ReadAll(io.LimitReader(response.Body, smallFileBytesMax)) // a part of the page will do
+	for line := range strings.Lines(string(page)) {
+		if strings.HasPrefix(line, waitingForPeers) {
+			return strings.TrimSpace(line), true
+		}
+	}
+	return "", false
+}
+
+// attendWait runs until ctx ends, while the start may be waiting for peers. It tells the operator whom the node waits
+// for. It also follows changes of members and addresses, since a missing peer may have been replaced or have moved.
+// An error means that the node cannot start.
+func (n *Node) attendWait(ctx context.Context, clock func() time.Time) error {
+	gauge := prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Namespace: "custody", Name: "waiting_for_peer", Help: "1 for each peer that a starting node waits for, because of wait_for_all_peers.",
+	}, []string{"peer"})
+	n.registry.MustRegister(gauge)
+	defer gauge.Reset()
+
+	var told []string
+	var toldAt time.Time
+	admitted := n.roster.Nodes(clock())
+	for {
+		select {
+		case <-time.After(fetchPause):
+		case <-ctx.Done():
+			return nil
+		}
+		missing := n.waitsFor()
+		if len(missing) == 0 {
+			continue
+		}
+		if !slices.Equal(missing, told) || time.Since(toldAt) >= waitingReminder {
+			told, toldAt = missing, time.Now()
+			gauge.Reset()
+			for _, peer := range missing {
+				gauge.WithLabelValues(peer).Set(1)
+			}
+			n.logger.Warn("waiting for peers before voting or signing; start them, or see \"A node that waits for a peer\" in docs/association/runbook.md",
+				"peers", missing)
+		}
+		admitted = n.findPeers(ctx, admitted, clock())
+		if n.roster.State().Revision().Cluster > n.cluster {
+			return n.newerCluster()
+		}
+	}
+}
+
+// findPeers asks the other nodes who the members are today and where they are, and returns those members.
+func (n *Node) findPeers(ctx context.Context, admitted []ledger.PolicyNode, now time.Time) []ledger.PolicyNode {
+	if n.roster.State().Council == nil {
+		n.fetchKeys(ctx)
+	} else {
+		n.fetchMembers(ctx)
+	}
+	nodes := n.roster.Nodes(now)
+	if !slices.Equal(nodes, admitted) {
+		n.admitPeers(nodes)
+	}
+	n.book.exchange(ctx, n.calls)
+	return nodes
+}

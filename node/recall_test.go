@@ -1,0 +1,205 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
+)
+
+// takeImage copies the data and identity folders of a stopped node. The returned function puts both back.
+func (c *cluster) takeImage(m *member) (restore func()) {
+	machine, image := filepath.Dir(m.config.DataDir), filepath.Join(c.tb.TempDir(), "image")
+	must(c.tb, exec.Command("cp", "-a", machine, image).Run()) // with the modes of the keys
+	return func() {
+		must(c.tb, os.RemoveAll(machine))
+		must(c.tb, exec.Command("cp", "-a", image, machine).Run())
+	}
+}
+
+// startLater starts a node whose start may wait. The returned function waits for the end of the start.
+func (c *cluster) startLater(ctx context.Context, m *member) (started func() error) {
+	var n *Node
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		n, err = StartUntil(ctx, m.config, Options{Logger: testLogger(c.tb), LogFileBytes: 2 << 20})
+		done <- err
+	}()
+	return func() error {
+		err := <-done
+		m.running = n
+		return err
+	}
+}
+
+// awaitWaiting waits until a node's /readyz says that it waits for exactly these peers.
+func (c *cluster) awaitWaiting(m *member, peers ...string) {
+	c.tb.Helper()
+	eventually(c.tb, func() error {
+		if reason, _ := m.config.AskWaitingReason(c.tb.Context()); reason != waitingReason(peers) {
+			return fmt.Errorf("the reason is %q", reason)
+		}
+		return nil
+	})
+}
+
+// lostFinalEntry is a stopped cluster. Its first node is back at an image from before an entry that only the
+// first two nodes have made final.
+type lostFinalEntry struct {
+	*cluster
+	restored, signer, laggard *member
+	dealer                    trade.Dealer
+	note                      []byte // the final checkpoint over that entry
+}
+
+func loseFinalEntry(t *testing.T) lostFinalEntry {
+	c := serve(t)
+	l := lostFinalEntry{cluster: c, restored: c.members[0], signer: c.members[1], laggard: c.members[2], dealer: c.dealer(c.members[0], "Dealer")}
+	size, _ := c.awaitEqual()
+	c.awaitFinal(size, c.members...)
+	c.stop(l.restored)
+	restore := c.takeImage(l.restored)
+	c.stop(l.laggard)
+	c.start(l.restored)
+	c.stone(l.signer, l.dealer)
+	c.awaitFinal(size+1, l.restored, l.signer)
+	final, _ := l.signer.running.store.Final()
+	l.note = final.Note
+	c.stop(l.signer)
+	c.stop(l.restored)
+	restore()
+	return l
+}
+
+func TestARestoredNodeWaitsForThePeerThatKnows(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
+	t.Parallel()
+	l := loseFinalEntry(t)
+	l.restored.config.WaitForAllPeers, l.restored.config.HTTPListen = true, freeAddress(t)
+
+	// A signal ends the wait, and leaves the node able to start again.
+	ctx, signal := context.WithCancel(t.Context())
+	started := l.startLater(ctx, l.restored)
+	l.awaitWaiting(l.restored, "node-1", "node-2")
+	signal()
+	if err := started(); !errors.Is(err, errStartEnded) {
+		t.Fatalf("after the signal: %v", err)
+	}
+
+	started = l.startLater(t.Context(), l.restored)
+	l.start(l.laggard)
+	l.awaitWaiting(l.restored, "node-1")
+	l.start(l.signer)
+	if err := started(); !errors.Is(err, cosign.ErrRolledBack) {
+		t.Fatalf("once the signer is back: %v", err)
+	}
+	size, _ := l.signer.running.store.Head()
+	l.awaitFinal(size, l.signer, l.laggard)
+}
+
+func TestNodesThatAllWaitStartTogether(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
+	t.Parallel()
+	c := found(t)
+	for _, m := range c.members {
+		m.config.WaitForAllPeers = true
+	}
+	// With empty ledgers nobody waits, so two of three can begin.
+	c.start(c.members[0])
+	c.start(c.members[1])
+	dealer := c.dealer(c.members[0], "Dealer")
+	c.start(c.members[2])
+	c.awaitFinal(2, c.members...)
+
+	for _, m := range c.members {
+		c.stop(m)
+	}
+	var starts []func() error
+	for _, m := range c.members {
+		starts = append(starts, c.startLater(t.Context(), m))
+	}
+	for _, started := range starts {
+		must(t, started())
+	}
+	for _, m := range c.members {
+		c.awaitCosigned(m, dealer)
+	}
+}
+
+func TestReportOfALossRaisesAnAlarmAndStopsNobody(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
+	t.Parallel()
+	l := loseFinalEntry(t)
+	running := []*member{l.restored, l.laggard}
+	for _, m := range running {
+		l.start(m)
+	}
+	l.awaitReady(running...)
+	reporter, err := client.New(client.Config{Genesis: l.genesis, Addresses: []string{l.restored.config.ClientListen, l.laggard.config.ClientListen}})
+	must(t, err)
+	defer reporter.Close()
+	expect := func(what string, note []byte, alarmed ...*member) {
+		t.Helper()
+		if alarms, _ := reporter.ReportLoss(t.Context(), note); alarms != len(alarmed) {
+			t.Errorf("%s: %d alarms, expected %d", what, alarms, len(alarmed))
+		}
+		for _, m := range running {
+			if has := hasAlarm(m, alarmEntriesLost); has != slices.Contains(alarmed, m) {
+				t.Errorf("%s: the alarm at %s is %t", what, m.id(), has)
+			}
+		}
+	}
+
+	kept, _ := l.restored.running.store.Final()
+	expect("a checkpoint of this ledger", kept.Note)
+	expect("no checkpoint", []byte("made up"))
+	lost, err := checkpoint.ParseNote(l.note)
+	must(t, err)
+	for leftOut := range lost.Signatures {
+		if lost.Signatures[leftOut].Name != lost.Origin { // a cosignature
+			short := checkpoint.Note{Checkpoint: lost.Checkpoint, Signatures: slices.Delete(slices.Clone(lost.Signatures), leftOut, leftOut+1)}
+			expect("a checkpoint without a quorum", short.Encode())
+		}
+	}
+	expect("a checkpoint beyond the ledger", l.note, l.restored) // to the laggard, it only shows that it lags
+
+	// Trade goes on, and the checkpoint then contradicts both ledgers.
+	l.stone(l.laggard, l.dealer)
+	l.awaitFinal(lost.Size, running...)
+	expect("a checkpoint of another history", l.note, running...)
+
+	// The alarm outlasts a restart, and ends with its file.
+	l.stop(l.laggard)
+	l.start(l.laggard)
+	awaitAlarm := func(want bool) {
+		eventually(t, func() error {
+			if hasAlarm(l.laggard, alarmEntriesLost) != want {
+				return fmt.Errorf("the alarm is not %t", want)
+			}
+			return nil
+		})
+	}
+	awaitAlarm(true)
+	files, err := filepath.Glob(filepath.Join(l.laggard.config.DataDir, evidenceFolder, reportKind+"-*"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("kept %v, %v", files, err)
+	}
+	must(t, os.Remove(files[0]))
+	awaitAlarm(false)
+}
+
+func hasAlarm(m *member, kind string) bool {
+	return slices.ContainsFunc(m.running.cosigner.Alarms(), func(alarm string) bool { return strings.HasPrefix(alarm, kind+":") })
+}
