@@ -82,6 +82,20 @@ func (d *Drive) Crash(powerCut bool, random *rand.Rand, also func()) *Drive {
 	defer d.db.power.Unlock()
 	also()
 	d.db.powered.Store(false)
+	return d.leftAfter(powerCut, random)
+}
+
+// Image returns a copy of the drive with its page cache, as a snapshot of a running machine's disk has it.
+// The drive goes on. also runs at the same instant.
+func (d *Drive) Image(also func()) *Drive {
+	d.db.power.Lock()
+	defer d.db.power.Unlock()
+	also()
+	return d.leftAfter(false, nil)
+}
+
+// leftAfter copies the drive while nothing is written. random is needed only after a power cut.
+func (d *Drive) leftAfter(powerCut bool, random *rand.Rand) *Drive {
 	next := NewDrive(d.fileBytes)
 	left := d.db.survivor()
 	left.power, left.wrote = next.db.power, next.db.wrote

@@ -22,6 +22,13 @@ var verifier = sign.NewVerifier(sign.PreparedKeysDefault)
 // underLoad runs a script while every node has a writer and a reader. Then it ends all
 // faults and checks the cluster. The trade is made up.
 func (c *cluster) underLoad(r *rand.Rand, pause time.Duration, script func()) {
+	c.withClients(r, pause, script)
+	c.members, c.leaving = c.others(c.leaving), nil // it runs on, and must do no harm
+	c.recoverAndCheck()
+}
+
+// withClients is underLoad without the check.
+func (c *cluster) withClients(r *rand.Rand, pause time.Duration, script func()) {
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop()
 	var clients sync.WaitGroup
@@ -41,8 +48,6 @@ func (c *cluster) underLoad(r *rand.Rand, pause time.Duration, script func()) {
 	c.heal()
 	stop()
 	clients.Wait()
-	c.members, c.leaving = c.others(c.leaving), nil // it runs on, and must do no harm
-	c.recoverAndCheck()
 }
 
 // trade registers a stone, and sometimes does more.

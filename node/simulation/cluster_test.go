@@ -42,6 +42,8 @@ type cluster struct {
 	leaving  *member                   // in this round; may be nil
 	machines atomic.Pointer[[]*member] // with those that have left
 	history  *history
+	finals   finalHistory
+	restores restores
 
 	genesis       *ledger.Genesis
 	genesisFile   []byte
@@ -67,7 +69,9 @@ func simulate(t *testing.T, seed uint64, nodes int, script func(*cluster)) {
 		c.seller, c.buyer = c.admit("seller"), c.admit("buyer")
 		c.recoverAndCheck()
 		script(c)
-		c.audit()
+		if !c.restores.brokeRaft.Load() {
+			c.audit()
+		}
 		if *child && !t.Failed() { // how the goroutines of killed processes wind down is not under test
 			c.printTotals()
 			os.Exit(0)
@@ -160,6 +164,13 @@ func (c *cluster) trace(format string, args ...any) {
 
 // violation fails the run and ends it. The text begins with the name of the check.
 func (c *cluster) violation(format string, args ...any) {
+	if !c.restores.excuses(c, fmt.Sprintf(format, args...)) {
+		c.fail(format, args...)
+	}
+}
+
+// fail is violation for a check that holds even after a node has forgotten what it acknowledged.
+func (c *cluster) fail(format string, args ...any) {
 	if c.ctx.Err() == nil {
 		c.trace(violationPrefix+format, args...)
 		c.t.Fail()
@@ -183,7 +194,7 @@ func (c *cluster) until(what string, ok func() bool) {
 		for _, p := range c.serving() {
 			c.trace("%v %q %q", p.replica.Status(), p.replica.NotReady(), p.cosigner.Alarms())
 		}
-		c.violation("recovery: no %s within %v", what, patience)
+		c.fail("recovery: no %s within %v", what, patience)
 	}
 	if c.t.Failed() {
 		c.t.FailNow()

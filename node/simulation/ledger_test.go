@@ -109,6 +109,7 @@ func (l cosignedLedger) WaitFinal(ctx context.Context, size uint64) error {
 }
 
 func (l cosignedLedger) ProposeFinal(ctx context.Context, note []byte) error {
+	l.p.cluster.noteFinal(l.p, note)
 	return l.p.replica.ProposeFinal(ctx, note)
 }
 

@@ -20,6 +20,8 @@ var (
 	seed    = flag.Uint64("seed", 0, "replay this seed; with -search, begin at it")
 	seeds   = flag.Uint64("seeds", 1, "with -seed, run this many consecutive seeds")
 	changes = flag.Bool("changes", false, "with -search, try only seeds that change members")
+	images  = flag.Bool("restores", false, "with -search, try only seeds that restore a node from an old image")
+	noWait  = flag.Bool("no-wait", false, "in seeds that restore a node, turn wait_for_all_peers off")
 	logs    = flag.Bool("logs", false, "print the logs of the nodes")
 	child   = flag.Bool("child", false, "exit as soon as the seed has passed; set by the search")
 )
@@ -47,7 +49,7 @@ func TestSearch(t *testing.T) {
 	case racetest.Enabled:
 		runSeed(t, 1)
 	default:
-		for _, seed := range suitetest.Size([]uint64{1}, []uint64{1, 2, 4, firstChangeSeed}) {
+		for _, seed := range suitetest.Size([]uint64{1}, []uint64{1, 2, 4, firstChangeSeed, firstRestoreSeed}) {
 			t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
 		}
 	}
@@ -69,6 +71,10 @@ func runSeed(t *testing.T, seed uint64) {
 			c.round(roundsOfSeed, nil)
 			return
 		}
+		if restoresImages(seed) {
+			c.restoreImages(!*noWait)
+			return
+		}
 		for round := range roundsOfSeed {
 			c.round(round, nil)
 		}
@@ -84,7 +90,7 @@ func searchFor(t *testing.T, length time.Duration) {
 	t.Logf("searching from seed %d for %v", first, length)
 	var sum totals
 	for seed := first; time.Now().Before(end); seed++ {
-		if *changes && !changesMembers(seed) {
+		if *changes && !changesMembers(seed) || *images && !restoresImages(seed) {
 			continue
 		}
 		if violation, output := sum.try(must(os.Executable()), seed); violation != "" {
@@ -107,7 +113,7 @@ func (s totals) String() string {
 // its seed too. violation is empty if it passed.
 func (s *totals) try(binary string, seed uint64) (violation string, output []byte) {
 	run := exec.Command(binary, "-test.run=^TestSearch$", "-test.v", "-test.timeout", seedTimeout.String(),
-		"-child", fmt.Sprint("-logs=", *logs), fmt.Sprint("-seed=", seed))
+		"-child", fmt.Sprint("-logs=", *logs), fmt.Sprint("-no-wait=", *noWait), fmt.Sprint("-seed=", seed))
 	run.Env = append(os.Environ(), "GOGC=400")
 	output, err := run.CombinedOutput()
 	s.seeds++
