@@ -234,6 +234,8 @@ func call(ctx context.Context, ls *ledgerService, as *auditService, message prot
 		_, err = as.GetInclusionProof(ctx, m)
 	case *custodyv1.GetConsistencyProofRequest:
 		_, err = as.GetConsistencyProof(ctx, m)
+	case *custodyv1.ReportLossRequest:
+		_, err = as.ReportLoss(ctx, m)
 	default:
 		panic("a request that no method of this test takes")
 	}
