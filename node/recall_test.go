@@ -138,6 +138,29 @@ func TestNodesThatAllWaitStartTogether(t *testing.T) {
 	}
 }
 
+// A node must not wait forever for a peer that left while it was away, nor for peers that have voted it out.
+func TestWaitingFollowsChangesOfMembers(t *testing.T) {
+	suitetest.NeedLong(t)
+	c := activated(t)
+	leaving, staying, away := c.members[0], c.members[1], c.members[2]
+	c.awaitSettled(3, c.members...)
+	c.stop(away)
+	newcomer := c.addAssociation(3, leaving, staying)
+	c.awaitSettled(4, leaving, staying, newcomer)
+	c.carry(c.removal(leaving), nil, leaving, staying, newcomer)
+	c.awaitSettled(3, staying, newcomer)
+	c.stop(leaving)
+
+	away.config.WaitForAllPeers = true
+	c.start(away)
+	c.awaitSettled(3, away, staying, newcomer)
+
+	c.stop(away)
+	c.carry(c.removal(away), nil, staying, newcomer)
+	c.awaitSettled(2, staying, newcomer)
+	c.start(away) // it serves its former members' backups
+}
+
 func TestReportOfALossRaisesAnAlarmAndStopsNobody(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	t.Parallel()

@@ -79,7 +79,8 @@ type statusRequest struct {
 	genesis   []byte
 	members   client.Members
 	questions []question
-	all       bool // ask every member
+	own       *node.Config // of the node on this machine; nil if none was named
+	all       bool         // ask every member
 	output    string
 	timeout   time.Duration
 	left      time.Duration // what the others have after the first answer
@@ -102,10 +103,20 @@ func (s *statusRequest) once(ctx context.Context, w, advice io.Writer) error {
 			return err
 		}
 	}
-	if s.all && silent == len(s.questions) && s.output != "json" {
+	if reason, isWaiting := s.ownNodeWaits(ctx, silent); isWaiting {
+		fmt.Fprintf(advice, "The node on this machine runs, and is %s.\n", reason)
+	} else if s.all && silent == len(s.questions) && s.output != "json" {
 		fmt.Fprintln(advice, movedAdvice)
 	}
 	return cmp.Or(end(), unanswered)
+}
+
+// ownNodeWaits explains a silent node that is in fact running, and waiting for its peers.
+func (s *statusRequest) ownNodeWaits(ctx context.Context, silent int) (reason string, isWaiting bool) {
+	if silent == 0 || s.own == nil || !s.own.WaitForAllPeers {
+		return "", false
+	}
+	return s.own.AskWaitingReason(ctx)
 }
 
 // slowest is how much later than the first answer one may come.
@@ -133,6 +144,7 @@ func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string
 		if err != nil {
 			return err
 		}
+		s.own = &config
 		genesisPath, s.members.Proof = config.Genesis, setup.Members
 		s.questions = append(s.questions, question{setup.Name, node.LocalAddress(config.ClientListen)})
 	}

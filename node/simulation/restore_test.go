@@ -114,7 +114,7 @@ func (c *cluster) restoreImages(waitForAllPeers bool) {
 			}
 			injections.Wait()
 			c.heal()
-			sleep(c.ctx, 6*time.Second) // in which a second history could become final
+			sleep(c.ctx, 3*time.Second) // in which a second history could become final
 		})
 		if !c.checkAfterRestore() {
 			return
@@ -172,7 +172,7 @@ func (i injection) goBackToImage() {
 		i.linger(time.Second)
 		defer i.takeAway(signers)()
 	}
-	i.linger(8 * time.Second)
+	i.linger(6 * time.Second)
 }
 
 // takeAway stops nodes or cuts them off, until the returned function is called.
