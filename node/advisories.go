@@ -1,11 +1,13 @@
 package node
 
 import (
+	"errors"
 	"path/filepath"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/advisories"
 )
 
@@ -48,6 +50,10 @@ func (n *Node) indexAdvisories() {
 		size := snapshot.Size()
 		err := n.advisories.Advance(n.ctx, snapshot)
 		snapshot.Close()
+		if errors.Is(err, store.ErrFailed) { // only a new process can open the index again
+			n.stopProcess(err)
+			return
+		}
 		if err != nil && n.ctx.Err() == nil {
 			n.logger.Warn("failed to index advisories", "entry", from, "error", err)
 			n.sleep(advisoriesRetry)

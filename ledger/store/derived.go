@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -43,6 +44,7 @@ type Table interface {
 type Derived struct {
 	table
 	db      *pebble.DB
+	failure *failure
 	genesis *ledger.Genesis
 	id      ledger.LedgerID
 	size    atomic.Uint64
@@ -52,11 +54,16 @@ type Derived struct {
 
 // OpenDerived opens or creates a Derived in a folder, or in memory if dir is empty. It starts again from nothing if
 // the folder cannot be opened, is of another version, or was not made from a prefix of the log.
+// Once the database has failed for good, every call returns an error that wraps ErrFailed.
 func OpenDerived(dir string, version uint8, genesis *ledger.Genesis, id ledger.LedgerID, log Log, logger *slog.Logger) (*Derived, error) {
 	fs := vfs.Default
 	if dir == "" {
 		fs = vfs.NewMem()
 	}
+	return openDerived(fs, dir, version, genesis, id, log, logger)
+}
+
+func openDerived(fs vfs.FS, dir string, version uint8, genesis *ledger.Genesis, id ledger.LedgerID, log Log, logger *slog.Logger) (*Derived, error) {
 	d := &Derived{genesis: genesis, id: id, feed: &feed{}, filter: &subjectFilter{}}
 	err := d.open(fs, dir, logger)
 	if err == nil {
@@ -64,6 +71,10 @@ func OpenDerived(dir string, version uint8, genesis *ledger.Genesis, id ledger.L
 			return d, nil
 		}
 		err = errors.Join(err, d.db.Close())
+	}
+	// A database that stands still keeps its folder locked, and a lack of open files is no fault of the folder.
+	if d.failure.isHalted() || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		return nil, fmt.Errorf("store: open the index in %s: %w", dir, err)
 	}
 	logger.Info("rebuilding index", "folder", dir, "cause", err)
 	if err := errors.Join(fs.RemoveAll(dir), d.open(fs, dir, logger)); err != nil {
@@ -75,13 +86,14 @@ func OpenDerived(dir string, version uint8, genesis *ledger.Genesis, id ledger.L
 	return d, nil
 }
 
-func (d *Derived) open(fs vfs.FS, dir string, logger *slog.Logger) (err error) {
+func (d *Derived) open(fs vfs.FS, dir string, logger *slog.Logger) error {
+	d.failure = newFailure(Options{})
 	cache := pebble.NewCache(derivedCacheBytes)
 	defer cache.Unref()
 	options := &pebble.Options{
 		FS: bufferedFS{fs}, Cache: cache, DisableWAL: true, FormatMajorVersion: pebbleFormat, MemTableSize: derivedMemTableBytes,
 		MemTableStopWritesThreshold: 4, L0CompactionThreshold: 24, L0StopWritesThreshold: 64, MaxOpenFiles: 256,
-		Logger: derivedLogger{logger},
+		Logger: derivedLogger{logger, d.failure},
 		// The read that found it fails, which is enough for data that can be rebuilt.
 		EventListener: &pebble.EventListener{DataCorruption: func(info pebble.DataCorruptionInfo) {
 			logger.Error("index is damaged; stop the node and delete the folder", "folder", dir, "error", info.Details)
@@ -91,9 +103,11 @@ func (d *Derived) open(fs vfs.FS, dir string, logger *slog.Logger) (err error) {
 		options.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBitsPerKey)
 		options.Levels[i].Compression = func() *sstable.CompressionProfile { return block.FastestCompression }
 	}
-	d.db, err = pebble.Open(dir, options)
-	d.table = table{d.db}
-	return err
+	return d.failure.guard(func() (err error) {
+		d.db, err = pebble.Open(dir, options)
+		d.table = table{d.db}
+		return err
+	})
 }
 
 // resume finds out how far the database is, and checks that it belongs to the log.
@@ -128,7 +142,25 @@ func (d *Derived) resume(version uint8, log Log) error {
 func (d *Derived) Size() uint64 { return d.size.Load() }
 
 // Close writes everything out. No other call may be running.
-func (d *Derived) Close() error { return errors.Join(d.db.Flush(), d.db.Close()) }
+func (d *Derived) Close() error {
+	return d.failure.guard(func() error { return errors.Join(d.db.Flush(), d.db.Close()) })
+}
+
+// Get implements Table.
+func (d *Derived) Get(key []byte) ([]byte, error) {
+	if err := d.failure.err(); err != nil {
+		return nil, err
+	}
+	return d.table.Get(key)
+}
+
+// Scan implements Table.
+func (d *Derived) Scan(prefix []byte, use func(key, value []byte) (bool, error)) error {
+	if err := d.failure.err(); err != nil {
+		return err
+	}
+	return d.table.Scan(prefix, use)
+}
 
 // table reads the database, or a batch on top of it.
 type table struct{ from pebble.Reader }
@@ -155,10 +187,18 @@ func (t table) Scan(prefix []byte, use func(key, value []byte) (bool, error)) er
 	return errors.Join(err, iter.Close())
 }
 
-type derivedLogger struct{ *slog.Logger }
+type derivedLogger struct {
+	*slog.Logger
+	failure *failure
+}
 
 func (l derivedLogger) Infof(format string, args ...any) { l.Debug(fmt.Sprintf(format, args...)) }
 func (l derivedLogger) Errorf(format string, args ...any) {
 	l.Error("index failed", "error", fmt.Sprintf(format, args...))
 }
-func (derivedLogger) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
+
+// Fatalf never returns. Whoever waits for Pebble gets the failure as an error.
+func (l derivedLogger) Fatalf(format string, args ...any) {
+	l.Errorf(format, args...)
+	l.failure.stop(fmt.Errorf("the index: "+format, args...))
+}

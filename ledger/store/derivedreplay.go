@@ -43,6 +43,9 @@ func (d *Derived) Follow(log Log, size uint64, use func(*Step) error) error {
 	if size == d.Size() {
 		return nil
 	}
+	if err := d.failure.err(); err != nil {
+		return err
+	}
 	if err := d.filter.load(d.db, subjectsStep); err != nil {
 		return err
 	}
@@ -57,7 +60,7 @@ func (d *Derived) Follow(log Log, size uint64, use func(*Step) error) error {
 	if err := errors.Join(state.flush(), batch.Set(metaHead, head, nil)); err != nil {
 		return err
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := d.failure.guard(func() error { return batch.Commit(pebble.NoSync) }); err != nil {
 		return fmt.Errorf("store: write the index: %w", err)
 	}
 	d.size.Store(size)

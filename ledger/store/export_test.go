@@ -40,3 +40,6 @@ func KeepLeewaysUpTo(s *Store, size uint64) error {
 
 // FillLeewaysBy does what Open does, in smaller batches.
 func FillLeewaysBy(s *Store, step uint64) error { return s.fillLeeways(nil, step) }
+
+// OpenDerivedOn is OpenDerived on another file system.
+var OpenDerivedOn = openDerived

@@ -1,0 +1,75 @@
+package store_test
+
+import (
+	"log/slog"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+)
+
+// TestDerivedWithTooFewOpenFiles refuses every further file from each point of an opening on, for a new index and for
+// one that exists. The error must name the cause, and the index must keep its content.
+func TestDerivedWithTooFewOpenFiles(t *testing.T) {
+	trade := storetest.NewTrade(picks(3))
+	s := found(t, trade, storetest.NewCrashable().Options())
+	defer closeStore(t, s)
+	log := s.Snapshot()
+	defer log.Close()
+	genesis, file := s.Genesis()
+	open := func(fs vfs.FS) (*store.Derived, error) {
+		return store.OpenDerivedOn(fs, "index", 1, genesis, ledger.GenesisID(file), log, slog.New(slog.DiscardHandler))
+	}
+	opensFile := func(op errorfs.Op) bool {
+		return op.Kind == errorfs.OpCreate || op.Kind == errorfs.OpOpen || op.Kind == errorfs.OpOpenDir || op.Kind == errorfs.OpList
+	}
+	for _, exists := range []bool{false, true} {
+		for allowed := int64(0); ; allowed++ {
+			disk := vfs.NewCrashableMem()
+			if exists {
+				d, err := open(disk)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := d.Follow(log, log.Size(), func(*store.Step) error { return nil }); err != nil {
+					t.Fatal(err)
+				}
+				if err := d.Close(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			limit := &fault{fits: opensFile, err: syscall.EMFILE}
+			limit.left.Store(allowed)
+			limit.on.Store(true)
+			d, err := open(errorfs.Wrap(disk, limit))
+			limit.on.Store(false)
+			if err == nil {
+				if err := d.Close(); err != nil || allowed == 0 {
+					t.Fatalf("with %d files, the index opens, and closes with: %v", allowed, err)
+				}
+				break
+			}
+			if !strings.Contains(err.Error(), syscall.EMFILE.Error()) { // the node chooses its advice by this text
+				t.Fatalf("with %d files: %v", allowed, err)
+			}
+
+			// The next process has enough files.
+			d, err = open(disk.CrashClone(vfs.CrashCloneCfg{}))
+			if err != nil {
+				t.Fatalf("after a start with %d files: %v", allowed, err)
+			}
+			if exists && d.Size() != log.Size() {
+				t.Errorf("a start with %d files has thrown the index away", allowed)
+			}
+			if err := d.Close(); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
