@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -20,11 +22,11 @@ type call struct {
 	promises map[*place]*custodyv1.Promise
 	unknown  bool // a write may have been recorded
 	reached  bool // some node answered
-	// unsupported is the first refusal of a node that cannot serve the call, although another node might; see withAnyRelease.
-	unsupported *Refused
-	busy        bool // in the latest round, a node answered that it may serve the call later
-	rounds      int
-	delay       time.Duration
+	// skipped is the first refusal of a node that cannot serve the call, although another node might; see skips.
+	skipped *Refused
+	busy    bool // in the latest round, a node answered that it may serve the call later
+	rounds  int
+	delay   time.Duration
 }
 
 func (c *Client) newCall() *call {
@@ -41,8 +43,8 @@ func (c *Client) with(ctx context.Context, kind callKind, op func(context.Contex
 		if finished, err := t.round(ctx, kind, op); finished {
 			return t, err
 		}
-		if t.unsupported != nil && !t.busy {
-			return t, t.unsupported
+		if t.skipped != nil && !t.busy {
+			return t, t.skipped
 		}
 		t.lookForMembers(ctx)
 		t.rounds++
@@ -101,6 +103,23 @@ func (t *call) round(ctx context.Context, kind callKind, op func(context.Context
 		}
 		s.failed(f, a.reached)
 	}
+}
+
+// skips reports whether the call goes on to the next node although a node has refused it. It does so if the node is of
+// an earlier release (see withAnyRelease), and if the node takes a new login for ended, which its clock may cause.
+func (t *call) skips(n *node, a answer, err error) bool {
+	refusal, isUnsupported := errors.AsType[unsupportedError](err)
+	if isUnsupported {
+		a = classify(refusal.error)
+	}
+	if isUnsupported || a.reason == ReasonLoginEnded {
+		t.skipped = cmp.Or(t.skipped, a.refused(n.address))
+		return true
+	}
+	// An auditor or an operator is known to some nodes only. That another node does not admit the caller says less
+	// than the first refusal.
+	notAdmitted := a.code == codes.Unauthenticated || a.reason == ReasonReadsClosed
+	return t.skipped != nil && notAdmitted
 }
 
 // lacking is the error of a call that could not even try a node.

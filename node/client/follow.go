@@ -26,7 +26,11 @@ func (c *Client) follow(ctx context.Context, progress func() uint64, run func(co
 		}
 		if t.began != worked {
 			t.reached, t.rounds, t.delay = false, 0, retryDelayMin
+			t.skipped = nil
 			continue
+		}
+		if t.skipped != nil && !t.busy {
+			return t.skipped
 		}
 		t.lookForMembers(ctx)
 		t.rounds++
@@ -51,6 +55,7 @@ func (t *call) followRound(ctx context.Context, progress func() uint64, run func
 	begin := c.begin(ctx, reading)
 	s := c.search(reading, begin)
 	defer s.end()
+	t.busy = false
 	for {
 		f, err := s.next(ctx)
 		if err != nil {
@@ -79,9 +84,14 @@ func (t *call) followRound(ctx context.Context, progress func() uint64, run func
 			s.repeat(f)
 			continue
 		}
+		if !ours && t.skips(f.node, a, err) {
+			s.failed(f, true)
+			continue
+		}
 		if ours || !a.retry {
 			return true, t.final(f.node, a, err, ours)
 		}
+		t.busy = t.busy || a.reached
 		t.note(f.node, a, false)
 		if ended := context.Cause(ctx); ended != nil {
 			return true, t.ended(ended)

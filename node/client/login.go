@@ -139,6 +139,10 @@ func (l *logins) renews(n *node, a answer, began time.Time) bool {
 	if !missing && a.reason != ReasonLoginEnded && a.reason != ReasonLoginInvalid {
 		return false
 	}
+	isNew := !n.login.since.Before(began)
+	if isNew && a.reason == ReasonLoginEnded {
+		return false // this node's clock may be wrong, so the login stays for the other nodes; see call.skips
+	}
 	n.login.over.Store(true)
-	return n.login.since.Before(began)
+	return !isNew
 }

@@ -142,7 +142,9 @@ func (t *call) askNode(ctx context.Context, p *place, op func(context.Context, *
 		a := classify(err)
 		p.heard(a.reached)
 		// Where reads are open the client starts without a login, which mail always needs.
-		if t.client.logins.renews(n, a, time.Now().Add(time.Second)) && !renewed {
+		// If this node takes the renewed login for ended too, the other nodes may still accept that login.
+		keepsLogin := renewed && a.reason == ReasonLoginEnded
+		if !keepsLogin && t.client.logins.renews(n, a, time.Now().Add(time.Second)) && !renewed {
 			continue
 		}
 		if !a.retry {

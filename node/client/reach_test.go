@@ -12,6 +12,7 @@ import (
 	"math/big"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -416,7 +417,6 @@ func TestARefusalIsNotTakenElsewhere(t *testing.T) {
 		{codes.PermissionDenied, client.ReasonNotPermitted},
 		{codes.PermissionDenied, client.ReasonReadsClosed},
 		{codes.Unauthenticated, client.ReasonLoginInvalid},
-		{codes.Unauthenticated, client.ReasonLoginEnded},
 		{codes.ResourceExhausted, client.ReasonTooManyQuestions},
 	} {
 		desk := &desk{}
@@ -433,6 +433,45 @@ func TestARefusalIsNotTakenElsewhere(t *testing.T) {
 	}
 	if logins, none := rival.saw(); logins+none != 0 {
 		t.Errorf("another node was connected to %d times", logins+none)
+	}
+}
+
+// TestWrongClockOfOneNodeLocksNobodyOut has a node take every login for ended, as it does if its clock is a day ahead.
+func TestWrongClockOfOneNodeLocksNobodyOut(t *testing.T) {
+	w := apitest.New(t)
+	item := registered(w)
+	own, other := serveKnowing(t, w, 0, nil), serveKnowing(t, w, 1, nil)
+	ended := func(string) error { return refused(codes.Unauthenticated, client.ReasonLoginEnded) }
+	own.refuses(ended)
+	reads := map[string]func(*client.Client) error{
+		"call": func(c *client.Client) error {
+			_, err := c.GetItem(t.Context(), item, client.Linearizable)
+			return err
+		},
+		"stream": func(c *client.Client) error {
+			for _, err := range c.Watch(t.Context(), 0, &item) {
+				return err
+			}
+			return errors.New("the stream is empty")
+		},
+	}
+	for name, read := range reads {
+		desk := &desk{}
+		c := w.Client(func(c *client.Config) { inOrder(c); desk.open(c) }, &own.Server, &other.Server)
+		if err := read(c); err != nil || desk.count() != 1 {
+			t.Errorf("%s: %v, with %d logins", name, err, desk.count())
+		}
+	}
+
+	// If all nodes refuse the login, the caller gets the refusal of the first node.
+	other.refuses(ended)
+	for name, read := range reads {
+		desk := &desk{}
+		c := w.Client(func(c *client.Config) { inOrder(c); desk.open(c) }, &own.Server, &other.Server)
+		refusal, ok := errors.AsType[*client.Refused](read(c))
+		if !ok || refusal.Reason != client.ReasonLoginEnded || !strings.Contains(refusal.Node, own.Address) || desk.count() != 1 {
+			t.Errorf("%s: %+v, with %d logins", name, refusal, desk.count())
+		}
 	}
 }
 

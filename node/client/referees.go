@@ -46,8 +46,8 @@ func (r *referees) ask(ctx context.Context, follower *checkedConn, shown *login,
 		}
 		err = call(conn)
 		a := classify(err)
-		// Readers are listed at one node only, and reads may be open at one only.
-		closed := a.reason == ReasonLoginInvalid || a.reason == ReasonReadsClosed
+		// Readers are listed at one node only, and reads may be open at one only. One node's clock may be wrong.
+		closed := a.reason == ReasonLoginInvalid || a.reason == ReasonLoginEnded || a.reason == ReasonReadsClosed
 		if err == nil || !a.retry && !closed {
 			return err
 		}

@@ -2,9 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
-
-	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -36,17 +33,3 @@ func isUnsupported(err error) bool {
 type unsupportedError struct{ error }
 
 func (e unsupportedError) Unwrap() error { return e.error }
-
-// skips reports whether the call goes on to the next node although a node has refused it.
-func (t *call) skips(n *node, a answer, err error) bool {
-	if refusal, ok := errors.AsType[unsupportedError](err); ok {
-		if t.unsupported == nil {
-			t.unsupported = classify(refusal.error).refused(n.address)
-		}
-		return true
-	}
-	// An auditor or an operator is known to some nodes only. That another node does not admit the caller says less
-	// than the first refusal.
-	notAdmitted := a.code == codes.Unauthenticated || a.reason == ReasonReadsClosed
-	return t.unsupported != nil && notAdmitted
-}

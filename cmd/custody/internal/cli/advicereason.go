@@ -15,7 +15,8 @@ func stepForReason(reader words.Reader, reason ledger.Reason) string {
 	case contract.ReasonReadsClosed:
 		return "To read, say who you are with --key FILE, or log in with 'custody login'."
 	case contract.ReasonLoginEnded:
-		return "Then run 'custody login'."
+		return "If this computer's clock is wrong, set it, and run 'custody login'. " +
+			"If the node's clock is wrong, tell your association; a new login does not help then."
 	case contract.ReasonRecorded:
 		return "'custody receipt' shows where."
 	case contract.ReasonPageTokenInvalid:
