@@ -1,18 +1,24 @@
 package office
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // finalityTimeout is how long entries may wait for their cosignatures before that is a problem.
 const finalityTimeout = time.Minute
+
+// clockTolerance is how far a node's clock may be from the clerk's before that is a problem.
+const clockTolerance = 5 * time.Minute
 
 // What a clerk reads when the node cannot be reached.
 const (
@@ -51,13 +57,35 @@ func (s *Service) Health(ctx context.Context) []HealthCheck {
 			{"Nodes", HealthProblem, NodeSilent + " " + TellOperator},
 			{"Finality", HealthUnknown, "No node answers."},
 		}
-		return append(checks, operationChecks(nil)...)
+		return append(checks, operationChecks(nil, err)...)
 	}
+	clockProblem := compareClocks(status, s.Account.Now())
 	progress, _ := s.Client.Progress(ctx) // an older node has none
 	if isFinalityOld(status) {            // it is so for a moment after the first entry of a quiet day too
 		status = s.awaitFinality(ctx, status)
 	}
-	return append([]HealthCheck{checkNodes(status, progress), checkFinality(status)}, operationChecks(s.Operations(ctx))...)
+	operations, err := s.askOperations(ctx)
+	nodes := checkNodes(status, progress, cmp.Or(clockProblem, loginProblem(err)))
+	return append([]HealthCheck{nodes, checkFinality(status)}, operationChecks(operations, err)...)
+}
+
+// compareClocks returns a problem if the clock of the node that has just answered is far from this computer's, or else "".
+// The only node of a ledger has no peers that would notice.
+func compareClocks(status *custodyv1.GetStatusResponse, now time.Time) string {
+	if status.TimeMs == 0 || now.Sub(time.UnixMilli(int64(status.TimeMs))).Abs() <= clockTolerance {
+		return ""
+	}
+	return fmt.Sprintf("The clock of node %s says %s, and this computer's says %s. "+
+		"If this computer's is right, have the node's clock set: a wrong clock can lock members out.",
+		words.OneLine(status.NodeId), telling.Moment(status.TimeMs), telling.Moment(uint64(now.UnixMilli())))
+}
+
+// loginProblem returns a problem if the association's own node has taken a valid login for ended, or else "".
+func loginProblem(err error) string {
+	if !errors.Is(err, &client.Refused{Reason: client.ReasonLoginEnded}) {
+		return ""
+	}
+	return "Your own node takes this computer's login for ended, so the clock of one of the two is wrong."
 }
 
 // HealthProblems returns the checks that need attention.
@@ -65,8 +93,11 @@ func HealthProblems(checks []HealthCheck) []HealthCheck {
 	return slices.DeleteFunc(slices.Clone(checks), func(c HealthCheck) bool { return c.State != HealthProblem })
 }
 
-func checkNodes(status *custodyv1.GetStatusResponse, progress *custodyv1.GetProgressResponse) HealthCheck {
+func checkNodes(status *custodyv1.GetStatusResponse, progress *custodyv1.GetProgressResponse, clockProblem string) HealthCheck {
 	var problems Sentences
+	if clockProblem != "" {
+		problems.Add("%s", clockProblem)
+	}
 	if status.LeaderNodeId == "" {
 		problems.Add("No node leads, so nothing can be recorded. More than half of the nodes must run and reach each other.")
 	}

@@ -2,11 +2,13 @@ package office
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -15,26 +17,38 @@ const certificateWarning = 7 * 24 * time.Hour
 
 // Operations returns what the association's own node says of backups, public site and e-mail, or nil if it does not.
 func (s *Service) Operations(ctx context.Context) *custodyv1.GetOperationsResponse {
+	operations, _ := s.askOperations(ctx) // Health shows the reason
+	return operations
+}
+
+// askOperations returns nil and no error if the node is of a release that does not tell.
+func (s *Service) askOperations(ctx context.Context) (*custodyv1.GetOperationsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, ProofTimeout)
 	defer cancel()
 	o, err := enroll.OpenOfficeByLogin(ctx, s.Account, s.Client)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer o.Close()
-	operations, err := o.Operations(ctx)
-	if err != nil {
-		return nil
-	}
-	return operations
+	return o.Operations(ctx)
 }
 
-func operationChecks(o *custodyv1.GetOperationsResponse) []HealthCheck {
-	if o == nil {
-		const why = "Your own node does not tell: it is of an older release, or does not answer."
-		return []HealthCheck{{"Backups", HealthUnknown, why}, {"Public links", HealthUnknown, why}, {"E-mail", HealthUnknown, why}}
+// operationChecks takes the results of askOperations.
+func operationChecks(o *custodyv1.GetOperationsResponse, err error) []HealthCheck {
+	var why string
+	switch refusal, isRefused := errors.AsType[*client.Refused](err); {
+	case isRefused:
+		why = "Your own node refuses to tell: " + words.OneLine(refusal.Message) + "."
+	case errors.Is(err, client.ErrUnreachable), errors.Is(err, context.DeadlineExceeded):
+		why = NodeSilent
+	case err != nil:
+		why = "Your own node could not be asked: " + words.OneLine(err.Error()) + "."
+	case o == nil:
+		why = "Your own node does not tell, because it is of an older release."
+	default:
+		return []HealthCheck{checkBackups(o.Backups), checkSite(o.Site, o.NowMs), checkEmail(o.Email)}
 	}
-	return []HealthCheck{checkBackups(o.Backups), checkSite(o.Site, o.NowMs), checkEmail(o.Email)}
+	return []HealthCheck{{"Backups", HealthUnknown, why}, {"Public links", HealthUnknown, why}, {"E-mail", HealthUnknown, why}}
 }
 
 func checkBackups(b *custodyv1.BackupState) HealthCheck {
