@@ -139,6 +139,12 @@ func status(ctx context.Context, a *cli.App, wait statusWait) error {
 	}
 	id := ledger.GenesisID(file)
 	r := &statusResult{Ledger: genesis.Name, LedgerID: id.String(), Fingerprint: id.Fingerprint(), Rules: members.RulesVersion(), Nodes: make([]nodeResult, len(addresses))}
+	if a.OwnNode() != nil {
+		// The question for the members does not wait for a node that is slow to start. A failure is shown below.
+		if own, err := all.Status(ctx); err == nil {
+			r.Rules = own.RulesVersion
+		}
+	}
 	asText := a.Output != "json"
 	if asText {
 		if err := a.Print(r); err != nil {
