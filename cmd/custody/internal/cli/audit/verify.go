@@ -64,7 +64,7 @@ the members that this computer knows.`,
 			if err != nil {
 				return err
 			}
-			documents, err := hashDocuments(documentPaths)
+			documents, err := hashDocuments(a, documentPaths)
 			if err != nil {
 				return err
 			}

@@ -41,7 +41,7 @@ type filedDocument struct {
 // checkedFiles are the files of --document.
 type checkedFiles []*checkedFile
 
-func hashDocuments(paths []string) (files checkedFiles, err error) {
+func hashDocuments(a *cli.App, paths []string) (files checkedFiles, err error) {
 	for _, path := range paths {
 		f, size, err := openRegular(path)
 		if err != nil {
@@ -51,7 +51,7 @@ func hashDocuments(paths []string) (files checkedFiles, err error) {
 		if size == 0 {
 			return nil, fmt.Errorf("%s is empty, so it is no document", path)
 		}
-		hash, err := cli.HashFile(path)
+		hash, err := a.HashFile(path)
 		if err != nil {
 			return nil, err
 		}

@@ -74,14 +74,18 @@ that this kind of document allows.`,
 	f := cmd.Flags()
 	cli.Choice(cmd, &request.Kind, "kind", "the kind of document")
 	hashAndKeep := func(path string) ([]byte, error) {
-		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		if cli.IsLargerThan(path, book.FileBytesMax) {
+			if err := agreeToKeepNoCopy(a, path, action.Yes); err != nil {
+				return nil, err
+			}
+		} else if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 			if data, err := keyfile.ReadLimited(path, book.FileBytesMax); err == nil {
 				request.File = &book.File{Name: path, Data: data}
 			}
 		}
-		return cli.HashFile(path)
+		return a.HashFile(path)
 	}
-	cli.Parsed(cmd, &request.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy")
+	cli.Parsed(cmd, &request.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy of up to 32 MiB")
 	f.StringSliceVar(&request.Claims, "claims", nil, "what it shows: "+telling.List(words.All[custodyv1.Claim](), "and"))
 	f.BoolVar(&request.Own, "own", false, "you issue it yourself")
 	f.StringVar(&request.Issuer, "issuer", "", "`name` of whoever issued it")
@@ -137,4 +141,14 @@ func warnIfStolen(a *cli.App, item ledger.ItemID) {
 			a.Warn(errors.New(warning))
 		}
 	}
+}
+
+// agreeToKeepNoCopy says that a document is too large for the book, before the document is read. Only a terminal is
+// asked, because the hash alone is a valid record.
+func agreeToKeepNoCopy(a *cli.App, path string, yes bool) error {
+	a.Warn(fmt.Errorf("%s has more than %d MiB, so your book keeps no copy of it; keep the file yourself", path, book.FileBytesMax>>20))
+	if yes || !a.Interactive() {
+		return nil
+	}
+	return a.Confirm("Read all of it, and record only its fingerprint?")
 }

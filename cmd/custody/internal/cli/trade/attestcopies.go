@@ -95,7 +95,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			if len(args) == 0 && folder == "" {
 				return cli.Usage(cmd, "give a table of your records, or --files")
 			}
-			records, err := readRecords(args, folder)
+			records, err := readRecords(a, args, folder)
 			if err != nil {
 				return err
 			}
@@ -130,7 +130,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 	return cli.Everyday(cmd)
 }
 
-func readRecords(tables []string, folder string) (records []origin.IssuerRecord, err error) {
+func readRecords(a *cli.App, tables []string, folder string) (records []origin.IssuerRecord, err error) {
 	for _, path := range tables {
 		content, err := keyfile.ReadLimited(path, recordsBytesMax)
 		if err != nil {
@@ -150,7 +150,7 @@ func readRecords(tables []string, folder string) (records []origin.IssuerRecord,
 	files := map[string][][]byte{}
 	for _, entry := range entries {
 		if name := entry.Name(); entry.Type().IsRegular() {
-			hash, err := cli.HashFile(filepath.Join(folder, name))
+			hash, err := a.HashFile(filepath.Join(folder, name))
 			if err != nil {
 				return nil, err
 			}

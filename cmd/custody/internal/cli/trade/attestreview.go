@@ -45,7 +45,7 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 	}
 	cmd.Flags().StringVar(&request.Number, "number", "", "the document's `number`, if several were filed")
 	cli.Parsed(cmd, &request.Event, ledger.ParseEventID, "event", "`event` id of the filing, if several have that number")
-	cli.Parsed(cmd, &request.OriginalSHA256, cli.HashFile, "file", "your own `file`, to compare with the copy")
+	cli.Parsed(cmd, &request.OriginalSHA256, a.HashFile, "file", "your own `file`, to compare with the copy")
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask, not even if the copy names another issuer")
 	return cli.Everyday(action.AddRequestFlags(a, cmd))
 }

@@ -24,7 +24,7 @@ func Dispute(a *cli.App) *cobra.Command {
 	}
 	cli.Choice(cmd, &request.Ground, "ground", "about what")
 	cli.Parsed(cmd, &request.Event, cli.EventBytes, "event", "the `event` that is disputed, if it is one")
-	cli.Parsed(cmd, &request.EvidenceSHA256, cli.HashFile, "evidence", "`file` that bears it out; its SHA-256 is recorded")
+	cli.Parsed(cmd, &request.EvidenceSHA256, a.HashFile, "evidence", "`file` that bears it out; its SHA-256 is recorded")
 	cli.Require(cmd, "ground")
 	cmd.AddCommand(caseListCommand(a, "list", office.Disputes, "open dispute", "Association: list the open disputes"))
 	return addYesFlag(a, cmd, &action)

@@ -24,7 +24,7 @@ func Hold(a *cli.App) *cobra.Command {
 		},
 	}
 	cli.Choice(cmd, &request.Authority, "authority", "who orders it")
-	cli.Parsed(cmd, &request.OrderSHA256, cli.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
+	cli.Parsed(cmd, &request.OrderSHA256, a.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
 	cli.Require(cmd, "authority", "order")
 	addSecondFlag(a, cmd, &action, &request.Second)
 	cmd.AddCommand(caseListCommand(a, "list", office.Holds, "hold", "Association: list the holds in force"))

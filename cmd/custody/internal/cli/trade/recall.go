@@ -32,7 +32,7 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
-	cli.Parsed(cmd, &request.DocumentSHA256, fileOrHash, "document", "the document as a `file`, or its SHA-256")
+	cli.Parsed(cmd, &request.DocumentSHA256, fileOrHash(a), "document", "the document as a `file`, or its SHA-256")
 	cmd.Flags().StringVar(&request.Producer, "producer", "", "the producer's `name`, as the records have it")
 	cli.Choice(cmd, &request.Ground, "ground", "why")
 	cli.Require(cmd, "ground")
@@ -42,11 +42,14 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }
 
-func fileOrHash(text string) ([]byte, error) {
-	if sum, err := hex.DecodeString(text); err == nil && len(sum) == sha256.Size {
-		return sum, nil
+// fileOrHash returns the parser of a flag that takes a file or its SHA-256.
+func fileOrHash(a *cli.App) func(string) ([]byte, error) {
+	return func(text string) ([]byte, error) {
+		if sum, err := hex.DecodeString(text); err == nil && len(sum) == sha256.Size {
+			return sum, nil
+		}
+		return a.HashFile(text)
 	}
-	return cli.HashFile(text)
 }
 
 // Dismiss is 'custody dismiss'.

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -131,7 +132,11 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 	r.Purchase = flags.purchase
 	r.Delivery = flags.delivery
 	if flags.label.Photo != "" {
-		if r.PhotoSHA256, err = cli.HashFile(flags.label.Photo); err != nil {
+		// A picture that Read will refuse for its size is not hashed first.
+		if cli.IsLargerThan(flags.label.Photo, book.PictureBytesMax) && !a.OldScript() {
+			return fault.New(fault.Invalid, "photo", "%s has more than %d MB; choose a smaller picture", flags.label.Photo, book.PictureBytesMax>>20)
+		}
+		if r.PhotoSHA256, err = a.HashFile(flags.label.Photo); err != nil {
 			return fault.At("photo", err)
 		}
 	}
