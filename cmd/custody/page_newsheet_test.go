@@ -66,6 +66,25 @@ func TestPageReplacesALostSheet(t *testing.T) {
 	shop.Shows("Add goods")
 }
 
+func TestPageTellsOfASheetThatWasOnlyPrinted(t *testing.T) {
+	t.Parallel()
+	shop := newClickedComputer(t, browsertest.New(t))
+	shop.doubleClick()
+	shop.startsAlone("Corner Shop")
+	shop.Click("Backup", "Replace a lost recovery sheet")
+	shop.enter("Your passphrase", pagePassphrase)
+	shop.Click("Make a new sheet")
+	commands := &loneComputer{t, shop.home}
+	commands.write("passphrase", []byte(testPassphrase))
+	commands.warns(backup.SheetUndone, "list")
+
+	shop.press("[name=printed]")
+	shop.Click("Continue")
+	shop.Click("Go to Backup", "Today")
+	shop.Hides("not put in force")
+	wantNoText(t, commands.run("list", "-o", "json"), string(backup.SheetUndone))
+}
+
 func TestPageChecksTypedPassphraseDespiteFile(t *testing.T) {
 	t.Parallel()
 	shop := newClickedComputer(t, browsertest.New(t))

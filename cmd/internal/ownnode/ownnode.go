@@ -65,9 +65,15 @@ func (d Dir) Stop(ctx context.Context) error {
 // ErrDiskFull means that the node does not run for lack of space.
 var ErrDiskFull = errors.New("the disk is full, so nothing can be recorded")
 
+// Damage says that files of the node were found damaged or missing.
+type Damage struct{ Problem string }
+
+func (d *Damage) Error() string { return d.Problem }
+
 type outcome struct {
 	Problem  string `json:"problem,omitempty"`
 	DiskFull bool   `json:"disk_full,omitempty"`
+	Damaged  bool   `json:"damaged,omitempty"`
 
 	DatedAhead *DatedAhead `json:"dated_ahead,omitempty"`
 }
@@ -78,6 +84,7 @@ func WriteOutcome(w io.Writer, err error) {
 	if err != nil {
 		o = outcome{Problem: err.Error(), DiskFull: errors.Is(err, ErrDiskFull) || errors.Is(err, syscall.ENOSPC)}
 		o.DatedAhead, _ = errors.AsType[*DatedAhead](err)
+		_, o.Damaged = errors.AsType[*Damage](err)
 	}
 	_ = json.NewEncoder(w).Encode(o) // the caller may have gone
 }
@@ -92,6 +99,8 @@ func ReadOutcome(r io.Reader) error {
 		return ErrDiskFull
 	case o.DatedAhead != nil:
 		return o.DatedAhead
+	case o.Damaged:
+		return &Damage{o.Problem}
 	case o.Problem != "":
 		return errors.New(o.Problem)
 	}

@@ -51,6 +51,8 @@ var accountAdvice = advice{
 	account.NoLedger: ": say --genesis FILE or set " + GenesisVariable +
 		"; an association of the ledger gives it to you, and 'custody join' fetches it by itself." +
 		" Without an invitation, see 'custody start'",
+	account.NoLedger + "/profile": "Keep that folder. Copy the file back if you have a copy of it. " +
+		"If not, 'custody recover' sets the business up again, with your recovery sheet.",
 	account.NoKey: ": say --key FILE or set " + keyVariable + "; 'custody join' makes a key with your invitation." +
 		" If you have joined, leave out --genesis and unset " + GenesisVariable,
 	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
@@ -59,6 +61,8 @@ var accountAdvice = advice{
 	book.BadBook: "If the file is damaged, move it away and keep it. 'custody book sync' then fetches its backup, " +
 		"and 'custody book restore FILE' adds a copy of your own. " +
 		account.BookVariable + " names another place for it.",
+	book.Inaccessible: "Nothing shows that the book is damaged, so leave it where it is. " +
+		"Check that its disk can be written to, and that your user may change the file and its folder.",
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",
 	business.MoveUpFirst:    "'custody gov activate' moves them up, after you confirm.",

@@ -13,10 +13,17 @@ import (
 // NewSheetAdvice is for a shop on its own that may have lost its recovery sheet.
 const NewSheetAdvice = "If your sheet is lost and you still know your passphrase, 'custody recover --new-sheet FILE' makes a new one."
 
+const endNotice = " 'custody book status --dismiss' ends this notice."
+
 var aloneAdvice = advice{
-	account.ClockJumped:      "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
-	account.NoRoom:           "Your records are safe. Free 300 MB or more, and try again.",
-	account.RecordsClosed:    "If they are damaged, 'custody recover --backup FOLDER' brings your backup back.",
+	account.ClockJumped:    "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
+	account.NoRoom:         "Your records are safe. Free 300 MB or more, and try again.",
+	account.RecordsDamaged: "'custody recover --backup FOLDER' brings your backup back.",
+	account.RecordsClosed: "Nothing shows that they are damaged. Unless the cause is named above, " +
+		"check that the disk can be written to and that your user may change the files, or restart the computer.",
+	backup.SheetPending:      "Keep both sheets. The next command finishes the change as soon as your records open.",
+	backup.SheetFinished:     "Print that sheet, and delete its file. If you do not have it, run 'custody recover --new-sheet FILE' now." + endNotice,
+	backup.SheetUndone:       "Destroy it if you have printed it. 'custody recover --new-sheet FILE' makes another." + endNotice,
 	enroll.SheetReplaced:     NewSheetAdvice,
 	enroll.SheetDateDoubtful: "Nothing was changed. If the clock is wrong, set it. If it is right, add --yes.",
 	enroll.SheetDatedAhead: setClock + "find that sheet, and run 'custody recover --backup FILE --today YYYY-MM-DD' with it. " +

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -124,6 +125,9 @@ func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	}
 	if err := a.ChooseProfile(); err != nil {
 		return err
+	}
+	if !a.DryRun && !cmd.Hidden { // a hidden command, such as the agent, is not a person's
+		enroll.SettleSheet(a.Context(), &a.Account)
 	}
 	return a.checkNeedsOthers(cmd.CommandPath())
 }

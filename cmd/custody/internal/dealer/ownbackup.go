@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"slices"
 )
 
 // SalesMissing is the code of the warning about sales that only the ledger has.
@@ -25,7 +26,28 @@ func (s *Core) OwnBackupWarnings() []business.Warning {
 
 // BackupWarnings returns the warnings for the backup status of a shop on its own.
 func BackupWarnings(status backup.Status) []business.Warning {
-	return append(problemWarnings(status), DeletionWarnings(status.Deleted)...)
+	return slices.Concat(problemWarnings(status), sheetWarnings(status.SheetChange), DeletionWarnings(status.Deleted))
+}
+
+// sheetWarnings says whether the sheet of an interrupted change opens the backups.
+func sheetWarnings(change *backup.SheetNotice) []business.Warning {
+	if change == nil {
+		return nil
+	}
+	sheet := "The recovery sheet that was made on " + change.Made.Local().Format(business.MomentLayout)
+	if change.File != "" {
+		sheet += ", as " + words.OneLine(change.File) + ","
+	}
+	var message string
+	switch change.Stage {
+	case backup.SheetFinished:
+		message = "An interrupted change of recovery sheets is finished. " + sheet + " is in force, and only that sheet opens new backups."
+	case backup.SheetUndone:
+		message = sheet + " was not put in force, and opens no backup. The sheet from before it stays in force."
+	default:
+		message = sheet + " opens no backup yet, because the change of sheets was interrupted and could not be finished."
+	}
+	return []business.Warning{{Code: change.Stage, Message: message}}
 }
 
 // DeletionWarnings returns a warning if older backups were deleted to make room on a full drive.

@@ -2,13 +2,16 @@ package enroll
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -19,18 +22,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// NewSheetPlan is a recovery sheet for a shop on its own that has lost its present one. The caller hands Sheet to the
-// person, and then calls Commit. Until then, nothing has changed.
+// NewSheetPlan is a recovery sheet for a shop on its own that has lost its present one. The caller either calls
+// SaveAs, or calls Offer and has the person print Sheet. It then calls Commit. Until then, the old sheet stays in force.
 type NewSheetPlan struct {
 	Sheet RecoverySheet
 	KeyID string // of the sheet's key; it is no secret
 	// Warnings are to be shown before the sheet. Commit needs their approval.
 	Warnings []business.Warning
 
-	record     *backup.Sheet
-	earlier    *backup.Sheet // nil while the shop has its first sheet
-	addition   ledger.SignedEvent
-	revocation *ledger.SignedEvent // of the earlier sheet's key, where the rules allow that
+	change  backup.SheetChange
+	earlier *backup.Sheet // nil while the shop has its first sheet
+	text    []byte        // for the change's file
 }
 
 // PlanNewSheet makes a sheet, and signs what puts it in force. It always needs the passphrase, because the sheet
@@ -46,6 +48,9 @@ func PlanNewSheet(ctx context.Context, a *account.Account, passphrase []byte) (*
 	}
 	defer s.Close()
 	if err := s.OwnBackup.CheckDrive(); err != nil {
+		return nil, err
+	}
+	if _, err := s.OwnBackup.SettleSheet(ctx); err != nil { // the new sheet must succeed that of an interrupted change
 		return nil, err
 	}
 	own, err := s.Client.GetParty(ctx, s.Party, client.Linearizable)
@@ -81,11 +86,11 @@ func PlanNewSheet(ctx context.Context, a *account.Account, passphrase []byte) (*
 		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(), Made: a.Now(),
 	}
 	p.earlier, _ = backup.ReadSheet(node.Dir) // a new sheet is also the cure for a damaged file
-	if p.record, err = backup.NewSheet(key.Public(), working.ReferenceSecret); err != nil {
+	if p.change.Sheet, err = backup.NewSheet(key.Public(), working.ReferenceSecret); err != nil {
 		return nil, err
 	}
-	p.record.Made = p.Sheet.Made
-	p.record.Succeed(p.earlier)
+	p.change.Sheet.Made = p.Sheet.Made
+	p.change.Sheet.Succeed(p.earlier)
 	return p, p.sign(author, key, own.Party)
 }
 
@@ -110,11 +115,11 @@ func dateWarnings(ctx context.Context, c *client.Client, keeper *backup.Keeper, 
 // sign adds the new sheet's key, and revokes that of an earlier replacement. Only the first sheet's key can revoke
 // itself, so that one stays on the ledger, and checkSheet refuses it.
 func (p *NewSheetPlan) sign(author *client.Author, key sign.PrivateKey, own *custodyv1.PartyView) error {
-	draft, err := author.KeyAdd(key.Public(), ledger.ScopeAdminister)
+	draft, err := author.KeyAdd(key.Public(), backup.SheetScopes)
 	if err != nil {
 		return err
 	}
-	if p.addition, err = signLast(draft, key); err != nil {
+	if p.change.Addition, err = signLast(draft, key); err != nil {
 		return err
 	}
 	at := slices.IndexFunc(own.Keys, func(k *custodyv1.KeyView) bool { return p.earlier.Has(k.Key) })
@@ -122,7 +127,7 @@ func (p *NewSheetPlan) sign(author *client.Author, key sign.PrivateKey, own *cus
 		return nil
 	}
 	revocation, err := author.KeyRevoke(sign.KeyID(own.Keys[at].KeyId), custodyv1.RevokeReason_REVOKE_REASON_LOST)
-	p.revocation = &revocation
+	p.change.Revocation = &revocation
 	return err
 }
 
@@ -137,8 +142,26 @@ type NewSheet struct {
 	OldKeyRevoked bool `json:"old_key_revoked"`
 }
 
-// Commit puts the sheet in force, and writes a backup that it opens. After an error, the old sheet is still in force.
-// The account must be for the same profile as the plan's, and needs no passphrase.
+// SaveAs has Commit write the sheet's text to a new file.
+func (p *NewSheetPlan) SaveAs(path string, text []byte) (err error) {
+	p.text = text
+	p.change.File, err = filepath.Abs(path)
+	return err
+}
+
+// Offer comes before the sheet is shown for printing. If no Commit follows, the shop is told that the sheet opens nothing.
+func (p *NewSheetPlan) Offer(ctx context.Context, a *account.Account) error {
+	s, err := openShop(a)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	return s.OwnBackup.OfferSheet(ctx, p.change.Sheet)
+}
+
+// Commit puts the sheet in force, and writes a backup that it opens. After an error with the code backup.SheetPending,
+// and after a crash, the next command or backup finishes or undoes the change. After any other error, the old sheet is
+// still in force. The account must be for the same profile as the plan's, and needs no passphrase.
 func (p *NewSheetPlan) Commit(ctx context.Context, a *account.Account, approval Approval) (*NewSheet, error) {
 	if err := approval.check(p.Warnings); err != nil {
 		return nil, err
@@ -151,43 +174,81 @@ func (p *NewSheetPlan) Commit(ctx context.Context, a *account.Account, approval 
 	if err := s.OwnBackup.CheckDrive(); err != nil {
 		return nil, err
 	}
-	node := a.OwnNode()
-	if now, _ := backup.ReadSheet(node.Dir); now != nil && !p.earlier.Has(now.Key) {
-		return nil, fault.New(SheetReplaced, "", "another new sheet was made meanwhile, and stays in force; destroy this one")
+	change := p.change
+	err = s.OwnBackup.ChangeSheet(ctx, &change, p.text)
+	switch {
+	case change.Stage == backup.SheetFinished: // no later failure may make the person throw the sheet away
+		return concludeSheetChange(ctx, a, s.OwnBackup, &change), nil
+	case change.Stage == backup.SheetPending:
+		return nil, fault.New(backup.SheetPending, "", "the new sheet is not in force yet: %w", err)
+	case errors.Is(err, backup.ErrOtherSheet):
+		return nil, &fault.Error{Code: SheetReplaced, Err: err}
 	}
+	return nil, err
+}
 
-	// The ledger learns of the key first, so that every backup for the sheet can be restored with it.
-	receipt, err := s.Client.Append(ctx, p.addition)
-	if err != nil {
-		return nil, err
+// concludeSheetChange writes the first backup for a sheet that is in force, and returns what the person is told.
+func concludeSheetChange(ctx context.Context, a *account.Account, keeper *backup.Keeper, change *backup.SheetChange) *NewSheet {
+	forgetReplacedSheet(a)
+	result := &NewSheet{OldKeyRevoked: change.OldKeyRevoked}
+	if err := keeper.Update(ctx); err != nil {
+		result.BackupProblem = err.Error()
+	} else {
+		result.Backup = keeper.Status().File
 	}
-	a.Journal(s.Client, p.addition, receipt)
-	earlierBackups, err := s.OwnBackup.UseSheet(ctx, p.record)
-	if err != nil {
-		// The failure may have come after the records took the sheet.
-		if now, _ := backup.ReadSheet(node.Dir); !now.Has(p.record.Key) {
-			return nil, fmt.Errorf("the new sheet could not be put in force: %w", err)
-		}
-	}
+	result.NeedOldSheet = append([]backup.Generation{}, keeper.Among(change.EarlierBackups)...)
+	_ = keeper.EndSheetChange(ctx, change.Sheet) // otherwise later commands say once more that the sheet is in force
+	return result
+}
 
-	// The sheet is in force now. No later failure may make the caller throw it away.
-	result := &NewSheet{}
+func forgetReplacedSheet(a *account.Account) {
 	if err := ForgetSheet(a); err != nil {
 		a.Warn(fmt.Errorf("the old sheet, which was never printed, could not be erased from this computer: %w", err))
 	}
-	if p.revocation != nil {
-		if receipt, err := s.Client.Append(ctx, *p.revocation); err == nil {
-			a.Journal(s.Client, *p.revocation, receipt)
-			result.OldKeyRevoked = true
-		}
+}
+
+// SettleSheet finishes or undoes a change of sheets that was interrupted. Every command begins with it. The backup's
+// status tells the outcome, also if the change stays unsettled.
+func SettleSheet(ctx context.Context, a *account.Account) {
+	if recordedSheetChange(a) == nil {
+		return
 	}
-	if err := s.OwnBackup.Update(ctx); err != nil {
-		result.BackupProblem = err.Error()
-	} else {
-		result.Backup = s.OwnBackup.Status().File
+	// The command must find the account as it was, so the work is done on a fork.
+	fork := a.Fork(account.NoPrompt)
+	defer fork.Close()
+	s, err := shop.Open(fork)
+	if err != nil {
+		return // the command reports that itself
 	}
-	result.NeedOldSheet = append([]backup.Generation{}, s.OwnBackup.Among(earlierBackups)...)
-	return result, nil
+	defer s.Close()
+	if s.OwnBackup == nil {
+		return
+	}
+	if change, _ := s.OwnBackup.SettleSheet(ctx); change != nil && change.Stage == backup.SheetFinished {
+		forgetReplacedSheet(a)
+	}
+}
+
+// ResumeNewSheet returns the result of an interrupted change that has put the sheet in a file in force. It returns nil
+// if there was no such change, or if the file no longer has that sheet.
+func ResumeNewSheet(ctx context.Context, a *account.Account, path string) (*NewSheet, error) {
+	change := recordedSheetChange(a)
+	if change == nil || change.Stage != backup.SheetFinished || !change.IsText(path) {
+		return nil, nil
+	}
+	s, err := openShop(a)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	return concludeSheetChange(ctx, a, s.OwnBackup, change), nil
+}
+
+func recordedSheetChange(a *account.Account) *backup.SheetChange {
+	if a.Profile == nil {
+		return nil
+	}
+	return backup.ReadSheetChange(a.NodeIn(a.Profile.Dir).Dir)
 }
 
 // Notes says what the new and the old sheet can do. The last note introduces NeedOldSheet, if that is not empty.

@@ -96,6 +96,9 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		return nil, err
 	}
 	defer r.client.Close()
+	if err := r.checkFirstSheet(ctx); err != nil {
+		return nil, err
+	}
 	staged, err := r.stage(file)
 	if err != nil {
 		return nil, &fault.Error{Code: KeyNotSaved, Err: err}

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -149,6 +150,25 @@ func (r *RecoveryPlan) ownReferenceSecret(result *Recovered) ([]byte, error) {
 		return keyfile.ReferenceSecretOf(r.key), nil
 	}
 	return r.replacement.ReferenceSecret(r.key)
+}
+
+// checkFirstSheet refuses a replacement sheet for records that have lost what they kept of it. The recovery would take
+// it for the first sheet, give the new key a wrong secret, and revoke the sheet's own key.
+func (r *RecoveryPlan) checkFirstSheet(ctx context.Context) error {
+	if !account.HasOwnNode(r.genesis) || r.replacement != nil {
+		return nil
+	}
+	own, err := r.client.GetParty(ctx, r.Party, client.Linearizable)
+	if err != nil {
+		return nil // adding the key fails too, and says why
+	}
+	for _, key := range own.Party.Keys {
+		if !key.Recovery && bytes.Equal(key.Key, r.key.Public().Bytes()) {
+			return fault.New(backup.SheetUnusable, "", "this computer has lost its record of this sheet, so nothing was changed; "+
+				"bring back a backup with the sheet, or make a new sheet")
+		}
+	}
+	return nil
 }
 
 // unfinishedMark is in the folder of a restored profile until that has a key, and so can be used.

@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
 // sheetReplacement is a new recovery sheet for a shop on its own, from its making until its result was shown.
@@ -27,6 +28,9 @@ func (v *startVisit) planNewSheet() (string, error) {
 	defer a.Close()
 	plan, err := enroll.PlanNewSheet(v.r.Context(), a, []byte(passphrase))
 	if err != nil {
+		return "", err
+	}
+	if err := plan.Offer(v.r.Context(), a); err != nil {
 		return "", err
 	}
 	v.newSheet = sheetReplacement{profile: a.Profile, plan: plan}
@@ -57,6 +61,9 @@ func (v *startVisit) commitNewSheet() (string, error) {
 		return "", err
 	}
 	v.newSheet = sheetReplacement{result: result}
+	if page := v.host.currentPage(); page != nil {
+		page.Sync(site.NodePatience) // Today shows the warnings of the last sync, when the sheet was not in force
+	}
 	return "start/sheet-replaced", nil
 }
 

@@ -10,14 +10,12 @@ import (
 	"os"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/gofrs/flock"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/durable"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
 )
 
@@ -80,7 +78,7 @@ func (s Server) Run(ctx context.Context, ready func()) (err error) {
 	}
 	if err == nil {
 		ready()
-		err = s.watch(ctx, n, g, clock)
+		err = s.watch(ctx, n, g, clock, logger)
 	}
 	if err = errors.Join(err, s.withdraw()); errors.Is(err, node.ErrFatal) {
 		return err
@@ -128,19 +126,6 @@ func (s Server) checkDisk(need uint64) error {
 	return nil
 }
 
-// forShop logs a node's error, whose advice is for the operator of one node among several, and returns what a shop needs.
-func (s Server) forShop(logger *slog.Logger, err error) error {
-	logger.Error("the node failed", "error", err)
-	if errors.Is(err, store.ErrNewerFormat) {
-		return errors.New("a newer version of this program wrote them; update the program")
-	}
-	details := s.Dir.Path(ownnode.LogFile)
-	if errno, ok := errors.AsType[syscall.Errno](err); ok && !errors.Is(errno, fs.ErrNotExist) {
-		return fmt.Errorf("%w; %s has the details", errno, details)
-	}
-	return fmt.Errorf("some of their files may be damaged or missing; %s has the details", details)
-}
-
 func (s Server) awaitReady(ctx context.Context, n *node.Node, logger *slog.Logger) error {
 	for tick := time.Tick(startPoll); len(n.NotReady()) > 0; {
 		select {
@@ -155,14 +140,14 @@ func (s Server) awaitReady(ctx context.Context, n *node.Node, logger *slog.Logge
 }
 
 // watch makes snapshots, and returns when the node should stop.
-func (s Server) watch(ctx context.Context, n *node.Node, g *gate, clock *steadyClock) error {
+func (s Server) watch(ctx context.Context, n *node.Node, g *gate, clock *steadyClock, logger *slog.Logger) error {
 	noted := clock.now()
 	used := time.Now()
 	for tick := time.Tick(watchPoll); time.Since(used) < s.Idle; {
 		select {
 		case <-tick:
 		case conn := <-g.snapshots:
-			ownnode.WriteOutcome(conn, s.snapshot(ctx, n))
+			ownnode.WriteOutcome(conn, s.snapshot(ctx, n, logger))
 			conn.Close()
 		case err := <-n.Fatal():
 			return fmt.Errorf("%w: %w", node.ErrFatal, err)
@@ -186,10 +171,13 @@ func (s Server) watch(ctx context.Context, n *node.Node, g *gate, clock *steadyC
 	return nil
 }
 
-func (s Server) snapshot(ctx context.Context, n *node.Node) error {
+func (s Server) snapshot(ctx context.Context, n *node.Node, logger *slog.Logger) error {
 	to := s.Dir.Path(ownnode.SnapshotFolder)
 	if err := ownnode.RemoveTree(to); err != nil {
 		return err
 	}
-	return n.Snapshot(ctx, to)
+	if err := n.Snapshot(ctx, to); err != nil {
+		return s.forShop(logger, err)
+	}
+	return nil
 }

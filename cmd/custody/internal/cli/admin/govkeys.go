@@ -78,6 +78,9 @@ func (t *act) changeKeys(f keysFlags) error {
 		if err != nil {
 			return err
 		}
+		// The command may be interrupted, or the ledger may refuse the change, while the file looks like any sheet.
+		fmt.Fprintln(t.app.Err, "Keep the old sheet until the keys are changed: the new one works only then. "+
+			"If this command does not say so, keep both; 'custody gov keys' accepts only the one that is in force.")
 		body.RecoveryKey, introduced = key.Public().Bytes(), append(introduced, key)
 		done += " The old sheet no longer works."
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -45,6 +46,11 @@ With the scope read alone, a key sees your trade and signs nothing.`,
 			added, err := adoptKey(a, s, file, args[0], newPassphrasePath, workFactor)
 			if err != nil {
 				return err
+			}
+			if own := a.OwnNode(); own != nil {
+				if err := backup.NoteOtherKey(own.Dir, added.Public().ID(), scopes); err != nil {
+					return err
+				}
 			}
 			done := fmt.Sprintf("Key %s of party %s may now: %s.", ledger.KeyIDText(added.Public().ID()), s.Author.Party(), scopes)
 			return a.Show(a.Submit(&custodyv1.KeyAdd{Key: added.Public().Bytes(), Scopes: uint32(scopes)}, done, added))

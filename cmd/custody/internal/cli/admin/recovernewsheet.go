@@ -1,21 +1,21 @@
 package admin
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // replaceSheet is 'custody recover --new-sheet'.
 func replaceSheet(a *cli.App, path string, yes bool, args []string) error {
 	if path == "" || len(args) > 0 {
 		return fault.New(fault.Invalid, "new-sheet", "name one new file for the sheet; the old sheet is not needed")
+	}
+	if resumed, err := enroll.ResumeNewSheet(a.Context(), &a.Account, path); resumed != nil || err != nil {
+		return a.Show(replacedSheet{Sheet: path, NewSheet: resumed}, err)
 	}
 	if err := cli.MustBeNew(path); err != nil {
 		return err
@@ -36,13 +36,12 @@ func replaceSheet(a *cli.App, path string, yes bool, args []string) error {
 			return err
 		}
 	}
-	// The file comes first, so that no backup ever needs a sheet that nobody has.
-	if err := keyfile.WriteNew(path, []byte(businessSheetText(plan.Sheet)), 0o600); err != nil {
-		return fmt.Errorf("the new sheet cannot be written, so nothing was changed; name another place: %w", err)
+	if err := plan.SaveAs(path, []byte(businessSheetText(plan.Sheet))); err != nil {
+		return err
 	}
 	result, err := plan.Commit(a.Context(), &a.Account, enroll.Accept(enroll.SheetDateDoubtful))
 	if err != nil {
-		return errors.Join(err, os.Remove(path))
+		return err
 	}
 	return a.Print(replacedSheet{Sheet: path, NewSheet: result})
 }

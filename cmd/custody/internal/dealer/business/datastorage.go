@@ -14,6 +14,9 @@ func (s Storage) Path() string { return s.book.Path }
 // Absent reports whether there is no file, so that nothing private can be kept.
 func (s Storage) Absent() bool { return s.book.Absent() }
 
+// Unusable returns why the book is absent, or nil.
+func (s Storage) Unusable() error { return s.book.Unusable() }
+
 // Synced returns the size of the ledger that the copy covers.
 func (s Storage) Synced() (uint64, error) { return s.book.Synced() }
 

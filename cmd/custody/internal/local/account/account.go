@@ -61,7 +61,8 @@ type Account struct {
 	Discreet       bool // choose the business's separate party
 	ToLeader       bool
 
-	unchosen error // why no profile was chosen, if there are some
+	unchosen    error  // why no profile was chosen, if there are some
+	lostProfile string // if no profile was chosen, the folder of a business that has lost its profile.json
 
 	opening sync.Mutex // held while the key is opened; taken before mu
 	key     openKey    // guarded by opening
@@ -102,6 +103,9 @@ func (a *Account) ChooseProfile() error {
 	}
 	if a.Profile == nil {
 		a.unchosen = err
+		if err == nil {
+			a.lostProfile = findLostProfile(folder)
+		}
 		if a.KeyPath != "" && isFile(a.KeyPath+GenesisSuffix) {
 			a.GenesisPath = a.KeyPath + GenesisSuffix
 		} else if isFile(genesisHere) {

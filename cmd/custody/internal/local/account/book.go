@@ -2,11 +2,12 @@ package account
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -38,7 +39,8 @@ func (a *Account) bookPlaces() (owner book.Owner, paths []string, err error) {
 func (a *Account) BookPath() string {
 	_, paths, _ := a.bookPlaces()
 	for _, path := range paths {
-		if _, err := os.Stat(path); err == nil {
+		// A book in a folder that cannot be read just now is not missing.
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
 			return path
 		}
 	}
@@ -49,6 +51,9 @@ func (a *Account) BookPath() string {
 // kept beside the key. It needs no passphrase. The caller closes it.
 // A shop on its own gets book.ErrMissing instead of a new book, which no node would fill.
 func (a *Account) Book() (*book.Book, error) {
+	if _, _, err := a.bookPlaces(); err != nil { // without its key, nobody knows which book to look for
+		return nil, err
+	}
 	isShopsProfile := a.Profile != nil && !a.Profile.Sample && a.Profile.Party != (ledger.PartyID{})
 	if isShopsProfile && a.BookPath() == "" && a.OwnNode() != nil {
 		return nil, book.ErrMissing
@@ -71,11 +76,8 @@ func (a *Account) NewBook() (b *book.Book, err error) {
 			break
 		}
 	}
-	if book.IsFull(err) { // it is not damaged, and must not be moved away
-		return nil, err
-	}
 	if err != nil {
-		return nil, fault.New(book.BadBook, "", "%w", err)
+		return nil, book.OpenFailure(err)
 	}
 	if _, err := b.MigrateOpenings(a.KeyPath + ".openings"); err != nil {
 		return nil, errors.Join(err, b.Close())

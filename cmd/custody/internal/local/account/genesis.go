@@ -14,7 +14,7 @@ func (a *Account) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 		if a.unchosen != nil {
 			return nil, nil, a.unchosen
 		}
-		return nil, nil, fault.New(NoLedger, "", "no genesis file")
+		return nil, nil, a.errNoLedger()
 	}
 	file, err = keyfile.ReadText(a.GenesisPath, ledger.GenesisBytesMax)
 	if err != nil {
@@ -24,4 +24,13 @@ func (a *Account) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 		return nil, nil, fmt.Errorf("genesis %s: %w", a.GenesisPath, err)
 	}
 	return file, genesis, nil
+}
+
+// errNoLedger tells a computer that has never joined from one whose business has only lost its profile.json.
+func (a *Account) errNoLedger() error {
+	if a.lostProfile != "" {
+		return fault.New(NoLedger, "", "the folder %s has the key of a business, but has lost the file %s, which names its association",
+			a.lostProfile, profileFile).With("variant", "profile")
+	}
+	return fault.New(NoLedger, "", "no genesis file")
 }

@@ -3,10 +3,13 @@ package account
 import (
 	"context"
 	"errors"
+	"io"
+	"io/fs"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,9 +22,11 @@ import (
 
 // Codes of the reasons why the node of a self-kept ledger does not run.
 const (
-	ClockJumped   fault.Code = "clock-jumped"
-	NoRoom        fault.Code = "no-room"
-	RecordsClosed fault.Code = "records-closed"
+	ClockJumped fault.Code = "clock-jumped"
+	NoRoom      fault.Code = "no-room"
+	// RecordsDamaged needs evidence of damage, since its cure replaces the records. Any other cause is RecordsClosed.
+	RecordsDamaged fault.Code = "records-damaged"
+	RecordsClosed  fault.Code = "records-closed"
 )
 
 // DatedAhead is the code of an *ownnode.DatedAhead. The value "backup" names the backup folder. Without a folder, the
@@ -79,7 +84,9 @@ func (n *OwnNode) Dial(ctx context.Context, purpose ownnode.Purpose) (net.Conn, 
 	defer n.starting.Unlock()
 	conn, err := n.Connect(ctx, purpose)
 	for tries := 0; err != nil && tries < 2 && ctx.Err() == nil; tries++ { // one that answered may be about to stop
-		if err := n.CheckClock(n.now()); err != nil {
+		if err := n.CheckClock(n.now()); errors.Is(err, fs.ErrNotExist) {
+			return nil, nodeFault(&ownnode.Damage{Problem: "files are missing in " + string(n.Dir)})
+		} else if err != nil {
 			return nil, nodeFault(err)
 		}
 		if err := n.Do(ctx, "run"); err != nil {
@@ -119,9 +126,13 @@ func (n *OwnNode) Do(ctx context.Context, step string, args ...string) error {
 	}
 }
 
+// ReadNodeOutcome is ownnode.ReadOutcome with the code of the cause.
+func ReadNodeOutcome(r io.Reader) error { return nodeFault(ownnode.ReadOutcome(r)) }
+
 func nodeFault(err error) error {
 	_, jumped := errors.AsType[*ownnode.ClockJump](err)
 	_, isAhead := errors.AsType[*ownnode.DatedAhead](err)
+	_, isDamage := errors.AsType[*ownnode.Damage](err)
 	switch {
 	case err == nil:
 		return nil
@@ -131,6 +142,8 @@ func nodeFault(err error) error {
 		return &fault.Error{Code: ClockJumped, Err: err}
 	case errors.Is(err, ownnode.ErrDiskFull):
 		return &fault.Error{Code: NoRoom, Err: err}
+	case isDamage:
+		return fault.New(RecordsDamaged, "", "your records on this computer cannot be opened: %v", err)
 	}
 	return fault.New(RecordsClosed, "", "your records on this computer cannot be opened: %v", err)
 }
@@ -139,7 +152,7 @@ func nodeFault(err error) error {
 func NodeFault(err error) *fault.Error {
 	for {
 		typed, ok := errors.AsType[*fault.Error](err)
-		if !ok || typed.Code == ClockJumped || typed.Code == NoRoom || typed.Code == RecordsClosed {
+		if !ok || slices.Contains([]fault.Code{ClockJumped, NoRoom, RecordsDamaged, RecordsClosed}, typed.Code) {
 			return typed
 		}
 		err = typed.Err
@@ -181,7 +194,7 @@ func NotAfter(c *client.Client) time.Duration {
 // since a restored copy of the ledger may be on the same computer.
 func (n *OwnNode) clientConfig(usual client.Config) client.Config {
 	return client.Config{
-		Genesis: usual.Genesis, Patience: usual.Patience, UserAgent: usual.UserAgent, Warn: usual.Warn, MembersAsked: n.now(),
+		Genesis: usual.Genesis, Patience: usual.Patience, UserAgent: usual.UserAgent, Warn: usual.Warn,
 		Dial: func(ctx context.Context) (net.Conn, error) { return n.Dial(ctx, ownnode.Calls) },
 	}
 }

@@ -132,7 +132,13 @@ func ListProfiles(folder string) ([]*Profile, error) {
 		if !e.IsDir() {
 			continue
 		}
-		p, err := read(filepath.Join(folder, profilesDir, e.Name()))
+		dir := ProfileDir(folder, e.Name())
+		p, err := read(dir)
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errProfileDamaged) {
+			if own := deriveOwnShop(dir); own != nil {
+				p, err = own, nil
+			}
+		}
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // it is being made, or a folder of something else
 		}
@@ -144,6 +150,33 @@ func ListProfiles(folder string) ([]*Profile, error) {
 	return all, nil
 }
 
+var errProfileDamaged = errors.New("not a profile of this program, or damaged")
+
+// deriveOwnShop returns the profile of a shop on its own without its profile.json, which says nothing that the
+// key file does not. It returns nil for any other folder.
+func deriveOwnShop(dir string) *Profile {
+	p := &Profile{Name: filepath.Base(dir), Dir: dir}
+	genesis, _ := os.ReadFile(p.GenesisPath()) // a folder without it is no shop's
+	key, err := keyfile.Read(p.KeyPath())
+	if err != nil || !HasOwnNode(genesis) {
+		return nil
+	}
+	p.Party = key.Party
+	return p
+}
+
+// findLostProfile returns the folder of a business that has its key but has lost its profile.json, or "".
+func findLostProfile(folder string) string {
+	entries, _ := os.ReadDir(filepath.Join(folder, profilesDir)) // most computers without a profile have no such folder
+	for _, e := range entries {
+		dir := ProfileDir(folder, e.Name())
+		if isFile(filepath.Join(dir, keyFile)) && !isFile(filepath.Join(dir, profileFile)) {
+			return dir
+		}
+	}
+	return ""
+}
+
 func read(dir string) (*Profile, error) {
 	path := filepath.Join(dir, profileFile)
 	b, err := os.ReadFile(path)
@@ -151,13 +184,16 @@ func read(dir string) (*Profile, error) {
 		return nil, err
 	}
 	var s stored
-	if err := json.Unmarshal(b, &s); err != nil || s.Format != profileFormat {
+	if err := json.Unmarshal(b, &s); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, errProfileDamaged)
+	}
+	if s.Format != profileFormat {
 		return nil, fmt.Errorf("%s: not a profile of this program (format %q, expected %q)", path, s.Format, profileFormat)
 	}
 	p := &Profile{Name: filepath.Base(dir), Dir: dir, Association: s.Association, DiscreetOf: s.DiscreetOf}
 	if s.Party != "" {
 		if p.Party, err = ledger.ParsePartyID(s.Party); err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
+			return nil, fmt.Errorf("%s: %w: %w", path, errProfileDamaged, err)
 		}
 	}
 	return p, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -65,5 +66,30 @@ func TestProfiles(t *testing.T) {
 	info, err := os.Stat(north.Dir)
 	if err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("the folder can be read by others: %v, %v", info, err)
+	}
+}
+
+func TestLostProfileFileIsNamed(t *testing.T) {
+	folder := t.TempDir()
+	a := &Account{Env: func(string) string { return folder }}
+	variant := func() string {
+		if err := a.ChooseProfile(); err != nil {
+			t.Fatal(err)
+		}
+		_, _, err := a.Genesis()
+		typed, ok := errors.AsType[*fault.Error](err)
+		if !ok || typed.Code != NoLedger {
+			t.Fatalf("without a profile: %v", err)
+		}
+		return typed.Values["variant"]
+	}
+	if got := variant(); got != "" {
+		t.Errorf("a computer that has never joined gives the variant %q", got)
+	}
+	if err := SaveFile(filepath.Join(ProfileDir(folder, "north-gems"), keyFile), nil); err != nil {
+		t.Fatal(err)
+	}
+	if got := variant(); got != "profile" {
+		t.Errorf("a key without its profile gives the variant %q", got)
 	}
 }

@@ -24,7 +24,8 @@ const pageCheckInterval = time.Hour
 
 // Check returns the reason why nothing may be signed or backed up, or nil. That reason has the code book.Missing,
 // BookDamaged, BookOlder or Newer, and the value "backup" names the file or folder to recover with. Without any,
-// the value "variant" is "none". Replaced records give book.Replaced instead. It accepts a nil Keeper.
+// the value "variant" is "none". Replaced records give book.Replaced instead, and a book that does not open for
+// another cause gives that cause. It accepts a nil Keeper.
 func (k *Keeper) Check() error {
 	if k == nil {
 		return nil
@@ -114,7 +115,7 @@ func (k *Keeper) checkAge(s state) error {
 // withCure adds the backup to bring back to an error about a missing, damaged or older book.
 func (k *Keeper) withCure(s state, err error) error {
 	code := fault.CodeOf(err)
-	if code == book.BadBook && !book.IsBusy(err) {
+	if code == book.BadBook {
 		code = BookDamaged
 	}
 	if code != book.Missing && code != BookDamaged && code != BookOlder {
@@ -245,8 +246,8 @@ func (k *Keeper) stamp(s *state) (time.Time, error) {
 
 // GoOn accepts a missing or older book, and newer backups, so that Check passes again. It reports whether there was
 // anything to accept. A missing book is replaced by an empty one, which the caller must open. The backups that the
-// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed
-// and Status.Deleted.
+// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed,
+// Status.Deleted and Status.SheetChange.
 func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 	err = k.locked(ctx, func(s *state) error {
 		err := k.check(*s, true)
@@ -259,11 +260,12 @@ func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 			defer b.Close()
 		case BookOlder, Newer:
 		default:
-			if err == nil {
-				s.Resumed = false
-				s.Deleted = Deletion{}
+			if err != nil {
+				return err
 			}
-			return err
+			s.Resumed = false
+			s.Deleted = Deletion{}
+			return k.removeSheetChange()
 		}
 		accepted = true
 		for _, g := range k.newer(*s) {

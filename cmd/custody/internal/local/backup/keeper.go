@@ -24,7 +24,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -202,6 +201,9 @@ func (k *Keeper) update(ctx context.Context, s *state, paused bool) (err error) 
 func (k *Keeper) attempt(ctx context.Context, s *state) error {
 	began := k.now()
 	err := k.checkClock(began)
+	if err == nil {
+		_, err = k.checkSheet(ctx, s) // a backup for another sheet is not current
+	}
 	if err == nil && k.isCurrent(ctx, *s) {
 		s.Problem = ""
 		return nil
@@ -212,12 +214,12 @@ func (k *Keeper) attempt(ctx context.Context, s *state) error {
 	if err == nil {
 		err = k.add(ctx, s)
 	}
+	if own := account.NodeFault(err); own != nil {
+		err = own
+	}
 	if err != nil && ctx.Err() == nil && !k.damaged.Load() {
 		s.Problem = err.Error()
-		s.ProblemCode = Failed
-		if code := fault.CodeOf(err); code == TooLarge || code == account.ClockJumped {
-			s.ProblemCode = code
-		}
+		s.ProblemCode = cmp.Or(fault.CodeOf(err), fault.Failed) // only the backup's drive gives the code Failed
 		s.Ended = k.now()
 		s.Took = s.Ended.Sub(began)
 	}
@@ -294,7 +296,12 @@ func (s state) mayContinue(all []Generation) bool {
 // withBackup stamps the book, and calls use with the time and content of a backup. It copies the book before the
 // ledger, because a book that is behind catches up by itself. all are the generations in the backup folder.
 func (k *Keeper) withBackup(ctx context.Context, s *state, all []Generation, use func(made time.Time, fill func(io.Writer) error) error) error {
-	to, err := k.recipients(ctx)
+	// Only the recovery sheet opens a backup, so writing one needs no passphrase.
+	key, err := k.checkSheet(ctx, s)
+	if err != nil {
+		return err
+	}
+	to, err := mail.RecipientOf(key)
 	if err != nil {
 		return err
 	}
@@ -312,35 +319,13 @@ func (k *Keeper) withBackup(ctx context.Context, s *state, all []Generation, use
 			}
 			paths[k.book.Party.String()+bookSuffix] = copied.Name()
 			h := Header{Fingerprint: k.client.LedgerID().Fingerprint(), Made: made}
-			return use(made, func(w io.Writer) error { return pack(w, h, to, paths) })
+			return use(made, func(w io.Writer) error { return pack(w, h, []age.Recipient{to}, paths) })
 		})
 	}
 	if fault.CodeOf(err) == book.BadBook {
 		k.damaged.Store(true)
 	}
 	return k.withCure(*s, err)
-}
-
-// recipients returns the key of the recovery sheet, so a backup needs no passphrase and this computer cannot open it.
-func (k *Keeper) recipients(ctx context.Context) (to []age.Recipient, err error) {
-	sheet, err := ReadSheet(k.node.Dir)
-	if err != nil {
-		return nil, err
-	}
-	own, err := k.client.GetParty(ctx, k.book.Party, client.Linearizable)
-	for _, view := range own.GetParty().GetKeys() {
-		if key, err := sign.ParsePublicKey(view.Key); err == nil && sheet.IsCurrent(view) {
-			recipient, err := mail.RecipientOf(key)
-			if err != nil {
-				return nil, err
-			}
-			to = append(to, recipient)
-		}
-	}
-	if err == nil && len(to) == 0 {
-		return nil, fault.New(SheetUnusable, "", "the key of your recovery sheet was revoked, so it could not bring a backup back; make a new sheet")
-	}
-	return to, err
 }
 
 // snapshot has the node copy its ledger, and returns the paths of all that restores it, by their names in a backup.
@@ -351,7 +336,7 @@ func (k *Keeper) snapshot(ctx context.Context) (map[string]string, error) {
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := ownnode.ReadOutcome(conn); err != nil {
+	if err := account.ReadNodeOutcome(conn); err != nil {
 		return nil, err
 	}
 	// These notes of the running node may be ahead of the snapshot.

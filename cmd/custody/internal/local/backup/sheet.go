@@ -2,7 +2,7 @@ package backup
 
 import (
 	"bytes"
-	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io"
@@ -27,6 +27,9 @@ const SheetUnusable fault.Code = "sheet-unusable"
 
 // sheetFile has a Sheet. Every release copies the node's identity folder into its backups.
 const sheetFile = ownnode.IdentityFolder + "/sheet.json"
+
+// spareSheetFile has the same Sheet, which nothing but the passphrase could make again. It is in no backup.
+const spareSheetFile = "sheet-spare.json"
 
 // Sheet is what a shop's records keep of a recovery sheet that has replaced the first one. The rules let no key of a
 // shop appoint a recovery key, so the ledger knows the sheet's key only as one that may administer the shop's keys.
@@ -61,24 +64,68 @@ func NewSheet(key sign.PublicKey, referenceSecret []byte) (*Sheet, error) {
 	return &Sheet{Key: key.Bytes(), Secret: sealed.Bytes()}, nil
 }
 
-// ReadSheet returns nil if the shop still has its first sheet.
+// ReadSheet returns the newest Sheet that the records have. It returns nil if they have none, as in a shop that still
+// has its first sheet. Only the ledger can tell that from a loss of both files; see Keeper.checkSheet.
 func ReadSheet(d ownnode.Dir) (*Sheet, error) {
-	text, err := os.ReadFile(d.Path(sheetFile))
+	sheet, err := readSheetFile(d.Path(sheetFile))
+	if spare, _ := readSheetFile(d.Path(spareSheetFile)); spare != nil && spare.Follows(sheet) {
+		return spare, nil
+	}
+	return sheet, err
+}
+
+func readSheetFile(path string) (*Sheet, error) {
+	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	var sheet Sheet
-	if err := json.Unmarshal(text, &sheet); err != nil {
-		return nil, fault.New(SheetUnusable, "", "%s, which names your recovery sheet, is damaged; make a new sheet", d.Path(sheetFile))
+	var stored storedSheet
+	if err := json.Unmarshal(text, &stored); err != nil || !stored.isWhole() {
+		return nil, fault.New(SheetUnusable, "", "%s, which names your recovery sheet, is damaged; make a new sheet", path)
 	}
-	return &sheet, nil
+	return &stored.Sheet, nil
+}
+
+// storedSheet is a Sheet in its file. Files of release 0.6.0 have no checksum.
+type storedSheet struct {
+	Sheet
+	Checksum []byte `json:"sha256,omitempty"`
+}
+
+func (s storedSheet) isWhole() bool {
+	return s.Checksum == nil || bytes.Equal(s.Checksum, s.checksum())
+}
+
+// checksum covers the fields without which the sheet restores nothing.
+func (s *Sheet) checksum() []byte {
+	sum := sha256.Sum256(slices.Concat(s.Key, s.Secret))
+	return sum[:]
+}
+
+// save writes those of the two files that do not have the sheet.
+func (s *Sheet) save(d ownnode.Dir) error {
+	text, err := json.Marshal(storedSheet{*s, s.checksum()})
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{sheetFile, spareSheetFile} {
+		if present, _ := os.ReadFile(d.Path(name)); bytes.Equal(present, text) {
+			continue
+		}
+		if err := account.SaveFile(d.Path(name), text); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // RemoveSheet makes the first sheet that of the records again.
-func RemoveSheet(d ownnode.Dir) error { return durable.RemoveAll(d.Path(sheetFile)) }
+func RemoveSheet(d ownnode.Dir) error {
+	return errors.Join(durable.RemoveAll(d.Path(spareSheetFile)), durable.RemoveAll(d.Path(sheetFile)))
+}
 
 // Has reports whether key is the sheet's. It accepts a nil Sheet.
 func (s *Sheet) Has(key []byte) bool { return s != nil && bytes.Equal(s.Key, key) }
@@ -124,24 +171,6 @@ func (k *Keeper) CheckDrive() error {
 		return s.checkDrive()
 	}
 	return nil
-}
-
-// UseSheet has all later backups encrypted to a new sheet alone, and makes the next Update write one. It returns the
-// times in the folder's backups so far, which that sheet does not open.
-func (k *Keeper) UseSheet(ctx context.Context, sheet *Sheet) (earlier []time.Time, err error) {
-	text, err := json.Marshal(sheet)
-	if err != nil {
-		return nil, err
-	}
-	// The lock keeps a backup from naming one sheet while it is encrypted to another.
-	lockedErr := k.locked(ctx, func(s *state) error {
-		for _, g := range k.generations(*s) {
-			earlier = append(earlier, g.Made)
-		}
-		s.Book = ""
-		return account.SaveFile(k.node.Path(sheetFile), text)
-	})
-	return earlier, lockedErr
 }
 
 // LastUseBeforePause looks for a sign that the clock is far ahead: a long pause in the records that has ended

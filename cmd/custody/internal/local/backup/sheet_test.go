@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"encoding/json"
+	"os"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -47,6 +48,20 @@ func FuzzReadSheet(f *testing.F) {
 		refusesSoundFile := err != nil && bytes.Equal(text, sound)
 		if isWrong || refusesSoundFile {
 			t.Fatalf("the secret is %q, with the error %v", got, err)
+		}
+	})
+}
+
+func FuzzReadSheetChange(f *testing.F) {
+	f.Add([]byte(`{"sheet":{"key":"AA=="},"stage":"sheet-change-pending","file":"/sheet.txt"}`))
+	f.Add([]byte(`{"stage":"sheet-change-finished"}`))
+	dir := ownnode.Dir(f.TempDir())
+	f.Fuzz(func(t *testing.T, text []byte) {
+		if err := os.WriteFile(dir.Path(sheetChangeFile), text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if change := ReadSheetChange(dir); change != nil && change.Sheet == nil {
+			t.Errorf("%q gives a change without a sheet", text)
 		}
 	})
 }

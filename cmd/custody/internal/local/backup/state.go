@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 )
@@ -102,6 +103,8 @@ type Status struct {
 	ProblemCode fault.Code `json:"problem_code,omitempty"`
 	// Deleted is what a full drive has cost lately.
 	Deleted Deletion `json:"deleted,omitzero"`
+	// SheetChange tells of a change of recovery sheets that did not run to its end.
+	SheetChange *SheetNotice `json:"sheet_change,omitempty"`
 	// Resumed says that the book was restored or gone on with, and nobody has dismissed the sales that it lacks.
 	Resumed bool `json:"-"`
 
@@ -115,6 +118,11 @@ type Status struct {
 	Older []Generation `json:"older,omitempty"`
 }
 
+// NeedsRestore reports whether bringing back a backup would end the Stop.
+func (s Status) NeedsRestore() bool {
+	return s.Stop != nil && slices.Contains([]fault.Code{book.Missing, BookDamaged, BookOlder, Newer}, s.Stop.Code)
+}
+
 // Status reads neither the ledger nor the backup's folder.
 func (k *Keeper) Status() Status { return k.status(loadState(k.node.Dir)) }
 
@@ -123,6 +131,7 @@ func (k *Keeper) status(s state) Status {
 	status := Status{Sample: k.sample, Folder: s.Folder, BackedUp: s.Made, Unsent: s.Book != revision, Problem: s.Problem}
 	status.Resumed = s.Resumed
 	status.Deleted = s.Deleted
+	status.SheetChange = k.sheetNotice()
 	if s.Problem != "" {
 		status.ProblemCode = cmp.Or(s.ProblemCode, Failed)
 	}

@@ -150,7 +150,7 @@ func (b *Book) prepare(t *Tx) error {
 		return err
 	}
 	if version < 0 || version > len(migrations) {
-		return errors.New("a newer version of this program wrote it; update the program")
+		return fault.New(Unfit, "", "a newer version of this program wrote it; update the program")
 	}
 	for _, migration := range migrations[version:] {
 		if _, err := t.tx.Exec(migration); err != nil {
@@ -175,7 +175,7 @@ func (b *Book) prepare(t *Tx) error {
 		return err
 	}
 	if id != b.Ledger.String() || party != b.Party.String() {
-		return fmt.Errorf("it belongs to party %s on ledger %.8s, and you are party %s on ledger %.8s; use the key and the book of one business",
+		return fault.New(Unfit, "", "it belongs to party %s on ledger %.8s, and you are party %s on ledger %.8s; use the key and the book of one business",
 			party, id, b.Party, b.Ledger)
 	}
 	return nil

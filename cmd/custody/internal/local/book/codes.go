@@ -9,6 +9,10 @@ const (
 	DamagedValue   fault.Code = "damaged-value"
 	BadBook        fault.Code = "bad-book"
 	Missing        fault.Code = "book-missing"
+	// Inaccessible is the code of a book that the system does not let this program use, as on a read-only disk.
+	Inaccessible fault.Code = "book-inaccessible"
+	// Unfit is the code of a sound book that a newer release wrote, or that is another business's.
+	Unfit fault.Code = "book-unfit"
 	// Replaced is the code with which a Guard refuses changes to records that a restore has replaced.
 	Replaced fault.Code = "records-replaced"
 )

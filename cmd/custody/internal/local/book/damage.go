@@ -10,10 +10,12 @@ import (
 
 var errDamaged = errors.New("some of its pages are inconsistent")
 
+// primaryCode masks the kind of failure in one of SQLite's extended codes.
+const primaryCode = 0xff
+
 // isDamage reports whether an error says that the file is no sound database.
 func isDamage(err error) bool {
 	if failure, ok := errors.AsType[*sqlite.Error](err); ok {
-		const primaryCode = 0xff
 		return failure.Code()&primaryCode == sqlite3.SQLITE_CORRUPT || failure.Code() == sqlite3.SQLITE_NOTADB
 	}
 	return errors.Is(err, errDamaged)

@@ -18,7 +18,6 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -72,8 +71,8 @@ func TokensOf(a *account.Account) (Tokens, error) {
 		return "", err
 	}
 	defer s.Close()
-	if s.Storage.Absent() {
-		return "", fault.New(book.BadBook, "", "the private book cannot be opened, and serving needs it")
+	if err := s.Storage.Unusable(); err != nil {
+		return "", fmt.Errorf("serving needs the private book: %w", err)
 	}
 	return Tokens(s.Storage.Path() + ".api"), nil
 }

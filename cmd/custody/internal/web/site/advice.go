@@ -25,6 +25,7 @@ import (
 const (
 	bringBackOrGoOn = "Choose Backup under Settings to bring back your backup, or to go on without it."
 	recordsReplaced = "A restore has replaced these records. You can only read them."
+	replaceTheSheet = "Replace a lost recovery sheet, under Backup, makes a new one."
 	checkTheStone   = "Check the stone against its report."
 )
 
@@ -66,13 +67,19 @@ var NextSteps = map[fault.Code]string{
 	papers.UnusablePhoto:    "Choose a JPEG or PNG under Change name, price or photo.",
 	papers.LabelCount:       "Search with other words, so that fewer or other goods are chosen.",
 
-	account.ClockJumped:   "If the clock is wrong, set it. If it is right, choose Enter today's date at the top of this page.",
-	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
-	account.RecordsClosed: "If they are damaged, bring back your backup under Change business or recover.",
-	enroll.AlreadyStarted: "Choose it under All ways to start.",
-	backup.Failed:         "Plug in its drive or free some space there, or choose another folder.",
-	backup.TooLarge:       "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
-	backup.Deleted:        "Free some space there, or choose a folder on a larger drive.",
+	account.ClockJumped:    "If the clock is wrong, set it. If it is right, choose Enter today's date at the top of this page.",
+	account.NoRoom:         "Your records are safe. Free 300 MB or more, and try again.",
+	account.RecordsDamaged: "Bring back your backup under Change business or recover.",
+	account.RecordsClosed:  "Nothing shows that they are damaged. Check that the disk can be written to, or restart the computer.",
+	book.Inaccessible:      "Nothing shows that the book is damaged. Check that its disk can be written to, and open the program again.",
+	backup.SheetUnusable:   replaceTheSheet,
+	backup.SheetPending:    "Keep both sheets. The change is finished as soon as your records open.",
+	backup.SheetFinished:   "If you do not have that sheet, replace it now. " + replaceTheSheet,
+	backup.SheetUndone:     "Destroy it if you have printed it. " + replaceTheSheet,
+	enroll.AlreadyStarted:  "Choose it under All ways to start.",
+	backup.Failed:          "Plug in its drive or free some space there, or choose another folder.",
+	backup.TooLarge:        "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
+	backup.Deleted:         "Free some space there, or choose a folder on a larger drive.",
 	backup.Offloaded: "Choose Download Now for the backup folder in the Finder, and try again. " +
 		"To go on without those files, choose a backup file instead of the folder.",
 	account.DatedAhead: "If the clock is wrong, set it. If it is right, choose Bring back my backup under Change business or recover, " +
@@ -197,6 +204,6 @@ var reasonTexts = map[ledger.Reason]string{
 
 	client.ReasonOutcomeUnknown: "It is not confirmed yet. It is sent again by itself, and Today lists it until then. Do not enter it a second time.",
 	client.ReasonReadsClosed:    "Your key is locked. Unlock it under Today.",
-	client.ReasonLoginEnded:     "Your login has ended, or this computer's clock is wrong. Check the time and try again.",
+	client.ReasonLoginEnded:     "Your login has ended, or a clock is wrong. Check this computer's time and try again. If that time is right, tell your association to check its node's clock.",
 	client.ReasonRecorded:       "This is on the ledger already.",
 }
