@@ -145,19 +145,21 @@ func TestWaitingFollowsChangesOfMembers(t *testing.T) {
 	leaving, staying, away := c.members[0], c.members[1], c.members[2]
 	c.awaitSettled(3, c.members...)
 	c.stop(away)
-	newcomer := c.addAssociation(3, leaving, staying)
-	c.awaitSettled(4, leaving, staying, newcomer)
-	c.carry(c.removal(leaving), nil, leaving, staying, newcomer)
-	c.awaitSettled(3, staying, newcomer)
+	fourth := c.addAssociation(3, leaving, staying)
+	c.awaitSettled(4, leaving, staying, fourth)
+	fifth := c.addAssociation(4, leaving, staying, fourth)
+	c.awaitSettled(5, leaving, staying, fourth, fifth)
+	c.carry(c.removal(leaving), nil, staying, fourth, fifth)
+	c.awaitSettled(4, staying, fourth, fifth)
 	c.stop(leaving)
 
 	away.config.WaitForAllPeers = true
 	c.start(away)
-	c.awaitSettled(3, away, staying, newcomer)
+	c.awaitSettled(4, away, staying, fourth, fifth)
 
 	c.stop(away)
-	c.carry(c.removal(away), nil, staying, newcomer)
-	c.awaitSettled(2, staying, newcomer)
+	c.carry(c.removal(away), nil, staying, fourth, fifth)
+	c.awaitSettled(3, staying, fourth, fifth)
 	c.start(away) // it serves its former members' backups
 }
 
