@@ -22,10 +22,12 @@ var standingAdvice = advice{
 		"If you joined by a request file, hand that in again.",
 	business.LostInRecovery: "'custody book lost' lists your lost entries, and records them again with --record.",
 	business.SoldBefore:     "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
-	dealer.BookIncomplete:   "To go on with the book as it is, run 'custody book status --dismiss'.",
-	dealer.BackupOverdue:    "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
-	business.TextReworded:   "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
-	dealer.SponsorshipEnds:  "; 'custody gov show' lists them.",
+	business.SoldBefore + "/lost": "Nothing was signed. 'custody book lost --record' records the sale again. " +
+		"To give the sale up, find its ID with 'custody book lost', and run 'custody book lost --dismiss ID'.",
+	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
+	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	business.TextReworded:  "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
+	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
 }
 
 // Advised returns each warning with its next step.

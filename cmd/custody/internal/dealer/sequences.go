@@ -3,6 +3,7 @@ package dealer
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -80,6 +81,12 @@ func (s *Core) WhileLotsRest(ctx context.Context, read func() error) error {
 		return err
 	}
 	return read()
+}
+
+// SetLabel changes what the book says of an item. Nothing is signed or sent. A new stock number waits for a request
+// that is being sent, which has its own timeout.
+func (s *Core) SetLabel(item ledger.ItemID, l business.Label) error {
+	return s.Outbox.StoreLabel(context.Background(), item, l)
 }
 
 // SyncedPrivateConcerns returns the private concerns of the items that have any: a listed supplier, a flag by the

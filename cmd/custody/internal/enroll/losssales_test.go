@@ -1,7 +1,6 @@
 package enroll
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -72,9 +71,8 @@ func TestLostMemoSale(t *testing.T) {
 	shop.wantStock()
 	restore()
 	syncBooks(shop)
-	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})).Codes(); !slices.Contains(codes, business.SoldBefore) {
-		t.Errorf("a second sale has only the warnings %v", codes)
-	}
+	_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
+	wantCode(t, err, business.SoldBefore)
 	owner.recordAgain(1)
 	shop.do(shop.Shipping.PlanReceipt(ctx, stock.Target{Item: item}, shipping.Receipt{}))
 	syncBooks(shop)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
@@ -77,10 +76,8 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 					buyer.do(buyer.Shipping.PlanReceipt(ctx, stock.Target{Item: l.Item}, shipping.Receipt{}))
 				}
 			}
-			second := must(buyer.Retail.PlanSale(ctx, stock.Target{Item: sh.Lines[2].Item}, retail.Sale{}))
-			if !slices.Contains(planning.WarningCodes(second), business.SoldBefore) {
-				t.Error("no warning of a second sale")
-			}
+			_, err = buyer.Retail.PlanSale(ctx, stock.Target{Item: sh.Lines[2].Item}, retail.Sale{})
+			wantCode(t, err, business.SoldBefore)
 			buyer.recordAgain(1)
 			buyer.wantStock("S-0001", "S-0002")
 			buyer.wantUnpaid("800 EUR")
@@ -192,6 +189,7 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	restore := g.backUp()
 	buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, stone))
 	restore()
+	noError(t, seller.Recovery.DismissLoss(seller.wantLosses(1)[0].Event)) // or the stone could not be sent again
 	id := seller.carryOut(seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
 		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1",
 		Lines: []shipping.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},

@@ -122,7 +122,6 @@ type names interface {
 	OwnRole() custodyv1.Role
 	MayPost() bool
 	CheckLabel(item ledger.ItemID, l business.Label) error
-	SetLabel(item ledger.ItemID, l business.Label) error
 	DismissReworded() error
 	CheckNotCarried(items ...ledger.ItemID) error
 }
@@ -152,6 +151,7 @@ type recording interface {
 // sequences uses several parts in turn; see dealer.Core.
 type sequences interface {
 	Number(terminal int, notices []stock.Notice, drafts ...*outbox.PostedDraft) error
+	SetLabel(item ledger.ItemID, l business.Label) error
 	WhileLotsRest(ctx context.Context, read func() error) error
 	Sync(ctx context.Context) error
 	SyncLedger(ctx context.Context) error

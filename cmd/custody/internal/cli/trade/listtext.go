@@ -38,12 +38,14 @@ type lineResult struct {
 	WithName string            `json:"with_name,omitempty"`
 	Due      int64             `json:"due_ms,omitempty"`
 	Late     bool              `json:"late,omitempty"`
+	SaleLost bool              `json:"sale_lost,omitempty"`
 }
 
 func newLineResult(l *stock.Item, names map[ledger.PartyID]string) lineResult {
 	r := lineResult{
 		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Description, Report: l.Report, Price: l.Price.String(), Picture: l.HasPicture,
 		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
+		SaleLost: l.LostSale != nil,
 	}
 	_ = json.Unmarshal([]byte(l.Details), &r.Details) // empty for an item that the book does not have
 	if l.With != (ledger.PartyID{}) {
@@ -173,7 +175,7 @@ func totalsText(t stock.Totals, shown int) string {
 
 func (l *itemList) scriptText(w io.Writer) {
 	for i, r := range l.Items {
-		news := l.lines[i].Disclosed()
+		news := words.Join("; ", l.lines[i].LostSale.Warning(), l.lines[i].Disclosed())
 		goods := words.Join("; ", r.Goods.Exact(), news)
 		switch l.By {
 		case byOffered:

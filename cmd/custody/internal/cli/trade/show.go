@@ -205,6 +205,9 @@ func (r *shownItem) Text(w io.Writer) {
 		}
 	}
 	line("stock number", r.Stock)
+	if r.SaleLost {
+		line("lost sale", r.Standing+"; see 'custody book lost'")
+	}
 	line("name", r.Name)
 	line("price", r.Price)
 	for _, name := range slices.Sorted(maps.Keys(r.Details)) {

@@ -46,8 +46,8 @@ func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
 	return nil
 }
 
-// SetLabel changes what the book says of an item. Nothing is signed or sent.
-func (s *Business) SetLabel(item ledger.ItemID, l Label) error {
+// WriteLabel checks and stores a label. It does not exclude other programs that give stock numbers; dealer.Core.SetLabel does.
+func (s *Business) WriteLabel(item ledger.ItemID, l Label) error {
 	if err := s.CheckLabel(item, l); err != nil || l.Empty() {
 		return err
 	}

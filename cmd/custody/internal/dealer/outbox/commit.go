@@ -70,6 +70,9 @@ func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*plannin
 	if err := s.planner.CheckCurrent(ctx, plans); err != nil {
 		return nil, err
 	}
+	if err := s.checkNumbers(plans, op.mark); err != nil {
+		return nil, err
+	}
 
 	// Store the request before sending it, so that the same bytes can be sent again after a crash.
 	r, err := s.planner.Sign(ctx, signer, plans, op.OpeningsFile)

@@ -3,6 +3,7 @@ package outbox
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -14,7 +15,8 @@ import (
 
 // Operation is a request to sign for goods, with the caller's way of planning and deciding.
 type Operation struct {
-	// Plan reads the ledger and the book. It is not called for a repeated request.
+	// Plan reads the ledger and the book. It is not called for a repeated request. If another request gets one of the
+	// plan's numbers first, Plan and Decide are called again.
 	Plan func() (*planning.Batch, error)
 	// Decide accepts a batch with all its warnings by returning nil. Without it, any warning is an error.
 	Decide func(*planning.Batch) error
@@ -35,6 +37,9 @@ type Operation struct {
 	WaitFinal bool
 	// OpeningsFile, if set, receives a copy of the private values and their salts.
 	OpeningsFile string
+
+	retries int                 // how often another request got one of the plan's numbers first
+	mark    planning.NumberMark // from before Plan was called
 }
 
 // Cosigning says how a draft reaches its other signers.
@@ -79,9 +84,28 @@ func (o Outcome) FullText() string {
 // Up to planning.PlansMax plans are recorded together or not at all. More plans go in several groups, unless the
 // request has an id. Even with an error, the outcome has the results of the groups that were recorded.
 //
+// A stock number or a shipment's number is checked and stored under one lock, so no two requests get the same number.
+//
 // After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
 // or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
 func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
+	var lastTaken string
+	for ; ; op.retries++ {
+		outcome, err := s.attempt(ctx, op)
+		taken, isTaken := errors.AsType[*planning.NumberTaken](err)
+		// A plan that comes back to the same number has no other choice: a person typed the number, or the plan is fixed.
+		if !isTaken || taken.Number == lastTaken || len(outcome.Results) > 0 {
+			return outcome, err
+		}
+		lastTaken = taken.Number
+		if err := s.Flush(ctx); err != nil { // a pending request may have the number
+			return Outcome{}, err
+		}
+	}
+}
+
+// attempt is Execute with one call of op.Plan.
+func (s *Outbox) attempt(ctx context.Context, op Operation) (Outcome, error) {
 	// 1. Answer a repeated request.
 	if first, err := s.repeat(ctx, op); first.Results != nil || first.Duplicate || err != nil {
 		return first, err
@@ -96,6 +120,9 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		return Outcome{}, err
 	}
 	defer unlock()
+	if op.mark, err = s.planner.MarkNumbers(ctx, op.retries > 0); err != nil {
+		return Outcome{}, err
+	}
 	b, err := op.Plan()
 	if err == nil {
 		if op.Attended && len(b.Warnings) > 0 {
@@ -133,9 +160,13 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 }
 
 // lockLots locks the lots for an operation that splits a lot, unless a person may be asked for the passphrase.
+//
+// Operations that keep losing their numbers to each other take that lock too, and so choose their numbers in turn. They
+// do so only from the third attempt: a fixed plan has failed by then, and may run inside an operation that has the lock.
 func (op Operation) lockLots(ctx context.Context, s *Outbox) (unlock func() error, err error) {
+	competesForNumbers := op.retries > 1 && !op.Attended
 	mayAskPassphrase := func() bool { return op.Attended && (s.Secret == nil || s.Secret() == nil) }
-	if !op.TakesPart || mayAskPassphrase() {
+	if takesTurn := op.TakesPart || competesForNumbers; !takesTurn || mayAskPassphrase() {
 		return func() error { return nil }, nil
 	}
 	return s.Book.LockLots(ctx)
@@ -144,6 +175,9 @@ func (op Operation) lockLots(ctx context.Context, s *Outbox) (unlock func() erro
 // Approve returns the first reason not to sign a batch.
 func (op Operation) Approve(s *Outbox, b *planning.Batch) error {
 	if err := s.planner.CheckPlansNotCarried(b.Plans); err != nil {
+		return err
+	}
+	if err := s.planner.CheckNoLostSale(b.Plans); err != nil {
 		return err
 	}
 	if !op.LedgerJudges || op.Strict || s.DryRun {

@@ -81,14 +81,19 @@ func (s *Planner) CheckCurrent(ctx context.Context, plans []*Plan) error {
 		if err := p.checkStillWaits(s.Book); err != nil {
 			return err
 		}
-		switch p.body.(type) {
-		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
-			if !p.reserved {
-				moved = append(moved, p.Items()...)
-			}
+		if p.movesGoods() && !p.reserved {
+			moved = append(moved, p.Items()...)
 		}
 	}
-	if err := s.stock.CheckNotSold(moved...); err != nil {
+	if err := s.stock.CheckNoWaitingSale(moved...); err != nil {
+		return err
+	}
+
+	// Check them against the sales that the ledger has lost, perhaps since the last sync.
+	if err := s.noticeLostSales(ctx, newlyMoved(plans)); err != nil {
+		return err
+	}
+	if err := s.CheckNoLostSale(plans); err != nil {
 		return err
 	}
 
@@ -118,6 +123,15 @@ func (s *Planner) CheckCurrent(ctx context.Context, plans []*Plan) error {
 		}
 		return s.stock.Explain(ctx, item, refused)
 	})
+}
+
+// movesGoods reports whether the plan's own event sells or sends goods, or works on them.
+func (p *Plan) movesGoods() bool {
+	switch p.body.(type) {
+	case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
+		return true
+	}
+	return false
 }
 
 // readRefs returns the items that the plan advances, each with its last event at the time of planning.

@@ -7,39 +7,52 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// formerIDs returns the ids that goods had before the ledger lost them.
-func (s *Planner) formerIDs(goods *stock.Item, losses []book.Loss) (items []ledger.ItemID) {
-	if len(losses) == 0 {
-		return nil
-	}
-	for old, id := range s.syncer.LossCheck.ReplacedIDs(losses) {
-		if slices.Equal(id, goods.ID[:]) {
-			items = append(items, wire.ItemID([]byte(old)))
-		}
-	}
-	// Match lost imports by stock number too: if a list was just imported again, only the next sync links the ids.
-	for _, l := range losses {
-		isLostImport := l.Imported && !l.Settled
-		if isLostImport && l.Item != goods.ID && goods.Stock != "" {
-			if private, _ := s.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
-				items = append(items, l.Item)
-			}
+// CheckNoLostSale refuses plans that sell, send or work on goods whose sale the ledger has lost.
+func (s *Planner) CheckNoLostSale(plans []*Plan) error {
+	return s.stock.CheckNoLostSale(newlyMoved(plans)...)
+}
+
+// newlyMoved returns the goods that plans sell, send or work on. It leaves out the plans that record a lost entry
+// again, since they are how a loss is settled.
+func newlyMoved(plans []*Plan) (items []ledger.ItemID) {
+	for _, p := range eventPlans(plans) {
+		if p.movesGoods() && p.change.Replaces == nil {
+			items = append(items, p.Items()...)
 		}
 	}
 	return items
 }
 
-// warnOfLostSale warns if the book says that the plan's goods are sold already, by an entry that the ledger has lost.
+// noticeLostSales compares the book with the ledger if the ledger lacks the newest sale of one of the items. A command
+// that names goods by their id does not sync first, and the shop app syncs only now and then.
+func (s *Planner) noticeLostSales(ctx context.Context, items []ledger.ItemID) error {
+	for _, item := range items {
+		sales, err := s.Book.TradesOf(item, book.Sales)
+		if err != nil {
+			return err
+		}
+		if len(sales) == 0 || !sales[len(sales)-1].TakenBack.IsZero() {
+			continue
+		}
+		// If the node does not answer, neither does it answer the checks that follow.
+		if isLost, _ := s.syncer.LossCheck.IsLost(ctx, book.Loss{Event: sales[len(sales)-1].Event}); isLost {
+			return s.syncer.LossCheck.CheckLedger(ctx)
+		}
+	}
+	return nil
+}
+
+// warnOfLostSale warns if the book has a sale of the plan's goods that the ledger does not show. A sale that the business
+// can record again is refused by CheckNoLostSale before anybody sees this warning. The warning remains for a sale whose
+// acceptance is lost, which only the buyer can record again.
 func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 	if p.item == nil || p.Obstacle != nil {
 		return
@@ -49,10 +62,6 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 	}
 	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
 	losses, _ := s.Book.Losses()
-	for _, item := range s.formerIDs(p.Goods, losses) {
-		earlier, _ := s.Book.TradesOf(item, book.Sales)
-		sales = append(sales, earlier...)
-	}
 	for _, sale := range sales {
 		recorded := slices.ContainsFunc(p.item.History, func(e client.Entry) bool {
 			accept, _ := e.Event.Body.(*custodyv1.Accept)
@@ -69,6 +78,7 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 			if receipt, _, err := s.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
 				continue
 			}
+			_ = s.syncer.LossCheck.CheckLedger(ctx) // it notes the loss; signing reports an error
 		}
 		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
 		p.Warn(business.Warning{Code: business.SoldBefore, Message: fmt.Sprintf(

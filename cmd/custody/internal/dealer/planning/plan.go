@@ -39,10 +39,11 @@ type Plan struct {
 	before  []*Plan               // see First
 	then    []*Plan               // see Then
 
-	undoEdits  []book.Edit // see NoteUntilUndone
-	attachment Attachment  // see Attach
-	reserved   bool        // see UseReservation
-	remarks    []string    // see Combine
+	checkNumber func() error // see ClaimNumber
+	undoEdits   []book.Edit  // see NoteUntilUndone
+	attachment  Attachment   // see Attach
+	reserved    bool         // see UseReservation
+	remarks     []string     // see Combine
 
 	work        *book.Step           // see LogWork
 	placeholder ledger.EventID       // see Output

@@ -22,6 +22,7 @@ type Builder struct {
 	home     func() string                                      // the business's country
 	private  func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave private concerns and corrections out
 	queued   func() (map[ledger.ItemID]Reservation, error)      // nil to leave queued sales out
+	lost     func() (map[ledger.ItemID]*LostSale, error)        // nil to leave lost sales out
 	repaired func() (unrecorded.RepairParts, error)             // what went from stock into customers' pieces
 	carried  func() bool                                        // some goods were moved to an association's ledger
 }
@@ -34,6 +35,7 @@ func (s *Service) Builder() *Builder {
 		home:     sync.OnceValue(s.Home),
 		private:  sync.OnceValues(s.unrecorded.NotedConcerns),
 		queued:   sync.OnceValues(s.Reservations),
+		lost:     sync.OnceValues(s.lostSales),
 		repaired: sync.OnceValues(s.unrecorded.ReadRepairParts),
 		carried: sync.OnceValue(func() bool {
 			some, _ := s.Book.HasNotes(book.CarriedTo) // signing reports the error
@@ -59,6 +61,7 @@ func (b *Builder) build(row *book.Row, fetched *records.Record) *Item {
 	b.locate(item)
 	b.applyBook(item)
 	b.subtractQueuedSales(item)
+	b.markLostSale(item)
 	return item
 }
 

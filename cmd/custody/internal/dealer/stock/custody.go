@@ -72,7 +72,7 @@ func (item *Item) MayWork() bool {
 
 // MaySell reports whether a list offers to sell the goods.
 func (item *Item) MaySell() bool {
-	return item.State == InStock && !item.IsStopped() && !item.IsBlocked(records.Selling)
+	return item.State == InStock && item.LostSale == nil && !item.IsStopped() && !item.IsBlocked(records.Selling)
 }
 
 // MayFix reports whether a mistake in the record is for the business to fix: it owns the goods, or has sold them to a

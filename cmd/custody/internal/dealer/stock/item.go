@@ -56,6 +56,8 @@ type Item struct {
 	SoldTo    string
 	// Queued counts the pieces whose sale waits for a node. If that is all of them, the item is Gone.
 	Queued uint32
+	// LostSale is a sale of the goods that the ledger has lost, or nil. Such goods are not sold, sent or worked on.
+	LostSale *LostSale
 
 	builder *Builder // nil for the result of Sketch
 	where   whereabouts

@@ -106,7 +106,7 @@ func (s *Service) byReference(text string) ([]*book.Row, error) {
 	rows, err := s.Book.Rows(book.WithReference(client.StockReference(s.Secret(), text)))
 	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.IsMe(row.View.RegisteredBy) })
 	if len(rows) == 1 {
-		_ = s.SetLabel(rows[0].ID, business.Label{Stock: text}) // if not, it is found this way again
+		_ = s.WriteLabel(rows[0].ID, business.Label{Stock: text}) // if not, it is found this way again
 	}
 	return rows, err
 }

@@ -16,6 +16,10 @@ import (
 // Status says where the goods are: "on memo with North Gems until 30 December 2026".
 func (item *Item) Status() string {
 	switch {
+	case item.LostSale != nil && item.State == InStock && !item.LostSale.IsPartial:
+		return item.LostSale.text(item.builder.Namer)
+	case item.LostSale != nil:
+		return item.recordedStatus() + "; " + item.LostSale.text(item.builder.Namer)
 	case item.Queued > 0 && item.State == Gone:
 		return "sold to " + item.SoldTo + "; not on the ledger yet"
 	case item.Queued > 0:

@@ -45,8 +45,16 @@ func (sale WaitingSale) WaitsFor() string {
 	return "waits for the owner's invoice"
 }
 
-// CheckNotSold refuses goods whose sale to a customer waits in the book.
+// CheckNotSold refuses goods that the book has sold although the ledger shows no sale: the sale waits, or is lost.
 func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
+	if err := s.CheckNoWaitingSale(items...); err != nil {
+		return err
+	}
+	return s.CheckNoLostSale(items...)
+}
+
+// CheckNoWaitingSale refuses goods whose sale to a customer waits in the book.
+func (s *Service) CheckNoWaitingSale(items ...ledger.ItemID) error {
 	sales, err := s.waitingSales()
 	if err != nil {
 		return err

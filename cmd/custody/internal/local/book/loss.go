@@ -162,6 +162,14 @@ func (b *Book) Losses() (all []Loss, err error) {
 	return all, err
 }
 
+// HasOpenLostEvents reports whether a loss is not settled, other than those of imported items. It decodes no loss, since
+// a book may have many settled ones.
+func (b *Book) HasOpenLostEvents() (bool, error) {
+	open, err := b.column(`SELECT subject FROM notes n WHERE kind = ? AND value != '' AND NOT instr(value, '"imported":true')
+		AND coalesce(`+noteOf(lossSettled, "n.subject")+`, '') = '' LIMIT 1`, string(lostEvent))
+	return len(open) > 0, err
+}
+
 // DismissLoss stops naming a loss.
 func (t *Tx) DismissLoss(event ledger.EventID) { t.SetNote(lossSettled, event.String(), dismissed) }
 

@@ -1,16 +1,15 @@
-package syncing
+package book
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // ReplacedIDs maps the id of each lost event that was recorded again, and of each item that the event made, to the
 // new id. Keys and values are the raw bytes of the ids.
-func (s *LossCheck) ReplacedIDs(losses []book.Loss) map[string][]byte {
+func (b *Book) ReplacedIDs(losses []Loss) map[string][]byte {
 	ids := map[string][]byte{}
-	received, _ := s.core.Book.Notes(book.ReceivedAs) // on an error, these goods count as missing
+	received, _ := b.Notes(ReceivedAs) // on an error, these goods count as missing
 	for subject, value := range received {
 		old, err := ledger.ParseItemID(subject)
 		if err != nil {
@@ -28,7 +27,7 @@ func (s *LossCheck) ReplacedIDs(losses []book.Loss) map[string][]byte {
 			continue
 		}
 		ids[string(l.Event[:])] = l.Replacement[:]
-		for i := range uint32(wire.Outputs(wire.Body(book.LostEvent(l)))) {
+		for i := range uint32(wire.Outputs(wire.Body(LostEvent(l)))) {
 			old := ledger.NewItemID(l.Event, i)
 			replacement := ledger.NewItemID(l.Replacement, i)
 			ids[string(old[:])] = replacement[:]

@@ -88,7 +88,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	case *custodyv1.Accept, *custodyv1.Decline:
 		return s.planAnswerAgain(ctx, g)
 	}
-	return s.planEventAgain(ctx, l, s.core.Syncer.LossCheck.ReplacedIDs(all))
+	return s.planEventAgain(ctx, l, s.book.ReplacedIDs(all))
 }
 
 func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*planning.Plan, error) {
@@ -177,7 +177,7 @@ func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *planning.Plan) 
 		return nil, errors.New("the book's copy of this entry is damaged; enter it anew")
 	}
 	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY) {
-		return nil, fault.New(LossWaits, "", "The book does not have the buyer's country. Enter the sale anew.")
+		return nil, fault.New(LossWaits, "", "The book does not have the buyer's country. Take this entry off the list, and enter the sale anew.")
 	}
 	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Stale)
 	if err != nil {

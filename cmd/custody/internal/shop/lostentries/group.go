@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -136,10 +135,10 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 		what = "Receive " + name + " from " + s.core.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
 	all, _ := s.book.Losses() // without them an id will do for a name
-	newIDs := s.core.Syncer.LossCheck.ReplacedIDs(all)
+	newIDs := s.book.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {
-		names = append(names, s.core.ItemName(syncing.CurrentID(l.Item, newIDs)))
+		names = append(names, s.core.ItemName(book.CurrentID(l.Item, newIDs)))
 	}
 	if more := len(lines) - namedMax; more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))

@@ -17,7 +17,7 @@ import (
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
 func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*planning.Plan, error) {
-	newIDs := s.core.Syncer.LossCheck.ReplacedIDs(all)
+	newIDs := s.book.ReplacedIDs(all)
 	leftOut := map[ledger.EventID]string{}
 	var plans []*planning.Plan
 	for _, l := range g.lines {
@@ -65,7 +65,7 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
 func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
-	if err := s.core.Stock.CheckNotSold(p.Item); err != nil || !slices.Contains(planning.WarningCodes(p), ChangedSince) {
+	if err := s.core.Stock.CheckNoWaitingSale(p.Item); err != nil || !slices.Contains(planning.WarningCodes(p), ChangedSince) {
 		return err
 	}
 	current, err := s.core.StartPlan(ctx, stock.Target{Item: p.Item})

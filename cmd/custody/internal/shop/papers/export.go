@@ -80,6 +80,7 @@ func (t *Export) add(item *stock.Item) (err error) {
 	// These columns are there only if a row needs them.
 	for header, text := range map[string]string{
 		"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute(),
+		"ledger lost sale": item.LostSale.Warning(),
 	} {
 		if delete(details, header); text != "" && details != nil {
 			details[header] = text

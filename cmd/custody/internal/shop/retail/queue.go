@@ -202,7 +202,7 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 	if err := s.checkNotPending(item); err != nil {
 		return nil, err
 	}
-	if l.Queued == 0 || l.State == stock.Gone {
+	if l.Queued == 0 || l.State == stock.Gone || l.LostSale != nil {
 		if err := s.core.Stock.CheckNotSold(item); err != nil {
 			return nil, err
 		}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -90,7 +89,7 @@ type answerMatcher struct {
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	m := &answerMatcher{
-		Service: s, newIDs: s.core.Syncer.LossCheck.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: s.book.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := s.book.Notes(book.Manifest)
@@ -164,7 +163,7 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if o == nil || a.decline == nil && wire.MovesTitle(o.Mode) != m.bought[answered] {
 		return a, err
 	}
-	had := syncing.CurrentID(l.Item, m.newIDs)
+	had := book.CurrentID(l.Item, m.newIDs)
 	sameItem := had == wire.ItemID(o.Item.Item)
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)

@@ -120,7 +120,7 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 	}
 	p.plans, p.notes, p.Warnings = append(p.plans, next.plans...), append(p.notes, next.notes...), append(p.Warnings, next.Warnings...)
 	p.Concerns = append(p.Concerns, next.Concerns...)
-	p.newNumber = next.newNumber
+	p.givesNumber = true
 	return next.Number, nil
 }
 
@@ -301,6 +301,9 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*p
 		}
 		p, err := s.core.StartPlan(ctx, stock.Target{Item: sale.Item})
 		if err != nil || p.Goods.State != stock.InStock || s.core.Planner.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
+			continue
+		}
+		if unasked && p.Goods.LostSale != nil { // its refusal would fail every sync
 			continue
 		}
 		sale.Release(p)

@@ -45,10 +45,11 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	case len(r.Documents) > 0:
 		return nil, fault.New(fault.Invalid, "with", "no documents travel outside the ledger; send them yourself")
 	}
-	number, reused, err := s.shipmentNumber(r.Kind, r.Number)
+	chosen, err := s.shipmentNumber(r.Kind, r.Number)
 	if err != nil {
 		return nil, err
 	}
+	number := chosen.number
 	lines, err := s.outgoingLines(ctx, r.Lines, askingPrices && isPriced(shipmentModes[r.Kind]))
 	if err != nil {
 		return nil, err
@@ -61,12 +62,10 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 		return nil, err
 	}
 	p := &ShipmentPlan{
-		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: reused,
+		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: chosen.warnings,
 		notes: []book.Note{{Kind: numberSeriesNote, Subject: number, Value: firstNumbers[r.Kind]}},
 	}
-	if len(reused) == 0 {
-		p.newNumber = number
-	}
+	p.claim(chosen, lines[0].Plan)
 	for i, line := range lines {
 		line.Plan.Warnings = slices.DeleteFunc(line.Plan.Warnings, func(w business.Warning) bool {
 			return w.Code == planning.Irreversible || w.Code == retail.AllPiecesGo || w.Code == planning.BuyerIsMember && i > 0

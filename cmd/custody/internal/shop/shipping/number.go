@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -93,55 +94,71 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	return next[slices.IndexFunc(next, func(number string) bool { return !taken[words.Lower(number)] })], nil
 }
 
+// chosenNumber is the number that a shipment is going to get.
+type chosenNumber struct {
+	number string
+	// earlier has the ids of the shipments that had the number when it was chosen, such as one that was withdrawn.
+	earlier  []string
+	warnings []business.Warning
+}
+
 // shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
-func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []business.Warning, err error) {
-	if number = words.OneLine(typed); number == "" {
-		number, err = s.NextShipmentNumber(kind)
-		return number, nil, err
+func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (chosenNumber, error) {
+	number := words.OneLine(typed)
+	if number == "" {
+		next, err := s.NextShipmentNumber(kind)
+		return chosenNumber{number: next}, err
 	}
+	chosen := chosenNumber{number: number}
 	if len(number) > numberBytesMax {
-		return "", nil, fault.New(fault.Invalid, "number",
+		return chosenNumber{}, fault.New(fault.Invalid, "number",
 			"%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
 	}
 	old, err := s.book.ArchivedNumbers()
 	if err != nil {
-		return "", nil, err
+		return chosenNumber{}, err
 	}
 	if slices.ContainsFunc(slices.Concat(old.Shipments, old.Invoices), func(n string) bool { return words.Lower(n) == words.Lower(number) }) {
-		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records. Choose another number, unless this is the same shipment."}}
+		chosen.warnings = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records. Choose another number, unless this is the same shipment."}}
 	}
 	numbers, err := s.sentNumbers()
 	for _, n := range numbers {
 		if words.Lower(n.Number) != words.Lower(number) {
 			continue
 		}
+		chosen.earlier = append(chosen.earlier, n.Shipment)
 		what := "a shipment that the ledger does not show"
 		switch sh, err := s.Shipment(n.Shipment); {
 		case err == nil && !sh.withdrawn():
-			return "", nil, fault.New(fault.Invalid, "number", "%q is the number of your %s; choose another one", number, sh.Title())
+			return chosenNumber{}, fault.New(fault.Invalid, "number", "%q is the number of your %s; choose another one", number, sh.Title())
 		case err == nil:
 			what = "your " + sh.Title() + ", which you withdrew"
 		case fault.CodeOf(err) != UnknownShipment:
-			return "", nil, err
+			return chosenNumber{}, err
 		}
-		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s. Choose another number, unless this shipment replaces that one.", number, what)}}
+		chosen.warnings = []business.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s. Choose another number, unless this shipment replaces that one.", number, what)}}
 	}
-	return number, reused, err
+	return chosen, err
 }
 
 func (sh *Shipment) withdrawn() bool { return len(sh.In(LineWithdrawn)) == len(sh.Lines) }
 
-// checkStillUnused refuses a number that another shipment has taken since it was chosen. It accepts "".
-func (s *Service) checkStillUnused(number string) error {
-	if number == "" {
+// claim makes the first line of a shipment fail if another shipment gets the chosen number first.
+func (p *ShipmentPlan) claim(chosen chosenNumber, firstLine *planning.Plan) {
+	p.givesNumber = true
+	firstLine.ClaimNumber(func() error {
+		numbers, err := p.service.sentNumbers()
+		if err != nil {
+			return err
+		}
+		for _, n := range numbers {
+			if words.Lower(n.Number) == words.Lower(chosen.number) && !slices.Contains(chosen.earlier, n.Shipment) {
+				return &planning.NumberTaken{Number: chosen.number, Fault: fault.New(NumberUsed, "number",
+					"nothing was sent, because another shipment has just got the number %s; send it with the next one", chosen.number)}
+			}
+		}
 		return nil
-	}
-	numbers, err := s.sentNumbers()
-	if slices.ContainsFunc(numbers, func(n book.ShipmentNumber) bool { return words.Lower(n.Number) == words.Lower(number) }) {
-		return fault.New(NumberUsed, "number",
-			"nothing was sent, because another shipment has just got the number %s; send it with the next one", number)
-	}
-	return err
+	})
 }
 
 // clashShown is how long the inbox names a number that was used twice.

@@ -29,7 +29,7 @@ const (
 	NoPrice         fault.Code = "no-price"
 	MixedCurrencies fault.Code = "mixed-currencies"
 	NoManifest      fault.Code = "no-manifest"
-	NumberUsed      fault.Code = "number-used"
+	NumberUsed                 = planning.NumberUsed
 	PriceChanged    fault.Code = "price-changed"
 )
 
@@ -70,8 +70,8 @@ type ShipmentPlan struct {
 	plans []*planning.Plan
 	notes []book.Note // written with the events, or alone
 	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
-	// newNumber is the number of the shipment that the plan sends, if no other had it then.
-	newNumber     string
+	// givesNumber says that the plan sends a shipment, which gets a number.
+	givesNumber   bool
 	completesSale bool // it accepts a title that a sale to a customer may wait for
 	service       *Service
 }
@@ -103,7 +103,7 @@ func OfShipment(p *ShipmentPlan, err error) (*planning.Batch, error) {
 	}
 	return &planning.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &planning.Action{
 		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes, Sale: p.paid.Event,
-		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
+		Recheck: func() error { return nil },
 		Store:   p.storePayments,
 		Finish:  p.finish,
 	}}, nil
@@ -119,7 +119,7 @@ func (p *ShipmentPlan) storePayments(t *book.Tx) {
 }
 
 func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
-	if p.newNumber != "" {
+	if p.givesNumber {
 		p.service.core.Syncer.BackUp(ctx) // so that the other computers do not choose it
 	}
 	if p.completesSale {
@@ -174,7 +174,8 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if isCredit {
 		series = ReturnShipment
 	}
-	number, reused, err := s.shipmentNumber(series, r.Number)
+	chosen, err := s.shipmentNumber(series, r.Number)
+	number := chosen.number
 	if err := cmp.Or(terms.Check(), err); err != nil {
 		return nil, err
 	}
@@ -191,9 +192,8 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	p := &ShipmentPlan{
 		service: s, Shipment: sh, notes: []book.Note{{Kind: numberSeriesNote, Subject: number, Value: firstNumbers[series]}},
 	}
-	if p.Warnings = reused; len(reused) == 0 {
-		p.newNumber = number
-	}
+	p.Warnings = chosen.warnings
+	p.claim(chosen, plans[0])
 	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Goods.Raw().View))
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number

@@ -139,7 +139,7 @@ func (s *Service) belongsHere(l *stock.Item) bool {
 	case stock.InStock, stock.InRepair:
 		return true
 	case stock.Borrowed, stock.Waiting:
-		return s.core.Holds(l.Raw().View) && fault.CodeOf(s.core.Stock.CheckNotSold(l.ID)) != stock.SoldAlready
+		return s.core.Holds(l.Raw().View) && fault.CodeOf(s.core.Stock.CheckNoWaitingSale(l.ID)) != stock.SoldAlready
 	}
 	return false
 }

@@ -114,7 +114,7 @@ func (c *computer) makeRings(count int) {
 func (c *computer) unsold(state stock.State) []*stock.Item {
 	sales := c.look().listSales()
 	return filter(must(c.Stock.List(stock.Query{State: state})).Items, func(l *stock.Item) bool {
-		return !slices.ContainsFunc(sales, func(s retail.SaleRecord) bool { return s.Item == l.ID.String() && s.Party == "" })
+		return l.LostSale == nil && !slices.ContainsFunc(sales, func(s retail.SaleRecord) bool { return s.Item == l.ID.String() && s.Party == "" })
 	})
 }
 

@@ -29,6 +29,7 @@ type Item struct {
 	Count       uint32             `json:"count,omitempty" doc:"Of a lot."`
 	Micrograms  uint64             `json:"micrograms,omitempty" doc:"Of all of it."`
 	State       stock.State        `json:"state" doc:"in-stock, waiting, sent, out, borrowed, repair or gone."`
+	SaleLost    bool               `json:"sale_lost,omitempty" doc:"The business has sold all or some of it, and the ledger has lost that sale. Trade stops with sold-before until a person records the sale again or gives it up."`
 	Due         time.Time          `json:"due,omitzero" doc:"Of an answer or a return."`
 	Parts       []stock.PartDetail `json:"parts" doc:"One for loose goods, or one for each part of a piece."`
 	Treatments  string             `json:"treatments,omitempty"`
@@ -62,7 +63,7 @@ func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 	s := l.Summary
 	item := Item{
 		Item: l.ID.String(), Stock: l.Stock, Name: l.Name, Description: l.Specs(), Report: l.Report,
-		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, Due: l.Due.UTC(),
+		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, SaleLost: l.LostSale != nil, Due: l.Due.UTC(),
 		Parts: s.PartDetails(), Treatments: l.Treatments(), Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
 		Listed: watch.Summary(l.Summary), Status: private(c, l.Status()), Price: private(c, l.Price.String()),
 	}

@@ -273,8 +273,9 @@ var leftToDo = []fault.Code{
 func (t *task) fix(plan func() (*planning.Batch, error)) (outbox.Outcome, error) {
 	var toDo []string
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Key:  t.requestKey(),
-		Plan: plan,
+		Attended: true,
+		Key:      t.requestKey(),
+		Plan:     plan,
 		Decide: func(b *planning.Batch) error {
 			for _, w := range b.Warnings {
 				if slices.Contains(leftToDo, w.Code) {

@@ -309,6 +309,7 @@ func actionsFor(l *stock.Item) (fitting []*form) {
 		names = "withdraw"
 	case l.IsMissing() && (l.State != stock.Gone || outside != nil):
 		names = "found"
+	case l.LostSale != nil && l.State == stock.InStock && l.Queued == 0: // the page links to the lost entries instead
 	case l.SaleWaits && l.Queued > 0:
 		names = "pay record-sale cancel-sale"
 	case l.Queued > 0:

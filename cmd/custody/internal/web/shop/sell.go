@@ -64,7 +64,8 @@ func sell(t *task) error {
 func (t *task) queueSale(cause error) error {
 	t.server.SetProblem(t.server.Explain(cause).String()) // or the result would wait for a sync
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Plan: func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{Queue: true}) },
+		Attended: true,
+		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{Queue: true}) },
 		Decide: func(b *planning.Batch) error {
 			return t.confirm(b.Action.Question, append(t.resubmission(), b.Warnings...)...)
 		},
@@ -87,9 +88,10 @@ func atPieces(err error) error {
 
 func (t *task) sellNow() error {
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Key:    t.requestKey(),
-		Plan:   func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },
-		Decide: t.confirmForm,
+		Attended: true,
+		Key:      t.requestKey(),
+		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },
+		Decide:   t.confirmForm,
 	})
 	t.Text = words.Join(" ", t.Text, done.FullText())
 	for _, result := range done.Results {

@@ -271,7 +271,8 @@ type shipmentPlanner func() (*shipping.ShipmentPlan, []business.Warning, error)
 func (t *task) commitShipment(plan shipmentPlanner) error {
 	var unseen []business.Warning
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Key: t.requestKey(),
+		Attended: true,
+		Key:      t.requestKey(),
 		Plan: func() (*planning.Batch, error) {
 			p, warnings, err := plan()
 			unseen = warnings
@@ -392,6 +393,7 @@ func sellMemoGoods(t *task) error {
 		return err
 	}
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
+		Attended: true,
 		Plan: func() (*planning.Batch, error) {
 			return shipping.OfShipment(t.Dealer.Shipping.PlanMemoSale(t.Ctx, t.Line.ID, sale))
 		},

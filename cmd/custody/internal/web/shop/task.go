@@ -68,7 +68,7 @@ func (t *task) requestKey() planning.RequestKey { return planning.RequestKey{ID:
 
 // commit plans the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm})
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm, Attended: true})
 	if err != nil {
 		return err
 	}

@@ -102,6 +102,7 @@ var NextSteps = map[fault.Code]string{
 	syncing.KeyRevived:      "Choose Backup under Settings now, and record the removal again.",
 	syncing.KeyLost:         "Choose Backup under Settings to record it again.",
 	syncing.AdmissionLost:   "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",
+	business.SoldBefore:     "Choose Backup under Settings to see the lost entries.",
 	business.EntriesLost:    "Choose Backup under Settings to record them again.",
 	business.LostInRecovery: "Choose Backup under Settings to see your lost entries and record them again.",
 
