@@ -28,6 +28,8 @@ const (
 	GoodsChanged SaleClash = "goods-changed"
 	NotAccepted  SaleClash = "not-accepted"
 	LotChanged   SaleClash = "lot-changed"
+	// EarlierSaleLost ends by itself once the lost sale is recorded again or given up.
+	EarlierSaleLost SaleClash = "earlier-sale-lost"
 )
 
 // SaleHeld is the code of the warning that queued sales are not recorded without a person. It has the value "item".
@@ -45,6 +47,8 @@ func (sale WaitingSale) queueClash(line *stock.Item, all WaitingSales) SaleClash
 		return LotChanged
 	case line == nil || line.Queued == 0 && line.State != stock.InStock:
 		return GoodsGone
+	case line.LostSale != nil:
+		return EarlierSaleLost
 	case stock.ReservationsOf(all.inBrief())[sale.Item].Count > q.inLot():
 		return SoldTwice
 	case !sale.isOfLot() && !bytes.Equal(q.Prev, q.view.GetPrev()):
@@ -59,6 +63,8 @@ func (s *Service) keyIsLocked() bool { return s.core.Secret == nil || s.core.Sec
 
 func (s *Service) whyQueued(sale WaitingSale, clash SaleClash) string {
 	switch {
+	case clash == EarlierSaleLost:
+		return clashTexts[clash] + ". First record that sale again, or take it off the list of lost entries."
 	case clash != "":
 		return clashTexts[clash] + ". Record it if it holds, or cancel it and refund its payments."
 	case sale.Queue.local == "":

@@ -284,6 +284,7 @@ var clashTexts = map[SaleClash]string{
 	MemoLost:            "the ledger has lost its memo",
 	NewConcern:          "the goods have a stop or warning to look at",
 	GoodsChanged:        "the record of the goods has changed since the sale",
+	EarlierSaleLost:     "the ledger has lost an earlier sale of these goods",
 	NotAccepted:         "the ledger does not accept it",
 	LotChanged:          "its lot was divided or used on another computer, perhaps for this very sale",
 }
