@@ -57,7 +57,7 @@ func TestWorkbookLimits(t *testing.T) {
 		"runs":          {"sharedStrings.xml", "<s><si>%s</si></s>", "<t>a</t>", cellBytesMax, nil},
 		"styles":        {"styles.xml", "<s><cellXfs>%s</cellXfs></s>", "<xf/>", stylesMax, nil},
 		"formats":       {"styles.xml", "<s><numFmts>%s</numFmts></s>", "<numFmt/>", formatsMax, nil},
-		"format fields": {"styles.xml", `<s><numFmts><numFmt formatCode="%s"/></numFmts><cellXfs><xf/></cellXfs></s>`, "d-", formatFieldsMax, nil},
+		"format fields": {"styles.xml", `<s><numFmts><numFmt formatCode="%s"/></numFmts><cellXfs><xf/></cellXfs></s>`, "h-", formatFieldsMax, nil},
 		"relations":     {"_rels/workbook.xml.rels", "<r>%s</r>", "<Relationship/>", relationsMax, nil},
 		"sheets":        {"workbook.xml", sheets, `<sheet r:id="a"/>`, sheetsMax, nil},
 		"wide sheets":   {"workbook.xml", sheets, `<sheet r:id="a"/>`, 1, parts{"one.xml": inSheet(wide)}},
@@ -77,7 +77,7 @@ func TestWorkbookLimits(t *testing.T) {
 	for name, file := range map[string][]byte{
 		"formatting": workbookWith(parts{
 			"one.xml": inSheet("<row>" + string(numbers) + "</row>"),
-			"styles.xml": `<s><numFmts><numFmt numFmtId="164" formatCode="` + strings.Repeat("d", 1000) +
+			"styles.xml": `<s><numFmts><numFmt numFmtId="164" formatCode="` + strings.Repeat("h", 1000) +
 				`"/></numFmts><cellXfs><xf numFmtId="164"/></cellXfs></s>`,
 		}),
 		"nesting":   zipped(strings.Repeat("<a>", depthMax+1)),

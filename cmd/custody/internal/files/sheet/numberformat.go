@@ -63,13 +63,24 @@ func (s *styleSheet) addsMeaning(id int) bool {
 	return id > 4 && id < 164 // built in, after General to #,##0.00
 }
 
-// numberFormats reads numbers as their cells show them. excelize formats only what is in a
-// cell, so each is put into one, in an empty workbook with one style for each format.
+// showsDate reports whether a format makes a date of a number.
+func (s *styleSheet) showsDate(id int) bool {
+	if code, custom := s.codes[id]; custom {
+		return isDateCode(code)
+	}
+	return isBuiltInDate(id)
+}
+
+// numberFormats reads dates by their value, and other numbers as their cells show them. excelize formats only what is
+// in a cell, so each number is put into one, in an empty workbook with one style for each format.
 type numberFormats struct {
 	styleSheet
 	file   *excelize.File
 	styles map[int]int // of file, by format id; 0 if the format adds no meaning
 	known  map[styledNumber]string
+
+	dates    map[int]bool // by format id
+	date1904 bool         // days are counted from 1904, and not from 1900
 }
 
 type styledNumber struct {
@@ -78,14 +89,18 @@ type styledNumber struct {
 }
 
 func newNumberFormats(s styleSheet, date1904 bool) (*numberFormats, error) {
-	f := &numberFormats{s, excelize.NewFile(), map[int]int{}, map[styledNumber]string{}}
+	f := &numberFormats{
+		styleSheet: s, file: excelize.NewFile(), styles: map[int]int{}, known: map[styledNumber]string{},
+		dates: map[int]bool{}, date1904: date1904,
+	}
 	var codes, styles []byte
 	count := 0
 	for _, id := range s.formats {
 		if _, seen := f.styles[id]; seen {
 			continue
 		}
-		if f.styles[id] = 0; !s.addsMeaning(id) {
+		f.styles[id], f.dates[id] = 0, s.showsDate(id)
+		if f.dates[id] || !s.addsMeaning(id) {
 			continue
 		}
 		count++
@@ -111,6 +126,9 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 		return stored, nil
 	}
 	id := f.formats[style]
+	if f.dates[id] {
+		return dateText(stored, f.date1904), nil
+	}
 	n := styledNumber{f.styles[id], stored}
 	if n.style == 0 {
 		return stored, nil
@@ -118,7 +136,7 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 	if meant, ok := f.known[n]; ok {
 		return meant, nil
 	}
-	if err := work.add(max(len(f.codes[id]), len("mm-dd-yy"))); err != nil {
+	if err := work.add(max(len(f.codes[id]), len("hh:mm:ss"))); err != nil {
 		return "", err
 	}
 	const sheet, cell = "Sheet1", "A1"
@@ -134,12 +152,13 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 }
 
 var (
-	shownDate = lazyregexp.New(`^\d+[-/.]\d+[-/.]\d+|^\d+[- ](Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)|^\pL{3,}-\d+$|^\d+:\d\d`)
+	// shownCode matches a number in the form of a code, such as 12-345-6 or SKU-12, or of a time.
+	shownCode = lazyregexp.New(`^\d+[-/.]\d+[-/.]\d+|^\pL{3,}-\d+$|^\d+:\d\d`)
 	shownUnit = lazyregexp.New(`[A-Z]*\p{Sc}|\b[A-Z]{3}\b|g$|pts?$`)
 )
 
 // withFormat gives a stored number with all its digits, and with what its format adds to
-// its meaning: a date, leading zeroes, a percent, a currency or a unit.
+// its meaning: a code, a time, leading zeroes, a percent, a currency or a unit.
 func withFormat(stored, shown string) string {
 	if shown == "" || shown == stored {
 		return stored
@@ -148,7 +167,7 @@ func withFormat(stored, shown string) string {
 	switch {
 	case err != nil:
 		return stored
-	case shownDate.MatchString(shown), strings.TrimLeft(shown, "0") == stored:
+	case shownCode.MatchString(shown), strings.TrimLeft(shown, "0") == stored:
 		return shown
 	case strings.HasSuffix(shown, "%") && value < 2:
 		return strconv.FormatFloat(value*100, 'g', 12, 64) + "%"

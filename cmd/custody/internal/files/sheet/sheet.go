@@ -36,8 +36,8 @@ type Sheet struct {
 
 // Row is one row of a sheet.
 type Row struct {
-	Line   int // where it begins, from 1
-	Cells  []string
+	Line   int      // where it begins, from 1
+	Cells  []string // a workbook's date cell has the form 2026-12-03, or 2026-12-03 14:30:00
 	Hidden bool
 	// Broken is the cell, from 1, whose quotation marks do not match; the row then has no cells.
 	Broken int

@@ -82,9 +82,11 @@ func TestNumberFormatsCountInEveryRow(t *testing.T) {
 	const far = 6_000
 	styles := []*excelize.Style{}
 	for id := range 60 {
-		styles = append(styles, &excelize.Style{NumFmt: id})
+		if !isBuiltInDate(id) {
+			styles = append(styles, &excelize.Style{NumFmt: id})
+		}
 	}
-	for _, format := range []string{"00000", "0.000", `0.00" g"`, "[$€-407]#,##0", "dd.mm.yyyy", "General", "0.0%"} {
+	for _, format := range []string{"00000", "0.000", `0.00" g"`, "[$€-407]#,##0", "hh:mm", "General", "0.0%"} {
 		styles = append(styles, &excelize.Style{CustomNumFmt: &format})
 	}
 	for _, date1904 := range []bool{false, true} {

@@ -364,7 +364,7 @@ func TestWorkbook(t *testing.T) {
 		must(err, f.SetCellStyle("Stock", at, at, style))
 	}
 	const first = "007 1.005 61.8% GIA 2300000017 1250.50 EUR"
-	expectation{"formats", first, `sheet "Stock", line 4, column 2 (Carat): found "4-Mar"`}.check(t, saved())
+	expectation{"formats", first, `sheet "Stock", line 4, column 2 (Carat): found "2024-03-04"`}.check(t, saved())
 	fill("Gems", []any{"Weight", "Gem"}, []any{2, "Ruby"})
 	expectation{"two sheets", "", "asks sheet[Stock Gems all]"}.check(t, saved())
 	expectation{"one of them", "ruby 2.00", ""}.check(t, saved(), "sheet=gems")
