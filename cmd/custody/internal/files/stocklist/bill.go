@@ -39,6 +39,7 @@ type metalLine struct {
 	parse.Alloy
 	proposed, calculated bool
 	origin               *typedgoods.Origin
+	originColumns        []*column // that have spoken of its origin
 }
 
 // metalsIn is parse.Metals for a cell. A number alone is a fineness.

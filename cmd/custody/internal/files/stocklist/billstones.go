@@ -26,7 +26,7 @@ type stoneLine struct {
 	amountsFrom *parse.Statement
 
 	shape, colour, clarity string
-	originColumn           *column
+	originColumns          []*column
 	originRow              []string // the cells of the row that has the origin
 	mine, producer         string
 }
@@ -239,7 +239,7 @@ func (b *bill) mergeCounts(from int) {
 		return
 	}
 	above, line := b.stones[from-1], b.stones[from]
-	if line.Micrograms == 0 && line.Count > 0 && above.Micrograms > 0 && above.Count > 0 && line.SameKind(above.Part) && line.originColumn == nil {
+	if line.Micrograms == 0 && line.Count > 0 && above.Micrograms > 0 && above.Count > 0 && line.SameKind(above.Part) && line.originColumns == nil {
 		above.Count += line.Count
 		if line.shape != above.shape {
 			above.shape = ""
@@ -304,6 +304,17 @@ func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
 		b.doubtUnplaced(c)
 		return
 	}
+	var earlier []*column
+	if len(metals) > 0 {
+		earlier = metals[0].originColumns
+	}
+	columns := append(slices.Clip(earlier), c)
+	for _, m := range metals {
+		m.originColumns = columns
+	}
+	if b.originColumn(columns, 0) != c {
+		return
+	}
 	origin := b.statedOrigin(c)
 	for _, m := range metals {
 		m.origin = origin
@@ -347,7 +358,10 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 	for _, s := range subjects {
 		switch meaning {
 		case "origin":
-			s.originColumn, s.originRow = c, b.cells.Cells
+			if !slices.Equal(s.originRow, b.cells.Cells) {
+				s.originColumns, s.originRow = nil, b.cells.Cells
+			}
+			s.originColumns = append(s.originColumns, c)
 		case "mine":
 			s.mine = text
 		case "producer":

@@ -27,16 +27,23 @@ func (r *reading) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.N
 	return nil
 }
 
-// cultivatedCell reads a cell that says, itself or by its header, where goods were farmed or grown.
-func (r *reading) cultivatedCell(c *column) (origin *typedgoods.Origin, says bool) {
+// cultivationIn returns whether a cell or its header says "farmed in" or "grown in", or else 0, and the rest of the cell.
+func (r *reading) cultivationIn(c *column, nature custodyv1.Nature) (kind custodyv1.OriginKind, rest string) {
 	text, _ := r.raw(c)
-	kind, rest := typedgoods.CutCultivation(text)
+	kind, rest = typedgoods.CutCultivation(text)
 	if kind == 0 {
 		kind, _ = typedgoods.CutCultivation(c.text)
 	}
-	if kind == 0 && c == r.column("cultivated") {
-		kind = cmp.Or(typedgoods.CultivationOf(r.Register.Nature), grownIn)
+	if kind == 0 && c.means("cultivated") {
+		kind = cmp.Or(typedgoods.CultivationOf(nature), grownIn)
 	}
+	return kind, rest
+}
+
+// cultivatedCell reads a cell that says, itself or by its header, where goods were farmed or grown.
+func (r *reading) cultivatedCell(c *column) (origin *typedgoods.Origin, says bool) {
+	text, _ := r.raw(c)
+	kind, rest := r.cultivationIn(c, r.Register.Nature)
 	if kind == 0 || c.isEmpty(text) {
 		return nil, kind != 0
 	}

@@ -204,7 +204,7 @@ func (b *bill) setMaterials(text string) error {
 			p.Doubtful = p.Doubtful || strings.Contains(part, natureUnknown) || s.Nature > natural
 			p.Treated = cmp.Or(p.Treated, s.Treated)
 			if s.Part = p; p.Countries != nil {
-				s.originColumn = nil
+				s.originColumns = nil
 			}
 			stones = append(stones, &s)
 		}

@@ -24,12 +24,9 @@ func (r *reading) readOrigin() {
 	if countries := r.countriesBesideColumn(); countries != nil {
 		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
 	}
-	if c := r.column("origin"); c != nil {
+	columns := slices.Concat(r.byField["origin"], r.byField["cultivated"])
+	if c := r.originColumn(columns, r.Register.Nature); c != nil {
 		origin = cmp.Or(r.statedOrigin(c), origin)
-	}
-	if c := r.column("cultivated"); c != nil {
-		stated, _ := r.cultivatedCell(c)
-		origin = cmp.Or(stated, origin)
 	}
 	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
 	r.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))

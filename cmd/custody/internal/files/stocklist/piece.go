@@ -460,17 +460,18 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 			origin = b.cultivatedOrigin(origin, s.Nature)
 		}
 	}
-	if s.originColumn != nil { // read as that of a loose stone, with the same questions
+	if s.originColumns != nil { // read as that of a loose stone, with the same questions
 		g, cells := b.Register, b.cells.Cells
 		b.Register, b.cells.Cells = &custodyv1.ItemRegister{Material: s.Material, Nature: s.Nature}, s.originRow
+		c := b.originColumn(s.originColumns, s.Nature)
 		if s.Nature == labGrown {
-			stated, says := b.cultivatedCell(s.originColumn)
-			if countries, _ := parse.Countries(b.text(s.originColumn)); !says && len(countries) > 0 {
-				b.keepPrivately(s.originColumn, grownIsNotMined)
+			stated, says := b.cultivatedCell(c)
+			if countries, _ := parse.Countries(b.text(c)); !says && len(countries) > 0 {
+				b.keepPrivately(c, grownIsNotMined)
 			}
 			origin = cmp.Or(stated, origin)
 		} else {
-			origin = b.statedOrigin(s.originColumn)
+			origin = b.statedOrigin(c)
 		}
 		b.Register, b.cells.Cells = g, cells
 		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }

@@ -87,7 +87,7 @@ func (b *bill) materialsIn(name func(parse.Alloy) string, withOrigins bool) stri
 	}
 	for _, s := range b.stones {
 		name := partName(s.Part)
-		if withOrigins && s.originColumn == nil {
+		if withOrigins && s.originColumns == nil {
 			name = words.Join(" ", name, s.originText())
 		}
 		stones = append(stones, name)

@@ -344,7 +344,7 @@ func (s *stoneLine) dropProposedOrigin() {
 // checkPlaces marks a row whose texts name a place beside a stone, and leave open whether it is the origin.
 func (b *bill) checkPlaces() {
 	for _, s := range b.stones {
-		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumn != nil
+		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumns != nil
 		if s.Places != nil && !isRecorded && s.Nature <= natural {
 			b.mark(UnclearOrigin, s.Places...)
 		}
