@@ -42,6 +42,8 @@
 // A [Watchlist] compares the names behind goods with sanctions lists. An equal name flags them, and a
 // similar one leaves them undetermined until a person decides.
 //
+// The maker in a bar's serial counts as its refiner. A summary lacks the makers of bars that were melted or cut up.
+//
 // Nothing that was stated is forgotten. Another origin that the record or a document gave all of a
 // component can flag it. Any other country or name in its history leaves it undetermined. An unknown
 // mass is any size, an unknown nature any nature, and the rest of an incomplete bill is never clear.

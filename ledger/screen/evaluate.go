@@ -72,6 +72,7 @@ type Screener struct {
 	producers []nameList
 	mines     []nameList
 	anybody   []string   // see Policy.anybody
+	stamps    spellings  // of anybody
 	anywhere  []string   // see Policy.anywhere
 	lists     *Watchlist // nil if there are none
 	partners  Partners
@@ -87,6 +88,7 @@ type Screener struct {
 // NewScreener prepares a rule file.
 func NewScreener(p *Policy) *Screener {
 	s := &Screener{policy: p, anybody: p.anybody(), anywhere: p.anywhere(), mentioned: &sync.Map{}}
+	s.stamps = newSpellings(s.anybody)
 	for i := range p.Rules {
 		s.had = append(s.had, p.ownership(p.Rules[i].Owners))
 		named := map[string]bool{}
@@ -204,7 +206,7 @@ func (s *Screener) covering(f *Facts) []judged {
 			j.cultivatedIn = allCountries
 		}
 		j.growingIsWork = !s.policy.format2
-		j.stated = j.statements(f, s.producers[i])
+		j.stated = j.statements(f, s.producers[i], s.stamps)
 		if r.StatedOnly { // after the statements, which ask about earlier countries
 			j.only = new(statedFace(f))
 		}

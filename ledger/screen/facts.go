@@ -36,6 +36,7 @@ type Facts struct {
 	Refiner        string
 	RefinerID      string
 	RefinedBy      []string        // accredited refiners that refined it on the ledger
+	Makers         []string        // stamps in the serial of a bar, which count as refiners
 	Reported       bool            // the origin is from a later document
 	Word           provenance.Word // on which the origin rests
 	Mixed          bool            // it goes back to several registrations; known only if it has several issuers
@@ -69,6 +70,9 @@ type Facts struct {
 	former   bool     // these are the facts of a Former
 	miscoded bool     // the goods contradict HSCode
 	someFrom []string // the countries beside an unknown Kind
+
+	formerIssuers  []string // stamps in the numbers that amendments replaced
+	upstreamMakers []string // stamps of the bars that it was made of
 
 	// These say what a summary leaves out.
 	anonymous      bool // Hands and Word have no parties

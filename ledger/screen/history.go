@@ -13,14 +13,14 @@ type statement struct {
 	onceStated, needsEntries bool // as in Reason
 }
 
-// statements asks a rule about the refiner, about other origins that were stated for all of the
+// statements asks a rule about the refiner and the maker of a bar, about other origins that were stated for all of the
 // component, and about whatever else was ever stated. The last may concern only a part of what it
 // was made of, so it leaves the verdict open and never flags.
-func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
-	seen := map[string]bool{}
+func (j *judged) statements(f *Facts, listed nameList, stamps spellings) (list []statement) {
+	seen := map[string]answer{} // a name is told again only if it matches better in another role
 	add := func(got answer, format, what string) {
-		if got > no && !seen[what] {
-			seen[what] = true
+		if got > max(no, seen[what]) {
+			seen[what] = got
 			list = append(list, statement{answer: got, text: fmt.Sprintf(format, what)})
 		}
 	}
@@ -57,6 +57,13 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		add(name(refiner), "refined by %s", refiner)
 	}
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
+	maker := func(stamp string) answer { return name(stamps.spellOut(stamp)) }
+	for _, stamp := range f.Makers {
+		add(maker(stamp), "the bar's serial names the maker %s", stamp)
+	}
+	for _, stamp := range f.formerIssuers {
+		add(maker(stamp), "an earlier record has a serial or report number of %s", stamp)
+	}
 	if why := j.unconfirmed(f); why != "" && j.needsIssuerID(f) {
 		omitted("identify every issuer")
 	} else if why != "" {
@@ -81,6 +88,9 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 	}
 	for _, text := range f.Earlier.RefinerIDs {
 		earlier(id(text), text)
+	}
+	for _, stamp := range f.upstreamMakers {
+		earlier(maker(stamp), stamp)
 	}
 	if f.anonymous && len(j.Parties) > 0 {
 		omitted("say which businesses had the goods")

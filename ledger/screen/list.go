@@ -79,13 +79,27 @@ func (m Match) Text() string {
 type Watchlist struct {
 	lists     []*List
 	index     func() *nameIndex
+	stamps    func() spellings
 	found     *sync.Map // of []Match by name, without decisions
 	decisions map[string]Decision
 }
 
 // NewWatchlist prepares lists, which must not change afterwards.
 func NewWatchlist(lists ...*List) *Watchlist {
-	return &Watchlist{lists: lists, found: new(sync.Map), index: sync.OnceValue(func() *nameIndex { return newNameIndex(lists) })}
+	return &Watchlist{
+		lists: lists, found: new(sync.Map),
+		index:  sync.OnceValue(func() *nameIndex { return newNameIndex(lists) }),
+		stamps: sync.OnceValue(func() spellings { return newSpellings(namesIn(lists)) }),
+	}
+}
+
+func namesIn(lists []*List) (names []string) {
+	for _, list := range lists {
+		for _, entry := range list.Entries {
+			names = append(names, entry.Names...)
+		}
+	}
+	return names
 }
 
 // WithDecisions returns a Watchlist of the same lists that applies decisions, by Match.ID.

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,7 +16,7 @@ type Partners struct {
 	Parties   map[ledger.PartyID]string  // its address book
 }
 
-// WithLists returns a Screener that also compares producers, refiners and partners with sanctions lists.
+// WithLists returns a Screener that also compares producers, refiners, makers of bars and partners with sanctions lists.
 func (s *Screener) WithLists(lists *Watchlist, partners Partners) *Screener {
 	with := *s
 	with.memo = nil
@@ -77,6 +78,14 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 	for _, name := range f.RefinedBy {
 		check("the refiner", name, Flagged)
 	}
+	checkStamps := func(role string, stamps []string, limit Verdict) {
+		for _, stamp := range stamps {
+			check(role, strings.ToUpper(s.lists.stamps().spellOut(stamp)), limit)
+		}
+	}
+	checkStamps("the bar's maker", f.Makers, Flagged)
+	checkStamps("the issuer of an earlier number,", f.formerIssuers, Flagged)
+	checkStamps("the maker of a bar in its history,", f.upstreamMakers, Undetermined)
 	for _, name := range f.Suppliers {
 		check("the supplier", name, Flagged)
 	}

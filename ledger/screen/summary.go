@@ -211,6 +211,9 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	if f.miscoded = part.ContradictsTariff(f.HSCode); f.miscoded {
 		f.EarlierHS = append(slices.Clip(f.EarlierHS), "") // it is also judged without a code
 	}
+	if !o.Alloying {
+		f.Makers, f.formerIssuers = Makers(part.Numbers), formerIssuers(part, concerns)
+	}
 	f.months = new(past.Dates)
 	f.addFormer(part, o, concerns)
 	return f
@@ -227,6 +230,7 @@ func (f *Facts) setGoods(m rules.Matter, o summary.Origin, stone summary.Size, t
 		Reported: o.Recorded != nil, Alternatives: o.Alternatives, Earlier: o.Earlier,
 
 		Set: f.Set, Unlisted: f.Unlisted, When: f.When, Hands: f.Hands, Places: f.Places, Gap: f.Gap, Silent: f.Silent,
+		Makers: f.Makers, formerIssuers: f.formerIssuers,
 		Doubts: f.Doubts, Alerts: f.Alerts, anonymous: f.anonymous, namesOmitted: f.namesOmitted, formerOmitted: f.formerOmitted,
 	}
 	for _, issuer := range o.Word.Issuers {

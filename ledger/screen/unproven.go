@@ -19,6 +19,7 @@ type Unproven struct {
 	Parts    []*custodyv1.MatterView // of the item, and of all that is set in it
 	Set      bool
 	HSCode   string
+	Makers   []string // of the bars among the parts; see [Makers]
 	Owners   []ledger.PartyID
 	Now      uint64   // unix milliseconds
 	Alerts   []string // sentences beside Concerns
@@ -49,6 +50,9 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 				Producer: c.Producer, ProducerLevel: stated, StateOwnership: c.StateOwnership, Refiner: c.Refiner, RefinerID: c.RefinerID,
 				Stone: Range(summary.LargestStone(m, c.Micrograms)), When: result.AsOf, Hands: hands, Gap: true, Silent: [placesCount]bool{true, true, true},
 				Suppliers: s.partners.Suppliers[u.Item], Mine: c.Mine,
+			}
+			if m.Material == custodyv1.Material_MATERIAL_METAL && m.Form == custodyv1.Form_FORM_SINGLE {
+				f.Makers = u.Makers
 			}
 			for _, text := range u.Alerts {
 				f.Alerts = append(f.Alerts, Doubt{Text: strings.TrimSuffix(text, ".")})

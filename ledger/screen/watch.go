@@ -10,7 +10,7 @@ import (
 )
 
 // Mentions reports whether a rule has one of the countries, or a name like one of the names, for any goods.
-// It is much cheaper than a verdict.
+// A name may be the stamp of a bar's maker. It is much cheaper than a verdict.
 func (s *Screener) Mentions(countries, names []string) bool {
 	for i := range s.policy.Rules {
 		r := &s.policy.Rules[i]
@@ -28,7 +28,9 @@ func (s *Screener) Mentions(countries, names []string) bool {
 		}
 		found, ok := s.mentioned.Load(name)
 		if !ok {
-			found = nameList(slices.Concat(slices.Concat(s.producers, s.mines)...)).match(name) != no
+			listed := nameList(slices.Concat(slices.Concat(s.producers, s.mines)...))
+			isStamp := name == strings.ToUpper(name) && !strings.Contains(name, " ")
+			found = listed.match(name) != no || isStamp && listed.match(s.stamps.spellOut(name)) != no
 			s.mentioned.Store(name, found)
 		}
 		return found.(bool)
@@ -40,7 +42,8 @@ func (s *Screener) Mentions(countries, names []string) bool {
 func (s *Screener) Stated(goods *summary.Summary, now uint64) (worst *Reason) {
 	listed := make([]bool, len(goods.Parts))
 	for i, p := range goods.Parts {
-		listed[i] = s.Mentions(statedOf(p))
+		countries, names := statedOf(p)
+		listed[i] = s.Mentions(countries, slices.Concat(names, Makers(p.Numbers), formerIssuers(p, goods.Concerns.OfPart(i+1))))
 	}
 	if !slices.Contains(listed, true) {
 		return nil

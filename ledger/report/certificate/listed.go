@@ -8,10 +8,12 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Listing says that the record of a material names a country that import rules list for it. It is no verdict.
+// Listing says that the record of a material names a country or a business that import rules list for it.
+// It is no verdict.
 type Listing struct {
 	Countries []string `json:"countries"`
-	Text      string   `json:"text"` // a clause, such as "the diamond may be from Russia"
+	Name      string   `json:"name,omitempty"` // of a business, in place of countries
+	Text      string   `json:"text"`           // a clause, such as "the diamond may be from Russia"
 }
 
 // Listings are those of one item.
@@ -66,7 +68,7 @@ func (list Listings) Countries() (countries []string) {
 	return slices.Compact(countries)
 }
 
-// String returns a sentence for each listing, and one on why the countries matter. It returns "" for no listings.
+// String returns a sentence for each listing, and one on why the countries and names matter. It returns "" for no listings.
 func (list Listings) String() string {
 	if len(list) == 0 {
 		return ""
@@ -75,6 +77,17 @@ func (list Listings) String() string {
 	for _, l := range list {
 		text.WriteString(telling.Capital(l.Text) + ". ")
 	}
-	countries := countriesInWords(list.Countries(), "and")
-	return text.String() + "The import rules of the US, the EU or the UK list " + countries + " for such goods."
+	var listed, names []string
+	if countries := list.Countries(); len(countries) > 0 {
+		listed = append(listed, countriesInWords(countries, "and"))
+	}
+	for _, l := range list {
+		if l.Name != "" && !slices.Contains(names, l.Name) {
+			names = append(names, l.Name)
+		}
+	}
+	for _, name := range names {
+		listed = append(listed, name+" (or a name like it)")
+	}
+	return text.String() + "The import rules of the US, the EU or the UK list " + telling.List(listed, "and") + " for such goods."
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -75,7 +74,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		c = certificate.New(link.record.Entries, d)
 	}
 	c.Notice = s.notice()
-	c.Listed = certificate.ListingsOf(d.Summary, policies.Listed)
+	c.Listed = listingsOf(d.Summary)
 	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {
 		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's statement.")

@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -117,7 +116,7 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		layer = layerOf(line.item)
 	}
 	goods, _ := told.gems.Summary(told.Summary)
-	line.Listed = certificate.ListingsOf(goods, policies.Listed)
+	line.Listed = listingsOf(goods)
 	if line.wasTreated {
 		line.TreatmentsToday = telling.Treatments(goods)
 	}

@@ -58,6 +58,7 @@ func (s *Service) hiddenByVoid(l *stock.Item, concerns summary.Concerns) (string
 // mentions is all that a record has ever named.
 type mentions struct {
 	countries, names []string
+	makers           []string // those of the names that are from the serial of a bar
 	// These were withdrawn or corrected, which raises no flag, but keeps a screening from being clear.
 	earlierCountries, earlierNames []string
 }
@@ -120,6 +121,9 @@ func (m *mentions) listedBy(policy *screen.Policy, chosen bool) string {
 	screener := sync.OnceValue(func() *screen.Screener { return screen.NewScreener(&byName) })
 	for _, name := range m.names {
 		facts := &screen.Facts{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Producer: name, Refiner: name, Stone: screen.Range{Low: 1, High: 1}}
+		if slices.Contains(m.makers, name) {
+			facts.Makers = []string{name}
+		}
 		// A rule also matches similar names and subsidiaries.
 		verdict, _ := screener().Judge(facts)
 		if verdict == screen.Flagged || verdict != screen.Clear && chosen && slices.Contains(m.earlierNames, name) {
@@ -138,7 +142,9 @@ func (s *Service) listedMention(goods *summary.Summary) (string, error) {
 		for _, o := range part.Origins {
 			m.add(o)
 		}
+		m.makers = append(m.makers, screen.Makers(part.Numbers)...)
 	}
+	m.names = append(m.names, m.makers...)
 	chosen, err := s.core.Watchlists.Rules()
 	if err != nil {
 		return "", err

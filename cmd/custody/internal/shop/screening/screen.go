@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -277,6 +278,7 @@ func (s *Service) screenHeld(ctx context.Context, with *Screener, item ledger.It
 	}
 	for open := []*records.Record{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		u.Parts = append(u.Parts, open[0].View.GetMatter())
+		u.Makers = append(u.Makers, typedgoods.Makers(open[0].View.GetRegistration())...)
 	}
 	return with.Report(with.Described(u, with.asOf), nil), nil
 }

@@ -125,6 +125,7 @@ var rows = []*row{
 
 	{news: "listed supplier", want: "warning supplier-listed", private: true, inBook: true, early: steps{boughtFrom(listedSupplier)}},
 	{news: "listed producer", want: "warning screening-flagged", private: true, is: steps{fromListedProducer}},
+	{news: "bar of a listed maker", want: "warning screening-flagged", private: true, is: steps{barOfListedMaker}, impossible: onlyBars},
 	{news: "supplier says laboratory-grown", want: "warning answer-unrecorded", ownWord: true, inBook: true, unknown: true,
 		is: steps{unknownOrigin}, early: steps{boughtFrom(""), answer("--source=laboratory-grown")}},
 	{news: "supplier says Russia", want: "warning answer-unrecorded", ownWord: true, inBook: true, against: "russia-once-stated",

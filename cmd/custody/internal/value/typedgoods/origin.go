@@ -134,6 +134,7 @@ func (s *Stated) Add(goods *custodyv1.ItemRegister) {
 			set[value] = true
 		}
 	}
+	add(s.Names, Makers(goods)...)
 	add(s.Countries, goods.ProcessedIn, goods.CustomsOrigin, goods.ExportedFrom)
 	for _, line := range append([]*custodyv1.BillLine{{Origin: goods.Origin}}, goods.Bill...) {
 		for _, o := range line.Origin {
@@ -141,4 +142,14 @@ func (s *Stated) Add(goods *custodyv1.ItemRegister) {
 			add(s.Names, o.Mine, o.Producer, o.Refiner, o.RefinerId)
 		}
 	}
+}
+
+// Makers returns the makers in the serials of a bar, as the ledger writes them.
+func Makers(goods *custodyv1.ItemRegister) (makers []string) {
+	for _, id := range goods.GetOutsideIds() {
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL {
+			makers = append(makers, id.Issuer)
+		}
+	}
+	return makers
 }

@@ -37,6 +37,7 @@ func (item *Item) addMaterials(s *summary.Summary) {
 				m.Particulars = new(*blank.Particulars)
 			}
 			m.addOrigin(o, otherNature(s, n, o))
+			m.listed = listedNames(part, o)
 			if !m.Unknown() && alloy.RepeatsOrigin(o, part.Origins) {
 				m.ofAlloy = true
 				m.Text = alloy.NotKnownSeparately + "; the alloy is recorded as " + m.Text
@@ -82,7 +83,6 @@ func (m *Material) addOrigin(o summary.Origin, otherNature bool) {
 	m.otherNames = telling.List(slices.Concat(o.AlsoNamed().Producers, o.AlsoNamed().Refiners), "and")
 	m.Mine = telling.Named(o.Mine)
 	m.Producer = telling.Named(o.Producer)
-	m.listed = listedNames(m.unit, o)
 	m.RefinedBy = o.RefinedBy
 	if m.Refiner = strings.Join(o.Refiners(), "; "); m.Refiner == o.Refiner {
 		m.RefinerID = o.RefinerID

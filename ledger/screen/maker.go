@@ -1,0 +1,120 @@
+package screen
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// The maker in a bar's serial counts as the bar's refiner. The ledger has that name as a stamp: in capitals and without
+// spaces, such as NORTHREFINERY.
+
+// Makers returns the stamps of the makers that the serials of bars among some numbers name.
+func Makers(numbers []rules.OutsideID) (stamps []string) {
+	for _, id := range numbers {
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL {
+			stamps = append(stamps, id.Issuer)
+		}
+	}
+	return stamps
+}
+
+// formerIssuers returns the issuers of the numbers that amendments took from a metal. A summary does not say which of
+// those numbers were serials. The concerns are those of the part.
+func formerIssuers(part summary.Part, concerns summary.Concerns) (stamps []string) {
+	if part.Matter.Material != custodyv1.Material_MATERIAL_METAL || part.Line != 0 {
+		return nil
+	}
+	for _, c := range concerns {
+		for _, change := range c.Changes {
+			if change.Field != summary.FieldNumbers || change.Was == "" {
+				continue
+			}
+			for number := range strings.SplitSeq(change.Was, "; ") {
+				issuer, _, _ := strings.Cut(number, " ")
+				if !slices.ContainsFunc(part.Numbers, func(id rules.OutsideID) bool { return id.Issuer == issuer }) {
+					stamps = append(stamps, issuer)
+				}
+			}
+		}
+	}
+	return stamps
+}
+
+// upstreamMakers returns, by metal, the makers of the bars that went into a part. Only the entries have them.
+func upstreamMakers(part provenance.Part) map[custodyv1.Metal][]string {
+	if part.Matter.Material != custodyv1.Material_MATERIAL_METAL {
+		return nil
+	}
+	byMetal := map[custodyv1.Metal][]string{}
+	for _, item := range provenance.Upstream(part.Item) {
+		if item.Matter.Material != custodyv1.Material_MATERIAL_METAL {
+			continue
+		}
+		stamps := Makers(provenance.Part{Item: item}.Numbers())
+		for _, amendment := range item.Amendments {
+			for _, id := range amendment.Before.OutsideIDs {
+				stamps = append(stamps, Makers([]rules.OutsideID{id.OutsideID})...)
+			}
+		}
+		for _, c := range item.Matter.Origin {
+			byMetal[c.Metal] = append(byMetal[c.Metal], stamps...)
+		}
+	}
+	for metal, stamps := range byMetal {
+		slices.Sort(stamps)
+		byMetal[metal] = slices.Compact(stamps)
+	}
+	return byMetal
+}
+
+// spellings has listed names, and their first words, by their letters without spaces.
+type spellings map[string]string
+
+func newSpellings(names []string) spellings {
+	s := spellings{}
+	var whole [][2]string
+	for _, name := range names {
+		words := bareWords(name)
+		for end := 1; end < len(words); end++ {
+			s[strings.Join(words[:end], "")] = strings.Join(words[:end], " ")
+		}
+		whole = append(whole, [2]string{strings.Join(words, ""), name}, [2]string{strings.Join(nameWords(name), ""), name})
+	}
+	// A whole name outranks the beginning of a longer one.
+	for _, pair := range whole {
+		s[pair[0]] = pair[1]
+	}
+	delete(s, "")
+	return s
+}
+
+// spellOut puts the spaces back into a stamp that begins like a listed name, perhaps after a legal form, so that the
+// stamp can be compared like any other name. It returns any other stamp unchanged.
+func (s spellings) spellOut(stamp string) string {
+	letters := strings.ToLower(stamp)
+	starts := []string{letters}
+	for _, form := range legalForms {
+		if rest, ok := strings.CutPrefix(letters, strings.ReplaceAll(form, " ", "")); ok && len(rest) >= aloneLettersMin {
+			starts = append(starts, rest)
+		}
+	}
+	for _, start := range starts {
+		if name, ok := s[start]; ok {
+			return name
+		}
+	}
+	// What follows a listed name is a legal form or another word, which has at least two letters.
+	for _, start := range starts {
+		for end := len(start) - 2; end >= aloneLettersMin; end-- {
+			if name, ok := s[start[:end]]; ok {
+				return name + " " + start[end:]
+			}
+		}
+	}
+	return stamp
+}
