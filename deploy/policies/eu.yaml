@@ -305,9 +305,76 @@ rules:
   unknown: permitted
   verdict: undetermined
 
+- id: eu-belarus-gold-route
+  because: gold or gold jewelry that was refined or made in Belarus
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
+  from: 2024-07-01
+  metals: [gold]
+  processed_in: [BY]
+  customs_origin: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2024-07-01}
+
+- id: eu-belarus-gold
+  because: unset gold that was mined in Belarus
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
+  from: 2024-07-01
+  metals: [gold]
+  set: loose
+  mined_in: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2024-07-01}
+
+- id: eu-belarus-diamonds
+  because: diamonds and diamond jewelry of Belarusian origin
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
+  from: 2024-07-01
+  materials: [diamond]
+  natures: [natural, laboratory-grown]
+  not_hs: ["710221", "710229"]
+  customs_origin: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2024-07-01}
+
+- id: eu-belarus-cut
+  because: loose diamonds that were cut in Belarus are of Belarusian origin
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
+  from: 2024-07-01
+  materials: [diamond]
+  natures: [natural, laboratory-grown]
+  not_hs: ["710221", "710229"]
+  set: loose
+  processed_in: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2024-07-01}
+
+- id: eu-belarus-rough
+  because: rough that was mined or grown in Belarus is of Belarusian origin
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
+  from: 2024-07-01
+  materials: [diamond]
+  natures: [natural, laboratory-grown]
+  not_hs: ["710221", "710229"]
+  stages: [rough]
+  set: loose
+  mined_in: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2024-07-01}
+
 - id: eu-other-gold
-  because: gold of Belarus may be banned; ask your broker
-  unconfirmed: the sanctions on Belarus were not read
+  because: gold may also be banned if it was only sent from Belarus, or was made into jewelry elsewhere; ask your broker
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
   metals: [gold]
   mined_in: [BY]
   processed_in: [BY]
@@ -317,8 +384,9 @@ rules:
   verdict: undetermined
 
 - id: eu-other-diamonds
-  because: diamonds of Belarus may be banned; ask your broker
-  unconfirmed: the sanctions on Belarus were not read
+  because: diamonds may also be banned if they were only sent from Belarus, or were cut elsewhere; ask your broker
+  source: Regulation (EU) 2024/1865, as reported by Schneider Group, 2024-07-04, and by Gaston Schul
+  unconfirmed: the regulation's articles and its lists of tariff codes were not read
   materials: [diamond]
   mined_in: [BY]
   processed_in: [BY]

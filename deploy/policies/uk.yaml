@@ -253,6 +253,7 @@ rules:
     and was not sent from Russia
   source: >-
     Russia (Sanctions) (EU Exit) Regulations 2019, Chapter 4G and Schedule 3D, code 7106, text of 2022;
+    SI 2023/440 moved the code to Schedule 3DA;
     the names are from Reuters on the LBMA's suspensions of 2018 and 2022-03-07
   unconfirmed: whether these are all Russian refineries
   from: 2022-06-23
@@ -268,9 +269,37 @@ rules:
     Moscow Special Alloys, Moscow Special Alloys Processing Plant, Ekaterinburg, Ekaterinburg Non-Ferrous Metals Processing Plant]
   unknown: permitted
 
+- id: uk-grown-gems
+  because: >-
+    loose laboratory-grown gems of Russia or sent from there, unless you can show that they are of another origin
+    and were not sent from Russia
+  source: Russia (Sanctions) (EU Exit) Regulations 2019, regulation 46XB and Schedule 3DA, code 7104, as inserted by SI 2023/440
+  unconfirmed: later amendments of Schedule 3DA were not read
+  from: 2023-04-21
+  materials: [gem]
+  natures: [laboratory-grown]
+  set: loose
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+
+- id: uk-scrap-and-articles
+  because: scrap of precious metal, and its articles other than jewelry and wares, of Russian origin or sent from Russia
+  source: Russia (Sanctions) (EU Exit) Regulations 2019, regulation 46XB and Schedule 3DA, codes 7112 and 7115, as inserted by SI 2023/440
+  unconfirmed: later amendments of Schedule 3DA were not read
+  from: 2023-04-21
+  metals: [gold, silver, platinum, palladium, rhodium, iridium, ruthenium]
+  hs: ["711230", "711291", "711292", "711299", "711510", "711590"]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+
 - id: uk-russian-metals
   because: other precious metals and silver jewelry of Russia may be banned; ask your broker
-  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
+  unconfirmed: what was added to the lists of banned Russian goods after SI 2023/440
   metals: [silver, platinum, palladium, rhodium, iridium, ruthenium]
   mined_in: [RU]
   processed_in: [RU]
@@ -285,7 +314,7 @@ rules:
 
 - id: uk-russian-gems
   because: gems and pearls of Russia may be banned, above all laboratory-grown ones; ask your broker
-  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
+  unconfirmed: what was added to the lists of banned Russian goods after SI 2023/440
   materials: [gem, pearl]
   mined_in: [RU]
   processed_in: [RU]
@@ -296,7 +325,7 @@ rules:
 
 - id: uk-russian-imitations
   because: imitation and composite diamonds of Russia may be banned as synthetic stones; ask your broker
-  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
+  unconfirmed: what was added to the lists of banned Russian goods after SI 2023/440
   materials: [diamond]
   natures: [imitation, composite]
   mined_in: [RU]
@@ -328,9 +357,41 @@ rules:
   unknown: permitted
   verdict: undetermined
 
+- id: uk-belarus-gold-route
+  because: gold or gold jewelry that was refined or made in Belarus, or sent from there
+  source: >-
+    Republic of Belarus (Sanctions) (EU Exit) Regulations 2019, regulation 27I, text of 2025-02-20;
+    SI 2023/616, regulations 7 and 9
+  unconfirmed: Schedule 2J, which has the tariff codes of gold and gold jewelry, was not read
+  from: 2023-06-09
+  metals: [gold]
+  processed_in: [BY]
+  customs_origin: [BY]
+  exported_from: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2023-06-09}
+
+- id: uk-belarus-gold
+  because: gold mined in Belarus, wherever it was refined
+  source: >-
+    Republic of Belarus (Sanctions) (EU Exit) Regulations 2019, regulation 27I, text of 2025-02-20;
+    SI 2023/616, regulations 7 and 9
+  unconfirmed: Schedule 2J, which has the tariff codes of gold and gold jewelry, was not read
+  from: 2023-06-09
+  metals: [gold]
+  set: loose
+  mined_in: [BY]
+  unknown: permitted
+  exempt:
+  - located: {not_in: [BY], before: 2022-07-21}
+
 - id: uk-other-gold
-  because: gold of Belarus may be banned; ask your broker
-  unconfirmed: the sanctions on Belarus were not read
+  because: gold of Belarus may also be banned in jewelry that was made elsewhere, or if it left before the ban; ask your broker
+  source: >-
+    Republic of Belarus (Sanctions) (EU Exit) Regulations 2019, regulation 27I, text of 2025-02-20;
+    SI 2023/616, regulations 7 and 9
+  unconfirmed: Schedule 2J, which has the tariff codes of gold and gold jewelry, was not read
   metals: [gold]
   mined_in: [BY]
   processed_in: [BY]
@@ -341,7 +402,8 @@ rules:
 
 - id: uk-other-diamonds
   because: diamonds of Belarus may be banned; ask your broker
-  unconfirmed: the sanctions on Belarus were not read
+  source: Republic of Belarus (Sanctions) (EU Exit) Regulations 2019, regulation 27I, text of 2025-02-20, which does not name diamonds
+  unconfirmed: the schedules that define its goods, and later amendments, were not read
   materials: [diamond]
   mined_in: [BY]
   processed_in: [BY]
