@@ -14,7 +14,10 @@ import (
 )
 
 // Karats gives the karats of gold by its fineness in thousandths.
-var Karats = map[uint64]int{333: 8, 375: 9, 416: 10, 417: 10, 583: 14, 585: 14, 750: 18, 875: 21, 916: 22, 917: 22, 999: 24, 1000: 24}
+var Karats = map[uint64]int{
+	333: 8, 375: 9, 416: 10, 417: 10, 500: 12, 583: 14, 585: 14, 625: 15, 666: 16, 750: 18, 792: 19, 833: 20, 875: 21,
+	916: 22, 917: 22, 958: 23, 999: 24, 1000: 24,
+}
 
 // Name is NameOf for a reader with the entries.
 func Name(item *provenance.Item, own string) string { return NameOf(goodsOf(item), own) }
@@ -37,10 +40,16 @@ func partOf(p provenance.Part) summary.Part {
 
 // NameOf calls an item what a customer would: "ring, 18K gold, oval diamond 0.72 ct F VS2".
 // The ledger has no word such as ring; own is the shop's word for a piece, or "".
-func NameOf(s *summary.Summary, own string) string { return layeredName(s, own, "") }
+func NameOf(s *summary.Summary, own string) string {
+	var mainAlloy string
+	if metals := MetalsOf(s); len(metals) > 0 {
+		mainAlloy = AlloyName(metals[0].Matter)
+	}
+	return nameWithMetals(s, own, mainAlloy)
+}
 
-// layeredName is NameOf with a word for gold that may be plating, unless that word is empty.
-func layeredName(s *summary.Summary, own, layer string) string {
+// nameWithMetals is NameOf with the given words for the metals of a piece.
+func nameWithMetals(s *summary.Summary, own, metals string) string {
 	if s.Matter.Form != custodyv1.Form_FORM_PIECE {
 		return PartNameOf(s.Parts[0])
 	}
@@ -50,11 +59,8 @@ func layeredName(s *summary.Summary, own, layer string) string {
 	} else if s.Matter.Count > 1 { // the figures that follow are of the whole lot
 		words = append(words, Goods(s.Matter))
 	}
-	if metals := MetalsOf(s); len(metals) > 0 {
-		words = append(words, AlloyName(metals[0].Matter))
-		if layer != "" && MayBePlatingOf(s, metals[len(metals)-1]) {
-			words = append(words, layer)
-		}
+	if metals != "" {
+		words = append(words, metals)
 	}
 	stones := StonesOf(s)
 	if len(stones) > 0 {
@@ -92,18 +98,27 @@ func TagWeight(micrograms uint64, m custodyv1.Material) string {
 
 // TroyWeight writes a mass in pennyweights or troy ounces if it evidently was weighed in them: it is a whole number
 // of hundredths of a pennyweight, and not of tenths of a milligram. Otherwise, and above 100 kg, it returns "".
+// A mass of 30 troy ounces or more is taken for that of a bar, which weight lists give to a thousandth of an ounce.
 func TroyWeight(micrograms uint64) string {
 	const (
 		hundredth = 155_517_384 // of a pennyweight, in ten-thousandths of a microgram
 		slack     = 20_000      // 2 µg, since each term of a sum was rounded
 		ounce     = 2000        // in hundredths of a pennyweight
+		barMin    = 30 * ounce
 	)
-	if micrograms%100 == 0 || micrograms > 100e9 {
+	if micrograms > 100e9 {
 		return ""
 	}
 	scaled := micrograms * 10_000
 	n := (scaled + hundredth/2) / hundredth
 	if n == 0 || max(scaled, n*hundredth)-min(scaled, n*hundredth) > slack {
+		return ""
+	}
+	// A bar that was weighed in grams has no more than two decimals.
+	if n >= barMin && n%2 == 0 && micrograms%10_000 != 0 {
+		return strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%03d", n/ounce, n%ounce/2), "0"), ".") + " ozt"
+	}
+	if micrograms%100 == 0 {
 		return ""
 	}
 	unit := " dwt"
@@ -136,11 +151,7 @@ func Noun(m rules.Matter) string {
 
 // AlloyName names a metal as a hallmark does: 18K gold, platinum 950.
 func AlloyName(m rules.Matter) string {
-	main := mainMetal(m)
-	fineness := thousandths(main.Micrograms, m.Mass)
-	if m.Metal != 0 {
-		fineness = thousandths(uint64(m.Fineness), 10_000)
-	}
+	main, fineness := mainMetal(m), finenessOf(m)
 	switch {
 	case m.Metal > custodyv1.Metal_METAL_RUTHENIUM: // base metal has no fineness
 	case m.Metal != 0 && m.Fineness == 0:
@@ -151,6 +162,14 @@ func AlloyName(m rules.Matter) string {
 		return fmt.Sprintf("%s %d", metalName(main.Metal), fineness)
 	}
 	return metalName(main.Metal)
+}
+
+// finenessOf returns the thousandths of the main metal in an alloy, or 0 if they are unknown.
+func finenessOf(m rules.Matter) uint64 {
+	if m.Metal != 0 {
+		return thousandths(uint64(m.Fineness), 10_000)
+	}
+	return thousandths(mainMetal(m).Micrograms, m.Mass)
 }
 
 // The ledger has no species for moissanite, cubic zirconia and some others, so a reader learns only their nature.
@@ -184,16 +203,16 @@ type Layer string
 
 // The shop's words for a layer.
 const (
-	Plated Layer = "gold plated"
+	Plated Layer = "gold " + wordPlated
 	Filled Layer = "gold filled"
 )
 
 // PossiblyPlating is what the record alone says of such gold.
-const PossiblyPlating = "gold (possibly plating)"
+const PossiblyPlating = "gold " + wordPossiblyPlating
 
 // Noun names the gold as a material.
 func (l Layer) Noun() string {
-	return cmp.Or(map[Layer]string{Plated: "gold plating", Filled: "gold-filled layer"}[l], PossiblyPlating)
+	return cmp.Or(map[Layer]string{Plated: "gold " + wordPlating, Filled: "gold-filled layer"}[l], PossiblyPlating)
 }
 
 // MayBePlating is MayBePlatingOf for a reader with the entries.

@@ -8,35 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// TreatmentWords names treatments by their codes: dyed and heated.
-func TreatmentWords(codes []string) string {
-	var names []string
-	for _, code := range codes {
-		treatment, _ := vocabulary.TreatmentOf(code)
-		names = append(names, cmp.Or(treatment.Words, code))
-	}
-	return List(names, "and")
-}
-
-// Treatments names the treatments of an item, recorded or found, and those of a piece by its parts:
-// "sapphire heated; emerald dyed". It returns "" if there are none.
-func Treatments(s *summary.Summary) string {
-	var list []string
-	for _, part := range s.Parts {
-		switch text := TreatmentWords(part.Treatments()); {
-		case text == "":
-		case s.Matter.Form == custodyv1.Form_FORM_PIECE:
-			treatedAlike := func(p summary.Part) bool { return slices.Equal(p.Treatments(), part.Treatments()) }
-			list = addOnce(list, partLabel(part, slices.DeleteFunc(slices.Clone(s.Parts), treatedAlike))+" "+text)
-		default:
-			list = append(list, text)
-		}
-	}
-	return strings.Join(list, "; ")
-}
 
 // Route words a route: "processed in India; exported from India; passed through businesses in Belgium and India".
 // It tells of a correction only if that took a country off the route.

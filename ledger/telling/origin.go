@@ -16,11 +16,11 @@ func OriginSentence(item *provenance.Item) string { return OriginOf(summary.Of(i
 
 // OriginOf tells a customer in one sentence where the stones and metals of an item
 // come from and who says so. What is unknown is said once, at the end.
-func OriginOf(s *summary.Summary) string { return Layer("").originOf(s) }
+func OriginOf(s *summary.Summary) string { return ShopNotes{}.originOf(s) }
 
-func (l Layer) originOf(s *summary.Summary) string {
+func (n ShopNotes) originOf(s *summary.Summary) string {
 	var clauses, unknown []string
-	for _, g := range originGroups(s, l) {
+	for _, g := range originGroups(s, n) {
 		known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
 		findings, found := g.contraryFindings()
 		switch subject := "the " + g.name; {
@@ -65,7 +65,7 @@ func RestsOnSeller(s *summary.Summary) bool {
 	bySeller := func(o summary.Origin) bool {
 		return !isUnknown(o) && !o.Downgraded && !o.Late && o.Word.Basis < provenance.BasisIssuer
 	}
-	return slices.ContainsFunc(originGroups(s, ""), func(g originGroup) bool { return slices.ContainsFunc(g.origins, bySeller) })
+	return slices.ContainsFunc(originGroups(s, ShopNotes{}), func(g originGroup) bool { return slices.ContainsFunc(g.origins, bySeller) })
 }
 
 func isUnknown(o summary.Origin) bool {

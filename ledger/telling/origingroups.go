@@ -37,7 +37,7 @@ func toldParts(s *summary.Summary) []int {
 }
 
 // originGroups leaves out the metals that are only alloyed with the main one.
-func originGroups(s *summary.Summary, layer Layer) (groups []originGroup) {
+func originGroups(s *summary.Summary, notes ShopNotes) (groups []originGroup) {
 	for _, i := range toldParts(s) {
 		part := s.Parts[i]
 		var origins []summary.Origin
@@ -61,8 +61,8 @@ func originGroups(s *summary.Summary, layer Layer) (groups []originGroup) {
 	}
 	nameGroups(groups)
 	for i, g := range groups {
-		if MayBePlatingOf(s, g.parts[0]) {
-			groups[i].name = layer.Noun()
+		if name := notes.CoatingName(s, g.parts[0]); name != "" {
+			groups[i].name = name
 		}
 	}
 	return groups

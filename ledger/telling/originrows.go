@@ -45,7 +45,7 @@ func OriginRows(s *summary.Summary) (rows []OriginRow) { return Tag{Scale: true}
 // OriginRows is like the function OriginRows, with the tag's weights of metal.
 func (t Tag) OriginRows(s *summary.Summary) (rows []OriginRow) {
 	t.Total = true
-	for _, g := range originGroups(s, t.Layer) {
+	for _, g := range originGroups(s, t.ShopNotes()) {
 		rows = append(rows, g.row(t))
 	}
 	return rows

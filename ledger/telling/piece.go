@@ -21,20 +21,26 @@ type Piece struct {
 }
 
 // PieceOf describes goods. own is the shop's word for a piece, such as "ring", and home is its country. Both may be "".
-func PieceOf(s *summary.Summary, own, home string) Piece { return Layer("").PieceOf(s, own, home) }
+func PieceOf(s *summary.Summary, own, home string) Piece { return ShopNotes{}.PieceOf(s, own, home) }
 
 // PieceOf is like the function PieceOf, with the shop's word for a layer of gold.
 func (l Layer) PieceOf(s *summary.Summary, own, home string) Piece {
+	return ShopNotes{Gold: l}.PieceOf(s, own, home)
+}
+
+// PieceOf is like the function PieceOf, with what the shop's notes add.
+func (n ShopNotes) PieceOf(s *summary.Summary, own, home string) Piece {
 	s = s.OnePiece()
+	metals, _ := n.Metals(s)
 	route := s.Route()
 	routeText := Route
 	if slices.Equal(route.Businesses, []string{home}) { // it would read as the country of manufacture
 		routeText = RouteWithoutBusinesses
 	}
 	return Piece{
-		Summary: s, Name: layeredName(s, own, cmp.Or(string(l), PossiblyPlating)),
-		Origin: l.originOf(s), Origins: Tag{Scale: true, Layer: l}.OriginRows(s),
-		Treatments: Treatments(s), Route: routeText(route), Concerns: ConcernsOf(s),
+		Summary: s, Name: nameWithMetals(s, own, metals),
+		Origin: n.originOf(s), Origins: Tag{Scale: true, Notes: n}.OriginRows(s),
+		Treatments: n.knownTreatments(s), Route: routeText(route), Concerns: ConcernsOf(s),
 	}
 }
 

@@ -1,6 +1,8 @@
 package telling
 
 import (
+	"cmp"
+
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -12,7 +14,14 @@ type Tag struct {
 	Total bool                           // the total weight of several stones is in ctw
 	Scale bool                           // weights are as ScaleWeight writes them, for a paper
 	Terse bool                           // a name does not say that its weight is unknown
-	Layer Layer                          // what the shop says of gold that may be plating
+	Layer Layer                          // stands in for Notes.Gold
+	Notes ShopNotes
+}
+
+// ShopNotes returns Notes, completed by Layer.
+func (t Tag) ShopNotes() ShopNotes {
+	t.Notes.Gold = cmp.Or(t.Notes.Gold, t.Layer)
+	return t.Notes
 }
 
 // Weight writes the weight of a number of things.

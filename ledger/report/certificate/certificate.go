@@ -3,6 +3,7 @@
 package certificate
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -34,8 +35,9 @@ const partsMax = 4
 type Details struct {
 	Ledger      ledger.LedgerID
 	Letterhead  look.Letterhead
-	Name        string        // of a piece, such as "ring"
-	Layer       telling.Layer // the shop's word for gold that may be plating
+	Name        string            // of a piece, such as "ring"
+	Layer       telling.Layer     // stands in for Notes.Gold
+	Notes       telling.ShopNotes // platings, and what else the ledger cannot record
 	StockNumber string
 	Photo       look.Picture
 	Buyer       string
@@ -66,6 +68,7 @@ type Certificate struct {
 	Notice     string            `json:"notice,omitempty"`     // of a self-kept ledger
 	Advice     string            `json:"advice,omitempty"`     // what to do about stops and warnings
 	Treatments string            `json:"treatments,omitempty"` // recorded or found
+	Care       []string          `json:"care,omitempty"`       // which treatments may not be permanent or require special care
 	Route      summary.Route     `json:"route"`
 	Checked    string            `json:"checked"` // "signatures" or "entries"
 
@@ -107,12 +110,13 @@ func New(item *provenance.Item, d Details) *Certificate {
 // OfSummary makes the certificate of d.Summary, which a quorum has signed. soldAt is when the sale to the customer
 // was recorded, in Unix milliseconds, or 0.
 func OfSummary(d Details, soldAt uint64) *Certificate {
-	p := d.Layer.PieceOf(d.Summary, d.Name, d.Country)
+	d.Notes.Gold = cmp.Or(d.Notes.Gold, d.Layer)
+	p := d.Notes.PieceOf(d.Summary, d.Name, d.Country)
 	s, concerns := p.Summary, p.Concerns
 	c := &Certificate{
 		Title: p.Name, Sale: sale(d, soldAt), Origin: p.Origin, Origins: p.Origins, Link: d.Link,
 		Concerns: telling.ConcernsIn(s, s.Concerns.Public()), Treatments: p.Treatments, Route: s.Route(), Checked: "signatures",
-		details: d, piece: p,
+		Care: telling.Care(s), details: d, piece: p,
 	}
 	if all := numbers(s); len(all) > 0 && len(telling.StonesOf(s)) < 2 { // else it could not say which stone has the number
 		c.Title += ", " + all[0]
@@ -133,8 +137,8 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 		atMost(telling.Sentences(concerns.Filter(isSorting)), "notes on sorting"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
-	if d.Layer != "" && slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return telling.MayBePlatingOf(s, p) }) {
-		c.Notes = append(c.Notes, "That it is "+string(d.Layer)+" is the shop's statement.")
+	if plated := d.Notes.Plated(s); plated != "" {
+		c.Notes = append(c.Notes, "That it is "+plated+" is the shop's statement.")
 	}
 	if telling.RestsOnAnswer(s) {
 		c.Notes = append(c.Notes, AnswerLegend)
@@ -240,7 +244,8 @@ func (c *Certificate) Text(w io.Writer) {
 		write("", concern.Ranked())
 	}
 	write("", c.Listed.String(), c.Advice, c.Sale, c.Origin, c.Notice)
-	write("Treatment: ", c.Treatments)
+	write("Treatment: ", c.details.Notes.Treatments(c.piece.Summary))
+	write("", c.Care...)
 	write("Route: ", c.piece.Route)
 	write("", c.Notes...)
 	write("Ledger fingerprint: ", c.Ledger)

@@ -20,8 +20,13 @@ func Facts(item *provenance.Item) look.Facts { return FactsOf(summary.Of(item)) 
 // FactsOf describes an item: its main stone in full, then its other parts.
 func FactsOf(s *summary.Summary) (facts look.Facts) { return FactsIn(s, telling.Tag{Scale: true}) }
 
-// FactsIn is FactsOf with a tag's weights of metal.
+// FactsIn is FactsOf with a tag's weights of metal, and its notes.
 func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
+	return factsWith(s, tag, look.Facts{{Term: "Treatment", Value: telling.Capital(telling.Treatments(s))}})
+}
+
+// factsWith is FactsIn with the given facts on treatments, of which it leaves out the empty ones.
+func factsWith(s *summary.Summary, tag telling.Tag, treatments look.Facts) (facts look.Facts) {
 	stones := telling.StonesOf(s)
 	if len(stones) > 0 {
 		facts = stoneFacts(stones[0])
@@ -30,7 +35,9 @@ func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
 		}
 		facts.Add("Other stones", otherStones(stones))
 	}
-	facts.Add("Treatment", telling.Capital(telling.Treatments(s)))
+	for _, fact := range treatments {
+		facts.Add(fact.Term, fact.Value)
+	}
 	facts.Add("Metal", metals(s, tag))
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
 		facts.Add("Total weight", weightFact(tag, rules.Matter{Mass: s.Matter.Mass}))
@@ -83,15 +90,16 @@ func numbers(s *summary.Summary) []string {
 	return telling.NumbersOf(ids)
 }
 
-// metals adds up the parts of each alloy.
+// metals adds up the parts of each alloy. However many alloys there are, it names every plating.
 func metals(s *summary.Summary, tag telling.Tag) string {
+	notes := tag.ShopNotes()
 	var alloys []string
 	masses, unweighed := map[string]uint64{}, map[string]bool{}
-	for _, part := range telling.MetalsOf(s) {
-		name := telling.AlloyName(part.Matter)
-		if telling.MayBePlatingOf(s, part) {
-			name = tag.Layer.Noun()
+	for _, part := range notes.MetalsInOrder(s) {
+		if notes.IsPlating(s, part) {
+			continue
 		}
+		name := notes.MetalName(s, part)
 		if !slices.Contains(alloys, name) {
 			alloys = append(alloys, name)
 		}
@@ -105,7 +113,14 @@ func metals(s *summary.Summary, tag telling.Tag) string {
 		}
 		alloys[i] += ", " + weight
 	}
-	return telling.Capital(firstOf(alloys))
+	var all []string
+	if alloys != nil {
+		all = append(all, firstOf(alloys))
+	}
+	for _, metal := range notes.PlatingsOf(s) {
+		all = append(all, notes.PlatingName(metal))
+	}
+	return telling.Capital(strings.Join(all, "; "))
 }
 
 // otherStones names all stones but the first. What is not natural comes first, so that it is not among what is left out.

@@ -22,10 +22,24 @@ type Material struct {
 	Origin     telling.OriginRow // of this material alone
 
 	part summary.Part
+	rank int // among the metals, of which the main one is first
 }
 
 // MaterialsOf returns one Material for each part of some goods: the stones, the heaviest first, and then the rest.
 func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
+	return MaterialsWith(s, telling.ShopNotes{Gold: layer})
+}
+
+// MaterialsWith is like MaterialsOf with all of a shop's notes. It ends with the platings that the record has no part for.
+func MaterialsWith(s *summary.Summary, notes telling.ShopNotes) []Material {
+	materials := recordedMaterials(s, notes)
+	for _, metal := range notes.UnlistedPlatings(s) {
+		materials = append(materials, Material{Name: notes.PlatingName(metal)})
+	}
+	return materials
+}
+
+func recordedMaterials(s *summary.Summary, notes telling.ShopNotes) []Material {
 	tag := telling.Tag{Scale: true}
 	materials := make([]Material, len(s.Parts))
 	for i, part := range s.Parts {
@@ -35,18 +49,30 @@ func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
 			alone.Concerns[n].Part = 0
 		}
 		m := Material{
-			Name: materialName(part), Treatments: telling.TreatmentWords(part.Treatments()),
+			Name: materialName(part), Treatments: notes.TreatmentsOf(s, part),
 			Origin: tag.OriginRows(alone)[0], part: part,
 		}
-		if telling.MayBePlatingOf(s, part) {
-			m.Name = layer.Noun()
+		if part.Matter.Material == custodyv1.Material_MATERIAL_METAL && !part.Unlisted {
+			m.Name = notes.MetalName(s, part)
 		}
 		if part.Matter.Mass > 0 && !part.Unlisted {
 			m.Weight = tag.WeightOf(part.Matter)
 		}
 		materials[i] = m
 	}
-	slices.SortStableFunc(materials, func(a, b Material) int { return cmp.Compare(b.prominence(), a.prominence()) })
+	metals := notes.MetalsInOrder(s)
+	rankOfMetal := func(m Material) int {
+		if at := slices.IndexFunc(metals, func(p summary.Part) bool { return notes.MetalName(s, p) == m.Name }); at >= 0 {
+			return at
+		}
+		return len(metals)
+	}
+	for i, m := range materials {
+		materials[i].rank = rankOfMetal(m)
+	}
+	slices.SortStableFunc(materials, func(a, b Material) int {
+		return cmp.Or(cmp.Compare(b.prominence(), a.prominence()), cmp.Compare(a.rank, b.rank))
+	})
 	return materials
 }
 
@@ -81,6 +107,14 @@ func materialName(part summary.Part) string {
 // IsUnknown reports whether nobody has said where the material comes from.
 func (m Material) IsUnknown() bool {
 	return m.Origin.Basis == provenance.BasisNone && !m.Origin.Disputed
+}
+
+// Treatment returns Treatments, or says that those of a stone are not known.
+func (m Material) Treatment() string {
+	if m.Origin.Stone {
+		return cmp.Or(m.Treatments, telling.TreatmentUnknown)
+	}
+	return m.Treatments
 }
 
 // IsManMade reports whether the material is a stone that a buyer must not take for a natural one.

@@ -18,6 +18,7 @@ type page struct {
 	D Details
 
 	Headline string
+	Metals   string            // below a Headline in the shop's own words, which may lack a plating or a second metal
 	Alarms   []telling.Concern // above the letterhead
 	Sources  []source
 	Facts    look.Facts
@@ -38,6 +39,9 @@ func (c *Certificate) HTML(w io.Writer) error {
 	p := page{C: c, D: c.details, Headline: c.Title, Sources: c.sources(), Facts: c.particulars()}
 	if isDescriptive := strings.Contains(c.details.Name, " "); isDescriptive {
 		p.Headline = c.details.Name
+		if metals, isPlain := c.details.Notes.Metals(c.piece.Summary); !isPlain {
+			p.Metals = metals
+		}
 	}
 	for _, warning := range c.warnings() {
 		if isSettled(warning.Concern) || slices.Contains(c.Calm, warning.Text) {
@@ -66,7 +70,7 @@ func isSettled(c summary.Concern) bool {
 
 // sources lists the materials. If they are many, those of one kind and origin share a row.
 func (c *Certificate) sources() (rows []source) {
-	materials := MaterialsOf(c.piece.Summary, c.details.Layer)
+	materials := recordedMaterials(c.piece.Summary, c.details.Notes)
 	for _, m := range materials {
 		row := source{Material: m, WhoSays: m.whoSays(), Amounts: []string{strings.TrimSpace(m.Name + " " + m.Weight)}}
 		at := slices.IndexFunc(rows, row.isLike)
@@ -97,10 +101,10 @@ func (s source) isLike(other source) bool {
 
 func (c *Certificate) particulars() look.Facts {
 	s := c.piece.Summary
-	facts := FactsIn(s, telling.Tag{Scale: true, Layer: c.details.Layer})
-	if c.Treatments == "" && len(telling.StonesOf(s)) > 0 && len(c.Warnings) == 0 { // a warning may report one
-		facts.Add("Treatment", "None reported")
-	}
+	facts := factsWith(s, telling.Tag{Scale: true, Notes: c.details.Notes}, look.Facts{
+		{Term: "Treatment", Value: telling.Capital(c.details.Notes.Treatments(s))},
+		{Term: "Care", Value: strings.Join(c.Care, " ")},
+	})
 	facts.Add("Size of the piece", c.details.Size)
 	facts.Add("Route", telling.Capital(telling.RouteWithoutBusinesses(c.Route)))
 	return facts
@@ -127,7 +131,7 @@ func (p page) Advice() string { return advice(p.C.piece.Summary) }
 // IsCrowded reports whether the page needs smaller headings to fit on one sheet.
 func (p page) IsCrowded() bool {
 	const roomyRowsMax = 3
-	rows := len(p.Sources) + (len(p.Notes)+len(p.Settled))/2
+	rows := len(p.Sources) + (len(p.Notes)+len(p.Settled))/2 + len(p.C.Care)
 	if p.C.Link != "" { // its QR code takes the room of a row
 		rows++
 	}

@@ -180,7 +180,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		const view = summaryView(s, { members: { name: '', ledger: s.ledger, policy: { nodes: [] }, recoveries: [] } }, 'h1');
 		if (/undefined|NaN|\[object/.test(view.textContent)) throw new Error(view.textContent);
 		return {
-			Texts: [nameOf(s.goods), summaryTreatments(s), summaryRoute(s), ...gradingLines(s.goods), ...summaryCorrections(s),
+			Texts: [nameOf(s.goods), summaryTreatments(s), treatmentsForCustomer(s), summaryRoute(s), ...gradingLines(s.goods), ...summaryCorrections(s),
 				...s.concerns.map(concernText)].map(text => text.replaceAll('\u00a0', ' ')),
 			Origin: materialsOf(s).flatMap(m => [m.name, m.place, ...m.disputed ? ['disputed'] : [m.place && m.who, m.asides, m.alsoNamed]]),
 			Earlier: s.parts.flatMap(part => part.origin).flatMap(o => o.earlier.countries),
@@ -188,7 +188,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		};
 	}`, payloads) {
 		s := must(signed.Parse(payloads[i])).Body
-		want := told{Texts: slices.Concat([]string{telling.NameOf(s, ""), telling.Treatments(s), telling.Route(s.Route())},
+		want := told{Texts: slices.Concat([]string{telling.NameOf(s, ""), telling.Treatments(s), telling.ShopNotes{}.Treatments(s), telling.Route(s.Route())},
 			telling.GradingsOf(s), telling.Names{InWords: true}.CorrectionsOf(s))}
 		for _, c := range s.Concerns {
 			want.Texts = append(want.Texts, telling.Sentence(c))

@@ -191,7 +191,7 @@ function goodsCard(items) {
   const rows = kinds.slice(0, goodsShownMax).map(group =>
     el('li', el('p', labelsOf(group)), el('p', capital(group[0].name), group[0].origins.map(text => el('small', capital(text))))));
   return titledCard('From the record', 'Routes and goods',
-    facts({ 'Routes': routes.length ? routes : 'None shown', 'Treatments': treatments.length && treatments, 'Notes': notes.length && notes }),
+    facts({ 'Routes': routes.length ? routes : 'Not recorded', 'Treatments': treatments.length && treatments, 'Notes': notes.length && notes }),
     fold('Each item, and who says so', el('ul.sources', rows),
       kinds.length > rows.length && el('small', `This page lists ${rows.length} of ${kinds.length} kinds of goods.`)));
 }

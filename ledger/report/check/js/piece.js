@@ -14,7 +14,7 @@ import { papersOfPart, treatmentsOf, undisclosedTreatments } from './treatments.
 import { concernView, confirmedAt, statusOf } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, numbersOf, originLines, outsiderName, phrase, qualified } from './words.js';
 import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weightTogether, weight } from './words.js';
-import { lossOf, partLabel, routeText, treatmentWords, whoSays, withArticle, word } from './words.js';
+import { lossOf, partLabel, routeText, treatmentWords, whoSays, withArticle, withUnknownTreatments, word } from './words.js';
 
 const drawnMax = 40;
 const warningText = warning => concernText(concernOf(warning));
@@ -79,7 +79,7 @@ function firstFacts(item, record) {
     'Status': status ? el('strong.bad', status) : phrase('Not reported lost or stolen, not disputed', !since && `up to ${asOf}`),
     'Total weight': item.goods.form === 'piece' && item.goods.mass > 0 && weight(item.goods),
     'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
-    'Treatment': capital(unique(treated).join('; ')),
+    'Treatment': capital(withUnknownTreatments(unique(treated).join('; '), parts, part => treatmentsOf(part).length > 0)),
     'Route': capital(routeText(routeOf(parts.flatMap(stagesOf), state.parties))),
     'Grading': paragraphs(gradingLines(item.goods)),
     'Corrected': paragraphs(corrections),

@@ -7,7 +7,7 @@ import { picture, recoveriesText, sellerNote, shopNote } from './piece.js';
 import { schema } from './schema.js';
 import { ISSUER, bases } from './sources.js';
 import { keyedHash } from './summary.js';
-import { materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, summaryTreatments } from './summarywords.js';
+import { materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, treatmentsForCustomer } from './summarywords.js';
 import { concernView, endedWords, headingOf } from './verdict.js';
 import { capital, concernText, country, day, documentTitle, gradingLines, listed, nameOf, qualified } from './words.js';
 import { numbersOf, partLabel, phrase, stonesOf, weightTogether, weight, withArticle, word } from './words.js';
@@ -163,7 +163,7 @@ export const paragraphsOf = texts => texts.length && texts.map(text => el('p', t
 function disclosureCard(summary) {
   const notes = ofRank(summary, 'note').map(note => concernLine(note, summary));
   const rows = {
-    'Treatment': capital(summaryTreatments(summary)),
+    'Treatment': capital(treatmentsForCustomer(summary)),
     'Grading': paragraphsOf(gradingLines(summary.goods)),
     'Route': capital(summaryRoute(summary)),
     'Corrected': paragraphsOf(summaryCorrections(summary)),

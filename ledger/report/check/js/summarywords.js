@@ -4,7 +4,7 @@ import { changesText } from './changes.js';
 import { schema } from './schema.js';
 import { COPY, SELLER, sortedSet } from './sources.js';
 import { country, day, groupNames, isStone, kindWord, listed, noun, partLabel, phrase, qualified } from './words.js';
-import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays } from './words.js';
+import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTreatments } from './words.js';
 /** @import { Change, Concern, Origin, Part, Summary, Word } from './summarytypes.js' */
 
 /**
@@ -117,6 +117,10 @@ export const summaryTreatments = ({ goods, parts }) => unique(parts.filter(partT
   const others = parts.filter(other => partTreatments(other) !== partTreatments(part));
   return phrase(goods.form === 'piece' && partLabel(part, others), partTreatments(part));
 })).join('; ');
+
+/** @type {(summary: Summary) => string} It also names the stones whose treatment nobody knows. */
+export const treatmentsForCustomer = summary =>
+  withUnknownTreatments(summaryTreatments(summary), summary.parts, part => Boolean(partTreatments(part)));
 
 const routeLeads = {
   processed_in: 'processed in', customs_origin: 'customs origin', exported_from: 'exported from', imported_to: 'imported to',

@@ -110,7 +110,10 @@ export function changesOf({ before, after }, except) {
  */
 function troyWeight(micrograms) {
   const hundredth = 155517384, scaled = micrograms * 10000, n = Math.round(scaled / hundredth);
-  if (micrograms % 100 === 0 || micrograms > 100e9 || !n || Math.abs(scaled - n * hundredth) > 20000) return '';
+  if (micrograms > 100e9 || !n || Math.abs(scaled - n * hundredth) > 20000) return '';
+  const isBar = n >= 60000 && n % 2 === 0 && micrograms % 10000 !== 0;
+  if (isBar) return `${n / 2000} ozt`;
+  if (micrograms % 100 === 0) return '';
   return n % 2000 === 0 || n >= 10000 && n % 20 === 0 ? `${n / 2000} ozt` : `${n / 100} dwt`;
 }
 
@@ -197,6 +200,19 @@ function otherStones([first, ...rest]) {
 export const partLabel = (part, others) => !others.some(other => sameMaterial(part, other)) ? qualified(part) :
   phrase(isStone(part) && stoneCount([part]) === '1' && '1', nameOf(part));
 
+/**
+ * Adds the stones whose treatment nobody knows to the words for the known treatments. It follows telling.ShopNotes.Treatments.
+ * @template {{material?: string}} P
+ * @param {string} known
+ * @param {P[]} parts
+ * @param {(part: P) => boolean} isKnown
+ */
+export function withUnknownTreatments(known, parts, isKnown) {
+  const unknown = unique(parts.filter(part => isStone(part) && !isKnown(part)).map(part => partLabel(part, parts.filter(isKnown))));
+  if (!unknown.length) return known;
+  return known ? `${known}; not known for the ${listed(unknown)}` : 'not known';
+}
+
 /** `own` is what the shop calls a piece, such as "ring". */
 export function nameOf(goods, own) {
   if (goods.form === 'piece') {
@@ -270,10 +286,23 @@ function originGroups(goods) {
 
 const isPlural = parts => isStone(parts[0]) && (parts.length > 1 || parts[0].count > 1);
 
+/** @type {(metal: string) => number} Base metal ranks below silver, and silver below the other precious metals. */
+const worth = metal => !isPrecious(metal) ? 0 : metal === 'silver' ? 1 : 2;
+
+/**
+ * Whether a part may be only a plating on one of the piece's metals. It follows telling.MayBeCoating.
+ * @param {{metal?: string, fineness_permyriad?: number, mass?: number}} part
+ * @param {string[]} metals
+ */
+function mayBeCoating({ metal, fineness_permyriad: fineness, mass }, metals) {
+  if (!metal || fineness || mass) return false;
+  return metals.some(other => metal === 'gold' ? other !== 'gold' : worth(other) < worth(metal));
+}
+
 /** Names groups of parts so that a reader can tell them apart. */
 export function groupNames(groups) {
-  const hasOtherMetal = groups.some(([part]) => part.material === 'metal' && noun(part) !== 'gold');
-  return groups.map(parts => hasOtherMetal && parts.every(isBareGold) ? 'gold (possibly plating)' :
+  const metals = groups.filter(([part]) => part.material === 'metal').map(([part]) => mainMetal(part).metal);
+  return groups.map(parts => parts.every(part => mayBeCoating(part, metals)) ? `${noun(parts[0])} (possibly plating)` :
     groupName(parts, groups.filter(([other]) => sameMaterial(parts[0], other))));
 }
 

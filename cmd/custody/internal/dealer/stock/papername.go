@@ -34,13 +34,13 @@ func (item *Item) NameSurvives(goods *custodyv1.ItemRegister) bool {
 	return len(format.PaperName(item.NameWithoutOldSize(), item.outline(&fixed))) >= len(item.PaperName())
 }
 
-// InvoiceName returns PaperName for a line of an invoice, followed by the figures that the book corrects.
-func (item *Item) InvoiceName() string {
+// InvoiceName returns NameWithPlatings for a line of an invoice, followed by the figures that the book corrects.
+func (item *Item) InvoiceName(notes telling.ShopNotes) string {
 	if item.Figures == nil {
-		return item.PaperName()
+		return item.NameWithPlatings(notes)
 	}
 	correction := telling.Correction(unrecorded.FigureConcern(item.Figures))
-	return words.Join(". ", item.PaperName(), "According to the seller, "+correction)
+	return words.Join(". ", item.NameWithPlatings(notes), "According to the seller, "+correction)
 }
 
 // outline returns the materials, numbers and stated countries of the goods in the form of a summary. That is enough to
@@ -89,7 +89,8 @@ func statedPart(m rules.Matter, origin []*custodyv1.OriginComponent) summary.Par
 }
 
 // PieceSpecs returns the Specs of one piece of a lot, as a tag or a web shop gives them.
-func (item *Item) PieceSpecs() string {
+// They mention each plating of the notes.
+func (item *Item) PieceSpecs(notes telling.ShopNotes) string {
 	item = item.WithGoods()
 	tag := telling.Tag{Scale: true}
 	goods := item.NamedGoods().ItemRegister
@@ -97,9 +98,13 @@ func (item *Item) PieceSpecs() string {
 	switch {
 	case isLot && goods.Form == custodyv1.Form_FORM_PART:
 		lot := summary.Summary{Matter: telling.MatterOf(goods)}
-		return tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: goods.Description})
+		name := tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: goods.Description})
+		return words.Join(", ", name, notes.Plated(item.materials()))
 	case isLot && goods.Form == custodyv1.Form_FORM_PIECE && !item.HasSetItems():
 		return format.PieceSpecs(goods, item.Name+"\n"+item.Details, tag)
 	}
-	return item.SpecsIn(tag)
+	if specs := item.shortSpecs(tag); specs != "" {
+		return specs
+	}
+	return words.Join(", ", item.DescriptionIn(tag), notes.Plated(item.materials()))
 }

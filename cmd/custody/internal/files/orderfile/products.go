@@ -39,6 +39,8 @@ type Products struct {
 	Partial bool
 	// Written reports whether an earlier file set a value. It may be nil.
 	Written func(Value) bool
+	// Broader has a less detailed text for each SKU. A product whose variants differ only in the details gets that text.
+	Broader map[string]string
 	// Values is set by Update: what to remember for Written.
 	Values []Value
 	// Kept and Emptied are set by Update: the products with the shop's own text or link, and those out of stock.
@@ -156,8 +158,11 @@ func (p *Products) Update(origins map[string]Origin) (file []byte, count int, mi
 
 // sharedOrigin returns what holds for all variants, and whether any of them has an origin.
 func (p *Products) sharedOrigin(rows []record, origins map[string]Origin) (shared Origin, known bool) {
+	var broader []string
 	for i, row := range rows {
-		origin := origins[strings.TrimPrefix(p.cell(row, colSKU), "'")]
+		sku := strings.TrimPrefix(p.cell(row, colSKU), "'")
+		origin := origins[sku]
+		broader = append(broader, p.Broader[sku])
 		known = known || origin.Text != ""
 		switch {
 		case i == 0:
@@ -167,6 +172,9 @@ func (p *Products) sharedOrigin(rows []record, origins map[string]Origin) (share
 		default:
 			shared = Origin{}
 		}
+	}
+	if broader = slices.Compact(broader); shared.Text == "" && len(broader) == 1 {
+		shared.Text = broader[0]
 	}
 	return shared, known
 }

@@ -442,6 +442,7 @@ func (r *reading) withDetails() *Row {
 	}
 	if r.goods {
 		row.vouchForOrigins(&r.list.misread)
+		r.keepPlatings(&row)
 	}
 	return &row
 }

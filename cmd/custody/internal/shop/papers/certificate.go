@@ -34,11 +34,15 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if err != nil {
 		return nil, nil, err
 	}
+	notes, err := link.claim.shopNotes(link.line)
+	if err != nil {
+		return nil, nil, err
+	}
 	warnings := link.warnings
 	own := link.business
 	d := certificate.Details{
 		Ledger: s.book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
-		Name: link.piece, Layer: layerOf(link.line), StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
+		Name: link.piece, Notes: notes, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.claim.Summary,
 	}
 	d.IssuedOn = format.Locale(own.Country).Day(s.core.Now())
@@ -100,8 +104,6 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	return c, warnings, nil
 }
 
-func layerOf(l *stock.Item) telling.Layer { return format.LayerIn(l.Name + "\n" + l.Details) }
-
 // addSale adds the book's day of the sale to a customer, and returns when that sale was recorded; 0 if there is none.
 func (s *Service) addSale(d *certificate.Details, item *stock.Item) (recordedAt uint64, err error) {
 	event, recordedAt := item.SaleToNonMember()
@@ -155,7 +157,11 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	for i, l := range lines {
 		ids[i] = l.ID
 		public[l.ID] = l.Concerns
-		labels[i] = certificate.Label{StockNumber: l.Stock, Name: paperTitle(l), Report: l.Report, Notice: s.notice()}
+		title, err := paperTitle(l)
+		if err != nil {
+			return nil, nil, err
+		}
+		labels[i] = certificate.Label{StockNumber: l.Stock, Name: title, Report: l.Report, Notice: s.notice()}
 		bookKnowsBetter, err := s.core.Stock.KnowsBetter(l.ID)
 		if err != nil {
 			return nil, nil, err

@@ -43,6 +43,14 @@ type claim struct {
 	gemsDiffer bool
 }
 
+// shopNotes returns the book's notes on an item. Another delivery may have another filler, so the claim on a piece that
+// could be from several deliveries keeps the record's words for that.
+func (c claim) shopNotes(item *stock.Item) (telling.ShopNotes, error) {
+	notes, err := item.ShopNotes()
+	notes.Oiled = notes.Oiled && c.isOwnRecord && !c.mixed
+	return notes, err
+}
+
 type knownSummaries = map[ledger.ItemID]*stock.Summary
 
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.

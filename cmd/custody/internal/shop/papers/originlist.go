@@ -37,7 +37,7 @@ type OriginList struct {
 type ProductOrigin struct {
 	SKU      string   `json:"sku"`
 	Name     string   `json:"name"`
-	Text     string   `json:"text"` // Warnings, Origin, who "the seller" is, Treatments and Route
+	Text     string   `json:"text"` // Warnings, Origin, who "the seller" is, metals, treatments and their care, and Route
 	Origin   string   `json:"origin"`
 	Warnings []string `json:"warnings,omitempty"`
 	Link     string   `json:"link,omitempty"`
@@ -46,15 +46,17 @@ type ProductOrigin struct {
 	Concerns   []telling.Concern `json:"concerns"`
 	Treatments string            `json:"treatments,omitempty"` // recorded or found
 	Route      summary.Route     `json:"route"`
+
+	textForAnyAlloy string // Text without the alloys, for a product that is sold in several karats
 }
 
-func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin {
+func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice string, c claim) ProductOrigin {
 	s := c.Summary
 	name := format.PaperName(l.NameWithoutOldSize(), s)
 	s, _ = c.gems.Summary(s)
-	piece := layerOf(l).PieceOf(s, name, home)
+	piece := notes.PieceOf(s, name, home)
 	p := ProductOrigin{
-		SKU: l.Stock, Name: words.Join(", ", name, specs), Item: l.ID.String(), Origin: piece.Origin,
+		SKU: l.Stock, Name: words.Join(", ", name, l.PieceSpecs(notes)), Item: l.ID.String(), Origin: piece.Origin,
 		Warnings: append(telling.Sentences(piece.Concerns.Adverse()), c.caveats...), Concerns: telling.ConcernsIn(s, s.Concerns.Public()),
 		Treatments: piece.Treatments, Route: s.Route(),
 	}
@@ -68,13 +70,23 @@ func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin 
 	if telling.RestsOnAnswer(s) {
 		texts = append(texts, certificate.AnswerLegend)
 	}
-	if p.Treatments != "" {
-		texts = append(texts, "Treatment: "+p.Treatments+".")
+	beforeMetals := strings.Join(texts, " ")
+	texts = nil
+	if treatments := notes.Treatments(piece.Summary); treatments != "" {
+		texts = append(texts, "Treatment: "+treatments+".")
 	}
+	texts = append(texts, telling.Care(piece.Summary)...)
 	if piece.Route != "" {
 		texts = append(texts, "Route: "+piece.Route+".")
 	}
-	p.Text = strings.Join(texts, " ")
+	withMetals := func(metals string) string {
+		if metals != "" {
+			metals = "Metal: " + metals + "."
+		}
+		return words.Join(" ", beforeMetals, metals, strings.Join(texts, " "), notice)
+	}
+	metals, _ := notes.Metals(piece.Summary)
+	p.Text, p.textForAnyAlloy = withMetals(metals), withMetals(notes.Plated(piece.Summary))
 	return p
 }
 
@@ -163,8 +175,11 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if c.corrected && c.linkable && list.LinksEnd != "" {
 			c.caveats = append(c.caveats, "The link still shows what was recorded.")
 		}
-		p := newProductOrigin(l, l.PieceSpecs(), own.Country, c)
-		p.Text = words.Join(" ", p.Text, s.notice())
+		notes, err := c.shopNotes(l)
+		if err != nil {
+			return nil, err
+		}
+		p := newProductOrigin(l, notes, own.Country, s.notice(), c)
 		if len(p.Warnings) > 0 {
 			warned = append(warned, p.SKU)
 		}
@@ -238,7 +253,9 @@ func (list *OriginList) File(as string, products *orderfile.Products) ([]byte, e
 
 func (list *OriginList) forShopify(products *orderfile.Products) ([]byte, error) {
 	origins := map[string]orderfile.Origin{}
+	products.Broader = map[string]string{}
 	for _, p := range list.Products {
+		products.Broader[p.SKU] = p.textForAnyAlloy
 		origins[p.SKU] = orderfile.Origin{Text: p.Text, Link: p.Link}
 	}
 	file, count, mixed, err := products.Update(origins)

@@ -55,10 +55,19 @@ type printedLine struct {
 	// TreatmentsToday has all treatments of loose goods that were treated again after the shipment.
 	TreatmentsToday string
 
+	care       []string
 	item       *stock.Item // the book's; the rest of the lot if it lacks the part, and nil if it lacks both
 	record     *stock.Summary
 	cutOff     uint64 // the last entry that record describes
 	wasTreated bool   // loose goods have had a further treatment since
+}
+
+// Care returns the sentences on permanence and care that go with the line's treatments.
+func (line *printedLine) Care() []string {
+	if line.Materials == nil && line.Treatments != "" {
+		return []string{telling.CareInGeneral}
+	}
+	return line.care
 }
 
 // PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices.
@@ -111,9 +120,11 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 	if err != nil {
 		return err
 	}
-	var layer telling.Layer
+	var notes telling.ShopNotes
 	if line.item != nil {
-		layer = layerOf(line.item)
+		if notes, err = told.shopNotes(line.item); err != nil {
+			return err
+		}
 	}
 	goods, _ := told.gems.Summary(told.Summary)
 	line.Listed = listingsOf(goods)
@@ -132,7 +143,8 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		one.Parts = slices.Clone(one.Parts)
 		one.Parts[0].Matter.Count = 0
 	}
-	line.Materials = certificate.MaterialsOf(&one, layer)
+	line.Materials = certificate.MaterialsWith(&one, notes)
+	line.care = telling.Care(&one)
 	for i, m := range line.Materials {
 		if !isPiece || line.WasSized && !m.Origin.Stone {
 			line.Materials[i].Weight = ""

@@ -27,20 +27,31 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 	} else {
 		lines, err = s.linesToLabel(LabelsRequest{Search: r.Search})
 	}
+	if err != nil {
+		return nil, err
+	}
 	locale, tags := s.core.Locale(), make([]certificate.Tag, len(lines))
 	for i, l := range lines {
-		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: paperTitle(l), Code: parse.TagCode(l.ID)}
+		title, err := paperTitle(l)
+		if err != nil {
+			return nil, err
+		}
+		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: title, Code: parse.TagCode(l.ID)}
 		if r.WithPrice {
 			tags[i].Price = locale.Money(l.Price.String())
 		}
 	}
-	return tags, err
+	return tags, nil
 }
 
 // paperTitle is stock.Item.What for a paper, which describes one piece of a lot.
-func paperTitle(l *stock.Item) string {
+func paperTitle(l *stock.Item) (string, error) {
 	l = l.WithGoods()
-	return words.Join(", ", l.PaperName(), l.PieceSpecs())
+	notes, err := l.ShopNotes()
+	if err != nil {
+		return "", err
+	}
+	return words.Join(", ", l.PaperName(), l.PieceSpecs(notes)), nil
 }
 
 func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*stock.Item, err error) {

@@ -137,12 +137,16 @@ func (s *Service) addOutgoing(p *planning.Plan, to Sale) (err error) {
 	if err := checkOutgoing(to); err != nil {
 		return err
 	}
+	notes, err := p.Goods.ShopNotes()
+	if err != nil {
+		return err
+	}
 	s.warnOfMember(p, to)
 	row := p.Goods.Raw()
 	o := &book.Outgoing{
 		Shipment: cmp.Or(to.shipment, newShipmentID()), Number: words.OneLine(to.Invoice), Purpose: to.Purpose,
 		To: words.OneLine(to.Customer), Address: to.Address, Country: to.Country, At: cmp.Or(to.Day, s.core.Now()), Until: to.Due,
-		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: p.Goods.InvoiceName(),
+		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: p.Goods.InvoiceName(notes),
 		Goods: p.Goods.DescribePortion(to.Part), NamedGoods: p.Goods.DescribeNamedPortion(to.Part),
 		Report: row.Report, Treatments: p.Goods.Treatments(),
 	}

@@ -27,12 +27,16 @@ type lineGoods struct {
 	PlainName string        `json:"plain_name,omitzero"`
 }
 
-func (s *Service) goodsOf(item *stock.Item) lineGoods {
-	g := lineGoods{Name: shortText(item.InvoiceName(), textBytesMax), Figures: item.Figures}
-	if g.Figures != nil {
-		g.PlainName = shortText(item.PaperName(), textBytesMax)
+func (s *Service) goodsOf(item *stock.Item) (lineGoods, error) {
+	notes, err := item.ShopNotes()
+	if err != nil {
+		return lineGoods{}, err
 	}
-	return g
+	g := lineGoods{Name: shortText(item.InvoiceName(notes), textBytesMax), Figures: item.Figures}
+	if g.Figures != nil {
+		g.PlainName = shortText(item.NameWithPlatings(notes), textBytesMax)
+	}
+	return g, nil
 }
 
 // verified returns received goods with safe text, and without the figures that no book could keep.

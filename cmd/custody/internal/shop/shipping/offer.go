@@ -155,7 +155,11 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		s.core.Planner.Expect(ctx, p, ledger.OwnGoods, stock.InStock, stock.Out)
 	} else {
-		listed.lineGoods, listed.Photo = s.goodsOf(p.Goods), p.Goods.HasPicture
+		goods, err := s.goodsOf(p.Goods)
+		if err != nil {
+			return err
+		}
+		listed.lineGoods, listed.Photo = goods, p.Goods.HasPicture
 	}
 	listed.Stock = shortText(p.Goods.Stock, numberBytesMax)
 	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Goods.State == stock.InStock {

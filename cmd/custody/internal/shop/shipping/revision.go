@@ -120,7 +120,9 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 				return err
 			}
 		}
-		r.Lines[l.Offer.String()] = s.goodsOf(line)
+		if r.Lines[l.Offer.String()], err = s.goodsOf(line); err != nil {
+			return err
+		}
 		notes = append(notes, restatedGoods(l.offer, line))
 	}
 	if notes == nil {

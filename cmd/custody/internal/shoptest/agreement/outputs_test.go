@@ -77,6 +77,7 @@ func outputsAgree(t *testing.T, w *world) {
 	view("prospect", w.prospect, offered, offers)
 	view("memo holder", w.holder, lent, memos)
 	correctedGoods(t, w)
+	disclosures(t, w)
 }
 
 // try reports a refused event or command, and lets the other cells go on.

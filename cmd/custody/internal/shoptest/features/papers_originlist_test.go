@@ -14,6 +14,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -81,4 +82,16 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}
+}
+
+func TestShopifyVariantsOfSeveralKaratsKeepTheirOrigin(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion4)
+	s.imports("SKU,Name,Metal\nA,Band,14K gold\nB,Band,18K gold\n")
+	r := papers.OriginListRequest{NoLinks: true}
+	list := Must(s.Papers.OriginList(t.Context(), r))
+	WantText(t, list.Products[0].Text, "14K gold")
+	const export = "Handle,Title,Option1 Name,Option1 Value,Variant SKU\nband,Band,Karat,14,A\nband,,,18,B\n"
+	file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts([]byte(export)))))
+	WantText(t, string(file), list.Products[0].Origin)
+	WantEqual(t, "names one karat", bytes.Contains(file, []byte("K gold")), false)
 }

@@ -37,6 +37,10 @@ func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string
 		lot.Parts = append(lot.Parts, summary.Part{Matter: telling.MatterOf(line)})
 	}
 	one := lot.OnePiece()
+	shopNotes := ShopNotesIn(strings.Split(notes, "\n")...)
+
+	// The metals keep their places among the stones, but come in the order of a paper.
+	metals := shopNotes.MetalsInOrder(one)
 	var facts []string
 	for _, part := range one.Parts {
 		m := part.Matter
@@ -44,16 +48,18 @@ func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string
 			facts = append(facts, telling.Tag{Total: true, Terse: true, Scale: tag.Scale}.PartName(part))
 			continue
 		}
-		alloy := telling.AlloyName(m)
+		part, metals = metals[0], metals[1:]
+		alloy := shopNotes.MetalName(one, part)
 		if karat, found := strings.CutSuffix(alloy, "K gold"); found {
 			alloy = karat + "K " + colorOfGold(notes)
 		}
-		if telling.MayBePlatingOf(one, part) {
-			alloy = cmp.Or(string(LayerIn(notes)), telling.PossiblyPlating)
+		if shopNotes.IsPlating(one, part) {
+			alloy = shopNotes.PlatedWith(part.Matter.Metal)
 		}
-		if !slices.Contains(facts, alloy) {
-			facts = append(facts, alloy)
-		}
+		facts = words.AppendOnce(facts, alloy)
+	}
+	for _, metal := range shopNotes.UnlistedPlatings(one) {
+		facts = append(facts, shopNotes.PlatedWith(metal))
 	}
 	if each := one.Matter.Mass; each > 0 {
 		weight := tag.Weight(each, 0, 1)
@@ -63,27 +69,6 @@ func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string
 		facts = append(facts, weight)
 	}
 	return strings.Join(facts, " · ")
-}
-
-// Before a ruby or sapphire, GF means glass filled.
-var saysPlated = lazyregexp.New(`(?i)\b(no[nt]?[ -])?(?:\d\d? ?kt? )?(?:gold[ -]?(?:plated|plating|(filled))|vermeil|` +
-	`\d\d ?kt? ?[ywr]?gp|(?:\d\dkt?)?[ywr]?(gf)( rub\w*| sap\w*)?)\b`)
-
-// LayerIn returns the word of the shop's notes for gold that may be plating, if they have exactly one.
-func LayerIn(notes string) (said telling.Layer) {
-	for _, match := range saysPlated.FindAllStringSubmatch(notes, -1) {
-		word := telling.Plated
-		if match[4] != "" {
-			continue
-		} else if match[2]+match[3] != "" {
-			word = telling.Filled
-		}
-		if match[1] != "" || said != "" && said != word {
-			return ""
-		}
-		said = word
-	}
-	return said
 }
 
 // mayNameColor is true of every text that goldColor matches, and is much faster.
@@ -187,20 +172,24 @@ func metalsHold(named []parse.Alloy, parts []summary.Part) bool {
 
 // bareMetalsHold checks precious metals that are named without a stamp against the recorded metals, if there are any.
 // Gold and silver may be a color or a plating that is not listed, so only a complete bill counts against them.
+// A metal that may be only a plating does not bear out a name that calls it solid.
 func bareMetalsHold(named []parse.Alloy, goods *summary.Summary) bool {
 	recorded := telling.MetalsOf(goods)
 	for _, a := range named {
 		switch a.Metal {
 		case custodyv1.Metal_METAL_PLATINUM, custodyv1.Metal_METAL_PALLADIUM:
 		case custodyv1.Metal_METAL_GOLD, custodyv1.Metal_METAL_SILVER:
-			if goods.Matter.Incomplete {
+			isCoating := func(p summary.Part) bool { return p.Matter.Metal == a.Metal && telling.MayBeCoating(goods, p) }
+			if goods.Matter.Incomplete && !slices.ContainsFunc(recorded, isCoating) {
 				continue
 			}
 		default:
 			continue
 		}
 		isPlating := func(b parse.Alloy) bool { return b.Plating && (b.Metal == a.Metal || b.Metal == 0) }
-		isOfIt := func(p summary.Part) bool { return telling.Noun(p.Matter) == words.Of(a.Metal) }
+		isOfIt := func(p summary.Part) bool {
+			return telling.Noun(p.Matter) == words.Of(a.Metal) && !telling.MayBeCoating(goods, p)
+		}
 		if len(recorded) > 0 && !slices.ContainsFunc(named, isPlating) && !slices.ContainsFunc(recorded, isOfIt) {
 			return false
 		}

@@ -19,13 +19,16 @@ const (
 
 const microgramsPerPennyweight = 1_555_173.84
 
+// barPennyweightsMin is 30 troy ounces. A heavier bar keeps its ounces in a shop that weighs in pennyweights.
+const barPennyweightsMin = 600
+
 // Tag returns the wording that has every weight of metal in this unit alone.
 func (u MetalUnit) Tag() telling.Tag { return telling.Tag{Metal: u.weight} }
 
 func (u MetalUnit) weight(micrograms uint64) string {
 	troy, pennyweights := telling.TroyWeight(micrograms), float64(micrograms)/microgramsPerPennyweight
 	switch {
-	case u == Pennyweights && strings.HasSuffix(troy, string(u)):
+	case u == Pennyweights && strings.HasSuffix(troy, string(u)), u == Pennyweights && troy != "" && pennyweights >= barPennyweightsMin:
 		return troy
 	case u == Pennyweights && pennyweights >= 0.01:
 		return fmt.Sprintf("%.2f %s", pennyweights, u)

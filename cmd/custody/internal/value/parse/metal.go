@@ -291,7 +291,7 @@ func (s *metalScanner) plated(t token, length int) {
 }
 
 // MergeMetals combines the mentions of a piece's metals into its alloys, solid ones first. A metal that
-// is a plating anywhere is not solid. Rhodium plating is left out: it is usual on white metal, and weighs nothing.
+// is a plating anywhere is not solid. Rhodium plating gets no line, since it weighs nothing; Platings finds it.
 func MergeMetals(mentions []Alloy) (merged []Alloy) {
 	var plated []custodyv1.Metal
 	for _, a := range mentions {

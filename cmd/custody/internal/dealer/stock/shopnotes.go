@@ -1,0 +1,67 @@
+package stock
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// ShopNotes returns what the book says of the item and the ledger cannot record, such as a plating. It includes the
+// notes of all that is set in the item.
+func (item *Item) ShopNotes() (telling.ShopNotes, error) {
+	item = item.WithGoods()
+	notes := format.ShopNotesIn(item.Name, item.Details)
+	if notes.Oiled && item.builder != nil && item.builder.Book.HasLostLine(item.ID) { // the oiled stone may have been replaced
+		notes.Oiled = false
+	}
+	for record := range eachRecord(item.recordedParts()) {
+		if record.ID == item.ID || item.builder == nil {
+			continue
+		}
+		private, err := item.builder.Book.PrivateOf(record.ID)
+		if err != nil {
+			return telling.ShopNotes{}, err
+		}
+		ofPart := format.ShopNotesIn(private.Name, private.Details)
+		notes.Oiled = notes.Oiled || ofPart.Oiled
+		if telling.IsStone(record.Goods.GetMaterial()) { // its notes may describe the piece that it was taken from
+			continue
+		}
+		notes.Gold = cmp.Or(notes.Gold, ofPart.Gold)
+		for _, metal := range ofPart.Platings() {
+			notes = notes.WithPlating(metal)
+		}
+	}
+	return notes, nil
+}
+
+// NameWithPlatings returns PaperName, followed by the platings that the name does not mention. The name is all that a
+// buyer's book gets of the seller's notes.
+func (item *Item) NameWithPlatings(notes telling.ShopNotes) string {
+	name := item.PaperName()
+	if notes == (telling.ShopNotes{}) {
+		return name
+	}
+	goods := item.materials()
+	mentioned := format.ShopNotesIn(name).PlatingsOf(goods)
+	var missing []string
+	for _, metal := range notes.PlatingsOf(goods) {
+		if !slices.Contains(mentioned, metal) {
+			missing = append(missing, notes.PlatedWith(metal))
+		}
+	}
+	if missing == nil {
+		return name
+	}
+	return cmp.Or(name, "piece") + ", " + words.Join(", ", missing...)
+}
+
+// materials returns the outline of the goods as the book corrects them.
+func (item *Item) materials() *summary.Summary {
+	item = item.WithGoods()
+	return item.outline(item.correctedParts())
+}
