@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	undoing "github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -44,6 +45,8 @@ func TestAPICorrectsALotWithItsSoldPieces(t *testing.T) {
 		t.Errorf("restored %v, want the lot and the sold piece", restored)
 	}
 	wantFineness("750")
+	s.refuses(undoing.NothingToUndo, s.token, "/corrections/undo", object{"item": "B-1"})
+	s.refuses(fault.Invalid, s.token, "/corrections", object{"item": "B-1", "values": object{"9.material": "ruby"}})
 
 	// A repeated undo must not reach a later fix.
 	ask[api.Result](s, "/corrections", correction("gold 10k"))

@@ -51,7 +51,12 @@ func TestAPISellsBesideAnOpenShipment(t *testing.T) {
 			t.Errorf("withdrawal %d: %+v", i, r)
 		}
 	}
-	s.refuses(fault.Invalid, s.token, "/shipments/"+open+"/withdrawal", object{})
+	if p := s.refuses(fault.Invalid, s.token, "/shipments/"+open+"/withdrawal", object{}); p.Reason != "ALREADY_WITHDRAWN" {
+		t.Errorf("a second withdrawal has the reason %q", p.Reason)
+	}
+	if p := s.refuses(fault.Invalid, s.token, "/shipments/"+open+"/withdrawal", object{"lines": 1}); p.Reason != "" {
+		t.Errorf("a malformed withdrawal has the reason %q", p.Reason)
+	}
 	s.refuses(fault.Invalid, s.token, "/sales", object{"item": "B-1", "count": 190})
 	rest := ask[api.Result](s, "/sales", object{"item": "B-1", "count": 189, "invoice": "W-2"})
 

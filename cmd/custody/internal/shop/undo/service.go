@@ -26,6 +26,7 @@ func New(core *dealer.Core, registry *registry.Service, retail *retail.Service, 
 
 // Codes of errors, and of lines that stay.
 const (
+	NothingToUndo  fault.Code = "nothing-to-undo"
 	UnknownAction  fault.Code = "unknown-action"
 	NotAllUndone   fault.Code = "not-all-undone"
 	NeedsNeverLeft fault.Code = "needs-never-left"

@@ -3,6 +3,7 @@ package typedgoods
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -18,7 +19,7 @@ import (
 )
 
 // Edit returns goods with some values replaced. What is not named stays to the microgram, unless it cannot hold any
-// more, like the mine of a laboratory-grown stone. A line after the last is added, and one with an empty material is
+// more, like the mine of a laboratory-grown stone. The line right after the last is added, and one with an empty material is
 // dropped. hasItems says that items are set in the piece, so that its bill does not give its weight.
 // An error names its value. The ledger's rules are left to the caller.
 func Edit(present *custodyv1.ItemRegister, changes Values, hasItems bool) (*custodyv1.ItemRegister, error) {
@@ -172,6 +173,7 @@ func (e *editor) piece(g *custodyv1.ItemRegister) {
 
 // bill edits, adds and drops lines. It returns the lines of metal whose weight was not typed.
 func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []*custodyv1.BillLine) {
+	next := len(g.Bill) // the index that a further line must have
 	for i := range ledger.BillLinesMax {
 		e.prefix = LinePrefix(i + 1)
 		material, named := e.left[e.prefix+"material"]
@@ -184,7 +186,10 @@ func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []
 			g.Bill[i] = nil
 			e.dropped = append(e.dropped, &custodyv1.DroppedLine{Line: uint32(i + 1)})
 			maps.DeleteFunc(e.left, func(name, _ string) bool { return strings.HasPrefix(name, e.prefix) })
+		case i > next && material != "": // a mistyped number must not add a part
+			e.fail("material", fmt.Sprintf("there is no part %d; to add a part, give it the number %d", i+1, next+1))
 		case g.Bill[i] != nil || material != "":
+			next = max(next, i+1)
 			g.Bill[i] = cmp.Or(g.Bill[i], &custodyv1.BillLine{Form: custodyv1.Form_FORM_BULK})
 			e.line(g.Bill[i], piecesBefore, max(g.Count, 1))
 			if g.Bill[i].Material == custodyv1.Material_MATERIAL_METAL && !weighed {

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"slices"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -73,6 +75,10 @@ func undoCorrection(c *call, in UndoRequest) (UndoResult, error) {
 		if line.Item == item && line.Outcome == undo.Stays {
 			return result, fault.New(line.Code, "item", "%s", line.Text)
 		}
+	}
+	if !slices.ContainsFunc(reversal.Lines, func(line *undo.Line) bool { return line.Outcome == undo.ToUndo }) {
+		return result, fault.New(undo.NothingToUndo, "item",
+			"the last correction of this item is undone already; to take back an earlier one, post the right values as a correction")
 	}
 	if err := c.shop.Undo.Commit(c.ctx, reversal, false); err != nil {
 		return result, err

@@ -50,7 +50,7 @@ type Problem struct {
 	Code           fault.Code      `json:"code" doc:"As in docs/reference/codes.md."`
 	Detail         string          `json:"detail"`
 	Field          string          `json:"field,omitempty" doc:"Of the request, if one is at fault."`
-	Reason         ledger.Reason   `json:"reason,omitempty" doc:"The ledger's, if it refuses."`
+	Reason         ledger.Reason   `json:"reason,omitempty" doc:"The ledger's, if it refuses. For a withdrawal, also why the shipment has no open line."`
 	Warnings       []Warning       `json:"warnings,omitempty" doc:"With the code not-accepted."`
 	Items          []string        `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
 	Import         *ImportResult   `json:"import,omitempty" doc:"What a refused list lacks."`
@@ -215,6 +215,8 @@ func (c *call) problemOf(err error) *Problem {
 	p := newProblem(cmp.Or(statuses[code], status), cmp.Or(code, fault.Failed), cmp.Or(private(c, err.Error()), withheld))
 	if p.Field = fieldOf(err); isRefused {
 		p.Reason = refused.Reason
+	} else if typed, ok := errors.AsType[*fault.Error](err); ok {
+		p.Reason = ledger.Reason(typed.Values["reason"])
 	}
 	if p.Field == "cursor" || p.Code == outbox.RequestIDReused {
 		p.Detail = err.Error()
