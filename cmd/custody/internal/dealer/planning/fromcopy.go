@@ -32,8 +32,12 @@ func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 		if row == nil {
 			return nil, fault.New(business.UnknownItem, "lines", "%w: %s is not among your goods", business.ErrUnknown, item)
 		}
+		goods, err := n.Item(row)
+		if err != nil {
+			return nil, err
+		}
 		p := &Plan{
-			item: s.records.WithParts(row.Copy, 0), Goods: n.Item(row),
+			item: s.records.WithParts(row.Copy, 0), Goods: goods,
 			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
 		}
 		p.Item = item

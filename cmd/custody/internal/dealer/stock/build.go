@@ -24,7 +24,7 @@ type Builder struct {
 	queued   func() (map[ledger.ItemID]Reservation, error)      // nil to leave queued sales out
 	lost     func() (map[ledger.ItemID]*LostSale, error)        // nil to leave lost sales out
 	repaired func() (unrecorded.RepairParts, error)             // what went from stock into customers' pieces
-	carried  func() bool                                        // some goods were moved to an association's ledger
+	carried  func() (bool, error)                               // some goods were moved to an association's ledger
 }
 
 // Builder returns a builder for one answer.
@@ -37,32 +37,35 @@ func (s *Service) Builder() *Builder {
 		queued:   sync.OnceValues(s.Reservations),
 		lost:     sync.OnceValues(s.lostSales),
 		repaired: sync.OnceValues(s.unrecorded.ReadRepairParts),
-		carried: sync.OnceValue(func() bool {
-			some, _ := s.Book.HasNotes(book.CarriedTo) // signing reports the error
-			return some
-		}),
+		carried:  sync.OnceValues(func() (bool, error) { return s.Book.HasNotes(book.CarriedTo) }),
 	}
 }
 
 // Item returns the item of a row of the book. It leaves the Label to the caller, since that may take a query.
-func (b *Builder) Item(row *book.Row) *Item {
-	item := b.build(row, nil)
-	if item.State == Waiting { // a list discloses the treatments of goods before they are accepted
-		_ = b.stock.Describe(item) // the plan of a receipt reports a damaged book
+// It fails if any part of the book that concerns the item cannot be read, because the item would look clean without it.
+func (b *Builder) Item(row *book.Row) (*Item, error) {
+	item, err := b.build(row, nil)
+	if err == nil && item.State == Waiting { // a list discloses the treatments of goods before they are accepted
+		err = b.stock.Describe(item)
 	}
-	return item
+	if err != nil {
+		return nil, err
+	}
+	return item, nil
 }
 
-// build takes a row, and its record if that was just fetched from a node.
-func (b *Builder) build(row *book.Row, fetched *records.Record) *Item {
+// build takes a row, and its record if that was just fetched from a node. With an error, the item is incomplete,
+// and may only name the goods in a message.
+func (b *Builder) build(row *book.Row, fetched *records.Record) (*Item, error) {
 	item := Sketch("", row)
 	item.builder = b
 	item.fetched = fetched
-	b.locate(item)
-	b.applyBook(item)
-	b.subtractQueuedSales(item)
-	b.markLostSale(item)
-	return item
+	for _, step := range []func(*Item) error{b.locate, b.applyBook, b.subtractQueuedSales, b.markLostSale} {
+		if err := step(item); err != nil {
+			return item, err
+		}
+	}
+	return item, nil
 }
 
 // Sketch returns an item that has only what a row says. It lets a plan name goods that the book does not have, such as
@@ -83,25 +86,40 @@ func Sketch(label string, row *book.Row) *Item {
 }
 
 // applyBook gives an item its concerns, and corrects its goods.
-func (b *Builder) applyBook(item *Item) {
+func (b *Builder) applyBook(item *Item) error {
 	item.Concerns = b.stock.records.ConcernsOf(&item.row)
 	item.left = b.stock.records.HasLeft(item.row.Copy)
 	if route := item.row.Cached.Route; route != nil {
 		item.Route = *route
 	}
 	if b.private == nil {
-		return
+		return nil
 	}
-	noted, _ := b.private()    // lists and plans report the error
-	repairs, _ := b.repaired() // likewise
+	noted, err := b.private()
+	if err != nil {
+		return err
+	}
+	repairs, err := b.repaired()
+	if err != nil {
+		return err
+	}
+	ofRepairs, err := b.stock.unrecorded.RepairConcerns(item.ID, repairs, noted)
+	if err != nil {
+		return err
+	}
 	item.Concerns = item.Concerns.With(noted[item.ID]...)
-	b.stock.addRepairConcerns(item, repairs, noted)
+	if len(ofRepairs) > 0 {
+		item.Concerns = item.Concerns.With(ofRepairs...)
+	}
 	if slices.ContainsFunc(item.Concerns, isNewsToMembers) {
-		item.toTell = b.membersToTell(item)
+		if item.toTell, err = b.membersToTell(item); err != nil {
+			return err
+		}
 	}
 	if slices.ContainsFunc(item.Concerns, summary.Concern.Corrects) {
 		b.correctGoods(item)
 	}
+	return nil
 }
 
 // correctGoods puts the book's corrections into Goods and Description. Item.setSummary does that for the Summary.
@@ -184,13 +202,16 @@ func (s *Service) addRepairConcerns(item *Item, repairs unrecorded.RepairParts, 
 
 // membersToTell returns the members that bought goods or a part of them, hold them or are offered them. Those members
 // see only the record, so the business has to tell them what its book says against it.
-func (b *Builder) membersToTell(item *Item) (members []ledger.PartyID) {
+func (b *Builder) membersToTell(item *Item) (members []ledger.PartyID, err error) {
 	add := func(member ledger.PartyID) {
 		if member != (ledger.PartyID{}) && !slices.Contains(members, member) {
 			members = append(members, member)
 		}
 	}
-	sales, _ := b.Book.TradesOf(item.ID, book.Sales) // lists of sales report the error
+	sales, err := b.Book.TradesOf(item.ID, book.Sales)
+	if err != nil {
+		return nil, err
+	}
 	for _, sale := range sales {
 		if sale.WithMember() && sale.TakenBack.IsZero() {
 			add(sale.Partner)
@@ -199,5 +220,5 @@ func (b *Builder) membersToTell(item *Item) (members []ledger.PartyID) {
 	if item.State == Sent || item.State == Out {
 		add(item.With)
 	}
-	return members
+	return members, nil
 }

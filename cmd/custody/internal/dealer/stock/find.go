@@ -108,17 +108,23 @@ func (s *Service) scannedItems(q Query) (items []*Item, scanned bool, err error)
 	if err != nil || len(rows) == 0 {
 		return nil, false, err
 	}
-	return slices.DeleteFunc(s.ItemsOf(rows), func(item *Item) bool { return !q.admits(item) || item.State == Gone && !q.Past && q.State != Gone }), true, nil
+	if items, err = s.ItemsOf(rows); err != nil {
+		return nil, false, err
+	}
+	return slices.DeleteFunc(items, func(item *Item) bool { return !q.admits(item) || item.State == Gone && !q.Past && q.State != Gone }), true, nil
 }
 
 // liveItems has the listings answer the query, and returns the admitted items that they do not stand for.
 func (s *Service) liveItems(f *finding) ([]*Item, error) {
 	q := f.query.Query
 	n := s.Builder()
-	noted, notedErr := n.private()
-	queued, _ := n.queued() // plans and the inbox report the error
-	if notedErr != nil {
-		return nil, notedErr
+	noted, err := n.private()
+	if err != nil {
+		return nil, err
+	}
+	queued, err := n.queued()
+	if err != nil {
+		return nil, err
 	}
 	own := slices.AppendSeq(slices.Collect(maps.Keys(noted)), maps.Keys(queued))
 	if q.admitsShelf() {
@@ -149,7 +155,10 @@ func (s *Service) liveItems(f *finding) ([]*Item, error) {
 		if listed[row.ID] { // it has just left the shelf
 			continue
 		}
-		item := n.Item(row)
+		item, err := n.Item(row)
+		if err != nil {
+			return nil, err
+		}
 		if items = append(items, item); row.Place != book.Shelf {
 			offShelf = append(offShelf, item)
 		}
@@ -192,7 +201,9 @@ func (s *Service) itemsOfHits(f *finding, brief bool) ([]*Item, error) {
 		}
 		read := make(map[ledger.ItemID]*Item, len(rows))
 		for _, row := range rows {
-			read[row.ID] = n.Item(row)
+			if read[row.ID], err = n.Item(row); err != nil {
+				return nil, err
+			}
 		}
 		for _, hit := range hits {
 			if item := cmp.Or(f.live[hit.Item], read[hit.Item]); item != nil {

@@ -30,9 +30,6 @@ const (
 // as not checked, and known concerns stay.
 func (s *Service) refresh(ctx context.Context, items []*Item, read depth) error {
 	n := s.Builder()
-	if _, err := n.private(); err != nil {
-		return err
-	}
 	ids := make([]ledger.ItemID, len(items))
 	for i, item := range items {
 		ids[i] = item.ID
@@ -60,7 +57,10 @@ func (s *Service) refresh(ctx context.Context, items []*Item, read depth) error 
 			}
 		}
 		item.recorded = nil
-		if n.applyBook(item); failure != nil {
+		if err := n.applyBook(item); err != nil {
+			return err
+		}
+		if failure != nil {
 			item.Concerns = item.Concerns.With(advisoriesUnchecked)
 		} else if read == wholeRecords || read == changedSummaries && s.lacksRecord(&item.row) {
 			unread = append(unread, item)

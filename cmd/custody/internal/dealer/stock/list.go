@@ -77,7 +77,10 @@ func (s *Service) Described(items []*Item) (copies []*Item, err error) {
 		case item.row.View != nil:
 			copies = append(copies, new(*item))
 		case row != nil: // another program may have dropped the item meanwhile
-			whole := n.Item(row)
+			whole, err := n.Item(row)
+			if err != nil {
+				return nil, err
+			}
 			whole.Label = item.Label
 			copies = append(copies, whole)
 		}
@@ -164,7 +167,10 @@ func (s *Service) MissingSales() ([]*Item, error) {
 		outside := row.View.GetCustody().GetOutside()
 		return outside.GetReason() != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || !s.IsMe(outside.GetReleasedBy()) || len(row.View.Within) > 0
 	})
-	items := s.ItemsOf(rows)
+	if err != nil {
+		return nil, err
+	}
+	items, err := s.ItemsOf(rows)
 	slices.SortFunc(items, func(a, b *Item) int { return cmp.Compare(a.Label, b.Label) })
 	return items, err
 }

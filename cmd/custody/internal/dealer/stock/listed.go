@@ -55,7 +55,10 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			row.Cached = last.Cached
 			row.Cached.Stale = 1
 		}
-		l := n.build(row, f)
+		l, err := n.build(row, f)
+		if err != nil {
+			return nil, err
+		}
 		if all = append(all, l); listErr != nil {
 			l.Concerns = l.Concerns.With(advisoriesUnchecked)
 		} else if !s.records.IsCurrent(row) && (oversees || own.records.GetsRecord(f.Copy)) {

@@ -28,7 +28,9 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 	n.private, n.queued, n.lost = nil, nil, nil
 	lines := make([]*Item, len(rows))
 	for i, row := range rows {
-		lines[i] = n.Item(row)
+		if lines[i], err = n.Item(row); err != nil {
+			return nil, err
+		}
 	}
 	table, err := s.tableRows(lines, true)
 	if err != nil {

@@ -2,6 +2,7 @@ package stock
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -29,40 +30,51 @@ func (s *Service) Item(id ledger.ItemID) (*Item, error) {
 // Items returns the selected items of the book's copy.
 func (s *Service) Items(selection book.Selection) ([]*Item, error) {
 	rows, err := s.Book.Rows(selection)
-	return s.ItemsOf(rows), err
+	if err != nil {
+		return nil, err
+	}
+	return s.ItemsOf(rows)
 }
 
-// ReadableItems reads items in one batch. It omits those that the book lacks or cannot read.
-func (s *Service) ReadableItems(ids []ledger.ItemID) map[ledger.ItemID]*Item {
+// ReadableItems reads items in one batch. It omits the items whose copy of the ledger is missing or cannot be read.
+func (s *Service) ReadableItems(ids []ledger.ItemID) (map[ledger.ItemID]*Item, error) {
 	if len(ids) == 0 {
-		return nil
+		return nil, nil
 	}
-	byID := make(map[ledger.ItemID]*Item, len(ids))
-	for _, item := range s.ItemsOf(slices.Collect(maps.Values(s.records.ReadableRows(ids)))) {
+	items, err := s.ItemsOf(slices.Collect(maps.Values(s.records.ReadableRows(ids))))
+	if err != nil {
+		return nil, err
+	}
+	byID := make(map[ledger.ItemID]*Item, len(items))
+	for _, item := range items {
 		byID[item.ID] = item
 	}
-	return byID
+	return byID, nil
 }
 
 // ItemsOf returns the items of rows.
-func (s *Service) ItemsOf(rows []*book.Row) []*Item {
+func (s *Service) ItemsOf(rows []*book.Row) ([]*Item, error) {
 	n, items := s.Builder(), make([]*Item, len(rows))
 	for i, row := range rows {
-		items[i] = n.Item(row)
-		items[i].Label = s.RowLabel(row)
+		item, err := n.Item(row)
+		if err != nil {
+			return nil, err
+		}
+		item.Label = s.RowLabel(row)
+		items[i] = item
 	}
-	return items
+	return items, nil
 }
 
 // ItemOf returns the described item of a record that was just fetched. It leaves out queued sales, because a plan needs
-// the ledger's state. With an error, the item still has its state and description.
+// the ledger's state. With an error, the item still names the goods.
 func (s *Service) ItemOf(record *records.Record) (*Item, error) {
-	private, err := s.Book.PrivateOf(record.ID)
+	private, privateErr := s.Book.PrivateOf(record.ID)
 	builder := s.Builder()
 	builder.queued = nil
-	item := builder.build(&book.Row{Copy: record.Copy, Private: private}, record)
+	item, err := builder.build(&book.Row{Copy: record.Copy, Private: private}, record)
 	item.Label = s.RowLabel(&item.row)
-	if err != nil {
+	if err := errors.Join(privateErr, err); err != nil {
 		return item, err
 	}
 	return item, s.Describe(item)

@@ -51,12 +51,13 @@ func (sale *LostSale) text(names business.Namer) string {
 }
 
 // markLostSale sets the LostSale of goods that the ledger shows as the business's own or as in its hands.
-func (b *Builder) markLostSale(item *Item) {
+func (b *Builder) markLostSale(item *Item) error {
 	if b.lost == nil || item.State == Gone {
-		return
+		return nil
 	}
-	sales, _ := b.lost() // signing reports the error
+	sales, err := b.lost()
 	item.LostSale = sales[item.ID]
+	return err
 }
 
 // CheckNoLostSale refuses goods whose sale the ledger has lost.

@@ -157,10 +157,17 @@ func (s *Service) bySpelling(text string) ([]*book.Row, error) {
 }
 
 func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.ItemID, error) {
-	n := s.Builder()
+	n, items := s.Builder(), map[ledger.ItemID]*Item{}
+	for _, row := range rows {
+		item, err := n.Item(row)
+		if err != nil {
+			return ledger.ItemID{}, err
+		}
+		items[row.ID] = item
+	}
 	for _, isOver := range []func(*book.Row) bool{
 		func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID },
-		func(row *book.Row) bool { return !slices.Contains(prefer, n.Item(row).State) },
+		func(row *book.Row) bool { return !slices.Contains(prefer, items[row.ID].State) },
 		func(row *book.Row) bool { return row.Place == book.Gone },
 	} {
 		if rest := slices.DeleteFunc(slices.Clone(rows), isOver); len(rest) > 0 {
@@ -180,7 +187,7 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 	var choices []string
 	for _, row := range rows {
 		choices = append(choices,
-			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status())))
+			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, items[row.ID].Status())))
 	}
 	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; %w: %s", text, len(rows), ErrChoose, words.Some(choices, 5, "or"))
 }

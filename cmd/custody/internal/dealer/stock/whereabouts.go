@@ -60,34 +60,47 @@ type offerStage struct {
 }
 
 // locate sets the fields of an item that say where the goods are.
-func (b *Builder) locate(item *Item) {
+func (b *Builder) locate(item *Item) (err error) {
 	row := &item.row
 	item.State = InStock
 	item.where.place = onHand
-	if row.Place != book.Gone && b.IsSelfKept() && b.carried() {
-		item.where.movedTo, _ = b.Book.Note(book.CarriedTo, row.ID.String()) // signing reports the error
+	if err := b.noteMove(item); err != nil || row.Place == book.Shelf {
+		return err
 	}
-	if row.Place == book.Shelf {
-		return
+	if item.Outgoing, err = b.Book.OutgoingOf(row.Copy); err != nil {
+		return err
 	}
-	item.Outgoing, _ = b.Book.OutgoingOf(row.Copy) // the status holds without it
 	if row.Place == book.Busy {
-		b.locateBusy(item)
+		err = b.locateBusy(item)
 	} else {
-		b.locateGone(item)
+		err = b.locateGone(item)
 	}
-	if row.Place == book.Gone {
-		return
+	if err != nil || row.Place == book.Gone {
+		return err
 	}
 	for _, offer := range row.View.OpenOffers {
 		if item.State != Waiting {
 			b.addOffer(item, offer)
 		}
 	}
+	return nil
+}
+
+// noteMove notes the association's ledger to which a shop on its own has moved the goods, if it has.
+func (b *Builder) noteMove(item *Item) error {
+	if item.row.Place == book.Gone || !b.IsSelfKept() {
+		return nil
+	}
+	some, err := b.carried()
+	if err != nil || !some {
+		return err
+	}
+	item.where.movedTo, err = b.Book.Note(book.CarriedTo, item.ID.String())
+	return err
 }
 
 // locateBusy handles goods that the business holds, owns or has lent on.
-func (b *Builder) locateBusy(item *Item) {
+func (b *Builder) locateBusy(item *Item) error {
 	view, where := item.row.View, &item.where
 	where.term = b.LendingTerm(view)
 	item.Repair = b.IsRepairing(view)
@@ -100,7 +113,10 @@ func (b *Builder) locateBusy(item *Item) {
 		item.State = Out
 		where.place = withNonMember
 		var outwork business.Outwork
-		found, _ := b.Book.DecodeNote(book.Outwork, item.ID.String(), &outwork) // the status holds without it
+		found, err := b.Book.DecodeNote(book.Outwork, item.ID.String(), &outwork)
+		if err != nil {
+			return err
+		}
 		if found && outwork.With != "" {
 			where.name = words.OneLine(outwork.With)
 			where.back = outwork.Due
@@ -124,10 +140,11 @@ func (b *Builder) locateBusy(item *Item) {
 		item.Due = time.UnixMilli(int64(until))
 	}
 	item.Late = !item.Due.IsZero() && item.Due.Before(b.At)
+	return nil
 }
 
 // locateGone handles goods that the business no longer has, or is only offered.
-func (b *Builder) locateGone(item *Item) {
+func (b *Builder) locateGone(item *Item) error {
 	view, where := item.row.View, &item.where
 	item.State = Gone
 	item.With = wire.PartyID(view.GetCustody().GetParty())
@@ -142,19 +159,23 @@ func (b *Builder) locateGone(item *Item) {
 		where.place = setInPiece
 		where.piece = b.ItemName(wire.ItemID(view.Within))
 	case b.IsMe(view.Custody.GetOutside().GetReleasedBy()):
-		b.locateReleased(item)
+		return b.locateReleased(item)
 	case view.Custody.GetOutside() != nil:
 		where.place = releasedByOther
 	default:
 		where.place = lastSeen
 		where.party = item.With
 	}
+	return nil
 }
 
 // locateReleased handles goods that the business has given up to a non-member.
-func (b *Builder) locateReleased(item *Item) {
+func (b *Builder) locateReleased(item *Item) error {
 	where, outgoing := &item.where, item.Outgoing
-	repairs, _ := b.repaired() // the status holds without them
+	repairs, err := b.repaired()
+	if err != nil {
+		return err
+	}
 	switch repair, isRepairPart := repairs.ByPart[item.ID]; {
 	case outgoing != nil && outgoing.Purpose == book.ForReturn:
 		where.place = returnedToVendor
@@ -170,6 +191,7 @@ func (b *Builder) locateReleased(item *Item) {
 		where.place = soldToCustomer
 		where.name = b.CustomerOf(item.ID)
 	}
+	return nil
 }
 
 // addOffer changes an item's state by an open offer, if the business has made that offer or has to answer it.
@@ -206,11 +228,14 @@ func (b *Builder) addOffer(item *Item, offer *custodyv1.OpenOffer) {
 }
 
 // subtractQueuedSales makes an item stand as it will once its queued sales are recorded.
-func (b *Builder) subtractQueuedSales(item *Item) {
+func (b *Builder) subtractQueuedSales(item *Item) error {
 	if b.queued == nil || item.State != InStock {
-		return
+		return nil
 	}
-	all, _ := b.queued() // plans and the inbox report the error
+	all, err := b.queued()
+	if err != nil {
+		return err
+	}
 	reserved := all[item.ID]
 	item.Queued = reserved.Count
 	if reserved.Whole {
@@ -218,4 +243,5 @@ func (b *Builder) subtractQueuedSales(item *Item) {
 		item.SaleWaits = true
 		item.SoldTo = reserved.Customers
 	}
+	return nil
 }

@@ -451,7 +451,11 @@ func (s *Service) addOwnWord(
 		}
 		builder := s.core.Stock.Builder()
 		for _, row := range rows {
-			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(declaredName(builder.Item(row)))}
+			item, err := builder.Item(row)
+			if err != nil {
+				return nil, err
+			}
+			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(declaredName(item))}
 		}
 		for _, lot := range lots {
 			id, _ := ledger.ParseItemID(lot) // a summary names no lot, and no purchase has the zero id

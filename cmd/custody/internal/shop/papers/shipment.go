@@ -82,7 +82,10 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 	for _, row := range sheet.Rows {
 		ids = append(ids, row.Subject, row.Item)
 	}
-	items := s.core.Stock.ReadableItems(ids)
+	items, err := s.core.Stock.ReadableItems(ids)
+	if err != nil {
+		return err
+	}
 	for _, row := range sheet.Rows {
 		page.Printed = append(page.Printed, &printedLine{SheetRow: row, item: cmp.Or(items[row.Subject], items[row.Item])})
 	}

@@ -77,7 +77,11 @@ func (s *Service) OtherStock(number string) ([]*stock.Item, error) {
 		return nil, err
 	}
 	if rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Place == book.Gone }); len(rows) > 0 {
-		others = append(others, s.core.Stock.ItemsOf(rows)...)
+		items, err := s.core.Stock.ItemsOf(rows)
+		if err != nil {
+			return nil, err
+		}
+		others = append(others, items...)
 	}
 	others = slices.DeleteFunc(others, func(item *stock.Item) bool { return item.State != stock.InStock || item.HasNumber(number) })
 	slices.SortFunc(others, stock.ByNumber)

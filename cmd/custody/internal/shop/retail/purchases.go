@@ -75,7 +75,10 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		for i, t := range batch {
 			items[i] = t.Item
 		}
-		lines := s.core.Stock.ReadableItems(items)
+		lines, err := s.core.Stock.ReadableItems(items)
+		if err != nil {
+			return nil, 0, err
+		}
 		for _, t := range batch {
 			if line := lines[t.Item]; line == nil || line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
 				records = append(records, newPurchase(credits.Apply(named(*t)), asBought(line, *t, parted[t.Item])))

@@ -98,6 +98,9 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err == nil {
 		all, err = s.WithWaitingSales(all)
 	}
+	if err != nil {
+		return nil, err
+	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
 	country := s.OwnCountry()
 	customers := slices.DeleteFunc(link(all), func(linked []book.Trade) bool { return !slices.ContainsFunc(linked, q.names) })
@@ -109,7 +112,10 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 			}
 		}
 	}
-	lines := s.core.Stock.ReadableItems(shown)
+	lines, err := s.core.Stock.ReadableItems(shown)
+	if err != nil {
+		return nil, err
+	}
 	earlier, earlierErr := s.book.EarlierValues()
 	copied, copiedErr := s.book.Notes(book.CopiedSale)
 	partial, partialErr := s.book.Notes(book.PartialInvoice)
@@ -124,7 +130,7 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 			r.Customers = append(r.Customers, c)
 		}
 	}
-	return r, cmp.Or(err, earlierErr, copiedErr, partialErr)
+	return r, cmp.Or(earlierErr, copiedErr, partialErr)
 }
 
 func (q SalesQuery) names(sale book.Trade) bool {

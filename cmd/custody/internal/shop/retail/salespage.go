@@ -45,7 +45,10 @@ func (s *Service) SalesPage(q SalesQuery, after string, limit int) ([]ListedSale
 	for _, position := range positions {
 		items = append(items, byPosition[position].Item)
 	}
-	goods := s.core.Stock.ReadableItems(items)
+	goods, err := s.core.Stock.ReadableItems(items)
+	if err != nil {
+		return nil, err
+	}
 	page := make([]ListedSale, len(positions))
 	for i, position := range positions {
 		sale := *byPosition[position]

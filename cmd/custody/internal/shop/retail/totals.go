@@ -77,11 +77,17 @@ func (s *Service) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
 		}
 	}
 	splits, err := s.book.Splits()
+	if err != nil {
+		return Totals{}, err
+	}
 	parted := map[ledger.ItemID][]book.Split{}
 	for _, split := range splits {
 		parted[split.From] = append(parted[split.From], split)
 	}
-	lines := s.core.Stock.ReadableItems(byWeight)
+	lines, err := s.core.Stock.ReadableItems(byWeight)
+	if err != nil {
+		return Totals{}, err
+	}
 	for _, p := range all {
 		p = credits.Apply(p)
 		p.Price = lineage.TotalPrice(p, asBought(lines[p.Item], p, parted[p.Item]).Raw())

@@ -68,7 +68,10 @@ func (s *Service) fixGoods() error {
 			}
 		}
 		if row != nil {
-			l := builder.Item(row)
+			l, err := builder.Item(row)
+			if err != nil {
+				return err
+			}
 			if err := s.core.Stock.Describe(l); err != nil {
 				return err
 			}

@@ -188,7 +188,10 @@ func (s *Service) readOutgoing(id string) (*Shipment, error) {
 	for _, o := range lines {
 		items = append(items, o.Item)
 	}
-	goods := s.core.Stock.ReadableItems(items)
+	goods, err := s.core.Stock.ReadableItems(items)
+	if err != nil {
+		return nil, err
+	}
 	if err := s.core.Stock.Describe(slices.Collect(maps.Values(goods))...); err != nil {
 		return nil, err
 	}

@@ -353,7 +353,11 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	}
 	listed := m.byOffer()
 	for _, o := range offers {
-		sh.Lines = append(sh.Lines, r.lineOfOffer(o, listed[o.Event.ID], rows))
+		line, err := r.lineOfOffer(o, listed[o.Event.ID], rows)
+		if err != nil {
+			return nil, err
+		}
+		sh.Lines = append(sh.Lines, line)
 	}
 	if lends(offers[0].Mode) {
 		if err := r.followLent(sh, items, rows); err != nil {
@@ -396,7 +400,7 @@ func (s *Service) head(n business.Namer, o *book.Offer, m *manifest) *Shipment {
 	return sh
 }
 
-func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) *ShipmentLine {
+func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) (_ *ShipmentLine, err error) {
 	l := &ShipmentLine{
 		Item: wire.ItemID(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
@@ -420,8 +424,12 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		line = r.items.Item(row)
-		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
+		if line, err = r.items.Item(row); err != nil {
+			return nil, err
+		}
+		if err := r.core.Stock.Describe(line); err != nil {
+			return nil, err
+		}
 		if isRestOfLot := line.ID != l.now(); isRestOfLot {
 			line.Concerns = line.Concerns.Filter(l.reachesSoldPart)
 		}
@@ -451,7 +459,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		kind := kindOf(f.SHA256, r.kinds[f.SHA256], l.now(), cached[l.now()])
 		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: kind, Included: r.files[f.SHA256]})
 	}
-	return l
+	return l, nil
 }
 
 func (l *ShipmentLine) describe(line *stock.Item, part *custodyv1.Portion) {

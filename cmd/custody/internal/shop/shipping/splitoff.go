@@ -155,7 +155,10 @@ func (s *Service) warnOfPiecesLeft(lines []LineRequest) (warnings []business.War
 	for _, line := range lines {
 		isSent[line.Item] = true
 	}
-	items := s.core.Stock.ReadableItems(slices.Collect(maps.Keys(isSent)))
+	items, err := s.core.Stock.ReadableItems(slices.Collect(maps.Keys(isSent)))
+	if err != nil {
+		return nil, err
+	}
 	for _, line := range lines {
 		item := items[line.Item]
 		isWholeByNumber := line.SplitOff && line.Part == nil && item != nil && item.Stock != ""
@@ -217,7 +220,11 @@ func (l LineRequest) spreadOver(shelf []*stock.Item) (lines []LineRequest) {
 
 // offeredPartOf lets a lot stand for its part that waits for an answer. It returns any other item as it is.
 func (s *Service) offeredPartOf(item ledger.ItemID) (ledger.ItemID, error) {
-	lot := s.core.Stock.ReadableItems([]ledger.ItemID{item})[item]
+	items, err := s.core.Stock.ReadableItems([]ledger.ItemID{item})
+	if err != nil {
+		return ledger.ItemID{}, err
+	}
+	lot := items[item]
 	if lot == nil || lot.Stock == "" || len(lot.Raw().View.GetOpenOffers()) > 0 {
 		return item, nil
 	}

@@ -145,7 +145,11 @@ func (s *Service) sinceStart(here []*stock.Item) (atStart map[ledger.ItemID]bool
 	if err == nil {
 		rows, err = s.core.Stock.CurrentRows(rows)
 	}
-	for _, l := range s.core.Stock.ItemsOf(rows) {
+	if err != nil {
+		return nil, nil, err
+	}
+	items, err := s.core.Stock.ItemsOf(rows)
+	for _, l := range items {
 		if atStart[l.ID] = true; !s.belongsHere(l) {
 			left = append(left, l)
 		}

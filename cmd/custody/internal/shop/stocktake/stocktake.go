@@ -327,7 +327,11 @@ func (s *Service) sighting(scan book.Scan, l *stock.Item) (_ Sighting, err error
 	}
 	now, err := s.core.Stock.CurrentRows([]*book.Row{l.Raw()})
 	if len(now) == 1 && now[0].ID != l.ID {
-		l = s.core.Stock.ItemsOf(now)[0]
+		items, err := s.core.Stock.ItemsOf(now)
+		if err != nil {
+			return Sighting{}, err
+		}
+		l = items[0]
 	}
 	return Sighting{Scan: scan, Line: l, IsHere: s.belongsHere(l)}, err
 }

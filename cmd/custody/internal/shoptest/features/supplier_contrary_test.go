@@ -49,6 +49,33 @@ func (b *bench) freshConcerns(item ledger.ItemID) summary.Concerns {
 	return Must(b.Records.FreshSummary(b.t.Context(), nil, item)).Summary.Concerns
 }
 
+// One damaged note hides the contrary answers of all goods, so no item may be built as if it had none.
+func TestDamagedNoteNeverLeavesAnItemClean(t *testing.T) {
+	b := newBench(t, ledgertest.Confidential)
+	item := b.buy("D-1", Castings, botswanaStone).Item
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+	WantEqual(t, "the warning", Must(b.Fresh().Stock.Item(item)).Concerns.Has(summary.AnswerUnrecorded), true)
+	notes := Must(b.Book.Notes(book.ContraryAnswers))
+	Must(0, b.Book.Update(func(tx *book.Tx) error {
+		for subject, value := range notes {
+			tx.SetNote(book.ContraryAnswers, subject, value[:len(value)/2])
+		}
+		return nil
+	}))
+
+	goods := b.Fresh().Stock
+	for name, read := range map[string]func() (any, error){
+		"one item":       func() (any, error) { return goods.Item(item) },
+		"some items":     func() (any, error) { return goods.Items(book.WithID(item)) },
+		"readable items": func() (any, error) { return goods.ReadableItems([]ledger.ItemID{item}) },
+		"the stock":      func() (any, error) { return goods.Matching(stock.Query{}) },
+	} {
+		if _, err := read(); err == nil {
+			t.Errorf("%s can be read", name)
+		}
+	}
+}
+
 func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
 	t.Parallel()
 	places := map[string]func(b *bench, stone stock.Target) ledger.ItemID{
