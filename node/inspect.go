@@ -137,7 +137,7 @@ func reachedAt(n ledger.PolicyNode) ledger.Node {
 
 // CheckFolder finds what Start would refuse the data folder for, without opening the ledger.
 func (s Setup) CheckFolder(c Config) error {
-	err := knownDamage(c.DataDir)
+	err := cmp.Or(knownDamage(c.DataDir), knownStop(c.DataDir))
 	if err == nil && c.Follow == "" {
 		if _, _, err = openFolder(c.DataDir, s.Name, ledger.GenesisID(s.GenesisFile)); err == nil {
 			err = checkRaftFolder(c.DataDir)

@@ -581,6 +581,7 @@ func (n *Node) stopProcess(err error) {
 		return
 	}
 	n.rememberDamage(err)
+	n.rememberStop(err)
 	if isFork(err) && n.hasPeers() {
 		go n.endAfterFork(err)
 		return

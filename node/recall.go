@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,8 +37,14 @@ func (n *Node) recall(stop context.Context, options Options) error {
 	defer context.AfterFunc(stop, func() { cancel(errStartEnded) })()
 	attending.Go(func() { cancel(n.attendWait(ctx, options.Clock)) })
 
-	switch err := n.cosigner.Recall(ctx, patience); {
+	// A node that an earlier run has stopped still asks its peers once, so that it can tell them of a fork.
+	earlier := knownStop(n.config.DataDir)
+	if earlier != nil {
+		n.cosigner.StopSigning(earlier)
+	}
+	switch err := cmp.Or(n.cosigner.Recall(ctx, patience), earlier); {
 	case errors.Is(err, cosign.ErrRolledBack):
+		n.rememberStop(err)
 		return fmt.Errorf("%w. Move the data folder away, keep it, and come back with `custodyd rejoin`", err)
 	case isFork(err):
 		context.AfterFunc(stop, n.cancel) // a signal ends the time in which the node tells its peers

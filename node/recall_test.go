@@ -105,6 +105,9 @@ func TestARestoredNodeWaitsForThePeerThatKnows(t *testing.T) {
 	if err := started(); !errors.Is(err, cosign.ErrRolledBack) {
 		t.Fatalf("once the signer is back: %v", err)
 	}
+	if err := knownStop(l.restored.config.DataDir); !errors.Is(err, cosign.ErrRolledBack) {
+		t.Errorf("the next start would find: %v", err)
+	}
 	size, _ := l.signer.running.store.Head()
 	l.awaitFinal(size, l.signer, l.laggard)
 }

@@ -152,7 +152,9 @@ func (s *statusRequest) find(ctx context.Context, configPath, genesisPath string
 		return err
 	}
 	if configPath == "" {
-		s.members.Proof = localMembers(genesisPath, s.genesis)
+		if s.own = localConfig(genesisPath); s.own != nil {
+			s.members.Proof = s.own.MembersProof(s.genesis)
+		}
 	}
 	for _, text := range addresses {
 		id, address, ok := strings.Cut(text, "=")

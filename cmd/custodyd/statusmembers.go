@@ -12,12 +12,11 @@ const configName = "custodyd.yaml"
 const movedAdvice = "No node answers. If the members have changed, ask at a node with " +
 	"`custodyd status --all --config FILE`, or name one of today's nodes with --all --address ID=HOST:PORT."
 
-// localMembers returns the proof of members of the node whose configuration is beside a genesis file
-// or in the working folder; nil if there is none. The founders' addresses may all be out of use.
-func localMembers(genesisPath string, genesis []byte) []byte {
+// localConfig returns the configuration beside the genesis or in the working folder, or nil.
+func localConfig(genesisPath string) *node.Config {
 	for _, path := range []string{filepath.Join(filepath.Dir(genesisPath), configName), configName} {
 		if config, err := node.LoadConfig(path); err == nil {
-			return config.MembersProof(genesis)
+			return &config
 		}
 	}
 	return nil

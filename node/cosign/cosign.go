@@ -184,24 +184,25 @@ type Config struct {
 // Cosigner is a node's part in making heads final. Its methods may be called
 // from any goroutine.
 type Cosigner struct {
-	config   Config
-	node     string
-	ledger   Ledger
-	peers    Peers
-	clock    func() time.Time
-	logger   *slog.Logger
-	metrics  *metrics
-	alarms   *alarms
-	clocks   clocks
-	recall   recall
-	notes    notes
-	ahead    ahead
-	status   received
-	outside  []*witnessClient
-	demand   demand
-	quickest []string // who filled the quorum in the last round; belongs to lead
-	kept     keptStatements
-	fork     atomic.Pointer[error] // why the node signs nothing any more; see StopSigning
+	config    Config
+	node      string
+	ledger    Ledger
+	peers     Peers
+	clock     func() time.Time
+	logger    *slog.Logger
+	metrics   *metrics
+	alarms    *alarms
+	clocks    clocks
+	recall    recall
+	notes     notes
+	ahead     ahead
+	status    received
+	outside   []*witnessClient
+	demand    demand
+	quickest  []string // who filled the quorum in the last round; belongs to lead
+	kept      keptStatements
+	fork      atomic.Pointer[error]               // why the node signs nothing any more; see StopSigning
+	forkProof atomic.Pointer[custodyv1.ForkProof] // see proveFork
 
 	// signing is held over SignHead, so that what is signed is what was stored.
 	signing  sync.Mutex

@@ -140,6 +140,7 @@ func (s *Cosigner) Contradicted(own checkpoint.Checkpoint, raw []byte) bool {
 	if err != nil {
 		return false
 	}
+	s.proveFork(note.Size)
 	_, _ = s.sign(own.Size, own.Root) // refused if a larger head was signed meanwhile
 	kept := false
 	for _, mine := range s.notes.ofSize(note.Size) {

@@ -16,6 +16,7 @@ func (s *Cosigner) Heads(caller string) *custodyv1.HeadsResponse {
 	response := &custodyv1.HeadsResponse{
 		NowMs: uint64(max(0, s.clock().UnixMilli())),
 		Own:   encoded(s.notes.ownNote()),
+		Fork:  s.forkProof.Load(),
 	}
 	yours := s.notes.of(caller)
 	if final, raw, err := s.final(); err == nil && final != nil {
@@ -97,6 +98,12 @@ func (s *Cosigner) judgeHeads(node string, response *custodyv1.HeadsResponse) {
 		s.compare(node, own)
 		s.wentBack(node, own)
 	}
+	if response.Fork != nil {
+		if final, isFork := s.provenFork(policy.Checkpoint(), response.Fork); isFork {
+			s.forked(node, final)
+			return
+		}
+	}
 	if len(response.Final) == 0 {
 		return
 	}
@@ -115,6 +122,8 @@ func (s *Cosigner) judgeHeads(node string, response *custodyv1.HeadsResponse) {
 func (s *Cosigner) forked(node string, final *checkpoint.Note) {
 	err := fmt.Errorf("%w: node %s has %s as final, which this node's ledger contradicts; see the evidence folder", ErrForked, node, final.Checkpoint)
 	s.StopSigning(err)
+	s.proveFork(final.Size)
+	s.keepFork(final)
 	s.lookInto(differing{node, final})
 	s.config.Stop(err)
 }

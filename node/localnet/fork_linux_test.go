@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,6 +33,7 @@ func TestForkStopsEveryNodeAndIsSettled(t *testing.T) {
 	n.shell(fmt.Sprintf("cp -a %s %s", restored.Dir(), image))
 	n.must(restored.Restart(n.ctx))
 	first := n.finalStone()
+	n.finalStone() // the first history is the longer one, so that the others cannot compare its checkpoint with their ledgers
 	n.must(errors.Join(signer.Stop(n.ctx), restored.Stop(n.ctx)))
 	n.shell(fmt.Sprintf("rm -r %[1]s && cp -a %[2]s %[1]s", restored.Dir(), image))
 	n.must(errors.Join(restored.Start(), laggard.Restart(n.ctx)))
@@ -42,8 +44,21 @@ func TestForkStopsEveryNodeAndIsSettled(t *testing.T) {
 	n.must(signer.Start())
 	for _, node := range n.Nodes() {
 		n.endedSaying(node, "A node that disagrees")
-		if files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*.json")); len(files) == 0 {
+		files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*"))
+		if len(files) == 0 {
 			t.Errorf("%s has no evidence", node.Member.Node)
+		}
+		for _, file := range files {
+			n.shell(fmt.Sprintf("custody verify %s --genesis %s", file, n.GenesisPath()))
+		}
+	}
+
+	// Without the node that knows better, the others still do not go on with their history.
+	n.must(errors.Join(restored.Start(), laggard.Start()))
+	for _, node := range []*localnet.Node{restored, laggard} {
+		n.endedSaying(node, "stopped.txt")
+		if output, err := node.Custodyd(n.ctx, "doctor", "--config", node.ConfigPath()); err == nil || !strings.Contains(output, "stopped.txt") {
+			t.Errorf("the doctor of %s says:\n%s", node.Member.Node, output)
 		}
 	}
 

@@ -897,7 +897,10 @@ type HeadsResponse struct {
 	// The last final checkpoint that it has.
 	Final []byte `protobuf:"bytes,3,opt,name=final,proto3" json:"final,omitempty"`
 	// The newest note that it has with a cosignature of the caller's node.
-	Yours         []byte `protobuf:"bytes,4,opt,name=yours,proto3" json:"yours,omitempty"`
+	Yours []byte `protobuf:"bytes,4,opt,name=yours,proto3" json:"yours,omitempty"`
+	// Set once the answering node has seen a final checkpoint that contradicts its
+	// own, larger one.
+	Fork          *ForkProof `protobuf:"bytes,5,opt,name=fork,proto3" json:"fork,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -960,6 +963,84 @@ func (x *HeadsResponse) GetYours() []byte {
 	return nil
 }
 
+func (x *HeadsResponse) GetFork() *ForkProof {
+	if x != nil {
+		return x.Fork
+	}
+	return nil
+}
+
+// ForkProof shows which root a final history has at a smaller size.
+type ForkProof struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A final checkpoint; a signed note.
+	Final []byte `protobuf:"bytes,1,opt,name=final,proto3" json:"final,omitempty"`
+	Size  uint64 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	Root  []byte `protobuf:"bytes,3,opt,name=root,proto3" json:"root,omitempty"`
+	// The consistency proof from that size and root to the checkpoint.
+	Hashes        [][]byte `protobuf:"bytes,4,rep,name=hashes,proto3" json:"hashes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ForkProof) Reset() {
+	*x = ForkProof{}
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ForkProof) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ForkProof) ProtoMessage() {}
+
+func (x *ForkProof) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ForkProof.ProtoReflect.Descriptor instead.
+func (*ForkProof) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ForkProof) GetFinal() []byte {
+	if x != nil {
+		return x.Final
+	}
+	return nil
+}
+
+func (x *ForkProof) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *ForkProof) GetRoot() []byte {
+	if x != nil {
+		return x.Root
+	}
+	return nil
+}
+
+func (x *ForkProof) GetHashes() [][]byte {
+	if x != nil {
+		return x.Hashes
+	}
+	return nil
+}
+
 type AddressesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Of the caller, whose node id comes from its TLS key.
@@ -970,7 +1051,7 @@ type AddressesRequest struct {
 
 func (x *AddressesRequest) Reset() {
 	*x = AddressesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -982,7 +1063,7 @@ func (x *AddressesRequest) String() string {
 func (*AddressesRequest) ProtoMessage() {}
 
 func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -995,7 +1076,7 @@ func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesRequest.ProtoReflect.Descriptor instead.
 func (*AddressesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AddressesRequest) GetOwn() *NodeAddress {
@@ -1016,7 +1097,7 @@ type AddressesResponse struct {
 
 func (x *AddressesResponse) Reset() {
 	*x = AddressesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1028,7 +1109,7 @@ func (x *AddressesResponse) String() string {
 func (*AddressesResponse) ProtoMessage() {}
 
 func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1122,7 @@ func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesResponse.ProtoReflect.Descriptor instead.
 func (*AddressesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AddressesResponse) GetKnown() []*NodeAddress {
@@ -1064,7 +1145,7 @@ type NodeAddress struct {
 
 func (x *NodeAddress) Reset() {
 	*x = NodeAddress{}
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1076,7 +1157,7 @@ func (x *NodeAddress) String() string {
 func (*NodeAddress) ProtoMessage() {}
 
 func (x *NodeAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1089,7 +1170,7 @@ func (x *NodeAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeAddress.ProtoReflect.Descriptor instead.
 func (*NodeAddress) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *NodeAddress) GetNodeId() string {
@@ -1131,7 +1212,7 @@ type ProposalsRequest struct {
 
 func (x *ProposalsRequest) Reset() {
 	*x = ProposalsRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1143,7 +1224,7 @@ func (x *ProposalsRequest) String() string {
 func (*ProposalsRequest) ProtoMessage() {}
 
 func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,7 +1237,7 @@ func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ProposalsRequest) GetNodeId() string {
@@ -1189,7 +1270,7 @@ type ProposalsResponse struct {
 
 func (x *ProposalsResponse) Reset() {
 	*x = ProposalsResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1201,7 +1282,7 @@ func (x *ProposalsResponse) String() string {
 func (*ProposalsResponse) ProtoMessage() {}
 
 func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1214,7 +1295,7 @@ func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ProposalsResponse) GetProposals() []*SignedProposal {
@@ -1235,7 +1316,7 @@ type SignedProposal struct {
 
 func (x *SignedProposal) Reset() {
 	*x = SignedProposal{}
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1247,7 +1328,7 @@ func (x *SignedProposal) String() string {
 func (*SignedProposal) ProtoMessage() {}
 
 func (x *SignedProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1260,7 +1341,7 @@ func (x *SignedProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedProposal.ProtoReflect.Descriptor instead.
 func (*SignedProposal) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SignedProposal) GetPayload() []byte {
@@ -1291,7 +1372,7 @@ type StateRequest struct {
 
 func (x *StateRequest) Reset() {
 	*x = StateRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1303,7 +1384,7 @@ func (x *StateRequest) String() string {
 func (*StateRequest) ProtoMessage() {}
 
 func (x *StateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1316,7 +1397,7 @@ func (x *StateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRequest.ProtoReflect.Descriptor instead.
 func (*StateRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *StateRequest) GetSize() uint64 {
@@ -1376,7 +1457,7 @@ type StatesRequest struct {
 
 func (x *StatesRequest) Reset() {
 	*x = StatesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1388,7 +1469,7 @@ func (x *StatesRequest) String() string {
 func (*StatesRequest) ProtoMessage() {}
 
 func (x *StatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1401,7 +1482,7 @@ func (x *StatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesRequest.ProtoReflect.Descriptor instead.
 func (*StatesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *StatesRequest) GetRequests() []*StateRequest {
@@ -1420,7 +1501,7 @@ type StatesResponse struct {
 
 func (x *StatesResponse) Reset() {
 	*x = StatesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[26]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1432,7 +1513,7 @@ func (x *StatesResponse) String() string {
 func (*StatesResponse) ProtoMessage() {}
 
 func (x *StatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[26]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1445,7 +1526,7 @@ func (x *StatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesResponse.ProtoReflect.Descriptor instead.
 func (*StatesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *StatesResponse) GetResponses() []*StateResponse {
@@ -1465,7 +1546,7 @@ type StateResponse struct {
 
 func (x *StateResponse) Reset() {
 	*x = StateResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[27]
+	mi := &file_custody_v1_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1477,7 +1558,7 @@ func (x *StateResponse) String() string {
 func (*StateResponse) ProtoMessage() {}
 
 func (x *StateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[27]
+	mi := &file_custody_v1_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1490,7 +1571,7 @@ func (x *StateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateResponse.ProtoReflect.Descriptor instead.
 func (*StateResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *StateResponse) GetPayload() []byte {
@@ -1567,12 +1648,18 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\n" +
 	"raft_index\x18\x01 \x01(\x04R\traftIndex\x12\x1b\n" +
 	"\traft_term\x18\x02 \x01(\x04R\braftTerm\"\x0e\n" +
-	"\fHeadsRequest\"d\n" +
+	"\fHeadsRequest\"\x8f\x01\n" +
 	"\rHeadsResponse\x12\x15\n" +
 	"\x06now_ms\x18\x01 \x01(\x04R\x05nowMs\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\fR\x03own\x12\x14\n" +
 	"\x05final\x18\x03 \x01(\fR\x05final\x12\x14\n" +
-	"\x05yours\x18\x04 \x01(\fR\x05yours\"=\n" +
+	"\x05yours\x18\x04 \x01(\fR\x05yours\x12)\n" +
+	"\x04fork\x18\x05 \x01(\v2\x15.custody.v1.ForkProofR\x04fork\"a\n" +
+	"\tForkProof\x12\x14\n" +
+	"\x05final\x18\x01 \x01(\fR\x05final\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
+	"\x04root\x18\x03 \x01(\fR\x04root\x12\x16\n" +
+	"\x06hashes\x18\x04 \x03(\fR\x06hashes\"=\n" +
 	"\x10AddressesRequest\x12)\n" +
 	"\x03own\x18\x01 \x01(\v2\x17.custody.v1.NodeAddressR\x03own\"B\n" +
 	"\x11AddressesResponse\x12-\n" +
@@ -1629,7 +1716,7 @@ func file_custody_v1_peer_proto_rawDescGZIP() []byte {
 	return file_custody_v1_peer_proto_rawDescData
 }
 
-var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_custody_v1_peer_proto_goTypes = []any{
 	(*Submission)(nil),            // 0: custody.v1.Submission
 	(*ProposeRequest)(nil),        // 1: custody.v1.ProposeRequest
@@ -1649,62 +1736,64 @@ var file_custody_v1_peer_proto_goTypes = []any{
 	(*FinalizeResponse)(nil),      // 15: custody.v1.FinalizeResponse
 	(*HeadsRequest)(nil),          // 16: custody.v1.HeadsRequest
 	(*HeadsResponse)(nil),         // 17: custody.v1.HeadsResponse
-	(*AddressesRequest)(nil),      // 18: custody.v1.AddressesRequest
-	(*AddressesResponse)(nil),     // 19: custody.v1.AddressesResponse
-	(*NodeAddress)(nil),           // 20: custody.v1.NodeAddress
-	(*ProposalsRequest)(nil),      // 21: custody.v1.ProposalsRequest
-	(*ProposalsResponse)(nil),     // 22: custody.v1.ProposalsResponse
-	(*SignedProposal)(nil),        // 23: custody.v1.SignedProposal
-	(*StateRequest)(nil),          // 24: custody.v1.StateRequest
-	(*StatesRequest)(nil),         // 25: custody.v1.StatesRequest
-	(*StatesResponse)(nil),        // 26: custody.v1.StatesResponse
-	(*StateResponse)(nil),         // 27: custody.v1.StateResponse
-	(*AppendRequest)(nil),         // 28: custody.v1.AppendRequest
-	(*Receipt)(nil),               // 29: custody.v1.Receipt
-	(*Failure)(nil),               // 30: custody.v1.Failure
-	(*Opening)(nil),               // 31: custody.v1.Opening
+	(*ForkProof)(nil),             // 18: custody.v1.ForkProof
+	(*AddressesRequest)(nil),      // 19: custody.v1.AddressesRequest
+	(*AddressesResponse)(nil),     // 20: custody.v1.AddressesResponse
+	(*NodeAddress)(nil),           // 21: custody.v1.NodeAddress
+	(*ProposalsRequest)(nil),      // 22: custody.v1.ProposalsRequest
+	(*ProposalsResponse)(nil),     // 23: custody.v1.ProposalsResponse
+	(*SignedProposal)(nil),        // 24: custody.v1.SignedProposal
+	(*StateRequest)(nil),          // 25: custody.v1.StateRequest
+	(*StatesRequest)(nil),         // 26: custody.v1.StatesRequest
+	(*StatesResponse)(nil),        // 27: custody.v1.StatesResponse
+	(*StateResponse)(nil),         // 28: custody.v1.StateResponse
+	(*AppendRequest)(nil),         // 29: custody.v1.AppendRequest
+	(*Receipt)(nil),               // 30: custody.v1.Receipt
+	(*Failure)(nil),               // 31: custody.v1.Failure
+	(*Opening)(nil),               // 32: custody.v1.Opening
 }
 var file_custody_v1_peer_proto_depIdxs = []int32{
-	28, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
+	29, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
 	0,  // 1: custody.v1.ProposeRequest.submission:type_name -> custody.v1.Submission
-	29, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
-	30, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
+	30, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
+	31, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
 	7,  // 4: custody.v1.PeerEntriesResponse.entries:type_name -> custody.v1.PeerEntry
-	31, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
-	20, // 6: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
-	20, // 7: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
-	23, // 8: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
-	24, // 9: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
-	27, // 10: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
-	1,  // 11: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
-	3,  // 12: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
-	5,  // 13: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
-	10, // 14: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
-	11, // 15: custody.v1.PeerService.PrepareCosign:input_type -> custody.v1.PrepareCosignRequest
-	14, // 16: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
-	16, // 17: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
-	21, // 18: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
-	24, // 19: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
-	25, // 20: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
-	18, // 21: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
-	8,  // 22: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
-	2,  // 23: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
-	4,  // 24: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
-	6,  // 25: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
-	13, // 26: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
-	12, // 27: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
-	15, // 28: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
-	17, // 29: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
-	22, // 30: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
-	27, // 31: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
-	26, // 32: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
-	19, // 33: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
-	9,  // 34: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
-	23, // [23:35] is the sub-list for method output_type
-	11, // [11:23] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	32, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
+	18, // 6: custody.v1.HeadsResponse.fork:type_name -> custody.v1.ForkProof
+	21, // 7: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
+	21, // 8: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
+	24, // 9: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
+	25, // 10: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
+	28, // 11: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
+	1,  // 12: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
+	3,  // 13: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
+	5,  // 14: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
+	10, // 15: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
+	11, // 16: custody.v1.PeerService.PrepareCosign:input_type -> custody.v1.PrepareCosignRequest
+	14, // 17: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
+	16, // 18: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
+	22, // 19: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
+	25, // 20: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
+	26, // 21: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
+	19, // 22: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
+	8,  // 23: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
+	2,  // 24: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
+	4,  // 25: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
+	6,  // 26: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
+	13, // 27: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
+	12, // 28: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
+	15, // 29: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
+	17, // 30: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
+	23, // 31: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
+	28, // 32: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
+	27, // 33: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
+	20, // 34: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
+	9,  // 35: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
+	24, // [24:36] is the sub-list for method output_type
+	12, // [12:24] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_peer_proto_init() }
@@ -1714,7 +1803,7 @@ func file_custody_v1_peer_proto_init() {
 	}
 	file_custody_v1_event_proto_init()
 	file_custody_v1_ledger_proto_init()
-	file_custody_v1_peer_proto_msgTypes[24].OneofWrappers = []any{
+	file_custody_v1_peer_proto_msgTypes[25].OneofWrappers = []any{
 		(*StateRequest_Item)(nil),
 		(*StateRequest_AbsentEvent)(nil),
 	}
@@ -1724,7 +1813,7 @@ func file_custody_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_peer_proto_rawDesc), len(file_custody_v1_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

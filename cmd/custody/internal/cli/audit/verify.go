@@ -115,6 +115,8 @@ the members that this computer knows.`,
 					return readErr
 				}
 				r, err = verifyProof(file, event, entry, trust)
+			case isCheckpoint(file):
+				r, err = verifyCheckpoint(file, trust)
 			default:
 				return cli.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
 			}
