@@ -117,6 +117,9 @@ func TestGoodsOfALostSaleAreMarkedAndHeld(t *testing.T) {
 	at := slices.IndexFunc(lost.Lost, func(l lostentries.Loss) bool { return strings.Contains(l.Text, "GIVEN-UP") })
 	shop.says("book lost --dismiss %s", lost.Lost[at].Event)
 	shop.wantLostSales("INVOICED", "LOT", "SET", "SOLD")
+	if sales := shop.says("sales"); strings.Contains(sales, "GIVEN-UP") || !strings.Contains(sales, "SOLD") {
+		t.Errorf("a sale that was given up is still a sale:\n%s", sales)
+	}
 	shop.says("sell GIVEN-UP --to CustomerB --yes")
 	shop.says("book lost --record --yes")
 	shop.wantLostSales()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -144,7 +145,16 @@ func (s *Service) awaitFinality(ctx context.Context, status *custodyv1.GetStatus
 	return status
 }
 
+// stopsSigning reports whether a node's alarm is of a kind during which the node signs no checkpoint.
+func stopsSigning(alarm string) bool {
+	kind, _, _ := strings.Cut(alarm, ":")
+	return kind == "recall" || kind == "not_signing"
+}
+
 func checkFinality(status *custodyv1.GetStatusResponse) HealthCheck {
+	if !isFinalityOld(status) && slices.ContainsFunc(status.Alarms, stopsSigning) {
+		return HealthCheck{"Finality", HealthProblem, "The node that answered does not sign. New entries become final only if enough other nodes do."}
+	}
 	if !isFinalityOld(status) {
 		return HealthCheck{"Finality", HealthGood, "New entries become final: enough associations sign them."}
 	}

@@ -26,10 +26,14 @@ type LostSale struct {
 
 // what words the fact of the sale, without the buyer.
 func (sale *LostSale) what() string {
-	if sale.IsPartial {
-		return "sold in part or in other goods"
+	verb := "sold"
+	if sale.Member != (ledger.PartyID{}) { // the member may not have accepted
+		verb = "offered or sold"
 	}
-	return "sold"
+	if sale.IsPartial {
+		return verb + " in part or in other goods"
+	}
+	return verb
 }
 
 // Warning words the loss for a list that others may read. It returns "" for nil.

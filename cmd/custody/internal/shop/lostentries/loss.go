@@ -93,7 +93,8 @@ func isVote(event *custodyv1.Event) bool {
 	return false
 }
 
-// DismissLoss stops naming a loss, on all computers. The book keeps what it has on it.
+// DismissLoss stops naming a loss, on all computers. A lost sale is voided in the book, since it no longer holds:
+// otherwise payments and undos could reach it instead of a later sale of the same goods.
 func (s *Service) DismissLoss(event ledger.EventID) error {
 	for _, c := range s.core.Mail.KeyLog().Lost() {
 		switch {
@@ -108,9 +109,20 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 	if g == nil {
 		return err
 	}
+	sales, err := s.book.Trades(book.Sales)
+	if err != nil {
+		return err
+	}
+	isSale := map[ledger.EventID]bool{}
+	for _, sale := range sales {
+		isSale[sale.Event] = true
+	}
 	return s.book.Update(func(t *book.Tx) error {
 		for _, l := range g.lines {
 			t.DismissLoss(l.Event)
+			if isSale[l.Event] {
+				t.VoidSale(l.Event)
+			}
 		}
 		return nil
 	})
