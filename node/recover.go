@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/replica"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -44,6 +45,7 @@ type RecoveryPlan struct {
 	Record      *custodyv1.RecoveryRecord
 	From        Survivor
 	Restored    bool   // the node's own ledger was gone, and came from its backup
+	Forked      bool   // the node stopped at a fork, so the record continues one of two histories
 	TailDropped bool   // the end of its raft log was never committed, as a copy or checkpoint shows
 	FromLog     uint64 // entries that its raft log added
 	FromCopies  uint64
@@ -79,6 +81,7 @@ func PrepareRecovery(ctx context.Context, c Config, request RecoveryRequest) (*R
 		survivors = append(survivors, survivor)
 	}
 	plan := &RecoveryPlan{From: slices.MaxFunc(survivors, Survivor.compare), Restored: wasLost}
+	plan.Forked = errors.Is(knownStop(c.DataDir), cosign.ErrForked)
 	err = plan.make(ctx, c, identity.Part.Node.ID, request)
 	if errors.Is(err, errContradicted) && plan.From.usable {
 		plan.From.usable, plan.TailDropped = false, true

@@ -100,10 +100,14 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file, config string) {
 	}
 	fmt.Fprintf(w, "Its raft log adds %d entries, exports and backups %d.\n", p.FromLog, p.FromCopies)
 	fmt.Fprintf(w, "Kept: %d entries, %d of them final, root %x\n", record.Size, p.FinalSize, record.Root)
+	if p.Forked {
+		fmt.Fprintln(w, "FORKED: this node stopped because another history is signed too. The entries that only the other history has are "+
+			"dropped, even if they were final, and the record cannot declare them. Tell everybody who signs it.")
+	}
 	if p.Lost > 0 {
 		fmt.Fprintf(w, "MISSING: %d final entries, %d to %d, recorded after %s. Look for an export or a backup that has them.\n",
 			p.Lost, p.Kept, p.Kept+p.Lost-1, since)
-	} else {
+	} else if !p.Forked {
 		fmt.Fprintf(w, "Missing: whatever was recorded after %s. Nothing given shows that there is any; ask auditors and dealers for later receipts.\n", since)
 	}
 	writeKeyChanges(w, p.KeyChanges)

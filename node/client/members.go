@@ -189,7 +189,7 @@ func (c *Client) adopt(next *Members, report *bundle.Report) error {
 	for _, r := range next.Recoveries {
 		if r.Cluster > before.Revision().Cluster {
 			c.finalSeen.Store(min(c.finalSeen.Load(), r.Index)) // sizes beyond it may be used again
-			c.warnf("the ledger was restored after a breakdown and began anew at entry %d (final entries that it declares lost: %d); check receipts from that entry on with 'custody receipt'", r.Index, r.Lost)
+			c.warnf("the ledger was restored after a breakdown and began anew at entry %d (final entries that it declares lost: %d); check your recent receipts with 'custody receipt'", r.Index, r.Lost)
 		}
 	}
 	return nil

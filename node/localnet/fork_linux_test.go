@@ -69,8 +69,11 @@ func TestForkStopsEveryNodeAndIsSettled(t *testing.T) {
 	for _, node := range []*localnet.Node{signer, laggard} {
 		n.shell(fmt.Sprintf("custody export --genesis %s --data %s %s/%s", n.GenesisPath(), node.DataDir(), dir, node.Member.Node))
 	}
-	n.shell(fmt.Sprintf("custodyd recover prepare --config %s --keep %s --keep %s -o %s",
+	plan := n.shell(fmt.Sprintf("custodyd recover prepare --config %s --keep %s --keep %s -o %s",
 		signer.ConfigPath(), restored.Member.Node, laggard.Member.Node, record))
+	if !strings.Contains(plan, "FORKED") {
+		t.Errorf("the plan does not mention the fork:\n%s", plan)
+	}
 	for _, node := range n.Nodes()[:2] {
 		path := filepath.Join(dir, node.Member.Node+".key")
 		key := keyfile.Key{Private: node.Governance, Party: ledger.NewPartyID(node.Governance.Public().ID())}

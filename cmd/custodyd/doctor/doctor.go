@@ -28,11 +28,12 @@ type Finding struct {
 }
 
 type examination struct {
-	config   node.Config
-	setup    node.Setup
-	timeout  time.Duration
-	running  bool
-	findings []Finding
+	config    node.Config
+	setup     node.Setup
+	timeout   time.Duration
+	running   bool
+	isStopped bool // its peers have shown that it is forked, or an old copy
+	findings  []Finding
 }
 
 // Examine runs every check on the node of a configuration file. timeout bounds each

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/cosign"
 )
 
 const (
@@ -51,6 +52,7 @@ func (e *examination) checkWaiting(peers int) {
 
 func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
+		e.isStopped = errors.Is(err, cosign.ErrForked) || errors.Is(err, cosign.ErrRolledBack)
 		e.add("data", Problem, "%v", err)
 	} else if err := backup.CheckMail(ctx, e.config.DataDir); err != nil {
 		e.add("data", Problem, "%v", err)
@@ -185,6 +187,9 @@ func (e *examination) answersPeers(ctx context.Context) bool {
 func (e *examination) checkPorts(ctx context.Context) {
 	own, err := e.ask(ctx, node.LocalAddress(e.config.ClientListen))
 	running := err == nil && own.NodeId == e.setup.Name
+	if !running && e.isStopped {
+		return // the check of the data folder has said what to do, and that is not to start the node
+	}
 	if !running && e.answersPeers(ctx) {
 		if reason, ok := e.config.AskWaitingReason(ctx); ok {
 			e.add("node", Problem, "%s is %s; see \"A node that waits for a peer\" in docs/association/runbook.md", e.setup.Name, reason)

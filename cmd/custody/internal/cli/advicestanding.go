@@ -23,7 +23,7 @@ var standingAdvice = advice{
 	business.LostInRecovery: "'custody book lost' lists your lost entries, and records them again with --record.",
 	business.SoldBefore:     "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
 	business.SoldBefore + "/lost": "Nothing was signed. 'custody book lost --record' records the sale again. " +
-		"To give the sale up, find its ID with 'custody book lost', and run 'custody book lost --dismiss ID'.",
+		"To give the sale up with its payments, find its ID with 'custody book lost', and run 'custody book lost --dismiss ID'.",
 	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
 	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
 	business.TextReworded:  "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",

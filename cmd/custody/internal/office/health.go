@@ -152,6 +152,9 @@ func stopsSigning(alarm string) bool {
 }
 
 func checkFinality(status *custodyv1.GetStatusResponse) HealthCheck {
+	if slices.ContainsFunc(status.Alarms, func(alarm string) bool { return strings.HasPrefix(alarm, "entries_lost:") }) {
+		return HealthCheck{"Finality", HealthProblem, "A member has proven that the ledger has lost final entries. Call whoever runs your node now."}
+	}
 	if !isFinalityOld(status) && slices.ContainsFunc(status.Alarms, stopsSigning) {
 		return HealthCheck{"Finality", HealthProblem, "The node that answered does not sign. New entries become final only if enough other nodes do."}
 	}

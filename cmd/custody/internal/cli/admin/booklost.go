@@ -52,7 +52,7 @@ func (r *lossReport) Text(w io.Writer) {
 	for _, l := range r.rows {
 		fmt.Fprintf(w, "%.*s  %s\n", lossDigits, l.Event, words.Join(" ", l.Text+".", l.Needs))
 	}
-	fmt.Fprintln(w, "'custody book lost --record' records them again. 'custody book lost --dismiss ID' drops one that no longer holds.")
+	fmt.Fprintln(w, "'custody book lost --record' records them again. 'custody book lost --dismiss ID' drops one that no longer holds; a sale goes with its payments.")
 }
 
 func bookLostCommand(a *cli.App) *cobra.Command {

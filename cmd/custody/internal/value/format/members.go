@@ -14,7 +14,7 @@ type Recoveries []bundle.Recovery
 // String has a line for each.
 func (all Recoveries) String() (text string) {
 	for _, r := range all {
-		lost := "no final entry is known to be lost"
+		lost := "it declares no final entry lost"
 		if r.Lost > 0 {
 			lost = fmt.Sprintf("the former entries %d to %d were final and are lost", r.Index, r.Index+r.Lost-1)
 		}

@@ -19,7 +19,7 @@ const backupInterval = 30 * time.Second
 var backupForms = []*form{
 	{Name: "record-again", Title: "Record it again", Button: "Try again", plan: planAgain, Fields: []site.Field{site.LossID}},
 	{Name: "dismiss-loss", Title: "It no longer holds", Button: "Take it off the list", run: dismissLoss, Fields: []site.Field{site.LossID},
-		Note: "Nothing is signed. Your book keeps what it has on it."},
+		Note: "Nothing is signed. A sale leaves your list of sales, together with its payments."},
 	{Name: "dismiss-missing", Title: "Go on with the book as it is", Button: "End the notice", run: dismissMissing,
 		Note: "Compare your sales and payments with your invoices first. The notice ends on all your computers."},
 }
