@@ -42,9 +42,8 @@ type Table interface {
 // a state of its own, so its user sees the state at each entry however late it runs. It has no
 // write-ahead log: after a crash it continues from an earlier entry. Reads are safe for concurrent use.
 type Derived struct {
-	table
+	guardedTable
 	db      *pebble.DB
-	failure *failure
 	genesis *ledger.Genesis
 	id      ledger.LedgerID
 	size    atomic.Uint64
@@ -146,20 +145,26 @@ func (d *Derived) Close() error {
 	return d.failure.guard(func() error { return errors.Join(d.db.Flush(), d.db.Close()) })
 }
 
+// guardedTable reads the database until it has failed for good.
+type guardedTable struct {
+	table
+	failure *failure
+}
+
 // Get implements Table.
-func (d *Derived) Get(key []byte) ([]byte, error) {
-	if err := d.failure.err(); err != nil {
+func (t guardedTable) Get(key []byte) ([]byte, error) {
+	if err := t.failure.err(); err != nil {
 		return nil, err
 	}
-	return d.table.Get(key)
+	return t.table.Get(key)
 }
 
 // Scan implements Table.
-func (d *Derived) Scan(prefix []byte, use func(key, value []byte) (bool, error)) error {
-	if err := d.failure.err(); err != nil {
+func (t guardedTable) Scan(prefix []byte, use func(key, value []byte) (bool, error)) error {
+	if err := t.failure.err(); err != nil {
 		return err
 	}
-	return d.table.Scan(prefix, use)
+	return t.table.Scan(prefix, use)
 }
 
 // table reads the database, or a batch on top of it.
