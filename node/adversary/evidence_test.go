@@ -65,6 +65,9 @@ func (n *network) evidenceOf(m *member, kind evidence.Kind, members ...*member) 
 	n.eventually(func() error {
 		files := n.evidenceFiles(m)
 		for _, b := range files {
+			if _, err := checkpoint.ParseNote(b); err == nil {
+				continue // the other history's checkpoint, which convicts nobody by itself
+			}
 			if n.convicts(b, kind, members...) {
 				return nil
 			}
