@@ -137,7 +137,10 @@ func reachedAt(n ledger.PolicyNode) ledger.Node {
 
 // CheckFolder finds what Start would refuse the data folder for, without opening the ledger.
 func (s Setup) CheckFolder(c Config) error {
-	err := cmp.Or(knownDamage(c.DataDir), knownStop(c.DataDir))
+	err := knownDamage(c.DataDir)
+	if err == nil {
+		err = knownStop(c.DataDir)
+	}
 	if err == nil && c.Follow == "" {
 		if _, _, err = openFolder(c.DataDir, s.Name, ledger.GenesisID(s.GenesisFile)); err == nil {
 			err = checkRaftFolder(c.DataDir)
