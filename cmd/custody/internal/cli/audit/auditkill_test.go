@@ -39,6 +39,7 @@ func TestKilledWatchKeepsWhatItPrinted(t *testing.T) {
 		w.stone()
 		must(w.export(live))
 	}
+	grow() // the first watch may start after a rollback, and then prints the size from before its own life
 
 	checked := 0
 	for life := range lives {
