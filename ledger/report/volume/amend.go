@@ -1,10 +1,10 @@
 package volume
 
 import (
-	"maps"
 	"math/bits"
 	"slices"
 	"time"
+	"unique"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -15,19 +15,22 @@ import (
 // share is what an item accounts for of its registration.
 type share struct {
 	by    registration
-	cells map[Cell]uint64
+	cells weights
 }
 
 // begin counts goods as a registration or an amendment states them.
 func (c *Counter) begin(m rules.Matter, by registration) {
-	c.amendable[m.Item] = share{by, map[Cell]uint64{}}
+	c.amendable[m.Item] = share{by: by}
 	c.register(m.Item, by, append([]rules.Matter{m}, m.Bill...))
 	c.follow(m, by)
 }
 
 // amend replaces an item's share.
 func (c *Counter) amend(m rules.Matter) {
-	old := c.amendable[m.Item]
+	old, ok := c.amendable[m.Item]
+	if !ok {
+		return // the goods were registered before this counter's first event
+	}
 	c.settle(m.Item, true)
 	c.subtract(old)
 	c.begin(m, old.by)
@@ -45,14 +48,14 @@ func (c *Counter) revise(a provenance.Applied, body *custodyv1.Amend) {
 		c.amend(m)
 		restored := c.undoable[id] // after a split or a reweighing, the matter does not give the share
 		c.amendable[id] = restored
-		c.open[id] = registered{restored.by.party, maps.Clone(restored.cells)}
+		c.open[id] = registered{restored.by.party, restored.cells}
 	case isAmendable:
 		c.undoable[id] = present
 		c.amend(m)
 	case isUndo:
 		c.subtract(c.undoable[id])
 	default:
-		by := registration{party: a.Event.Party, year: time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()}
+		by := registration{party: unique.Make(a.Event.Party), year: time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()}
 		gained := gainedCells(by, item.Revisions.Before.Matter, m)
 		c.undoable[id] = share{by, gained}
 		c.count(registered{by.party, gained})
@@ -60,27 +63,28 @@ func (c *Counter) revise(a provenance.Applied, body *custodyv1.Amend) {
 }
 
 // gainedCells returns by how much goods have grown in each cell.
-func gainedCells(by registration, before, after rules.Matter) map[Cell]uint64 {
-	cells := cellsOf(by, append([]rules.Matter{after}, after.Bill...))
-	for cell, mass := range cellsOf(by, append([]rules.Matter{before}, before.Bill...)) {
-		if cells[cell] -= min(cells[cell], mass); cells[cell] == 0 {
-			delete(cells, cell)
+func gainedCells(by registration, before, after rules.Matter) (gained weights) {
+	old := cellsOf(by, append([]rules.Matter{before}, before.Bill...))
+	for _, now := range cellsOf(by, append([]rules.Matter{after}, after.Bill...)) {
+		if was := old.of(now.cell); now.mass > was {
+			gained = append(gained, weight{now.cell, now.mass - was})
 		}
 	}
-	return cells
+	return gained
 }
 
 // subtract takes a share that was counted out of its cells.
 func (c *Counter) subtract(old share) {
-	for cell, mass := range old.cells {
+	for cell, mass := range old.cells.all {
 		s := c.cells[cell]
 		if s == nil {
 			continue
 		}
-		mass = min(mass, s.parties[old.by.party])
+		party := old.by.party.Value()
+		mass = min(mass, s.parties[party])
 		s.mass -= mass
-		if s.parties[old.by.party] -= mass; s.parties[old.by.party] == 0 {
-			delete(s.parties, old.by.party)
+		if s.parties[party] -= mass; s.parties[party] == 0 {
+			delete(s.parties, party)
 		}
 		if s.mass == 0 {
 			delete(c.cells, cell)
@@ -103,12 +107,12 @@ func (c *Counter) divide(a provenance.Applied) {
 	}
 	for _, m := range a.Changes.Matters {
 		cells := cellsOf(whole.by, append([]rules.Matter{m}, m.Bill...))
-		uncounted := func(cell Cell) bool { return whole.cells[cell] == 0 }
-		if len(cells) == 0 || slices.ContainsFunc(slices.Collect(maps.Keys(cells)), uncounted) {
-			clear(cells)
-			for cell, mass := range whole.cells {
-				high, low := bits.Mul64(mass, size(m))
-				cells[cell], _ = bits.Div64(high, low, total)
+		uncounted := func(w weight) bool { return whole.cells.of(w.cell) == 0 }
+		if len(cells) == 0 || slices.ContainsFunc(cells, uncounted) {
+			cells = slices.Clone(whole.cells)
+			for i := range cells {
+				high, low := bits.Mul64(cells[i].mass, size(m))
+				cells[i].mass, _ = bits.Div64(high, low, total)
 			}
 		}
 		c.amendable[m.Item] = share{whole.by, cells}

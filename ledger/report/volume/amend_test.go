@@ -38,3 +38,20 @@ func TestRevisionsCountWhatTheyAdd(t *testing.T) {
 		t.Errorf("rows %+v, want 2 ct from Botswana for each ring", rows)
 	}
 }
+
+func TestCounterMayBeginAnywhere(t *testing.T) {
+	w := pt.NewVersion5(t)
+	w.PutRight()
+	w.Revised()
+	for first := range w.Applied {
+		c := NewCounter()
+		for _, a := range w.Applied[first:] {
+			c.Apply(a)
+		}
+		for _, row := range c.Table(nil).Rows {
+			if row.Year == 0 {
+				t.Fatalf("from event %d on: %+v has no registration", first, row)
+			}
+		}
+	}
+}

@@ -7,6 +7,7 @@ type Report struct {
 	PartiesMin int            `json:"parties_min"`
 	Rows       []ReportRow    `json:"rows"`
 	Findings   []ReportMarked `json:"findings"`
+	Compared   int            `json:"compared"` // as in Table
 }
 
 // ReportRow is a Row; without a mass where it was left out.
@@ -30,7 +31,7 @@ type ReportMarked struct {
 
 // Report writes a table for programs.
 func (t *Table) Report() *Report {
-	r := &Report{PartiesMin: PartiesMin, Rows: []ReportRow{}, Findings: []ReportMarked{}}
+	r := &Report{PartiesMin: PartiesMin, Rows: []ReportRow{}, Findings: []ReportMarked{}, Compared: t.Compared}
 	for _, row := range t.Rows {
 		out := ReportRow{Material: telling.Substance(row.Material, row.Metal), Countries: row.Countries, Year: row.Year, Produced: row.Produced, LeftOut: row.Suppressed}
 		if !row.Suppressed {

@@ -30,6 +30,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unique"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -61,19 +62,20 @@ type sum struct {
 
 // registered is what one item added, in case it is taken back.
 type registered struct {
-	party ledger.PartyID
-	cells map[Cell]uint64
+	party unique.Handle[ledger.PartyID]
+	cells weights
 }
 
 // registration is who registered goods, when and how.
 type registration struct {
-	party    ledger.PartyID
+	party    unique.Handle[ledger.PartyID]
 	year     int
 	produced bool
 }
 
 // Counter counts registrations. It keeps the cells, and the registrations that may
-// still be voided or amended. Not safe for concurrent use.
+// still be voided or amended. A counter may begin in the middle of a ledger. Of earlier
+// goods, it then counts only what revisions add. Not safe for concurrent use.
 type Counter struct {
 	cells map[Cell]*sum
 	open  map[ledger.ItemID]registered
@@ -97,7 +99,7 @@ func (c *Counter) Apply(a provenance.Applied) {
 	switch body := a.Event.Body.(type) {
 	case *custodyv1.ItemRegister:
 		year := time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()
-		by := registration{a.Event.Party, year, body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED}
+		by := registration{unique.Make(a.Event.Party), year, body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED}
 		for _, m := range a.Changes.Matters {
 			c.begin(m, by)
 		}
@@ -164,19 +166,19 @@ func (c *Counter) specify(m rules.Matter, body *custodyv1.Specify) {
 func (c *Counter) register(id ledger.ItemID, by registration, parts []rules.Matter) {
 	r, open := c.open[id]
 	if !open {
-		r = registered{by.party, map[Cell]uint64{}}
+		r = registered{party: by.party}
 	}
-	for cell, mass := range cellsOf(by, parts) {
-		r.cells[cell] += mass
-		if s, ok := c.amendable[id]; ok {
-			s.cells[cell] += mass
-		}
-	}
+	added := cellsOf(by, parts)
+	r.cells = r.cells.plus(added)
 	c.open[id] = r
+	if s, ok := c.amendable[id]; ok {
+		s.cells = s.cells.plus(added)
+		c.amendable[id] = s
+	}
 }
 
-func cellsOf(by registration, parts []rules.Matter) map[Cell]uint64 {
-	cells := map[Cell]uint64{}
+func cellsOf(by registration, parts []rules.Matter) weights {
+	var cells weights
 	for _, part := range parts {
 		for _, o := range part.Origin {
 			if o.Micrograms == 0 {
@@ -190,7 +192,7 @@ func cellsOf(by registration, parts []rules.Matter) map[Cell]uint64 {
 			default:
 				continue // not out of a mine
 			}
-			cells[cell] += o.Micrograms
+			cells = cells.plus(weights{{unique.Make(cell), o.Micrograms}})
 		}
 	}
 	return cells
@@ -207,14 +209,14 @@ func (c *Counter) settle(id ledger.ItemID, settled bool) {
 }
 
 func (c *Counter) count(r registered) {
-	for cell, mass := range r.cells {
+	for cell, mass := range r.cells.all {
 		s := c.cells[cell]
 		if s == nil {
 			s = &sum{parties: map[ledger.PartyID]uint64{}}
 			c.cells[cell] = s
 		}
 		s.mass += mass
-		s.parties[r.party] += mass
+		s.parties[r.party.Value()] += mass
 	}
 }
 
@@ -244,6 +246,10 @@ type Table struct {
 	Rows       []Row
 	Suppressed int
 	Findings   []Finding
+	// Compared is the number of rows of the reference table with which a registered weight was compared.
+	Compared int
+
+	hasReference bool
 }
 
 // Table gives the cells that may be published, and what is more than was mined. What
@@ -253,7 +259,7 @@ func (c *Counter) Table(reference Reference) *Table {
 	for _, id := range slices.Collect(maps.Keys(c.open)) {
 		c.settle(id, true)
 	}
-	t := &Table{}
+	t := &Table{hasReference: reference != nil}
 	made := map[Mined]uint64{}
 	for _, cell := range slices.SortedFunc(maps.Keys(c.cells), compare) {
 		s := c.cells[cell]
@@ -268,7 +274,12 @@ func (c *Counter) Table(reference Reference) *Table {
 		}
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(made), compareMined) {
-		if mined, known := reference[key]; known && made[key] > mined {
+		mined, known := reference[key]
+		if !known {
+			continue
+		}
+		t.Compared++
+		if made[key] > mined {
 			t.Findings = append(t.Findings, Finding{key.Material, key.Metal, key.Country, key.Year, mined})
 		}
 	}
@@ -387,8 +398,13 @@ func (t *Table) Text(w io.Writer) {
 	for _, f := range t.Findings {
 		fmt.Fprintf(w, "FINDING: %s\n", f)
 	}
-	if len(t.Findings) == 0 {
-		fmt.Fprintf(w, "nothing is more than the reference table has as mined\n")
+	switch {
+	case !t.hasReference:
+		fmt.Fprintln(w, "nothing was compared with what was mined: no reference table was given")
+	case t.Compared == 0:
+		fmt.Fprintln(w, "nothing was compared with what was mined: no row of the reference table matches goods that were registered as produced")
+	case len(t.Findings) == 0:
+		fmt.Fprintf(w, "compared with %s of the reference table: nothing is more than was mined; all else was not compared\n", telling.Count(t.Compared, "row"))
 	}
 }
 

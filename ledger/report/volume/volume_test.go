@@ -128,3 +128,23 @@ func FuzzParseReference(f *testing.F) {
 		}
 	})
 }
+
+func TestTableSaysWhatItCompared(t *testing.T) {
+	l := &log{Counter: NewCounter()}
+	l.register(1, 1, "GH", 10)
+	gold := func(country string) Reference {
+		return Reference{{custodyv1.Material_MATERIAL_METAL, 1, country, 2024}: 100}
+	}
+	for name, c := range map[string]struct {
+		reference Reference
+		compared  int
+	}{"no table": {nil, 0}, "empty table": {Reference{}, 0}, "another country": {gold("ML"), 0}, "this country": {gold("GH"), 1}} {
+		table := l.Table(c.reference)
+		var text strings.Builder
+		table.Text(&text)
+		claimsNoExcess := strings.Contains(text.String(), "nothing is more")
+		if table.Report().Compared != c.compared || claimsNoExcess != (c.compared > 0) {
+			t.Errorf("%s: compared %d, want %d:\n%s", name, table.Report().Compared, c.compared, text.String())
+		}
+	}
+}
