@@ -1,0 +1,254 @@
+package journal
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// machine has a state file and a clock that the test moves.
+type machine struct {
+	t     *testing.T
+	state string
+	now   time.Time
+}
+
+func newMachine(t *testing.T) *machine {
+	return &machine{t: t, state: filepath.Join(t.TempDir(), "verified.state"), now: start}
+}
+
+func (m *machine) open() *Writer { return Open(m.state, func() time.Time { return m.now }) }
+
+// run lets a watch run for some time, with a beat every five seconds.
+func (m *machine) run(w *Writer, d time.Duration) {
+	for end := m.now.Add(d); m.now.Before(end); {
+		m.now = m.now.Add(5 * time.Second)
+		w.Beat()
+	}
+}
+
+func (m *machine) read() *History {
+	m.t.Helper()
+	h, err := Read(m.state)
+	m.must(err)
+	return h
+}
+
+func (m *machine) must(err error) {
+	m.t.Helper()
+	if err != nil {
+		m.t.Fatal(err)
+	}
+}
+
+func (m *machine) wantWatched(want ...Span) {
+	m.t.Helper()
+	if got := m.read().Watched; !slices.Equal(got, want) {
+		m.t.Fatalf("watched %v, want %v", got, want)
+	}
+}
+
+func minutes(from, until time.Duration) Span {
+	return Span{start.Add(from * time.Minute), start.Add(until * time.Minute)}
+}
+
+func TestOnlyTimeWithARunningWatchIsWatched(t *testing.T) {
+	m := newMachine(t)
+	if h := m.read(); h != nil {
+		t.Fatalf("a history without a journal: %+v", h)
+	}
+	killed := m.open()
+	m.run(killed, 2*time.Minute+10*time.Second)
+	m.wantWatched(minutes(0, 2))
+
+	m.now = start.Add(10 * time.Minute)
+	w := m.open()
+	m.run(w, time.Minute)
+	m.now = start.Add(20 * time.Minute) // the machine sleeps
+	w.Beat()
+	m.run(w, time.Minute)
+	m.now = start.Add(15 * time.Minute) // the clock is set back
+	w.Beat()
+	m.run(w, time.Minute)
+	m.must(w.Close())
+	m.run(w, time.Minute)
+	m.wantWatched(minutes(0, 2), minutes(10, 11), minutes(15, 16), minutes(20, 21))
+}
+
+func TestProblemsEndWithTheirStretch(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	w.Sources(map[string]string{"a": "down", "b": "refused", "c": ""})
+	m.run(w, time.Minute)
+	w.Alarms([]Alarm{{"source-unreachable", "a"}})
+	w.Sources(map[string]string{"a": "down"}) // b has left the ledger
+	m.run(w, 2*time.Minute)
+	m.now = start.Add(10 * time.Minute)
+	w.Beat()
+	m.run(w, time.Minute)
+	w.Sources(map[string]string{"a": ""})
+	w.Alarms(nil)
+	m.must(w.Close())
+	want := []Problem{
+		{Span: minutes(0, 3), Source: "a", Detail: "down"},
+		{Span: minutes(0, 1), Source: "b", Detail: "refused", Ended: true},
+		{Span: minutes(1, 3), Source: "a", Alarm: "source-unreachable"},
+		{Span: minutes(10, 11), Source: "a", Detail: "down", Ended: true},
+		{Span: minutes(10, 11), Source: "a", Alarm: "source-unreachable", Ended: true},
+	}
+	if got := m.read().Problems; !slices.Equal(got, want) {
+		t.Errorf("problems\n%v, want\n%v", got, want)
+	}
+}
+
+func TestJournalStaysSmall(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	for i := range 200 {
+		w.Sources(map[string]string{"a": strings.Repeat("\x00", 100_000*(i%2))})
+		w.Note(WitnessRefusedHistory, "a", fmt.Sprint("size ", i))
+		m.run(w, 5*time.Second)
+	}
+	file, err := os.ReadFile(Path(m.state))
+	m.must(err)
+	h := m.read()
+	if lines := bytes.Count(file, []byte("\n")); lines != 3 || len(h.Problems) != 1 || len(h.Notes) != 1 || len(h.Unreadable) != 0 {
+		t.Errorf("%d lines, want a beginning, an outage and a note: %+v", lines, h)
+	}
+}
+
+func TestTornLineSpoilsNoOther(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	m.run(w, time.Minute)
+	w.Note(Finding, "a", "first")
+	whole, err := os.ReadFile(Path(m.state))
+	m.must(err)
+	for _, lost := range []int{2, 30, 80} {
+		m.must(os.WriteFile(Path(m.state), whole[:len(whole)-lost], fileMode))
+		if h := m.read(); len(h.Notes) != 0 || !slices.Equal(h.Unreadable, []Span{{From: start}}) {
+			t.Fatalf("without %d bytes: %+v", lost, h)
+		}
+		m.now = m.now.Add(time.Hour)
+		m.open().Note(Finding, "a", "second")
+		if h := m.read(); len(h.Notes) != 1 || h.Notes[0].Detail != "second" || len(h.Unreadable) != 1 || h.Unreadable[0].Until.IsZero() {
+			t.Fatalf("after a restart without %d bytes: %+v", lost, h)
+		}
+	}
+}
+
+// block makes every write of the journal fail, as a full disk does, until the result is called.
+func (m *machine) block() (unblock func()) {
+	path := Path(m.state)
+	m.must(os.Rename(path, path+".aside"))
+	m.must(os.MkdirAll(filepath.Join(path, "in-the-way"), 0o700))
+	return func() {
+		m.must(os.RemoveAll(path))
+		m.must(os.Rename(path+".aside", path))
+	}
+}
+
+func TestUnsavedTimeIsNotWatched(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	m.run(w, time.Minute)
+	unblock := m.block()
+	w.Note(WitnessRefusedHistory, "a", "")
+	m.run(w, time.Minute)
+	if w.Err() == nil {
+		t.Fatal("the failure is not reported")
+	}
+	unblock()
+	m.wantWatched(minutes(0, 1))
+
+	w.Beat()
+	m.must(w.Err())
+	m.wantWatched(minutes(0, 2))
+	if notes := m.read().Notes; len(notes) != 1 || !notes[0].At.Equal(start.Add(time.Minute)) {
+		t.Errorf("notes %v, want the one that waited", notes)
+	}
+}
+
+func TestOverflowKeepsNotesAndClaimsNoTime(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	m.run(w, time.Minute)
+	unblock := m.block()
+	w.Alarms([]Alarm{{Kind: "cannot-save"}})
+	m.run(w, time.Minute)
+	w.Note(Finding, "a", "")
+	many := make([]Alarm, pendingMax/100)
+	for i := range many {
+		many[i].Kind = fmt.Sprint(i)
+	}
+	for range 60 {
+		w.Alarms(many)
+		w.Alarms(nil)
+	}
+	unblock()
+	m.run(w, time.Minute)
+	m.must(w.Close())
+	m.wantWatched(minutes(2, 3))
+	if notes := m.read().Notes; len(notes) != 1 {
+		t.Errorf("notes %v, want the finding", notes)
+	}
+}
+
+func TestRemovedJournalTakesItsTimeAlong(t *testing.T) {
+	m := newMachine(t)
+	w := m.open()
+	w.Note(WitnessRefusedHistory, "a", "")
+	m.run(w, time.Minute)
+	m.must(os.Remove(Path(m.state)))
+	w.Beat()
+	m.run(w, time.Minute)
+	m.wantWatched(minutes(1, 2))
+}
+
+func TestWithoutStateFileNothingIsKept(t *testing.T) {
+	w := Open("", time.Now)
+	w.Beat()
+	w.Note(Finding, "", "")
+	if err := w.Close(); w != nil || err != nil {
+		t.Error(w, err)
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	var seed []byte
+	for i, kind := range []Kind{watched, outageBegan, alarmRaised, outageEnded, Finding, "of-a-later-release"} {
+		seed = append(seed, record{At: start.Add(time.Duration(i) * time.Minute), Kind: kind, Source: "a", Since: start}.line()...)
+	}
+	f.Add(seed)
+	f.Add(seed[:len(seed)-9])
+	f.Add(append(bytes.Repeat([]byte{0}, 2*lineBytesMax), seed...))
+	f.Fuzz(func(t *testing.T, file []byte) {
+		// Whatever comes before it, a whole line is read.
+		last := record{At: start.Add(time.Hour), Kind: Finding, Detail: "the last line", Since: start}
+		r := newReader()
+		if err := r.readLines(bytes.NewReader(slices.Concat(file, []byte("\n"), last.line()))); err != nil {
+			t.Fatal(err)
+		}
+		h := r.finish()
+		if !slices.Contains(h.Notes, Note{At: last.At, Kind: Finding, Detail: last.Detail}) {
+			t.Error("the last line is lost")
+		}
+		for i, s := range h.Watched {
+			if !s.From.Before(s.Until) || i > 0 && !h.Watched[i-1].Until.Before(s.From) {
+				t.Errorf("watched spans %v", h.Watched)
+			}
+		}
+		for _, p := range h.Problems {
+			if p.Until.Before(p.From) {
+				t.Errorf("problem %+v ends before it begins", p)
+			}
+		}
+	})
+}
