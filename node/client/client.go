@@ -17,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -93,6 +94,10 @@ type Config struct {
 	// of the association that runs the follower. Without it, what a follower cannot prove
 	// is compared with a node that does not lead, which gets to see Login.
 	TrustFollowers bool
+	// Witnesses are outside witnesses that must all have cosigned a receipt, beside the associations. Each is the
+	// result of checkpoint.ParseKey for the key that the witness publishes. While one of their signatures is missing,
+	// an event counts as recorded and not final yet, and no node is accused. Reads and summaries do not demand them.
+	Witnesses []checkpoint.Key
 	// Warn, if set, is told what ends no call: a follower that is behind or contradicts a node,
 	// a second history that was refused, a recovery of the ledger. It may be called from any goroutine.
 	Warn func(error)
@@ -114,6 +119,8 @@ type Client struct {
 	patience time.Duration
 	attempt  time.Duration
 	policies policies
+	// witnesses are those that receipts need; see Config.Witnesses.
+	witnesses *witnesses
 	// lastJudged is nil before the first.
 	lastJudged atomic.Pointer[judged]
 	judging    sync.Mutex // the answers of one round come together, all under the same note
@@ -158,6 +165,9 @@ func New(config Config) (*Client, error) {
 		userAgent: config.UserAgent,
 		warn:      config.Warn,
 		learned:   map[string]string{},
+	}
+	if c.witnesses, err = newWitnesses(config.Witnesses); err != nil {
+		return nil, err
 	}
 	if config.Dial != nil {
 		c.dialer = &dialer{dial: config.Dial}

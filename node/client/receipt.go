@@ -30,8 +30,18 @@ type Proof struct {
 
 // VerifyProof checks a tlog-proof of a signed event offline, against the policies
 // that the client trusts: the entry that the extra line and the event make stands
-// under a final checkpoint.
+// under a final checkpoint. If one of Config.Witnesses has not cosigned that checkpoint,
+// the error wraps [bundle.ErrNotWitnessed].
 func (c *Client) VerifyProof(text []byte, signed ledger.SignedEvent) (*Proof, error) {
+	proof, err := c.verifyEvent(text, signed)
+	if err != nil {
+		return nil, err
+	}
+	return keep(proof, c.witnesses.check(proof))
+}
+
+// verifyEvent is VerifyProof without the witnesses.
+func (c *Client) verifyEvent(text []byte, signed ledger.SignedEvent) (*Proof, error) {
 	p, err := checkpoint.SplitProof(text)
 	if err != nil {
 		return nil, err
@@ -89,10 +99,10 @@ func (c *Client) checkProof(ctx context.Context, n *node, receipt ledger.Receipt
 	return proof, nil
 }
 
-// proveEvent is VerifyProof of what a node gave.
+// proveEvent is verifyEvent of what a node gave.
 func (c *Client) proveEvent(ctx context.Context, n *node, text []byte, signed ledger.SignedEvent) (proof *Proof, err error) {
 	err = c.learning(ctx, n, func() (err error) {
-		proof, err = c.VerifyProof(text, signed)
+		proof, err = c.verifyEvent(text, signed)
 		return err
 	})
 	return proof, err
@@ -120,7 +130,10 @@ type ReceiptState struct {
 	Receipt *ledger.Receipt
 	// Proof is set, and verified, where Status is final.
 	Proof *Proof
-	At    ReadAt
+	// AwaitsWitness reports that the associations have made the event final, but that one of Config.Witnesses has not
+	// cosigned yet. Status is then committed.
+	AwaitsWitness bool
+	At            ReadAt
 }
 
 // A client asks again whether an event is final after receiptPollMin, since its question
@@ -213,6 +226,9 @@ func (c *Client) checkState(ctx context.Context, n *node, query ReceiptQuery, re
 	if response.Status == custodyv1.ReceiptStatus_RECEIPT_STATUS_FINAL {
 		state.Proof, err = c.checkProof(ctx, n, receipt, response.Proof, query.Signed)
 	}
+	if state.Proof != nil && c.witnesses.check(state.Proof) != nil {
+		state.Status, state.Proof, state.AwaitsWitness = custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED, nil, true
+	}
 	return keep(state, err)
 }
 
@@ -239,6 +255,9 @@ func (c *Client) AppendFinal(ctx context.Context, event ledger.SignedEvent, open
 		}
 		if err != nil && !isTampered(err) {
 			err = nil // recorded, and the proof is asked for again
+		}
+		if proof != nil && c.witnesses.check(proof) != nil {
+			proof = nil // a later checkpoint may have the witnesses
 		}
 		return []*custodyv1.Receipt{response.Receipt}, err
 	})

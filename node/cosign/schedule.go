@@ -51,10 +51,12 @@ func (s *Cosigner) finalSize() uint64 {
 
 // lead runs rounds while this node leads. A regular round waits a moment for every node:
 // at most once a second while there is something new, and now and then when there is not.
-// An extra round serves somebody who waits, and ends with its quorum.
+// An extra round serves somebody who waits, and ends with its quorum and the witnesses.
+// While the final checkpoint lacks a witness, the regular round is repeated.
 func (s *Cosigner) lead() {
 	var last time.Time // when the last regular round began
 	extra := false     // an extra round has run since, so that the final note may lack lines
+	var retry witnessRetry
 	for s.pauseOr(leadPoll, s.demand.lead) {
 		if !s.ledger.Leading() {
 			continue
@@ -70,10 +72,12 @@ func (s *Cosigner) lead() {
 			if handingOver { // it needs the new node, however far away that is
 				patience *= 3
 			}
-		case !waiting:
-			continue
-		case len(s.outside) == 0: // whoever names witnesses wants their lines in every receipt
+		case waiting:
 			patience, extra = 0, true
+		case retry.isDue(s.lacksWitness(), since):
+			last = s.clock()
+		default:
+			continue
 		}
 		err := s.round(size, root, patience)
 		s.metrics.rounds.WithLabelValues(roundResult(err)).Inc()
@@ -84,6 +88,23 @@ func (s *Cosigner) lead() {
 			s.pause(retryPause)
 		}
 	}
+}
+
+// witnessRetry spaces the rounds that are repeated for a witness.
+type witnessRetry struct{ repeats int }
+
+// isDue reports whether a round is to be repeated now, and counts that round. The first comes roundPeriod after the
+// last regular round. Each further one waits that much longer, up to witnessRetryMax.
+func (r *witnessRetry) isDue(lacksWitness bool, sinceLastRound time.Duration) bool {
+	if !lacksWitness {
+		r.repeats = 0
+		return false
+	}
+	if sinceLastRound < min(time.Duration(r.repeats+1)*roundPeriod, witnessRetryMax) {
+		return false
+	}
+	r.repeats++
+	return true
 }
 
 // relay tells the leader what callers of this node wait for, in one call at a time. If

@@ -25,6 +25,10 @@ func (r *received) note(final *checkpoint.Note, at time.Time) {
 func (s *Cosigner) Describe(response *custodyv1.GetStatusResponse) {
 	response.Alarms = s.alarms.sentences()
 	final, _, err := s.final()
+	for _, w := range s.outside {
+		cosigned := final != nil && w.hasCosigned(final)
+		response.Witnesses = append(response.Witnesses, &custodyv1.WitnessStatus{Name: w.Key.Name, Vkey: w.Key.String(), Cosigned: cosigned})
+	}
 	if err != nil || final == nil {
 		return
 	}

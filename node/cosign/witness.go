@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -25,6 +26,8 @@ const (
 	WitnessWaitMax     = witnessTimeout
 	// witnessTimeout bounds one request to a witness.
 	witnessTimeout = 5 * time.Second
+	// witnessRetryMax is the longest time between two rounds while the final checkpoint lacks a witness.
+	witnessRetryMax = 3 * time.Second
 	// witnessAnswerBytesMax is how much of a witness's answer is read.
 	witnessAnswerBytesMax = 32 << 10
 )
@@ -61,6 +64,30 @@ type witnessClient struct {
 	busy chan struct{} // capacity 1: a token while a request runs
 	mu   sync.Mutex
 	size uint64 // that the witness cosigned last, as far as this node knows
+
+	checked     *checkpoint.Note // the final note that hasCosigned looked at last
+	hasLine     bool             // whether that note has the witness's line
+	lastFailure string           // that was logged; "" after a success
+}
+
+// hasCosigned reports whether a final note has the witness's line. Most calls ask about the same note again.
+func (w *witnessClient) hasCosigned(final *checkpoint.Note) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if final != w.checked {
+		_, err := w.Key.Verify(final)
+		w.checked, w.hasLine = final, err == nil
+	}
+	return w.hasLine
+}
+
+// isNewFailure reports whether a request has failed otherwise than the one before. failure is "" for a success.
+func (w *witnessClient) isNewFailure(failure string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isNew := failure != "" && failure != w.lastFailure
+	w.lastFailure = failure
+	return isNew
 }
 
 func newWitnessClient(w Witness) (*witnessClient, error) {
@@ -97,22 +124,36 @@ func (s *Cosigner) askWitness(round context.Context, w *witnessClient, note *che
 	switch {
 	case err != nil:
 		result = "failed"
-		s.logger.Info("not witnessed", "witness", w.Name, "error", err)
+		if w.isNewFailure(err.Error()) {
+			s.logger.Info("not witnessed", "witness", w.Name, "error", err)
+		}
 	case round.Err() != nil:
 		result = "late"
-		s.logger.Info("not witnessed", "witness", w.Name, "took", time.Since(began), "witness_wait", s.config.WitnessWait)
+		if w.isNewFailure(result) {
+			s.logger.Info("not witnessed", "witness", w.Name, "took", time.Since(began), "witness_wait", s.config.WitnessWait)
+		}
 	default:
+		w.isNewFailure("")
 		a.cosig = &line
 	}
 	s.metrics.witnessed.WithLabelValues(w.Name, result).Inc()
 	return a
 }
 
+// lacksWitness reports whether the last final note lacks the line of a witness.
+func (s *Cosigner) lacksWitness() bool {
+	if len(s.outside) == 0 {
+		return false
+	}
+	final, _, _ := s.final()
+	return final != nil && slices.ContainsFunc(s.outside, func(w *witnessClient) bool { return !w.hasCosigned(final) })
+}
+
 // checkWitnesses raises an alarm for each witness whose line a final note lacks. Every node can
 // tell that, whichever leads.
 func (s *Cosigner) checkWitnesses(final *checkpoint.Note) {
 	for _, w := range s.outside {
-		if _, err := w.Key.Verify(final); err == nil {
+		if w.hasCosigned(final) {
 			s.alarms.clear(AlarmWitness, w.Name)
 			continue
 		}

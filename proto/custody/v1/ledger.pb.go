@@ -4272,8 +4272,10 @@ type GetStatusResponse struct {
 	TimeMs uint64 `protobuf:"varint,25,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
 	// Index of the first entry of confidential trade; 0 while trade is open.
 	ConfidentialFrom uint64 `protobuf:"varint,26,opt,name=confidential_from,json=confidentialFrom,proto3" json:"confidential_from,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The outside witnesses in the node's configuration.
+	Witnesses     []*WitnessStatus `protobuf:"bytes,27,rep,name=witnesses,proto3" json:"witnesses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetStatusResponse) Reset() {
@@ -4488,6 +4490,77 @@ func (x *GetStatusResponse) GetConfidentialFrom() uint64 {
 	return 0
 }
 
+func (x *GetStatusResponse) GetWitnesses() []*WitnessStatus {
+	if x != nil {
+		return x.Witnesses
+	}
+	return nil
+}
+
+// What a node says about one outside witness. A reader gets the witness's key from the witness, and not from here.
+type WitnessStatus struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name in the witness's key, such as audit.example.org.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The witness's public key, as a C2SP vkey.
+	Vkey string `protobuf:"bytes,2,opt,name=vkey,proto3" json:"vkey,omitempty"`
+	// The last final checkpoint has the witness's signature.
+	Cosigned      bool `protobuf:"varint,3,opt,name=cosigned,proto3" json:"cosigned,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WitnessStatus) Reset() {
+	*x = WitnessStatus{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WitnessStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WitnessStatus) ProtoMessage() {}
+
+func (x *WitnessStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WitnessStatus.ProtoReflect.Descriptor instead.
+func (*WitnessStatus) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *WitnessStatus) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *WitnessStatus) GetVkey() string {
+	if x != nil {
+		return x.Vkey
+	}
+	return ""
+}
+
+func (x *WitnessStatus) GetCosigned() bool {
+	if x != nil {
+		return x.Cosigned
+	}
+	return false
+}
+
 type MemberStatus struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	NodeId   string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
@@ -4502,7 +4575,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	mi := &file_custody_v1_ledger_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4514,7 +4587,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	mi := &file_custody_v1_ledger_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4527,7 +4600,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{52}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4884,7 +4957,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\rWatchResponse\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\",\n" +
 	"\x10GetStatusRequest\x12\x18\n" +
-	"\agenesis\x18\x02 \x01(\bR\agenesis\"\x9f\a\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xd8\a\n" +
 	"\x11GetStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tledger_id\x18\x02 \x01(\fR\bledgerId\x12\x1f\n" +
@@ -4917,7 +4990,12 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"localReads\x12\x18\n" +
 	"\agenesis\x18\x18 \x01(\fR\agenesis\x12\x17\n" +
 	"\atime_ms\x18\x19 \x01(\x04R\x06timeMs\x12+\n" +
-	"\x11confidential_from\x18\x1a \x01(\x04R\x10confidentialFrom\"\x81\x01\n" +
+	"\x11confidential_from\x18\x1a \x01(\x04R\x10confidentialFrom\x127\n" +
+	"\twitnesses\x18\x1b \x03(\v2\x19.custody.v1.WitnessStatusR\twitnesses\"S\n" +
+	"\rWitnessStatus\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04vkey\x18\x02 \x01(\tR\x04vkey\x12\x1a\n" +
+	"\bcosigned\x18\x03 \x01(\bR\bcosigned\"\x81\x01\n" +
 	"\fMemberStatus\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tserver_id\x18\x02 \x01(\tR\bserverId\x12\x14\n" +
@@ -4984,7 +5062,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 53)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 54)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -5043,34 +5121,35 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*WatchResponse)(nil),        // 54: custody.v1.WatchResponse
 	(*GetStatusRequest)(nil),     // 55: custody.v1.GetStatusRequest
 	(*GetStatusResponse)(nil),    // 56: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 57: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 58: custody.v1.SignedEvent
-	(*Opening)(nil),              // 59: custody.v1.Opening
-	(RulingOutcome)(0),           // 60: custody.v1.RulingOutcome
-	(OutsideReason)(0),           // 61: custody.v1.OutsideReason
-	(Mode)(0),                    // 62: custody.v1.Mode
-	(*Portion)(nil),              // 63: custody.v1.Portion
-	(*ItemRegister)(nil),         // 64: custody.v1.ItemRegister
-	(*Output)(nil),               // 65: custody.v1.Output
-	(*OutsideId)(nil),            // 66: custody.v1.OutsideId
-	(*Attest)(nil),               // 67: custody.v1.Attest
-	(Material)(0),                // 68: custody.v1.Material
-	(Form)(0),                    // 69: custody.v1.Form
-	(Nature)(0),                  // 70: custody.v1.Nature
-	(Stage)(0),                   // 71: custody.v1.Stage
-	(MassBasis)(0),               // 72: custody.v1.MassBasis
-	(CountBasis)(0),              // 73: custody.v1.CountBasis
-	(*Constituent)(nil),          // 74: custody.v1.Constituent
-	(*Treatments)(nil),           // 75: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 76: custody.v1.OriginComponent
-	(Model)(0),                   // 77: custody.v1.Model
-	(*BillLine)(nil),             // 78: custody.v1.BillLine
-	(Role)(0),                    // 79: custody.v1.Role
-	(DocumentKind)(0),            // 80: custody.v1.DocumentKind
+	(*WitnessStatus)(nil),        // 57: custody.v1.WitnessStatus
+	(*MemberStatus)(nil),         // 58: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 59: custody.v1.SignedEvent
+	(*Opening)(nil),              // 60: custody.v1.Opening
+	(RulingOutcome)(0),           // 61: custody.v1.RulingOutcome
+	(OutsideReason)(0),           // 62: custody.v1.OutsideReason
+	(Mode)(0),                    // 63: custody.v1.Mode
+	(*Portion)(nil),              // 64: custody.v1.Portion
+	(*ItemRegister)(nil),         // 65: custody.v1.ItemRegister
+	(*Output)(nil),               // 66: custody.v1.Output
+	(*OutsideId)(nil),            // 67: custody.v1.OutsideId
+	(*Attest)(nil),               // 68: custody.v1.Attest
+	(Material)(0),                // 69: custody.v1.Material
+	(Form)(0),                    // 70: custody.v1.Form
+	(Nature)(0),                  // 71: custody.v1.Nature
+	(Stage)(0),                   // 72: custody.v1.Stage
+	(MassBasis)(0),               // 73: custody.v1.MassBasis
+	(CountBasis)(0),              // 74: custody.v1.CountBasis
+	(*Constituent)(nil),          // 75: custody.v1.Constituent
+	(*Treatments)(nil),           // 76: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 77: custody.v1.OriginComponent
+	(Model)(0),                   // 78: custody.v1.Model
+	(*BillLine)(nil),             // 79: custody.v1.BillLine
+	(Role)(0),                    // 80: custody.v1.Role
+	(DocumentKind)(0),            // 81: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	58, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	59, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	59, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	60, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -5086,104 +5165,105 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
 	2,  // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
 	18, // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
-	60, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
+	61, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
 	14, // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
 	31, // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
 	15, // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	21, // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
 	39, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	58, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	59, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	22, // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	21, // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	28, // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	61, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	62, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	63, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	62, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	62, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	63, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	64, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	63, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	27, // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
 	35, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	29, // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	30, // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	64, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	65, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
 	34, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	65, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	66, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	66, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	67, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
 	33, // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
-	64, // 41: custody.v1.ItemView.details:type_name -> custody.v1.ItemRegister
+	65, // 41: custody.v1.ItemView.details:type_name -> custody.v1.ItemRegister
 	32, // 42: custody.v1.ItemView.documents:type_name -> custody.v1.DocumentView
-	67, // 43: custody.v1.DocumentView.document:type_name -> custody.v1.Attest
-	68, // 44: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	69, // 45: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	70, // 46: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	71, // 47: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	72, // 48: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	73, // 49: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	74, // 50: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	75, // 51: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	76, // 52: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	77, // 53: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	78, // 54: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	68, // 43: custody.v1.DocumentView.document:type_name -> custody.v1.Attest
+	69, // 44: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	70, // 45: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	71, // 46: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	72, // 47: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	73, // 48: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	74, // 49: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	75, // 50: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	76, // 51: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	77, // 52: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	78, // 53: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	79, // 54: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
 	27, // 55: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
 	36, // 56: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
 	27, // 57: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
 	14, // 58: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
 	39, // 59: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
 	15, // 60: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	66, // 61: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	67, // 61: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 62: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
 	31, // 63: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
 	15, // 64: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
 	14, // 65: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
 	15, // 66: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	66, // 67: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	67, // 67: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
 	14, // 68: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
 	15, // 69: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
 	14, // 70: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
 	48, // 71: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
 	15, // 72: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	79, // 73: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	80, // 73: custody.v1.PartyView.role:type_name -> custody.v1.Role
 	51, // 74: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
 	52, // 75: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
 	50, // 76: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
 	49, // 77: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
-	80, // 78: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	81, // 78: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
 	39, // 79: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
 	4,  // 80: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	57, // 81: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 82: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 83: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 84: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 85: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	19, // 86: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	37, // 87: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	40, // 88: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	42, // 89: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	44, // 90: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	46, // 91: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	23, // 92: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	25, // 93: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	53, // 94: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	55, // 95: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 96: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 97: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 98: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 99: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	20, // 100: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	38, // 101: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	41, // 102: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	43, // 103: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	45, // 104: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	47, // 105: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	24, // 106: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	26, // 107: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	54, // 108: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	56, // 109: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	96, // [96:110] is the sub-list for method output_type
-	82, // [82:96] is the sub-list for method input_type
-	82, // [82:82] is the sub-list for extension type_name
-	82, // [82:82] is the sub-list for extension extendee
-	0,  // [0:82] is the sub-list for field type_name
+	58, // 81: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	57, // 82: custody.v1.GetStatusResponse.witnesses:type_name -> custody.v1.WitnessStatus
+	5,  // 83: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 84: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 85: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 86: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	19, // 87: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	37, // 88: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	40, // 89: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	42, // 90: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	44, // 91: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	46, // 92: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	23, // 93: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	25, // 94: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	53, // 95: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	55, // 96: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 97: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 98: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 99: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 100: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	20, // 101: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	38, // 102: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	41, // 103: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	43, // 104: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	45, // 105: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	47, // 106: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	24, // 107: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	26, // 108: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	54, // 109: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	56, // 110: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	97, // [97:111] is the sub-list for method output_type
+	83, // [83:97] is the sub-list for method input_type
+	83, // [83:83] is the sub-list for extension type_name
+	83, // [83:83] is the sub-list for extension extendee
+	0,  // [0:83] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -5215,7 +5295,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   53,
+			NumMessages:   54,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
