@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
@@ -154,7 +154,7 @@ func importByCommandAndPage(t *testing.T, folder string) {
 	buyer := newSelfKeptShop(t, "Corner Shop")
 	wantText(t, buyer.types("import", folder, "--dry-run"), "2 items to register", "stolen", "will not reach you")
 	refusal, _ := buyer.command("screen", folder, "--policy=us").CombinedOutput()
-	shoptest.WantText(t, string(refusal), proof.ErrSelfKept.Error())
+	shoptest.WantText(t, string(refusal), anchor.ErrSelfKept.Error())
 	buyer.open("--passphrase-file=passphrase")
 	post := func(address, until string, fill func(*multipart.Writer)) string {
 		var body bytes.Buffer

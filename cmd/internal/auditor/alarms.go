@@ -1,4 +1,4 @@
-package audit
+package auditor
 
 import (
 	"context"
@@ -12,49 +12,47 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
 )
 
 const scrapeTimeout = 30 * time.Second
 
-// alarmFlags are the flags of a watching audit.
-type alarmFlags struct {
-	limits  auditalarm.Limits
-	metrics string
+// AlarmOptions say when a watch raises alarms, and where it serves its metrics.
+type AlarmOptions struct {
+	Limits        auditalarm.Limits
+	MetricsListen string // "" for no metrics
 }
 
-func (f *alarmFlags) add(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&f.limits.CheckpointAge, "max-age", 5*time.Minute, "with --watch: raise an alarm if a checkpoint is overdue for this `time`")
-	cmd.Flags().DurationVar(&f.limits.Silence, "max-silence", time.Minute, "with --watch: raise an alarm if a node cannot be read for this `time`")
-	cmd.Flags().StringVar(&f.metrics, "metrics-listen", "", "with --watch: serve Prometheus metrics at this `address`, such as 127.0.0.1:7423")
+// AddFlags adds --max-age, --max-silence and --metrics-listen. The help of each flag begins with prefix.
+func (o *AlarmOptions) AddFlags(cmd *cobra.Command, prefix string) {
+	flags := cmd.Flags()
+	flags.DurationVar(&o.Limits.CheckpointAge, "max-age", 5*time.Minute, prefix+"raise an alarm if a checkpoint is overdue for this `time`")
+	flags.DurationVar(&o.Limits.Silence, "max-silence", time.Minute, prefix+"raise an alarm if a node cannot be read for this `time`")
+	flags.StringVar(&o.MetricsListen, "metrics-listen", "", prefix+"serve Prometheus metrics at this `address`, such as 127.0.0.1:7423")
 }
 
-func (f *alarmFlags) check(cmd *cobra.Command, watch bool) error {
-	if !watch && slices.ContainsFunc([]string{"max-age", "max-silence", "metrics-listen"}, cmd.Flags().Changed) {
-		return cli.Usage(cmd, "--max-age, --max-silence and --metrics-listen need --watch")
-	}
-	if least := 2 * watchEvery; f.limits.CheckpointAge < least || f.limits.Silence < least {
-		return cli.Usage(cmd, "--max-age and --max-silence must be at least %v", least)
+// Check refuses limits that are shorter than two rounds of the watch.
+func (o AlarmOptions) Check() error {
+	if least := 2 * watchEvery; o.Limits.CheckpointAge < least || o.Limits.Silence < least {
+		return fmt.Errorf("--max-age and --max-silence must be at least %v", least)
 	}
 	return nil
 }
 
 // startAlarms prints alarms and serves metrics beside the audit, until stop is called.
-func startAlarms(ctx context.Context, a *cli.App, flags alarmFlags) (monitor *auditalarm.Monitor, stop func(), err error) {
-	monitor = auditalarm.New(flags.limits, time.Now)
+func startAlarms(ctx context.Context, p Program, options AlarmOptions) (monitor *auditalarm.Monitor, stop func(), err error) {
+	monitor = auditalarm.New(options.Limits, time.Now)
 	server := &http.Server{Handler: monitor.Handler(), ReadTimeout: scrapeTimeout, WriteTimeout: scrapeTimeout}
 	var running sync.WaitGroup
-	if flags.metrics != "" {
-		listener, err := net.Listen("tcp", flags.metrics)
+	if options.MetricsListen != "" {
+		listener, err := net.Listen("tcp", options.MetricsListen)
 		if err != nil {
 			return nil, nil, fmt.Errorf("--metrics-listen: %w", err)
 		}
 		running.Go(func() { _ = server.Serve(listener) }) // if it ends early, Prometheus reports the auditor as gone
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	running.Go(func() { printAlarms(ctx, a.Err, monitor) })
+	running.Go(func() { printAlarms(ctx, p.Err, monitor) })
 	return monitor, func() {
 		cancel()
 		server.Close()
@@ -81,7 +79,7 @@ func printAlarms(ctx context.Context, w io.Writer, monitor *auditalarm.Monitor) 
 		}
 		for _, alarm := range printed {
 			if !slices.Contains(raised, alarm) {
-				fmt.Fprintf(w, "cleared: %s%s\n", alarm.Kind, words.After(": ", alarm.Source))
+				fmt.Fprintf(w, "cleared: %s\n", alarm)
 			}
 		}
 		printed = raised

@@ -1,4 +1,4 @@
-package proof
+package auditor
 
 import (
 	"cmp"
@@ -10,8 +10,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// EventReader applies verified blocks one entry at a time, since a block has only the sum of their changes.
-type EventReader struct {
+// eventReader applies verified blocks one entry at a time, since a block has only the sum of their changes.
+type eventReader struct {
 	genesis      *ledger.Genesis
 	state        *audit.State
 	use          func(provenance.Applied, rules.View) error
@@ -19,16 +19,16 @@ type EventReader struct {
 	err          error         // the first one
 }
 
-// NewEventReader returns a reader that calls use with each event and the state after it.
-func NewEventReader(genesis *ledger.Genesis, state *audit.State, use func(provenance.Applied, rules.View) error) *EventReader {
-	return &EventReader{genesis: genesis, state: state, use: use}
+// newEventReader returns a reader that calls use with each event and the state after it.
+func newEventReader(genesis *ledger.Genesis, state *audit.State, use func(provenance.Applied, rules.View) error) *eventReader {
+	return &eventReader{genesis: genesis, state: state, use: use}
 }
 
 // Err returns the first error.
-func (r *EventReader) Err() error { return r.err }
+func (r *eventReader) Err() error { return r.err }
 
 // Apply is for audit.Auditor.Apply.
-func (r *EventReader) Apply(block rules.Block) {
+func (r *eventReader) Apply(block rules.Block) {
 	for i, e := range block.Entries {
 		sequencer := rules.NewSequencer(r.state.LedgerID(), r.genesis.RulesVersion, r.state, r.state.Head())
 		if e.Candidate.Event == nil {

@@ -1,4 +1,4 @@
-package proof
+package auditor
 
 import (
 	"context"
@@ -8,8 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// NodeSource returns an audit's source for the one node that c connects to.
-func NodeSource(c *client.Client, address string) audit.Source {
+// newNodeSource returns an audit's source for the one node that c connects to.
+func newNodeSource(c *client.Client, address string) audit.Source {
 	return &nodeSource{client: c, address: address}
 }
 

@@ -1,10 +1,10 @@
-package audit
+package auditor
 
 import (
 	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 )
 
@@ -17,6 +17,7 @@ func (s *session) acrossRecovery(ctx context.Context, report *audit.Report) (_ *
 		return report, false, nil
 	}
 	anew.State, _ = audit.Start(earlier.GenesisFile()) // it was started from before
+	anew.Apply = nil                                   // a hook belongs to the earlier state
 	anew.State.Expect(earlier.Expected())
 	again, err := anew.Run(ctx)
 	recovery, ok := anew.State.Supersedes(earlier)
@@ -45,7 +46,7 @@ func verifiedSize(state *audit.State, saved *audit.SavedCheckpoint) (size uint64
 }
 
 // unaccountedLoss describes new recoveries, of which the first does not explain what became of the verified entries.
-func unaccountedLoss(recoveries format.Recoveries, verified uint64) string {
+func unaccountedLoss(recoveries anchor.Recoveries, verified uint64) string {
 	text := recoveries.String() + "Its record does not account for all that was verified before."
 	if declaredEnd := recoveries[0].Index + recoveries[0].Lost; declaredEnd < verified {
 		text += fmt.Sprintf(" Entries %d to %d are gone, and are not declared lost.", declaredEnd, verified-1)
@@ -73,10 +74,10 @@ func (s *session) warnOfLoss() {
 		return
 	}
 
-	fmt.Fprintf(s.app.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n",
+	fmt.Fprintf(s.program.Err, "warning: a recovery lost entries %d to %d, which an earlier audit verified\n",
 		firstLost, verifiedSize(superseded, lostCheckpoint)-1)
 	if lostCheckpoint != nil && s.loadedSize < firstLost {
-		fmt.Fprintf(s.app.Err, "warning: the state file does not cover entries %d to %d, and the saved checkpoint alone cannot show that "+
+		fmt.Fprintf(s.program.Err, "warning: the state file does not cover entries %d to %d, and the saved checkpoint alone cannot show that "+
 			"the recovery kept all of them unchanged; compare them with an earlier export\n", s.loadedSize, firstLost-1)
 	}
 }

@@ -1,25 +1,21 @@
-package audit
+package auditor
 
 import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
+	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-// auditResult is the verdict.
-type auditResult struct {
+// Result is the verdict of an audit.
+type Result struct {
 	OK         bool              `json:"ok"`
 	Ledger     string            `json:"ledger_id"`
 	From       uint64            `json:"from"`
@@ -27,17 +23,19 @@ type auditResult struct {
 	Root       string            `json:"root"`
 	Final      *audit.TreeHead   `json:"final,omitempty"` // the largest final checkpoint that is verified
 	Items      int               `json:"items"`
-	Sources    []sourceResult    `json:"sources"`
+	Sources    []SourceResult    `json:"sources"`
 	State      string            `json:"state_file,omitempty"`
-	Recoveries format.Recoveries `json:"recoveries,omitempty"`
-	Summaries  *summariesResult  `json:"summaries,omitempty"`
+	Recoveries anchor.Recoveries `json:"recoveries,omitempty"`
+	Summaries  SummariesResult   `json:"summaries,omitempty"`
 	findings   int
 	read       int // sources that were read to their end
 	unread     error
-	kept       bool // evidence was to be kept
+	kept       bool   // evidence was to be kept
+	program    string // that prints the result
 }
 
-type sourceResult struct {
+// SourceResult is what an audit found at one source.
+type SourceResult struct {
 	Name    string              `json:"name"`
 	Size    uint64              `json:"size"`
 	Root    merkle.Hash         `json:"root"`
@@ -51,14 +49,14 @@ type sourceResult struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// newAuditResult turns a report into the command's result.
-func newAuditResult(report *audit.Report, state *audit.State) *auditResult {
-	r := &auditResult{
+// newResult turns a report into the command's result.
+func newResult(program string, report *audit.Report, state *audit.State) *Result {
+	r := &Result{
 		Ledger: report.Ledger.String(), From: report.From, Size: report.Head.Size, Root: report.Head.Root.String(),
-		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(),
+		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), program: program,
 	}
 	for _, s := range report.Sources {
-		line := sourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: s.Finding}
+		line := SourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: s.Finding}
 		var tampered *client.Tampered
 		if errors.As(s.Err, &tampered) && line.Finding == nil {
 			line.Finding = &audit.Finding{Source: s.Name, Index: tampered.Index, Kind: answerContradicts, Message: tampered.Error()}
@@ -78,7 +76,7 @@ func newAuditResult(report *audit.Report, state *audit.State) *auditResult {
 }
 
 // withholdFinal removes the final checkpoints from a result, because the saved checkpoint does not cover them.
-func (r *auditResult) withholdFinal() {
+func (r *Result) withholdFinal() {
 	r.Final = nil
 	for i := range r.Sources {
 		if r.Sources[i].Finding == nil {
@@ -88,13 +86,13 @@ func (r *auditResult) withholdFinal() {
 }
 
 // saveEvidence writes the evidence of the findings into a folder.
-func (r *auditResult) saveEvidence(folder string) error {
+func (r *Result) saveEvidence(folder string) error {
 	r.kept = true
 	for i, s := range r.Sources {
 		if s.Finding == nil || s.Finding.Evidence == nil {
 			continue
 		}
-		path, err := keepEvidence(folder, s.Finding.Evidence)
+		path, err := KeepEvidence(folder, s.Finding.Evidence)
 		if err != nil {
 			return err
 		}
@@ -106,29 +104,10 @@ func (r *auditResult) saveEvidence(folder string) error {
 // answerContradicts: a node's answers contradict each other or what was asked.
 const answerContradicts audit.Kind = "answer-contradicts"
 
-// keepEvidence writes a file into a folder, unless one about the same fact is
-// there, and gives its path.
-func keepEvidence(folder string, e *evidence.Evidence) (string, error) {
-	b, err := e.Encode()
-	if err != nil {
-		return "", err
-	}
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return "", fmt.Errorf("keep evidence: %w", err)
-	}
-	path := filepath.Join(folder, e.Name())
-	if _, err := os.Stat(path); err == nil {
-		return path, nil
-	}
-	if err := keyfile.WriteNew(path, b, 0o600); err != nil {
-		return "", fmt.Errorf("keep evidence: %w", err)
-	}
-	return path, nil
-}
-
-func (r *auditResult) Text(w io.Writer) {
+// Text prints the result for a person.
+func (r *Result) Text(w io.Writer) {
 	for _, s := range r.Sources {
-		s.text(w, r.kept)
+		s.text(w, r.program, r.kept)
 	}
 	fmt.Fprint(w, r.Recoveries)
 	if r.findings == 0 && r.read > 0 {
@@ -144,14 +123,14 @@ func (r *auditResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "final: entries 0 to %d, root %s\n", r.Final.Size-1, r.Final.Root)
 	}
 	if r.Summaries != nil {
-		r.Summaries.text(w)
+		r.Summaries.Text(w)
 	}
 	if r.State != "" {
 		fmt.Fprintf(w, "verified state saved in %s\n", r.State)
 	}
 }
 
-func (s sourceResult) text(w io.Writer, kept bool) {
+func (s SourceResult) text(w io.Writer, program string, kept bool) {
 	switch {
 	case s.Finding != nil && s.Finding.Damaged:
 		fmt.Fprintf(w, "%s: does not hold: it is damaged or was altered, which is no fault of the businesses in it\n", s.Name)
@@ -160,7 +139,7 @@ func (s sourceResult) text(w io.Writer, kept bool) {
 		fmt.Fprintf(w, "%s: does not hold\n", s.Name)
 		switch {
 		case s.Evidence != "":
-			fmt.Fprintf(w, "  evidence: %s; 'custody verify' checks it offline\n", s.Evidence)
+			fmt.Fprintf(w, "  evidence: %s; '%s verify' checks it offline\n", s.Evidence, program)
 		case s.Finding.Evidence != nil && !kept:
 			fmt.Fprintf(w, "  signatures prove it; --evidence DIR keeps them as a file\n")
 		case s.Finding.NoEvidence != "":
@@ -196,7 +175,7 @@ func cosigners(final *audit.SignedReport) string {
 
 // verified says which entries this audit went through. The genesis is the one
 // of the file, so that an audit from it begins with entry 0.
-func (r *auditResult) verified() string {
+func (r *Result) verified() string {
 	switch {
 	case r.From == 1:
 		return fmt.Sprintf("entries 0 to %d verified", r.Size-1)
@@ -210,7 +189,7 @@ func (r *auditResult) verified() string {
 const replaceCopy = "Export into a new folder, and do not use this one to recover a ledger."
 
 // nextStep says what to do about the finding.
-func (s sourceResult) nextStep() string {
+func (s SourceResult) nextStep() string {
 	switch f := s.Finding; {
 	case f.Evidence != nil:
 		return "Send the evidence to all associations."
@@ -223,27 +202,29 @@ func (s sourceResult) nextStep() string {
 }
 
 // conviction gives the findings as an error, with what to do about them.
-func (r *auditResult) conviction() *cli.ExitError {
+func (r *Result) conviction() *exit.Error {
 	var all []error
 	var steps []string
 	for _, s := range r.Sources {
 		if s.Finding != nil {
 			all = append(all, s.Finding)
-			steps = words.AppendOnce(steps, s.nextStep())
+			if step := s.nextStep(); !slices.Contains(steps, step) {
+				steps = append(steps, step)
+			}
 		}
 	}
-	return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...)), Hint: strings.Join(steps, " ")}
+	return &exit.Error{Code: exit.Tampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...)), Hint: strings.Join(steps, " ")}
 }
 
 // verdict gives the result as an error, which decides the exit code.
-func (r *auditResult) verdict() error {
+func (r *Result) verdict() error {
 	if r.findings > 0 {
 		return r.conviction()
 	}
 	if r.unread == nil {
 		return nil
 	}
-	if newer := cli.NewerRules(r.unread); newer != nil {
+	if newer := exit.NewerRules(r.unread); newer != nil {
 		return newer
 	}
 	hint := "Nothing was audited."
@@ -254,5 +235,5 @@ func (r *auditResult) verdict() error {
 		hint += " What was verified is kept."
 	}
 	hint += " Check that the source can be reached (--node), and that the genesis file is its own; then audit again."
-	return &cli.ExitError{Code: cli.ExitUnreachable, Err: fmt.Errorf("audit: not finished: %w", r.unread), Hint: hint}
+	return &exit.Error{Code: exit.Unreachable, Err: fmt.Errorf("audit: not finished: %w", r.unread), Hint: hint}
 }

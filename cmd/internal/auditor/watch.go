@@ -1,4 +1,4 @@
-package audit
+package auditor
 
 import (
 	"cmp"
@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 )
 
@@ -26,23 +26,23 @@ const (
 )
 
 // watchAudit follows the sources. An interrupt ends it in order.
-func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, progress *cli.Progress) error {
-	monitor, stop, err := startAlarms(ctx, s.app, s.flags.alarms)
+func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, bars *progress) error {
+	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	w := watching{session: s, monitor: monitor, problems: map[string]string{}}
-	return w.follow(ctx, nodes, progress)
+	return w.follow(ctx, nodes, bars)
 }
 
 // follow plays one round after the other, until a finding or an interrupt.
-func (v *watching) follow(ctx context.Context, nodes *todaysNodes, progress *cli.Progress) error {
+func (v *watching) follow(ctx context.Context, nodes *todaysNodes, bars *progress) error {
 	again := time.NewTicker(watchEvery)
 	defer again.Stop()
 	for ctx.Err() == nil {
 		report, convicted, err := v.round(ctx)
-		progress.Bar.Done()
+		bars.done()
 		v.auditor.Progress = nil
 		switch {
 		case err != nil && !errors.Is(err, ctx.Err()):
@@ -104,7 +104,7 @@ func (v *watching) round(ctx context.Context) (_ *audit.Report, convicted bool, 
 // saveAndShow ends a round that convicted nobody. It prints a new final checkpoint only if that is on the disk.
 // A failure to save raises an alarm and does not end the watch, which can still detect a rollback while it runs.
 func (v *watching) saveAndShow(report *audit.Report) error {
-	state, now := v.auditor.State, v.app.Now()
+	state, now := v.auditor.State, v.program.Now()
 
 	// 1. Save and print the checkpoint.
 	checkpointErr := v.store.SaveCheckpoint(state)
@@ -128,7 +128,7 @@ func (v *watching) saveAndShow(report *audit.Report) error {
 	failure := cmp.Or(checkpointErr, v.stateErr, lossErr)
 	v.monitor.ObserveSaving(failure)
 	if failure != nil && !v.cannotSave {
-		fmt.Fprintf(v.app.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
+		fmt.Fprintf(v.program.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
 	}
 	v.cannotSave = failure != nil
 	return nil
@@ -178,15 +178,16 @@ type watching struct {
 	lagging    []audit.TreeHead  // the result of laggingHeads at the last search for a recovery
 }
 
-// watchLine is a new final checkpoint.
-type watchLine struct {
+// WatchLine is a new final checkpoint, as a watch prints it.
+type WatchLine struct {
 	audit.TreeHead
 	Cosigned   []audit.CosignedReport `json:"cosigned"`
 	Sources    []string               `json:"sources"`              // that have it
-	Recoveries format.Recoveries      `json:"recoveries,omitempty"` // since the line before
+	Recoveries anchor.Recoveries      `json:"recoveries,omitempty"` // since the line before
 }
 
-func (l watchLine) Text(w io.Writer) {
+// Text prints the line for a person.
+func (l WatchLine) Text(w io.Writer) {
 	fmt.Fprint(w, l.Recoveries)
 	fmt.Fprintf(w, "final: %d entries, root %s, cosigned by %s; at %s\n", l.Size, l.Root, cosigners(&audit.SignedReport{Cosigned: l.Cosigned}), strings.Join(l.Sources, ", "))
 }
@@ -201,20 +202,20 @@ func (v *watching) observe(report *audit.Report) {
 		}
 		switch known := v.problems[s.Name]; {
 		case problem != "" && known == "":
-			fmt.Fprintf(v.app.Err, "%s: could not be read, the audit goes on: %s\n", s.Name, problem)
+			fmt.Fprintf(v.program.Err, "%s: could not be read, the audit goes on: %s\n", s.Name, problem)
 		case problem == "" && known != "":
-			fmt.Fprintf(v.app.Err, "%s: can be read again\n", s.Name)
+			fmt.Fprintf(v.program.Err, "%s: can be read again\n", s.Name)
 		}
 		v.problems[s.Name] = problem
 	}
 }
 
 // showFinal prints the report's final checkpoint if it is new.
-func (v *watching) showFinal(report *audit.Report, recoveries format.Recoveries) error {
+func (v *watching) showFinal(report *audit.Report, recoveries anchor.Recoveries) error {
 	if report.Final == nil || report.Final.Size <= v.final.Size {
 		return nil
 	}
-	line := watchLine{TreeHead: *report.Final, Recoveries: recoveries[min(v.recoveries, len(recoveries)):]}
+	line := WatchLine{TreeHead: *report.Final, Recoveries: recoveries[min(v.recoveries, len(recoveries)):]}
 	for _, s := range report.Sources {
 		if s.Err == nil && s.Final != nil && s.Final.TreeHead == line.TreeHead {
 			line.Cosigned, line.Sources = s.Final.Cosigned, append(line.Sources, s.Name)
@@ -225,12 +226,12 @@ func (v *watching) showFinal(report *audit.Report, recoveries format.Recoveries)
 	}
 	v.final = line.TreeHead
 	v.recoveries = len(recoveries)
-	if v.app.Output == "json" {
-		object, err := cli.JSONLine(line)
+	if v.program.JSON {
+		object, err := jsonout.Line(line)
 		if err == nil {
-			_, err = fmt.Fprintf(v.app.Out, "%s\n", object)
+			_, err = fmt.Fprintf(v.program.Out, "%s\n", object)
 		}
 		return err
 	}
-	return v.app.Print(line)
+	return v.program.Print(line)
 }

@@ -1,4 +1,4 @@
-package audit
+package auditor
 
 import (
 	"bytes"
@@ -9,13 +9,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditalarm"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/auditstore"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
@@ -29,23 +30,17 @@ type steppedWatch struct {
 	out bytes.Buffer
 }
 
-func newSteppedWatch(w world, statePath string, now time.Time) *steppedWatch {
-	s := &steppedWatch{t: w.t, now: now}
+func newSteppedWatch(w auditortest.World, statePath string, now time.Time) *steppedWatch {
+	s := &steppedWatch{t: w.T, now: now}
 	clock := func() time.Time { return s.now }
-	app := &cli.App{Out: &s.out, Err: io.Discard, Output: "json", Account: account.Account{Now: clock}}
+	program := Program{Out: &s.out, Err: io.Discard, JSON: true, Now: clock, Print: func(Printable) error { return nil }}
 	store := auditstore.New(statePath)
 	s.watching = watching{
-		session:  newSession(app, auditFlags{watch: true, state: statePath}, store, &audit.Auditor{State: must(store.Load(w.File))}),
+		session:  newSession(program, Options{Watch: true, State: statePath}, store, &audit.Auditor{State: must(store.Load(w.File))}),
 		monitor:  auditalarm.New(auditalarm.Limits{CheckpointAge: time.Hour, Silence: time.Minute}, clock),
 		problems: map[string]string{},
 	}
 	return s
-}
-
-func (w world) source() audit.CheckpointSource {
-	folder := must(audit.OpenTiles(w.exported()))
-	w.t.Cleanup(func() { folder.Close() })
-	return folder
 }
 
 // step plays a round that must convict nobody, and reports whether the watch printed a checkpoint.
@@ -72,46 +67,46 @@ func (s *steppedWatch) metrics() string {
 }
 
 func TestWatchThatCannotSave(t *testing.T) {
-	w := newWorld(t)
+	w := auditortest.New(t)
 	folder := filepath.Join(t.TempDir(), "disk")
 	state := filepath.Join(folder, "state")
 	watch := newSteppedWatch(w, state, time.Unix(1, 0))
-	if watch.step(w.source()) || !watch.raises(auditalarm.CannotSave) {
+	if watch.step(w.Source()) || !watch.raises(auditalarm.CannotSave) {
 		t.Fatalf("without its folder, the watch printed %q and raised %v", &watch.out, watch.monitor.Alarms())
 	}
 	demands(t, watch.metrics(), `custody_audit_alarm{kind="cannot-save",source=""} 1`)
 
 	// The checkpoint can be saved, but a folder is in the way of the state.
 	must(0, os.MkdirAll(filepath.Join(state, "obstacle"), 0o700))
-	if !watch.step(w.source()) || !watch.raises(auditalarm.CannotSave) {
+	if !watch.step(w.Source()) || !watch.raises(auditalarm.CannotSave) {
 		t.Fatalf("without its state, the watch printed %q and raised %v", &watch.out, watch.monitor.Alarms())
 	}
 	must(0, os.RemoveAll(state))
 	watch.now = watch.now.Add(watchRetrySaveAfter)
-	if watch.step(w.source()); watch.raises(auditalarm.CannotSave) {
+	if watch.step(w.Source()); watch.raises(auditalarm.CannotSave) {
 		t.Error("the alarm stays raised")
 	}
 	must(os.Stat(state))
 }
 
 func TestWatchKeepsTheLastGoodState(t *testing.T) {
-	early := newWorld(t)
-	late := early.grown(1, time.Minute)
+	early := auditortest.New(t)
+	late := early.Grown(1, time.Minute)
 	for name, c := range map[string]struct {
 		sources []audit.Source
-		want    world // whose state is in the file
+		want    auditortest.World // whose state is in the file
 	}{
-		"a rollback":                    {[]audit.Source{early.source()}, late},
-		"a fork that the state follows": {[]audit.Source{late.grown(2, time.Minute).source(), late.grown(1, time.Hour).source()}, early},
+		"a rollback":                    {[]audit.Source{early.Source()}, late},
+		"a fork that the state follows": {[]audit.Source{late.Grown(2, time.Minute).Source(), late.Grown(1, time.Hour).Source()}, early},
 	} {
 		state := filepath.Join(t.TempDir(), "state")
 		watch := newSteppedWatch(early, state, time.Unix(1, 0))
-		watch.step(early.source())
-		watch.step(late.source())
+		watch.step(early.Source())
+		watch.step(late.Source())
 		watch.auditor.Sources = c.sources
-		err := watch.follow(t.Context(), &todaysNodes{named: true}, &cli.Progress{})
+		err := watch.follow(t.Context(), &todaysNodes{named: true}, &progress{})
 		saved := must(audit.Load(bytes.NewReader(must(os.ReadFile(state)))))
-		if cli.ExitCode(err) != cli.ExitTampered || saved.TreeHead().Root != c.want.Root() {
+		if exit.Code(err) != exit.Tampered || saved.TreeHead().Root != c.want.Root() {
 			t.Errorf("%s: %v; the state has %d entries", name, err, saved.Head().Size)
 		}
 	}
@@ -119,23 +114,23 @@ func TestWatchKeepsTheLastGoodState(t *testing.T) {
 
 // The alarm lasts a day from the first sight of the recovery, however often the watch starts.
 func TestLossRaisesAnAlarm(t *testing.T) {
-	w := newWorld(t)
-	lost := w.grown(2, time.Minute)
-	recovered := w.grown(0, time.Hour)
+	w := auditortest.New(t)
+	lost := w.Grown(2, time.Minute)
+	recovered := w.Grown(0, time.Hour)
 	recovered.RecoverWithout(lost.Ledger)
-	for name, seen := range map[string]world{"the lost entries were verified": lost, "they were not": w} {
+	for name, seen := range map[string]auditortest.World{"the lost entries were verified": lost, "they were not": w} {
 		state, noticed := filepath.Join(t.TempDir(), "state"), time.Unix(1, 0)
 		watch := newSteppedWatch(w, state, noticed)
-		if watch.step(seen.source()); watch.raises(auditalarm.EntriesLost) {
+		if watch.step(seen.Source()); watch.raises(auditalarm.EntriesLost) {
 			t.Errorf("%s: an alarm before the recovery", name)
 		}
-		if !watch.step(recovered.source()) {
+		if !watch.step(recovered.Source()) {
 			t.Errorf("%s: the recovered ledger's checkpoint was not printed", name)
 		}
 		demands(t, watch.metrics(), `custody_audit_alarm{kind="entries-lost",source=""} 1`, "custody_audit_lost_entries 2")
 		for after, want := range map[time.Duration]bool{time.Hour: true, auditalarm.LossAlarmLasts + time.Hour: false} {
 			restarted := newSteppedWatch(w, state, noticed.Add(after))
-			if restarted.step(recovered.source()); restarted.raises(auditalarm.EntriesLost) != want {
+			if restarted.step(recovered.Source()); restarted.raises(auditalarm.EntriesLost) != want {
 				t.Errorf("%s, a restart after %v: %v", name, after, restarted.monitor.Alarms())
 			}
 		}
@@ -167,11 +162,11 @@ func (downSource) Head(context.Context) (audit.TreeHead, error) {
 }
 
 func TestOutageIsObservedBeforeTheSearchForARecovery(t *testing.T) {
-	early := newWorld(t)
+	early := auditortest.New(t)
 	watch := newSteppedWatch(early, "", time.Unix(1, 0))
-	watch.step(early.grown(1, time.Minute).source())
+	watch.step(early.Grown(1, time.Minute).Source())
 	var duringSearch string
-	watch.step(downSource{}, hookedSource{early.source(), "lagging", func(uint64) error {
+	watch.step(downSource{}, hookedSource{early.Source(), "lagging", func(uint64) error {
 		duringSearch = watch.metrics()
 		return nil
 	}})
@@ -180,13 +175,16 @@ func TestOutageIsObservedBeforeTheSearchForARecovery(t *testing.T) {
 
 // A source breaks off after it has shown another history. The next round must not take that history for verified.
 func TestBrokenOffPassRemembersTheOtherHistory(t *testing.T) {
-	early := newWorld(t)
-	late, other := early.grown(1, time.Minute), early.grown(3, time.Hour)
-	watch := newSteppedWatch(early, leftovers["no state"](early, late), time.Unix(1, 0))
-	if watch.step(breakingSource{other.source()}, downSource{}); watch.auditor.State.Expected() == nil {
+	early := auditortest.New(t)
+	late, other := early.Grown(1, time.Minute), early.Grown(3, time.Hour)
+	state := filepath.Join(t.TempDir(), "state")
+	newSteppedWatch(late, state, time.Unix(1, 0)).step(late.Source())
+	must(0, os.Remove(state)) // only the checkpoint is left
+	watch := newSteppedWatch(early, state, time.Unix(1, 0))
+	if watch.step(breakingSource{other.Source()}, downSource{}); watch.auditor.State.Expected() == nil {
 		t.Fatal("the saved checkpoint was given up")
 	}
-	watch.auditor.Sources = []audit.Source{other.source()}
+	watch.auditor.Sources = []audit.Source{other.Source()}
 	if _, convicted, err := watch.round(t.Context()); err != nil || !convicted {
 		t.Errorf("convicted is %t, %v", convicted, err)
 	}
@@ -205,16 +203,32 @@ type refusingSource struct{ audit.CheckpointSource }
 func (refusingSource) CheckAccess(context.Context) error { return errors.New("refused") }
 
 func TestRefusingSourceOfAnIdleLedger(t *testing.T) {
-	early := newWorld(t)
-	late := early.grown(1, time.Minute)
+	early := auditortest.New(t)
+	late := early.Grown(1, time.Minute)
 	watch := newSteppedWatch(early, "", time.Unix(1, 0))
-	watch.step(late.source())
-	watch.step(refusingSource{hookedSource{late.source(), "closed", func(uint64) error { return nil }}})
+	watch.step(late.Source())
+	watch.step(refusingSource{hookedSource{late.Source(), "closed", func(uint64) error { return nil }}})
 	demands(t, watch.metrics(), `custody_audit_source_up{source="closed"} 0`)
 
 	// Refusing hides no rollback.
-	watch.auditor.Sources = []audit.Source{refusingSource{early.source()}}
+	watch.auditor.Sources = []audit.Source{refusingSource{early.Source()}}
 	if _, convicted, err := watch.round(t.Context()); err != nil || !convicted {
 		t.Errorf("convicted is %t, %v", convicted, err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func demands(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("no %q in\n%s", part, text)
+		}
 	}
 }

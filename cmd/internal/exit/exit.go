@@ -1,49 +1,60 @@
-package cli
+// Package exit has the exit codes that custody and custody-audit share.
+package exit
 
 import (
 	"errors"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Exit codes. Scripts switch on them; they never change their meaning.
 const (
-	ExitDone        = 0
-	ExitLocal       = 1 // wrong use, a bad file, no key: nothing was asked of the ledger, or it does not matter
-	ExitRefused     = 2 // the ledger said no; nothing was recorded
-	ExitUnreachable = 3 // no node could be asked; nothing was recorded
-	ExitUnknown     = 4 // it may or may not be recorded; sending again is safe
-	ExitTampered    = 5 // something does not verify
+	Done        = 0
+	Local       = 1 // wrong use, a bad file, no key: nothing was asked of the ledger, or it does not matter
+	Refused     = 2 // the ledger said no; nothing was recorded
+	Unreachable = 3 // no node could be asked; nothing was recorded
+	Unknown     = 4 // it may or may not be recorded; sending again is safe
+	Tampered    = 5 // something does not verify
 )
 
-// ExitError is an error with an exit code of its own and, where the usual hint
+// Error is an error with an exit code of its own and, where the usual hint
 // would be wrong, its own hint.
-type ExitError struct {
+type Error struct {
 	Err  error
 	Code int
 	Hint string
 }
 
-func (e *ExitError) Error() string { return e.Err.Error() }
+func (e *Error) Error() string { return e.Err.Error() }
 
-func (e *ExitError) Unwrap() error { return e.Err }
+func (e *Error) Unwrap() error { return e.Err }
 
-// ExitCode gives the exit code of a command that ended with err, which may be nil.
-func ExitCode(err error) int {
-	var own *ExitError
+// Code gives the exit code of a command that ended with err, which may be nil.
+func Code(err error) int {
+	var own *Error
 	switch {
 	case err == nil:
-		return ExitDone
+		return Done
 	case errors.As(err, &own):
 		return own.Code
 	case errors.Is(err, client.ErrTampered):
-		return ExitTampered
+		return Tampered
 	case errors.Is(err, client.ErrOutcomeUnknown):
-		return ExitUnknown
+		return Unknown
 	case errors.Is(err, client.ErrRefused):
-		return ExitRefused
+		return Refused
 	case errors.Is(err, client.ErrUnreachable):
-		return ExitUnreachable
+		return Unreachable
 	}
-	return ExitLocal
+	return Local
+}
+
+// NewerRules returns the error to end with if err says that this program is too old, and else nil.
+func NewerRules(err error) error {
+	rejection, ok := errors.AsType[*ledger.Rejection](err)
+	if ok && rejection.Reason == ledger.RulesUnknown || errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) {
+		return &Error{Err: err, Code: Refused, Hint: "This program is too old to judge it. Get the newer release from your association, and try again."}
+	}
+	return nil
 }

@@ -1,4 +1,5 @@
-package cli
+// Package jsonout writes the results of -o json, for custody and custody-audit.
+package jsonout
 
 import (
 	"bufio"
@@ -10,10 +11,10 @@ import (
 	"sync"
 )
 
-// JSONLine encodes a value for -o json, with the twins of its ids and times, on one line without a line break.
-func JSONLine(value any) ([]byte, error) { return encodeInto(new(bytes.Buffer), value) }
+// Line encodes a value for -o json, with the twins of its ids and times, on one line without a line break.
+func Line(value any) ([]byte, error) { return encodeInto(new(bytes.Buffer), value) }
 
-// encodeInto is like JSONLine, but its result is valid only until the next use of b.
+// encodeInto is like Line, but its result is valid only until the next use of b.
 func encodeInto(b *bytes.Buffer, value any) ([]byte, error) {
 	b.Reset()
 	e := json.NewEncoder(b)
@@ -24,16 +25,17 @@ func encodeInto(b *bytes.Buffer, value any) ([]byte, error) {
 	return withTwins(bytes.TrimSpace(b.Bytes()), reflect.ValueOf(value))
 }
 
-// WriteJSON writes what JSONLine returns, indented.
-func WriteJSON(w io.Writer, value any) error {
-	line, err := JSONLine(value)
+// Write writes what Line returns, indented.
+func Write(w io.Writer, value any) error {
+	line, err := Line(value)
 	if err != nil {
 		return err
 	}
-	return writeIndented(w, line)
+	return WriteIndented(w, line)
 }
 
-func writeIndented(w io.Writer, line []byte) error {
+// WriteIndented writes a result of Line, indented.
+func WriteIndented(w io.Writer, line []byte) error {
 	var b bytes.Buffer
 	if err := json.Indent(&b, line, "", "  "); err != nil {
 		return err
@@ -46,17 +48,17 @@ func writeIndented(w io.Writer, line []byte) error {
 // streamAhead is the number of batches that are prepared while an earlier one is written.
 const streamAhead = 3
 
-// StreamJSON is like WriteJSON for an object whose field "items" is an empty array. It fills that with the items of
+// Stream is like Write for an object whose field "items" is an empty array. It fills that with the items of
 // the batches, in order, and calls load for a few batches concurrently. After an error the output is not valid JSON.
-func StreamJSON[Batch, Item any](w io.Writer, object any, batches []Batch, load func(Batch) ([]Item, error)) error {
+func Stream[Batch, Item any](w io.Writer, object any, batches []Batch, load func(Batch) ([]Item, error)) error {
 	const opening = "\n  \"items\": ["
 	var frame bytes.Buffer
-	if err := WriteJSON(&frame, object); err != nil {
+	if err := Write(&frame, object); err != nil {
 		return err
 	}
 	head, tail, ok := strings.Cut(frame.String(), opening+"]")
 	if !ok {
-		panic("cli: StreamJSON needs an empty array of items")
+		panic("jsonout: Stream needs an empty array of items")
 	}
 	out := bufio.NewWriterSize(w, 64<<10) // it keeps the first error of a write
 	out.WriteString(head + opening)

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -42,7 +42,7 @@ func stepForError(reader words.Reader, err error) string {
 		return "Choose a file or folder that your user may use."
 	case isAny(err, fs.ErrExist):
 		return "Name a new file; nothing is overwritten."
-	case isAny(err, client.ErrTampered, proof.ErrInconsistent):
+	case isAny(err, client.ErrTampered, export.ErrInconsistent):
 		return stepForTampering(reader)
 	case isAny(err, context.Canceled):
 		return "Run the command again when you are ready."
@@ -50,7 +50,7 @@ func stepForError(reader words.Reader, err error) string {
 		return enrollAdvice[enroll.NotAnInvitation]
 	case isAny(err, business.ErrDraft, enroll.ErrRequest):
 		return "Ask whoever sent the file to make it again."
-	case isAny(err, proof.ErrForeign, proof.ErrDamaged):
+	case isAny(err, export.ErrForeign, export.ErrDamaged):
 		return "Export into a new, empty folder, and keep this one as it is."
 	}
 	return ""

@@ -14,10 +14,10 @@ const (
 	alone
 	member
 	clerk
-	auditor
+	appointedAuditor
 
 	shops     = alone | member
-	everybody = newcomer | shops | clerk | auditor
+	everybody = newcomer | shops | clerk | appointedAuditor
 )
 
 // audience returns who asks for help. It asks no node, and creates nothing.
@@ -34,7 +34,7 @@ func (a *App) audience() audience {
 	case err == nil && a.IsAssociation(party):
 		return clerk
 	case a.ownRole() == custodyv1.Role_ROLE_AUDITOR:
-		return auditor
+		return appointedAuditor
 	}
 	return member
 }

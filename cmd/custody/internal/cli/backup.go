@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -74,7 +75,7 @@ func (a *App) warnOfBackup(warnings []business.Warning, outcome error) {
 		late = append(late, lateWarning{w.Code, w.Message, nextStep(w.Code, w.Values)})
 	}
 	if late != nil && outcome == nil {
-		_ = WriteJSON(a.Err, map[string]any{"warnings": late}) // as with any warning
+		_ = jsonout.Write(a.Err, map[string]any{"warnings": late}) // as with any warning
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -92,9 +93,9 @@ func (r Preview) Text(w io.Writer) {
 const dryRunLimits = "The ledger may still refuse. Only the real run checks in full who may act (members, keys, offers, memos, co-owners),\n" +
 	"whether weights, descriptions and documents fit the record, and stock numbers that your book lacks.\n"
 
-// writeDryRunJSON is WriteJSON that adds "dry_run" to an object without it.
+// writeDryRunJSON is jsonout.Write that adds "dry_run" to an object without it.
 func writeDryRunJSON(w io.Writer, r Result) error {
-	line, err := JSONLine(r)
+	line, err := jsonout.Line(r)
 	if err != nil {
 		return err
 	}
@@ -102,5 +103,5 @@ func writeDryRunJSON(w io.Writer, r Result) error {
 	if json.Unmarshal(line, &fields) == nil && len(fields) > 0 && fields["dry_run"] == nil {
 		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])
 	}
-	return writeIndented(w, line)
+	return jsonout.WriteIndented(w, line)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -197,7 +198,7 @@ func (a *App) ownAssociation() string {
 func (a *App) report(err error) {
 	f := a.explain(err)
 	if a.Output == "json" {
-		WriteJSON(a.Err, struct {
+		jsonout.Write(a.Err, struct {
 			Error errorReport `json:"error"`
 		}{f})
 		return

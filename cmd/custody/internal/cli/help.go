@@ -45,11 +45,11 @@ var everyday = []struct {
 	{clerk, "health", "see whether nodes and backups are in order"},
 	{clerk, "gov", "vote on members, nodes and rules"},
 	{clerk, "rule, hold, recall", "end a dispute; stop or recall goods"},
-	{auditor, "audit, export", "verify the whole ledger; keep a copy"},
-	{auditor, "reconcile, stats", "balance a business's goods; count all goods"},
-	{auditor, "history, lineage", "see an item's entries, and its materials"},
-	{clerk | auditor, "trace, advisories", "follow goods, documents and findings"},
-	{newcomer | auditor, "verify FILE", "check a declaration or a bundle"},
+	{appointedAuditor, "audit, export", "verify the whole ledger; keep a copy"},
+	{appointedAuditor, "reconcile, stats", "balance a business's goods; count all goods"},
+	{appointedAuditor, "history, lineage", "see an item's entries, and its materials"},
+	{clerk | appointedAuditor, "trace, advisories", "follow goods, documents and findings"},
+	{newcomer | appointedAuditor, "verify FILE", "check a declaration or a bundle"},
 }
 
 const reference = `ITEM is your stock number, a report number, a line of the inbox or the start of an id.
@@ -76,7 +76,7 @@ var topics = []topic{
 	{everybody, "account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{everybody, "problems", "When something goes wrong:", "status advisories trace incident dispute reclaim countersign"},
 	{everybody, "proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy"},
-	{newcomer | clerk | auditor, "associations", "For associations and auditors:", "party accredit gov health reads rule hold recall dismiss audit export stats bench"},
+	{newcomer | clerk | appointedAuditor, "associations", "For associations and auditors:", "party accredit gov health reads rule hold recall dismiss audit export stats bench"},
 	{everybody &^ alone, "programming", "For programmers:", "serve id certificate"},
 }
 

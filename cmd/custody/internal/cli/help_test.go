@@ -8,11 +8,11 @@ import (
 
 func TestFirstPageOfEachAudience(t *testing.T) {
 	for who, want := range map[audience]struct{ has, lacks []string }{
-		newcomer: {[]string{"custody start", "custody join"}, []string{"custody sell", "custody gov"}},
-		alone:    {[]string{"custody sell", "custody join"}, []string{"custody receive", "custody start", "member", "associations"}},
-		member:   {[]string{"custody sell", "custody receive"}, []string{"custody join", "custody gov", "associations"}},
-		clerk:    {[]string{"custody party", "custody gov", "associations"}, []string{"custody sell", "customers"}},
-		auditor:  {[]string{"custody audit", "custody verify"}, []string{"custody sell", "custody gov", "workshop"}},
+		newcomer:         {[]string{"custody start", "custody join"}, []string{"custody sell", "custody gov"}},
+		alone:            {[]string{"custody sell", "custody join"}, []string{"custody receive", "custody start", "member", "associations"}},
+		member:           {[]string{"custody sell", "custody receive"}, []string{"custody join", "custody gov", "associations"}},
+		clerk:            {[]string{"custody party", "custody gov", "associations"}, []string{"custody sell", "customers"}},
+		appointedAuditor: {[]string{"custody audit", "custody verify"}, []string{"custody sell", "custody gov", "workshop"}},
 	} {
 		page := firstPage(who)
 		lines := strings.Split(page, "\n")

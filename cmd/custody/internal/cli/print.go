@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 )
 
 // Result is what a command found or did: as JSON by its tags, as text by Text.
@@ -21,7 +22,7 @@ func (a *App) Print(r Result) error {
 		if a.DryRun {
 			return writeDryRunJSON(a.Out, r)
 		}
-		return WriteJSON(a.Out, r)
+		return jsonout.Write(a.Out, r)
 	}
 	var b strings.Builder
 	r.Text(words.Output{Writer: &b, Reader: a.Reader})

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 )
 
@@ -48,7 +49,7 @@ func (a *App) notice() string {
 
 // SelfKeptTrust returns the trust in a self-kept bundle's or summary's own genesis. ok is false for any other file, and
 // if the caller named the ledger to expect: anybody can make such a file.
-func (a *App) SelfKeptTrust(file []byte) (t proof.Trust, ok bool) {
+func (a *App) SelfKeptTrust(file []byte) (t anchor.Trust, ok bool) {
 	t, a.selfKeptFile = proof.SelfKeptTrust(&a.Account, file)
 	return t, a.selfKeptFile && !a.running.Flag("genesis").Changed && a.Env(GenesisVariable) == ""
 }

@@ -5,12 +5,11 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -25,21 +24,21 @@ func NotProven(path string, err error) error {
 	if errors.Is(err, declaration.ErrPackedFolder) {
 		return &ExitError{Err: fmt.Errorf("%s was not checked: %w", path, err), Code: ExitTampered, Hint: "Unpack it, and verify the folder."}
 	}
-	if errors.Is(err, proof.ErrSelfKept) {
+	if errors.Is(err, anchor.ErrSelfKept) {
 		return &ExitError{
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
 			Hint: "'custody verify', without a genesis or policy, shows whether it is whole. " +
 				"'custody import' takes its declaration as the supplier's statement; you can then screen the goods.",
 		}
 	}
-	if errors.Is(err, proof.ErrOtherLedger) {
+	if errors.Is(err, anchor.ErrOtherLedger) {
 		return &ExitError{
 			Err: fmt.Errorf("%s cannot be judged: %w", path, err), Code: ExitTampered,
 			Hint: "Check it with --genesis FILE of that ledger. Get the genesis from an association that you trust, " +
 				"not from the sender: anybody can found a ledger. 'custody import' takes its declaration as the supplier's statement.",
 		}
 	}
-	if newer := NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {
+	if newer := exit.NewerRules(fmt.Errorf("%s cannot be judged: %w", path, err)); newer != nil {
 		return newer
 	}
 	hint := provesNothing
@@ -55,7 +54,7 @@ func NotProven(path string, err error) error {
 }
 
 // NotProvenWith is like NotProven, and adds that t may lack the keys of a later policy.
-func NotProvenWith(t proof.Trust, path string, err error) error {
+func NotProvenWith(t anchor.Trust, path string, err error) error {
 	failed := NotProven(path, err)
 	var own *ExitError
 	switch {
@@ -70,17 +69,8 @@ func NotProvenWith(t proof.Trust, path string, err error) error {
 
 const provesNothing = "It proves nothing. Keep the file and ask whoever gave it to you."
 
-// NewerRules returns the error to end with if err says that this program is too old, and else nil.
-func NewerRules(err error) error {
-	rejection, ok := errors.AsType[*ledger.Rejection](err)
-	if ok && rejection.Reason == ledger.RulesUnknown || errors.Is(err, &client.Refused{Reason: ledger.RulesUnknown}) {
-		return &ExitError{Err: err, Code: ExitRefused, Hint: "This program is too old to judge it. Get the newer release from your association, and try again."}
-	}
-	return nil
-}
-
 // ExtendTrust adds the policies of the bundle file that --bundle names.
-func ExtendTrust(t proof.Trust, path string) (proof.Trust, error) {
+func ExtendTrust(t anchor.Trust, path string) (anchor.Trust, error) {
 	file, err := keyfile.ReadLimited(path, bundle.BytesMax)
 	if err != nil {
 		return t, fmt.Errorf("--bundle: %w", err)
@@ -96,8 +86,8 @@ func ExtendTrust(t proof.Trust, path string) (proof.Trust, error) {
 	return t.Extend(given)
 }
 
-// Currency is proof.Trust.Currency with the next step.
-func Currency(t proof.Trust, shown []bundle.Recovery) (proof.Currency, string) {
+// Currency is anchor.Trust.Currency with the next step.
+func Currency(t anchor.Trust, shown []bundle.Recovery) (anchor.Currency, string) {
 	currency, caveat := t.Currency(shown)
 	if t.KnownSize() == 0 {
 		caveat += " Give today's members with --bundle ('custody gov export' writes them)."

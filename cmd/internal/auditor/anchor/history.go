@@ -1,4 +1,4 @@
-package proof
+package anchor
 
 import (
 	"cmp"
@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -15,12 +13,12 @@ import (
 )
 
 // storedMembers gives the proof of members that this computer keeps, or nil.
-func storedMembers(a *account.Account, genesis []byte) *bundle.Report {
+func (l Local) storedMembers(genesis []byte) *bundle.Report {
 	trust, err := bundle.TrustGenesis(genesis)
 	if err != nil {
 		return nil
 	}
-	report, _ := bundle.Verify(a.MembersOf(genesis).Proof, trust)
+	report, _ := bundle.Verify(l.Members(genesis), trust)
 	return report
 }
 
@@ -36,7 +34,7 @@ func (t *Trust) Verify(file []byte) (*bundle.Report, error) {
 		return nil, cmp.Or(t.checkLedger(file), err)
 	}
 	if genesis, err := report.Genesis.Encode(); err == nil && t.genesis == nil {
-		t.changes, t.since = storedMembers(t.account, genesis), report.TrustedSince()
+		t.changes, t.since = t.local.storedMembers(genesis), report.TrustedSince()
 	}
 	if t.changes != nil {
 		err = report.Agrees(t.changes)
@@ -79,8 +77,8 @@ func (t Trust) Survives(index uint64, leaf merkle.Hash, under checkpoint.Checkpo
 
 // Currency says how far an offline verdict can be out of date.
 type Currency struct {
-	PolicySince uint64            `json:"trusted_policy_since_ms,omitempty"`
-	Recoveries  format.Recoveries `json:"recoveries,omitempty"`
+	PolicySince uint64     `json:"trusted_policy_since_ms,omitempty"`
+	Recoveries  Recoveries `json:"recoveries,omitempty"`
 }
 
 // Currency takes the recoveries that the file shows itself. It also gives a sentence for the
@@ -88,7 +86,7 @@ type Currency struct {
 func (t Trust) Currency(shown []bundle.Recovery) (Currency, string) {
 	age := "Nothing here says how old the trusted policy is."
 	if t.since != 0 {
-		days := max(0, t.account.Now().Sub(time.UnixMilli(int64(t.since)))/(24*time.Hour))
+		days := max(0, t.local.Now().Sub(time.UnixMilli(int64(t.since)))/(24*time.Hour))
 		age = fmt.Sprintf("The trusted policy dates from %s (age in days: %d).", telling.Day(t.since), days)
 	}
 	if t.changes != nil {

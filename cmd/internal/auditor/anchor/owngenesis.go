@@ -1,10 +1,9 @@
-package proof
+package anchor
 
 import (
 	"cmp"
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -54,11 +53,11 @@ func UnderOwnGenesis() func(file []byte) (*bundle.Report, error) {
 	}
 }
 
-// SelfKeptTrust returns the trust in the genesis of a bundle or a file of summaries, if that is self-kept.
-func SelfKeptTrust(a *account.Account, file []byte) (_ Trust, ok bool) {
+// FromSelfKept returns the trust in the genesis of a bundle or a file of summaries, if that is self-kept.
+func FromSelfKept(file []byte, local Local) (_ Trust, ok bool) {
 	encoded, genesis, err := genesisOf(file)
 	if err != nil || !selfkept.Is(genesis.Name) {
 		return Trust{}, false
 	}
-	return Trust{policy: genesis.Policy().Checkpoint(), genesis: encoded, account: a}, true
+	return Trust{policy: genesis.Policy().Checkpoint(), genesis: encoded, local: local}, true
 }

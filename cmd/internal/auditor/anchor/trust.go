@@ -1,25 +1,17 @@
-package proof
+// Package anchor holds what a reader trusts when it verifies a file without a node: a genesis or a policy file, and the
+// changes of members that follow from it.
+package anchor
 
 import (
 	"cmp"
 	"fmt"
+	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-)
-
-// Codes of errors.
-const (
-	NoTrust       fault.Code = "no-trust"
-	NoSummary     fault.Code = "no-summary"
-	NodesOutdated fault.Code = "nodes-outdated"
-	Confidential  fault.Code = "confidential" // only associations and auditors get the entries
-	OwnersProve   fault.Code = "owners-prove" // only the owners get a proof; value "owners"
 )
 
 // Trust is what somebody verifies with: a policy file or the genesis, and perhaps
@@ -30,27 +22,29 @@ type Trust struct {
 	changes *bundle.Report     // of a bundle, or of the members that this computer knows; else nil
 	outside *checkpoint.Policy // witnesses that the policy file demands; else nil
 	since   uint64             // ledger time at which policy came into force; 0 if not known
-	account *account.Account
+	local   Local
 }
 
-// NewTrust reads the policy file, or the genesis if there is none.
-func NewTrust(a *account.Account, policyPath string) (Trust, error) {
-	if policyPath != "" {
-		policy, err := ReadPolicy(policyPath)
-		if err != nil {
-			return Trust{}, err
-		}
-		_, outside := policy.Split(ledger.QuorumGroup)
-		return Trust{policy: policy, outside: outside, account: a}, nil
-	}
-	if a.GenesisPath == "" {
-		return Trust{}, fault.New(NoTrust, "", "nothing to verify with")
-	}
-	file, genesis, err := a.Genesis()
+// Local is what the verifying computer knows by itself.
+type Local struct {
+	Now func() time.Time
+	// Members returns the newest proof of a ledger's members that the computer keeps, or nil.
+	Members func(genesis []byte) []byte
+}
+
+// FromPolicyFile trusts the policy in a file, and demands the outside witnesses that the file names.
+func FromPolicyFile(path string, local Local) (Trust, error) {
+	policy, err := ReadPolicy(path)
 	if err != nil {
 		return Trust{}, err
 	}
-	return Trust{policy: genesis.Policy().Checkpoint(), genesis: file, changes: storedMembers(a, file), since: genesis.CreatedMs, account: a}, nil
+	_, outside := policy.Split(ledger.QuorumGroup)
+	return Trust{policy: policy, outside: outside, local: local}, nil
+}
+
+// FromGenesis trusts a genesis, which was decoded from file, and the later members that the computer knows.
+func FromGenesis(file []byte, genesis *ledger.Genesis, local Local) Trust {
+	return Trust{policy: genesis.Policy().Checkpoint(), genesis: file, changes: local.storedMembers(file), since: genesis.CreatedMs, local: local}
 }
 
 // ReadPolicy reads a policy file that names a log.

@@ -50,6 +50,14 @@ type Alarm struct {
 	Source string
 }
 
+// String returns the alarm's kind, and its source if it has one.
+func (a Alarm) String() string {
+	if a.Source == "" {
+		return string(a.Kind)
+	}
+	return string(a.Kind) + ": " + a.Source
+}
+
 // Monitor is safe for concurrent use.
 type Monitor struct {
 	limits Limits

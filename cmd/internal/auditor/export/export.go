@@ -1,4 +1,16 @@
-package proof
+// Package export writes a ledger as files: the same checkpoint and tiles that a
+// node serves (C2SP tlog-tiles), and the genesis. Such a folder is served by any
+// web server, audited without any node, and outlives them all.
+//
+//	genesis.json                 the genesis file
+//	checkpoint                   the final checkpoint that the rest is under
+//	tile/<L>/<N>[.p/<W>]         tree hashes of its size
+//	tile/entries/<N>[.p/<W>]     entries of its size
+//
+// Every file is synced, and the checkpoint is written last, so that it never
+// names what is not there. What an export that broke off has left is used by the
+// next one; a later one extends the folder.
+package export
 
 import (
 	"bytes"
@@ -19,19 +31,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 )
 
-// This file writes a ledger as files: the same checkpoint and tiles that a
-// node serves (C2SP tlog-tiles), and the genesis. Such a folder is served by any
-// web server, audited without any node, and outlives them all.
-//
-//	genesis.json                 the genesis file
-//	checkpoint                   the final checkpoint that the rest is under
-//	tile/<L>/<N>[.p/<W>]         tree hashes of its size
-//	tile/entries/<N>[.p/<W>]     entries of its size
-//
-// Every file is synced, and the checkpoint is written last, so that it never
-// names what is not there. What an export that broke off has left is used by the
-// next one; a later one extends the folder.
-
 // Errors of a folder.
 var (
 	// ErrForeign: the folder is not an export, or one of another ledger.
@@ -45,25 +44,25 @@ var (
 	ErrRecovered = errors.New("a recovery lost entries that were exported; keep the folder, and export into an empty one")
 )
 
-// ExportSource gives entries, unverified.
-type ExportSource interface {
+// Source gives entries, unverified.
+type Source interface {
 	// Entries hands entries [from, to) in order to use. The slice is use's to keep.
 	Entries(ctx context.Context, from, to uint64, use func(index uint64, entry []byte) error) error
 }
 
-// ExportConfig says what to export.
-type ExportConfig struct {
+// Config says what to export.
+type Config struct {
 	Folder  string
 	Genesis []byte // the genesis file
 	// Note is the final checkpoint to export under, verified by the caller.
 	Note   []byte
-	Source ExportSource
+	Source Source
 	// Progress is told how many entries are written; may be nil.
 	Progress func(entries uint64)
 }
 
-// ExportResult says what an export did.
-type ExportResult struct {
+// Result says what an export did.
+type Result struct {
 	Before uint64 // size of the folder's checkpoint before, 0 if it had none
 	Size   uint64 // and now
 	Root   merkle.Hash
@@ -71,28 +70,28 @@ type ExportResult struct {
 	Bytes  int64 // in them
 }
 
-// Export makes the folder hold everything under the checkpoint. A folder whose
+// Write makes the folder hold everything under the checkpoint. A folder whose
 // checkpoint is larger already is left as it is. The error wraps ErrForeign,
 // ErrDamaged, ErrInconsistent or ErrRecovered, or is the source's or the file system's.
-func Export(ctx context.Context, c ExportConfig) (ExportResult, error) {
+func Write(ctx context.Context, c Config) (Result, error) {
 	note, err := checkpoint.ParseNote(c.Note)
 	if err != nil {
-		return ExportResult{}, err
+		return Result{}, err
 	}
 	if err := os.MkdirAll(c.Folder, 0o755); err != nil {
-		return ExportResult{}, err
+		return Result{}, err
 	}
 	root, err := os.OpenRoot(c.Folder)
 	if err != nil {
-		return ExportResult{}, err
+		return Result{}, err
 	}
 	defer root.Close()
 	f := &folder{root: root, touched: map[string]bool{".": true}}
 	before, err := f.claim(c.Genesis, note.Origin)
 	if err != nil {
-		return ExportResult{}, fmt.Errorf("%s: %w", c.Folder, err)
+		return Result{}, fmt.Errorf("%s: %w", c.Folder, err)
 	}
-	result := ExportResult{Before: before.Size, Size: before.Size, Root: before.Root}
+	result := Result{Before: before.Size, Size: before.Size, Root: before.Root}
 	if err := checkExported(ctx, c.Folder, before); err != nil {
 		return result, fmt.Errorf("%s: %w", c.Folder, err)
 	}
@@ -104,14 +103,14 @@ func Export(ctx context.Context, c ExportConfig) (ExportResult, error) {
 	if before.Size >= note.Size {
 		return result, f.continues(note.Checkpoint, before)
 	}
-	x := &exporter{ExportConfig: c, folder: f, to: note.Checkpoint, from: before.Size}
+	x := &exporter{Config: c, folder: f, to: note.Checkpoint, from: before.Size}
 	if err := x.run(ctx); err != nil {
 		return result, err
 	}
 	if err := f.finish(c.Note, x.filled); err != nil {
 		return result, err
 	}
-	return ExportResult{Before: before.Size, Size: note.Size, Root: note.Root, Files: f.files, Bytes: f.bytes}, nil
+	return Result{Before: before.Size, Size: note.Size, Root: note.Root, Files: f.files, Bytes: f.bytes}, nil
 }
 
 // folder is the export's folder.
@@ -209,7 +208,7 @@ func (f *folder) continues(head, before checkpoint.Checkpoint) error {
 
 // survives demands that the source has the folder's entries up to a size. The last one
 // stands for all, since each names the one before.
-func (f *folder) survives(ctx context.Context, source ExportSource, size uint64, before checkpoint.Checkpoint) error {
+func (f *folder) survives(ctx context.Context, source Source, size uint64, before checkpoint.Checkpoint) error {
 	own, err := f.reader(before.Size).Hashes(0, size-1, size)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrDamaged, err)

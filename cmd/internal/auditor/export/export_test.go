@@ -1,4 +1,4 @@
-package proof
+package export
 
 import (
 	"bytes"
@@ -69,8 +69,8 @@ func (l *log) note(size uint64) []byte {
 
 var genesis = []byte("{\n  \"made\": \"up\"\n}\n")
 
-func (l *log) export(dir string, size uint64) (ExportResult, error) {
-	return Export(context.Background(), ExportConfig{Folder: dir, Genesis: genesis, Note: l.note(size), Source: l})
+func (l *log) export(dir string, size uint64) (Result, error) {
+	return Write(context.Background(), Config{Folder: dir, Genesis: genesis, Note: l.note(size), Source: l})
 }
 
 // contents reads every file of a folder.

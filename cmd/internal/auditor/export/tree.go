@@ -1,4 +1,4 @@
-package proof
+package export
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 
 // exporter extends a folder from one size to that of a checkpoint.
 type exporter struct {
-	ExportConfig
+	Config
 	folder *folder
 	from   uint64
 	to     checkpoint.Checkpoint

@@ -11,7 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -40,7 +41,7 @@ leader may have dropped it.`,
 			}
 			result := &absenceResult{Event: event.String()}
 			for _, e := range found {
-				path, err := keepEvidence(dir, e)
+				path, err := auditor.KeepEvidence(dir, e)
 				if err != nil {
 					return err
 				}
@@ -135,5 +136,5 @@ func provenPolicies(ctx context.Context, a *cli.App, c *client.Client) (*evidenc
 	if err != nil {
 		return nil, err
 	}
-	return proof.EvidenceTrust(genesis, report)
+	return anchor.EvidenceTrust(genesis, report)
 }

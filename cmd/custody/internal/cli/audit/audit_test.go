@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -16,12 +15,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // history is a made-up ledger whose nodes all sign what it comes to.
@@ -63,7 +60,7 @@ func (h *history) Entries(_ context.Context, from, to uint64, use func(uint64, [
 func (h *history) final() {
 	h.Helper()
 	note := h.FinalNote(uint64(len(h.Twin.Entries)))
-	if _, err := proof.Export(context.Background(), proof.ExportConfig{Folder: h.folder, Genesis: h.File, Note: note, Source: h}); err != nil {
+	if _, err := export.Write(context.Background(), export.Config{Folder: h.folder, Genesis: h.File, Note: note, Source: h}); err != nil {
 		h.Fatal(err)
 	}
 }
@@ -110,7 +107,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 	other.final()
 	out.Reset()
 	code, stderr := commandLine(t.Context(), &out, append(args, "-o", "json")...)
-	var report auditResult
+	var report auditor.Result
 	if err := json.Unmarshal(out.Bytes(), &report); err != nil {
 		t.Fatal(err)
 	}
@@ -201,40 +198,5 @@ func TestWatchingAudit(t *testing.T) {
 	one.final()
 	if end := <-done; end.code != cli.ExitTampered || !strings.Contains(end.stderr, "entry 4: not-consistent") {
 		t.Fatalf("%+v", end)
-	}
-}
-
-// TestAuditVerdict: a finding and a source that could not be read have exit codes of
-// their own.
-func TestAuditVerdict(t *testing.T) {
-	finding := &audit.Finding{Source: "folder x", Index: 5, Kind: audit.ChainBroken, Message: "m"}
-	unreachable := &client.Unreachable{Causes: []client.NodeError{{Node: "host:1", Err: errors.New("connection refused")}}}
-	for _, c := range []struct {
-		report auditResult
-		code   int
-		want   string
-	}{
-		{auditResult{findings: 1, Sources: []sourceResult{{Finding: finding}}}, cli.ExitTampered, "folder x: entry 5: chain-broken: m"},
-		{auditResult{unread: unreachable}, cli.ExitUnreachable, "audit: not finished"},
-	} {
-		err := c.report.verdict()
-		if cli.ExitCode(err) != c.code || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("exit code %d, %v; want %d and %q", cli.ExitCode(err), err, c.code, c.want)
-		}
-	}
-	if err := (&auditResult{OK: true}).verdict(); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestOnlyAnOutageExcusesAShorterSource(t *testing.T) {
-	down := audit.SourceReport{Err: errors.New("connection refused")}
-	shorter := audit.SourceReport{Finding: &audit.Finding{Kind: audit.SizeShrunk}}
-	proven := audit.SourceReport{Finding: &audit.Finding{Kind: audit.SizeShrunk, Evidence: &evidence.Evidence{}}}
-	forked := audit.SourceReport{Finding: &audit.Finding{Kind: audit.NotConsistent}}
-	for i, sources := range [][]audit.SourceReport{{down, shorter}, {shorter, shorter}, {down, proven}, {down, shorter, forked}} {
-		if excused := laggingHeads(&audit.Report{Sources: sources}) != nil; excused != (i == 0) {
-			t.Errorf("case %d: excused is %t", i, excused)
-		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -26,7 +27,7 @@ func TestKilledWatchKeepsWhatItPrinted(t *testing.T) {
 	const lives = 16
 	random := rand.New(rand.NewPCG(1, 2)) // the scheduling of the process varies the moments further
 	w := newWorld(t)
-	live, state := w.exported(), filepath.Join(t.TempDir(), "verified.state")
+	live, state := w.Exported(), filepath.Join(t.TempDir(), "verified.state")
 	var served atomic.Pointer[string]
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		http.FileServer(http.Dir(*served.Load())).ServeHTTP(rw, r)
@@ -36,8 +37,8 @@ func TestKilledWatchKeepsWhatItPrinted(t *testing.T) {
 	grow := func() {
 		without[w.Head.Size+1] = w.fork()
 		w.Wait(time.Minute)
-		w.stone()
-		must(w.export(live))
+		w.Stone()
+		must(w.Export(live))
 	}
 	grow() // the first watch may start after a rollback, and then prints the size from before its own life
 
@@ -60,12 +61,12 @@ func TestKilledWatchKeepsWhatItPrinted(t *testing.T) {
 			printed = append(printed, size)
 		}
 		if random.IntN(2) == 0 {
-			served.Store(new(without[w.Head.Size].exported()))
+			served.Store(new(without[w.Head.Size].Exported()))
 		} else {
 			grow()
 		}
 		// The kill comes at once, or during the start, or about the time of the next round.
-		longest := []time.Duration{1, 100 * time.Millisecond, watchEvery + 100*time.Millisecond}[random.IntN(3)]
+		longest := []time.Duration{1, 100 * time.Millisecond, time.Second + 100*time.Millisecond}[random.IntN(3)]
 		time.AfterFunc(time.Duration(random.Int64N(int64(longest))), func() { _ = watch.Process.Kill() })
 		for size := range watch.sizes {
 			printed = append(printed, size)
@@ -104,7 +105,7 @@ func startWatchProcess(t *testing.T, args ...string) *watchProcess {
 	go func() {
 		defer close(p.sizes)
 		for lines.Scan() {
-			var line watchLine
+			var line auditor.WatchLine
 			if json.Unmarshal(lines.Bytes(), &line) == nil && len(line.Cosigned) > 0 { // a finding takes many lines
 				p.sizes <- line.Size
 			}

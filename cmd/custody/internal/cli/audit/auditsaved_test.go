@@ -13,33 +13,22 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
-// grown returns a later copy of a ledger, with more entries. Copies that wait for different times are different histories.
-func (w world) grown(entries int, wait time.Duration) world {
-	w = w.fork()
-	w.Wait(wait)
-	for range entries {
-		w.stone()
-	}
-	return w
-}
-
-func (w world) exported() string { return must(w.export(w.t.TempDir())) }
-
 // auditWith audits the ledger's export from a state file, and demands an exit code.
-func (w world) auditWith(state string, code int, more ...string) auditResult {
-	w.t.Helper()
+func (w world) auditWith(state string, code int, more ...string) auditor.Result {
+	w.T.Helper()
 	var out bytes.Buffer
-	args := append([]string{"audit", "--genesis", w.genesis, "--dir", w.exported(), "--state", state, "-o", "json"}, more...)
-	ctx, stop := context.WithTimeout(w.t.Context(), time.Minute) // ends a watch that finds nothing
+	args := append([]string{"audit", "--genesis", w.genesis, "--dir", w.Exported(), "--state", state, "-o", "json"}, more...)
+	ctx, stop := context.WithTimeout(w.T.Context(), time.Minute) // ends a watch that finds nothing
 	defer stop()
 	got, stderr := commandLine(ctx, &out, args...)
-	var result auditResult
+	var result auditor.Result
 	if err := json.Unmarshal(out.Bytes(), &result); err != nil || got != code {
-		w.t.Fatalf("exit code %d, want %d; %v\n%s%s", got, code, err, &out, stderr)
+		w.T.Fatalf("exit code %d, want %d; %v\n%s%s", got, code, err, &out, stderr)
 	}
 	return result
 }
@@ -48,12 +37,12 @@ func (w world) auditWith(state string, code int, more ...string) auditResult {
 // and returns the name of the state file.
 var leftovers = map[string]func(early, late world) string{
 	"the whole state": func(_, late world) string {
-		state := filepath.Join(late.t.TempDir(), "state")
+		state := filepath.Join(late.T.TempDir(), "state")
 		late.auditWith(state, cli.ExitDone)
 		return state
 	},
 	"an older state": func(early, late world) string {
-		state := filepath.Join(late.t.TempDir(), "state")
+		state := filepath.Join(late.T.TempDir(), "state")
 		early.auditWith(state, cli.ExitDone)
 		older := must(os.ReadFile(state))
 		late.auditWith(state, cli.ExitDone)
@@ -61,7 +50,7 @@ var leftovers = map[string]func(early, late world) string{
 		return state
 	},
 	"no state": func(_, late world) string {
-		state := filepath.Join(late.t.TempDir(), "state")
+		state := filepath.Join(late.T.TempDir(), "state")
 		late.auditWith(state, cli.ExitDone)
 		must(0, os.Remove(state))
 		return state
@@ -96,7 +85,7 @@ func TestSavedCheckpointConvicts(t *testing.T) {
 			}
 		}
 		// The true history passes, also beside a source that lags.
-		if result := late.grown(1, time.Minute).auditWith(state, cli.ExitDone, "--dir", early.exported()); !result.Sources[1].Behind {
+		if result := late.grown(1, time.Minute).auditWith(state, cli.ExitDone, "--dir", early.Exported()); !result.Sources[1].Behind {
 			t.Errorf("%s: %+v", left, result.Sources[1])
 		}
 		late.auditWith(state, cli.ExitTampered)
@@ -153,7 +142,7 @@ func TestDamagedFilesOfTheAudit(t *testing.T) {
 	late.auditWith(state, cli.ExitDone)
 	whole := must(os.ReadFile(state))
 	must(0, os.WriteFile(state, whole[:len(whole)/2], 0o600))
-	demands(t, late.run(cli.ExitLocal, "audit", "--dir", late.exported(), "--state", state), "keep "+state+".checkpoint")
+	demands(t, late.run(cli.ExitLocal, "audit", "--dir", late.Exported(), "--state", state), "keep "+state+".checkpoint")
 	must(0, os.Remove(state))
 	early.auditWith(state, cli.ExitTampered)
 
@@ -165,7 +154,7 @@ func TestDamagedFilesOfTheAudit(t *testing.T) {
 	// A state file without a checkpoint file, as releases wrote it, still convicts and gains that file.
 	must(0, os.WriteFile(state, whole, 0o600))
 	must(0, os.WriteFile(state+".checkpoint", []byte("damaged"), 0o600))
-	late.run(cli.ExitLocal, "audit", "--dir", late.exported(), "--state", state)
+	late.run(cli.ExitLocal, "audit", "--dir", late.Exported(), "--state", state)
 	must(0, os.Remove(state+".checkpoint"))
 	early.auditWith(state, cli.ExitTampered)
 	late.auditWith(state, cli.ExitDone)
@@ -193,7 +182,7 @@ func TestWatchRepeatsItsFinding(t *testing.T) {
 		t.Errorf("%+v, at first %+v", again, first)
 	}
 	must(0, os.WriteFile(state+".finding", nil, 0o600))
-	late.run(cli.ExitTampered, "audit", "--watch", "--dir", late.exported(), "--state", state)
+	late.run(cli.ExitTampered, "audit", "--watch", "--dir", late.Exported(), "--state", state)
 }
 
 // A service restarts the audit after any exit code but that of a finding.

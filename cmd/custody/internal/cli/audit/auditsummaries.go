@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -23,26 +24,25 @@ import (
 
 // summaryCheck compares signed summaries with those that the audited log gives.
 type summaryCheck struct {
+	paths    []string
 	given    []givenSummary
 	computer *cli.Recomputer
 }
 
-// startSummaryCheck has an auditor, which begins at the genesis, pass its entries on.
-func startSummaryCheck(ctx context.Context, paths []string, auditor *audit.Auditor) (*summaryCheck, error) {
-	genesis := auditor.State.GenesisFile()
-	given, err := readSummaries(paths, genesis)
-	if err != nil {
-		return nil, err
+// Start has an auditor, which begins at the genesis, pass its entries on.
+func (c *summaryCheck) Start(ctx context.Context, replay *audit.Auditor) (err error) {
+	genesis := replay.State.GenesisFile()
+	if c.given, err = readSummaries(c.paths, genesis); err != nil {
+		return err
 	}
-	computer, err := cli.StartRecomputer(ctx, genesis)
-	if err != nil {
-		return nil, err
+	if c.computer, err = cli.StartRecomputer(ctx, genesis); err != nil {
+		return err
 	}
-	auditor.Apply = func(block rules.Block) {
-		computer.Feed(block)
-		auditor.State.Apply(block)
+	replay.Apply = func(block rules.Block) {
+		c.computer.Feed(block)
+		replay.State.Apply(block)
 	}
-	return &summaryCheck{given, computer}, nil
+	return nil
 }
 
 // summariesResult is the verdict on the given summaries.
@@ -75,8 +75,8 @@ var differences = map[string]string{
 	"content":    "the log gives another summary",
 }
 
-// finish returns the verdict, and writes evidence into a folder unless that is "".
-func (c *summaryCheck) finish(state *audit.State, folder string) (*summariesResult, error) {
+// Finish returns the verdict, and writes evidence into a folder unless that is "".
+func (c *summaryCheck) Finish(state *audit.State, folder string) (auditor.SummariesResult, error) {
 	checked := slices.DeleteFunc(slices.Clone(c.given), func(s givenSummary) bool { return s.Size > state.Head().Size || s.isLost(state) })
 	var heads []signed.Head
 	for _, s := range checked {
@@ -146,7 +146,7 @@ func (s givenSummary) keep(folder string, finding falseSummary) (string, error) 
 	return name + signed.Extension, os.WriteFile(name+signed.Extension, file, 0o600)
 }
 
-func (r *summariesResult) text(w io.Writer) {
+func (r *summariesResult) Text(w io.Writer) {
 	for _, f := range r.False {
 		fmt.Fprintf(w, "%s: false summary of item %s at %d entries: %s\n  signed by %s\n",
 			f.File, f.Item, f.Size, differences[f.Differs], strings.Join(f.SignedBy, ", "))
@@ -159,10 +159,9 @@ func (r *summariesResult) text(w io.Writer) {
 	fmt.Fprintf(w, "summaries: %d equal to the log's, %d false, %d not checked\n", r.Equal, len(r.False), r.NotChecked)
 }
 
-// verdict returns the error that decides the exit code. The result may be nil.
-func (r *summariesResult) verdict() error {
+// Verdict returns the error that decides the exit code.
+func (r *summariesResult) Verdict() error {
 	switch {
-	case r == nil:
 	case len(r.False) > 0:
 		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: false summaries: %d", len(r.False))}
 	case r.NotChecked > 0:

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 
-// exportedCopy is a source for proof.Export.
+// exportedCopy is a source for export.Write.
 type exportedCopy struct{ log *summaries.Copy }
 
 func (c exportedCopy) Entries(_ context.Context, from, to uint64, use func(uint64, []byte) error) error {
@@ -51,8 +51,8 @@ func TestAuditConvictsTheSignersOfAFalseSummary(t *testing.T) {
 	latest, _ := w.Bundle()
 	final, err := bundle.Parse(latest)
 	check(err)
-	export := t.TempDir()
-	_, err = proof.Export(t.Context(), proof.ExportConfig{Folder: export, Genesis: w.GenesisFile, Note: final.Note, Source: exportedCopy{log}})
+	folder := t.TempDir()
+	_, err = export.Write(t.Context(), export.Config{Folder: folder, Genesis: w.GenesisFile, Note: final.Note, Source: exportedCopy{log}})
 	check(err)
 
 	subject := signed.Subject{Item: ring, CutOff: w.Item(ring).Registered}
@@ -80,7 +80,7 @@ func TestAuditConvictsTheSignersOfAFalseSummary(t *testing.T) {
 	audit := func(path string) (int, []finding) {
 		var out bytes.Buffer
 		code, stderr := commandLine(t.Context(), &out,
-			"audit", "--genesis", write(w.GenesisFile), "--dir", export, "--summaries", path, "--evidence", t.TempDir(), "-o", "json")
+			"audit", "--genesis", write(w.GenesisFile), "--dir", folder, "--summaries", path, "--evidence", t.TempDir(), "-o", "json")
 		var result struct{ Summaries struct{ False []finding } }
 		if err := json.NewDecoder(&out).Decode(&result); err != nil {
 			t.Fatal(err, stderr)

@@ -11,7 +11,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
@@ -25,10 +26,10 @@ func TestDamagedCopy(t *testing.T) {
 	state := filepath.Join(t.TempDir(), "verified.state")
 	full := []string{"audit", "--genesis", h.genesis(), "--dir", h.folder, "-o", "json"}
 	resumed := append(full[:len(full):len(full)], "--state", state)
-	audit := func(args []string) (code int, source sourceResult, stderr string) {
+	audit := func(args []string) (code int, source auditor.SourceResult, stderr string) {
 		var out bytes.Buffer
 		code, stderr = commandLine(t.Context(), &out, args...)
-		var report auditResult
+		var report auditor.Result
 		if err := json.Unmarshal(out.Bytes(), &report); err != nil {
 			t.Fatal(err, stderr)
 		}
@@ -39,7 +40,7 @@ func TestDamagedCopy(t *testing.T) {
 			t.Fatalf("the whole copy: exit code %d, %+v, %s", code, source, stderr)
 		}
 	}
-	export := proof.ExportConfig{Folder: h.folder, Genesis: h.File, Note: h.FinalNote(uint64(len(h.Twin.Entries))), Source: h}
+	config := export.Config{Folder: h.folder, Genesis: h.File, Note: h.FinalNote(uint64(len(h.Twin.Entries))), Source: h}
 	err := filepath.WalkDir(filepath.Join(h.folder, "tile"), func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -49,7 +50,7 @@ func TestDamagedCopy(t *testing.T) {
 			changed := bytes.Clone(whole)
 			changed[at] ^= 1
 			err = errors.Join(err, os.WriteFile(path, changed, 0o600))
-			if _, err := proof.Export(t.Context(), export); !errors.Is(err, proof.ErrDamaged) {
+			if _, err := export.Write(t.Context(), config); !errors.Is(err, export.ErrDamaged) {
 				t.Errorf("export after byte %d of %s: %v", at, path, err)
 			}
 			for _, args := range [][]string{full, resumed} {

@@ -3,10 +3,10 @@ package audit
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 )
 
-func verifyDisclosure(d *shipping.Disclosure, trust proof.Trust) (cli.Result, error) {
+func verifyDisclosure(d *shipping.Disclosure, trust anchor.Trust) (cli.Result, error) {
 	signed, event, err := d.Check()
 	if err != nil {
 		return nil, err

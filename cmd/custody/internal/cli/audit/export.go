@@ -2,16 +2,14 @@ package audit
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Export is 'custody export'.
@@ -33,87 +31,26 @@ is resumed. The entries hold every member's trade: keep the folder accordingly.`
 	return cmd
 }
 
-type exportResult struct {
-	Folder string `json:"folder"`
-	// Before and Size are of the folder's checkpoint, before and now.
-	Before uint64 `json:"before"`
-	Size   uint64 `json:"size"`
-	Root   string `json:"root"`
-	Files  int    `json:"files_written"`
-	Bytes  int64  `json:"bytes_written"`
-}
-
-func (r *exportResult) Text(w io.Writer) {
-	if r.Before == r.Size {
-		fmt.Fprintf(w, "Folder %s holds %d entries already, all that is final there; nothing was written.\n"+
-			"Its entries and hashes are whole. Only 'custody audit' checks the signatures of its checkpoint.\n", r.Folder, r.Size)
-		return
-	}
-	fmt.Fprintf(w, "Folder %s holds the %d final entries, %d of them new.\n  root   %s\n  files  %d written, %d bytes\n'custody audit' verifies it without a node. It shows the trade of all members: give it only to those who may see that.\n", r.Folder, r.Size, r.Size-r.Before, r.Root, r.Files, r.Bytes)
-}
-
 func runExport(ctx context.Context, a *cli.App, folder, data string) error {
-	file, _, err := a.Genesis()
-	if err != nil {
-		return err
-	}
-	config := proof.ExportConfig{Folder: folder, Genesis: file}
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
 	if data == "" {
-		err = fromNode(ctx, c, &config)
-	} else {
-		var source *cli.DataFolder
-		if source, err = cli.OpenDataFolder(data, c.LedgerID()); err != nil {
-			return err
-		}
-		defer source.Close()
-		err = fromFolder(source, &config)
+		return auditor.ExportNodes(ctx, a.Auditor(), a.Nodes, folder)
 	}
+	genesis, _, err := a.Genesis()
 	if err != nil {
 		return err
 	}
-	if config.Note == nil {
-		return &cli.ExitError{Code: cli.ExitRefused, Err: errors.New("nothing is final yet, so there is nothing to export"), Hint: retryLater}
-	}
-	note, err := checkpoint.ParseNote(config.Note)
+	source, err := cli.OpenDataFolder(data, ledger.GenesisID(genesis))
 	if err != nil {
 		return err
 	}
-	bar := a.NewBar(note.Size, "export")
-	config.Progress = bar.Set
-	result, err := proof.Export(ctx, config)
-	bar.Done()
-	switch {
-	case errors.Is(err, proof.ErrInconsistent):
-		return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: "Keep the folder: with its checkpoint it is evidence. 'custody audit' finds out more."}
-	case errors.Is(err, proof.ErrDamaged):
-		return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: replaceCopy}
-	case err != nil:
-		return err
-	}
-	return a.Print(&exportResult{Folder: folder, Before: result.Before, Size: result.Size, Root: result.Root.String(), Files: result.Files, Bytes: result.Bytes})
-}
-
-// fromNode exports what a node has, under a checkpoint that was verified.
-func fromNode(ctx context.Context, c *client.Client, config *proof.ExportConfig) (err error) {
-	_, config.Note, err = c.Final(ctx)
-	config.Source = c
-	return err
-}
-
-// fromFolder exports what a node's folder has, under the checkpoint there.
-func fromFolder(f *cli.DataFolder, config *proof.ExportConfig) error {
-	if f.FinalFault != "" {
+	defer source.Close()
+	if source.FinalFault != "" {
 		return &cli.ExitError{
-			Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %s", f.FinalFault),
+			Code: cli.ExitTampered, Err: fmt.Errorf("the final checkpoint in the folder: %s", source.FinalFault),
 			Hint: "Export into a new, empty folder, and keep this one as it is.",
 		}
 	}
-	config.Note, config.Source = f.Final, numbered{f}
-	return nil
+	return auditor.Export(ctx, a.Auditor(), export.Config{Folder: folder, Genesis: genesis, Note: source.Final, Source: numbered{source}})
 }
 
 // numbered gives each entry of a folder with its index.

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -137,7 +138,7 @@ The authority runs 'custody verify DECLARATION --history %s'.
 }
 
 // checkHistory verifies that a folder has the entries of all declared goods, and returns the names of its bundles.
-func checkHistory(folder string, p *declaration.Proof, trust proof.Trust) (names []string, _ error) {
+func checkHistory(folder string, p *declaration.Proof, trust anchor.Trust) (names []string, _ error) {
 	if p.Bundles() > 0 {
 		return nil, errHasHistory
 	}

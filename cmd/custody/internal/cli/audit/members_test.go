@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -31,38 +32,34 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// world is a ledger under rules version 2 with one dealer, and its files.
+// world is a made-up ledger with its genesis file.
 type world struct {
-	*ledgertest.Ledger
-	t       *testing.T
-	dealer  *ledgertest.Actor
+	auditortest.World
 	genesis string
 }
 
 func newWorld(t *testing.T) world {
-	w := world{Ledger: ledgertest.New(t, 3), t: t}
-	w.Activate()
-	w.dealer, w.genesis = w.Admit(w.Founders[0], custodyv1.Role_ROLE_RETAILER), w.file(w.File)
+	w := world{World: auditortest.New(t)}
+	w.genesis = w.file(w.File)
 	return w
 }
 
-func (w world) fork() world {
-	w.Ledger = w.Fork(w.t)
-	return w
+func (w world) fork() world { return world{w.Copy(), w.genesis} }
+
+func (w world) grown(entries int, wait time.Duration) world {
+	return world{w.Grown(entries, wait), w.genesis}
 }
 
-func (w world) file(content []byte) string { return write(w.t, w.t.TempDir(), "file", content) }
+func (w world) file(content []byte) string { return write(w.T, w.T.TempDir(), "file", content) }
 
 func (w world) run(code int, args ...string) string {
-	w.t.Helper()
-	return custody(w.t, code, append(args, "--genesis", w.genesis)...)
+	w.T.Helper()
+	return custody(w.T, code, append(args, "--genesis", w.genesis)...)
 }
 
 func (w world) bundle(items ...ledger.ItemID) string {
 	return w.file(must(w.Bundle(w.Note(), items...).Encode()))
 }
-
-func (w world) stone() ledger.ItemID { return w.Register(w.dealer, ledgertest.Stone()) }
 
 // verifyEntry gives the command line that verifies the proof of an entry.
 func (w world) verifyEntry(index uint64, more ...string) []string {
@@ -71,38 +68,26 @@ func (w world) verifyEntry(index uint64, more ...string) []string {
 	return append([]string{"verify", w.file(proof.Encode()), "--event", w.file(fmt.Appendf(nil, "%x", entry))}, more...)
 }
 
-func (w world) Entries(_ context.Context, from, to uint64, use func(uint64, []byte) error) (err error) {
-	for ; from < to && err == nil; from++ {
-		err = use(from, w.Ledger.Entries[from])
-	}
-	return err
-}
-
-func (w world) export(folder string) (string, error) {
-	_, err := proof.Export(w.t.Context(), proof.ExportConfig{Folder: folder, Genesis: w.File, Note: w.Note().Encode(), Source: w})
-	return folder, err
-}
-
 func TestEverybodySeesARecovery(t *testing.T) {
 	w := newWorld(t)
-	kept := w.stone()
+	kept := w.Stone()
 	lost := w.fork()
-	lost.stone()
-	gone := lost.stone()
-	short, long := must(w.export(t.TempDir())), must(lost.export(t.TempDir()))
+	lost.Stone()
+	gone := lost.Stone()
+	short, long := must(w.Export(t.TempDir())), must(lost.Export(t.TempDir()))
 	early, late := filepath.Join(t.TempDir(), "state"), filepath.Join(t.TempDir(), "state")
 	w.run(cli.ExitDone, "audit", "--dir", short, "--state", early)
 	w.run(cli.ExitDone, "audit", "--dir", long, "--state", late)
 
 	silent := w.fork()
 	silent.Want("", silent.Resolve(w.Vote(w.Recovery(w.Note(), w.NewNode("new", w.Founders[0])), w.Founders...)))
-	demands(t, w.run(cli.ExitTampered, "audit", "--dir", must(silent.export(t.TempDir())), "--state", late), "began anew at entry 4")
+	demands(t, w.run(cli.ExitTampered, "audit", "--dir", must(silent.Export(t.TempDir())), "--state", late), "began anew at entry 4")
 	demands(t, w.run(cli.ExitTampered, "verify", lost.bundle(gone), "--bundle", silent.bundle()), "does not name this loss")
 	demands(t, w.run(cli.ExitTampered, lost.verifyEntry(5, "--bundle", silent.bundle())...), "does not name this loss")
 
 	w.RecoverWithout(lost.Ledger)
-	must(w.export(short))
-	if _, err := w.export(long); !errors.Is(err, proof.ErrRecovered) {
+	must(w.Export(short))
+	if _, err := w.Export(long); !errors.Is(err, export.ErrRecovered) {
 		t.Errorf("an export over lost entries: %v", err)
 	}
 	const told = "entries 4 to 5 were final and are lost"
@@ -124,7 +109,7 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	w := newWorld(t)
 	witness, cosign := w.NewWitness()
 	first, demanding := w.file([]byte(w.run(cli.ExitDone, "policy"))), w.file([]byte(w.run(cli.ExitDone, "policy", "--witness", witness.String())))
-	old := w.bundle(w.stone())
+	old := w.bundle(w.Stone())
 	second := w.fork()
 	a, b, c := w.Founders[0], w.Founders[1], w.Founders[2]
 	d, proposal := w.ProposeNewcomer(a, "d")
@@ -142,18 +127,18 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	app := &cli.App{Account: account.Account{Now: time.Now, Env: func(string) string { return home }}}
 	must(0, app.KeepMembers(w.File, must(client.ReadMembers(w.File, must(os.ReadFile(members))))))
 	trust := must(proof.NewTrust(&app.Account, first))
-	if _, err := trust.Verify(must(os.ReadFile(second.bundle(second.stone())))); !errors.Is(err, bundle.ErrOtherHistory) {
+	if _, err := trust.Verify(must(os.ReadFile(second.bundle(second.Stone())))); !errors.Is(err, bundle.ErrOtherHistory) {
 		t.Errorf("against the stored members: %v", err)
 	}
 
-	folder := must(w.export(t.TempDir()))
+	folder := must(w.Export(t.TempDir()))
 	custody(t, cli.ExitDone, "audit", "--dir", folder, "--policy", first)
 	custody(t, cli.ExitTampered, "audit", "--dir", folder, "--policy", demanding)
-	custody(t, cli.ExitTampered, "audit", "--dir", must(second.export(t.TempDir())), "--policy", w.file([]byte(w.run(cli.ExitDone, "policy", "--bundle", members))))
-	w.dealer = w.Admit(d, custodyv1.Role_ROLE_RETAILER)
-	demands(t, w.run(cli.ExitDone, "verify", w.bundle(w.stone()), "--policy", first), "member of d.example.org")
+	custody(t, cli.ExitTampered, "audit", "--dir", must(second.Export(t.TempDir())), "--policy", w.file([]byte(w.run(cli.ExitDone, "policy", "--bundle", members))))
+	w.Dealer = w.Admit(d, custodyv1.Role_ROLE_RETAILER)
+	demands(t, w.run(cli.ExitDone, "verify", w.bundle(w.Stone()), "--policy", first), "member of d.example.org")
 	for second.Head.Size <= w.Head.Size {
-		stone := second.stone()
+		stone := second.Stone()
 		forged := w.file(must(second.Bundle(second.Note(second.Policy().InForce.Nodes[:2]...), stone).Encode()))
 		demands(t, w.run(cli.ExitDone, "verify", forged, "--policy", first), "former members could have signed", "dates from "+telling.Day(ledgertest.Start))
 		demands(t, w.run(cli.ExitTampered, "verify", forged, "--policy", first, "--bundle", members), "second history")
@@ -178,7 +163,7 @@ func TestNewerRulesAreNoForgery(t *testing.T) {
 		}
 		rehashed.Memory = w.Memory
 		w.Ledger.Ledger = rehashed
-		demands(t, w.run(cli.ExitRefused, "audit", "--dir", must(w.export(t.TempDir()))), "install release v6.0.0")
+		demands(t, w.run(cli.ExitRefused, "audit", "--dir", must(w.Export(t.TempDir()))), "install release v6.0.0")
 	}
 }
 

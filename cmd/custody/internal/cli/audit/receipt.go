@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -72,7 +73,7 @@ type receiptResult struct {
 	ProofFile string `json:"proof_file,omitempty"`
 	// Saved are the files of --save.
 	Saved      []string          `json:"saved,omitempty"`
-	Recoveries format.Recoveries `json:"recoveries,omitempty"`
+	Recoveries anchor.Recoveries `json:"recoveries,omitempty"`
 }
 
 func (r *receiptResult) Text(w io.Writer) {
@@ -231,7 +232,7 @@ func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error
 
 const retryLater = "Try again in a minute; 'custody status' has the details."
 
-func notRecorded(id ledger.EventID, state *client.ReceiptState, recoveries format.Recoveries) error {
+func notRecorded(id ledger.EventID, state *client.ReceiptState, recoveries anchor.Recoveries) error {
 	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, telling.Moment(state.At.LedgerTime))
 	hint := retryLater
 	if state.Status == custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
@@ -37,11 +39,11 @@ one cluster number. Each file is a signed record, or a bundle that holds one, su
 			if err != nil {
 				return err
 			}
-			r, err := judgeEvidence(e, trust)
+			r, err := auditor.JudgeEvidence(e, trust)
 			if err != nil {
 				return err
 			}
-			if r.File, err = keepEvidence(folder, e); err != nil {
+			if r.File, err = auditor.KeepEvidence(folder, e); err != nil {
 				return err
 			}
 			return a.Print(r)
@@ -52,7 +54,7 @@ one cluster number. Each file is a signed record, or a bundle that holds one, su
 	return cmd
 }
 
-func twoRecoveries(trust proof.Trust, firstPath, secondPath string) (*evidence.Evidence, error) {
+func twoRecoveries(trust anchor.Trust, firstPath, secondPath string) (*evidence.Evidence, error) {
 	first, firstErr := readRecoveries(firstPath)
 	second, secondErr := readRecoveries(secondPath)
 	with, err := trust.Evidence()

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -64,7 +65,7 @@ func (f *screenFlags) screenSummaries(a *cli.App, cmd *cobra.Command, path strin
 	return a.Print(screened)
 }
 
-func genesisTrust(a *cli.App) (trust proof.Trust, _ error) {
+func genesisTrust(a *cli.App) (trust anchor.Trust, _ error) {
 	if _, _, err := a.Genesis(); err != nil { // NewTrust's advice is --policy, which names the rules here
 		return trust, err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/volume"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -47,7 +48,7 @@ The whole log is read and audited first: from all nodes, or from --dir, --data o
 
 type statsResult struct{ *volume.Table }
 
-func (r statsResult) MarshalJSON() ([]byte, error) { return cli.JSONLine(r.Report()) }
+func (r statsResult) MarshalJSON() ([]byte, error) { return jsonout.Line(r.Report()) }
 
 // referenceBytesMax bounds a reference table.
 const referenceBytesMax = 16 << 20

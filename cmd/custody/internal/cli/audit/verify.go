@@ -4,14 +4,16 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -135,19 +137,16 @@ the members that this computer knows.`,
 	return cmd
 }
 
+func verifyEvidence(file []byte, trust anchor.Trust) (cli.Result, error) {
+	e, err := evidence.Parse(file)
+	if err != nil {
+		return nil, err
+	}
+	return auditor.JudgeEvidence(e, trust)
+}
+
 type cosignedBy struct {
 	Association string `json:"association"`
 	Node        string `json:"node"`
 	At          uint64 `json:"at_ms"`
-}
-
-func writeVerdict(w io.Writer, proves, notShown []string) {
-	fmt.Fprintln(w, "\nThis proves")
-	for _, s := range proves {
-		fmt.Fprintf(w, "  %s\n", s)
-	}
-	fmt.Fprintln(w, "\nThis does not prove")
-	for _, s := range notShown {
-		fmt.Fprintf(w, "  %s\n", s)
-	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -24,7 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-func verifyBundle(path string, file []byte, trust proof.Trust, documents checkedFiles) (cli.Result, error) {
+func verifyBundle(path string, file []byte, trust anchor.Trust, documents checkedFiles) (cli.Result, error) {
 	report, err := trust.Verify(file)
 	if err != nil {
 		return nil, err
@@ -60,7 +62,7 @@ type bundleResult struct {
 	Proves        []string             `json:"proves"`
 	NotShown      []string             `json:"does_not_prove"`
 	LacksLateNews bool                 `json:"lacks_late_news,omitempty"`
-	proof.Currency
+	anchor.Currency
 }
 
 // attention is something that speaks against an item, though its record is genuine.
@@ -103,7 +105,7 @@ type holderSpan struct {
 	At     uint64 `json:"from_ms"`
 }
 
-func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, documents checkedFiles) (*bundleResult, error) {
+func newBundleResult(b *bundle.Report, lists advisory.Lists, trust anchor.Trust, documents checkedFiles) (*bundleResult, error) {
 	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
 		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(), Documents: documents,
@@ -334,5 +336,5 @@ func (r *bundleResult) Text(w io.Writer) {
 		}
 		fmt.Fprintf(w, "  %s, %s in %s, admitted by entry %d, member of %s\n", p.Party, p.Role, p.Country, p.Admitted, strings.Join(p.Sponsors, ", "))
 	}
-	writeVerdict(w, r.Proves, r.NotShown)
+	auditor.WriteVerdict(w, r.Proves, r.NotShown)
 }

@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -25,7 +26,7 @@ func isCheckpoint(file []byte) bool {
 	return err == nil
 }
 
-func verifyCheckpoint(file []byte, trust proof.Trust) (*checkpointResult, error) {
+func verifyCheckpoint(file []byte, trust anchor.Trust) (*checkpointResult, error) {
 	note, err := checkpoint.ParseNote(file)
 	if err != nil {
 		return nil, err
@@ -54,5 +55,5 @@ func (r *checkpointResult) Text(w io.Writer) {
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
-	writeVerdict(w, r.Proves, r.NotShown)
+	auditor.WriteVerdict(w, r.Proves, r.NotShown)
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -108,7 +110,7 @@ type declarationResult struct {
 	Signature      *declaration.Signature   `json:"signature,omitempty"`
 	History        []string                 `json:"history,omitempty"` // the bundles that fit
 	LacksLateNews  bool                     `json:"lacks_late_news,omitempty"`
-	proof.Currency
+	anchor.Currency
 }
 
 type declaredItem struct {
@@ -119,7 +121,7 @@ type declaredItem struct {
 }
 
 // verify writes the recomputed files to the folder out, unless that is "".
-func (files *declarationFiles) verify(ctx context.Context, trust proof.Trust, out string, documents checkedFiles) (*declarationResult, error) {
+func (files *declarationFiles) verify(ctx context.Context, trust anchor.Trust, out string, documents checkedFiles) (*declarationResult, error) {
 	var recoveries []bundle.Recovery
 	p, err := files.verifyProof(ctx, trust, documents, func(file []byte) (*bundle.Report, error) {
 		proved, err := trust.Verify(file)
@@ -194,7 +196,7 @@ func (r *declarationResult) add(name string, match declaration.Match) {
 }
 
 func (files *declarationFiles) verifyProof(
-	ctx context.Context, trust proof.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
+	ctx context.Context, trust anchor.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
 ) (p *declaration.Proof, err error) {
 	visit := files.visit
 	if visit == nil {
@@ -405,5 +407,5 @@ func (r *declarationResult) Text(w io.Writer) {
 	}
 	fmt.Fprint(w, r.Recoveries)
 	r.WriteTotals(w)
-	writeVerdict(w, r.Proves, r.NotShown)
+	auditor.WriteVerdict(w, r.Proves, r.NotShown)
 }

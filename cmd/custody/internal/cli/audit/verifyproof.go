@@ -11,6 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -47,10 +49,10 @@ type proofResult struct {
 	Cosigned   []cosignedBy `json:"cosigned"`
 	Proves     []string     `json:"proves"`
 	NotShown   []string     `json:"does_not_prove"`
-	proof.Currency
+	anchor.Currency
 }
 
-func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust proof.Trust) (*proofResult, error) {
+func verifyProof(file []byte, signed ledger.SignedEvent, entry []byte, trust anchor.Trust) (*proofResult, error) {
 	proof, err := checkpoint.ParseProof(file)
 	if err != nil {
 		return nil, err
@@ -105,5 +107,5 @@ func (r *proofResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))
 	}
 	fmt.Fprint(w, r.Recoveries)
-	writeVerdict(w, r.Proves, r.NotShown)
+	auditor.WriteVerdict(w, r.Proves, r.NotShown)
 }

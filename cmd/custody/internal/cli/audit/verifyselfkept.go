@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 )
@@ -21,7 +21,7 @@ func selfKeptVerdict() (proves, notShown []string) {
 
 // firstProof returns the first bundle of the archive, unverified, or nil.
 func (files *declarationFiles) firstProof() (first []byte) {
-	_, _ = files.verifyProof(context.Background(), proof.Trust{}, nil, func(file []byte) (*bundle.Report, error) { // the real check reports damage
+	_, _ = files.verifyProof(context.Background(), anchor.Trust{}, nil, func(file []byte) (*bundle.Report, error) { // the real check reports damage
 		first = file
 		return nil, io.EOF
 	})

@@ -8,7 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -33,7 +34,7 @@ type summaryResult struct {
 	Proves        []string             `json:"proves"`
 	NotShown      []string             `json:"does_not_prove"`
 	LacksLateNews bool                 `json:"lacks_late_news,omitempty"`
-	proof.Currency
+	anchor.Currency
 }
 
 type summarizedItem struct {
@@ -51,7 +52,7 @@ type summarizedItem struct {
 	Body       format.SummaryBody `json:"body"`
 }
 
-func verifySummaries(file []byte, trust proof.Trust, documents checkedFiles) (cli.Result, error) {
+func verifySummaries(file []byte, trust anchor.Trust, documents checkedFiles) (cli.Result, error) {
 	report, err := signed.VerifyWith(file, trust.Verify)
 	if err != nil {
 		return nil, err
@@ -135,7 +136,7 @@ func (r *summaryResult) Text(w io.Writer) {
 	for _, i := range r.Items {
 		i.write(w)
 	}
-	writeVerdict(w, r.Proves, r.NotShown)
+	auditor.WriteVerdict(w, r.Proves, r.NotShown)
 }
 
 func (i summarizedItem) write(w io.Writer) {

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -93,7 +94,7 @@ func writeComparison(w io.Writer, name, description, whose string, lines []match
 func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	a, f := i.app, i.flags
 	if fault.CodeOf(err) == transfer.Altered {
-		return cmp.Or[error](cli.NewerRules(err), &cli.ExitError{Err: err, Code: cli.ExitTampered})
+		return cmp.Or[error](exit.NewerRules(err), &cli.ExitError{Err: err, Code: cli.ExitTampered})
 	}
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -187,7 +188,7 @@ func writeMapping(path string, answers stocklist.Answers) error {
 		return fmt.Errorf("--save-mapping: %s exists and is no mapping; name another file", path)
 	}
 	var b bytes.Buffer
-	if err := cli.WriteJSON(&b, answers); err != nil {
+	if err := jsonout.Write(&b, answers); err != nil {
 		return err
 	}
 	return keyfile.Write(path, b.Bytes(), 0o644)

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -105,7 +106,7 @@ func (l *itemList) print(a *cli.App, r cli.Result) error {
 	}
 	names := l.shop.Contacts()
 	batches := slices.Collect(slices.Chunk(l.lines, listBatch))
-	return cli.StreamJSON(a.Out, r, batches, func(batch []*stock.Item) ([]listedItem, error) {
+	return jsonout.Stream(a.Out, r, batches, func(batch []*stock.Item) ([]listedItem, error) {
 		lines, err := l.shop.Described(batch)
 		if err = cmp.Or(err, a.Context().Err()); err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/reconcile"
@@ -187,7 +188,7 @@ func (r reconcileResult) Text(w io.Writer) {
 }
 
 func (r reconcileResult) MarshalJSON() ([]byte, error) {
-	return cli.JSONLine(struct {
+	return jsonout.Line(struct {
 		*reconcile.Report
 		MadeFrom madeFrom `json:"made_from"`
 	}{r.Report(), r.from})

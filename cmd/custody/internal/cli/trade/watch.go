@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -177,7 +178,7 @@ func (w *watcher) tell(u feed.Update) error {
 	} else if update.Event != "" {
 		text = w.app.Named(update.text())
 	}
-	object, err := cli.JSONLine(update)
+	object, err := jsonout.Line(update)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -80,7 +80,7 @@ func ReadDeclaration(f book.File) (*Declaration, error) {
 	case bytes.Contains(start, []byte(`"custody-declaration/`)), book.BaseNamed(f).Name == declaration.DocumentFile, err == nil && isWorkbook(z):
 		return nil, errLacksProof
 	}
-	if name := proof.LedgerNameOf(f.Data); name != "" {
+	if name := anchor.LedgerNameOf(f.Data); name != "" {
 		return nil, fault.New(NoDeclaration, "", "this is a proof file of %s, and no declaration; ask the supplier for a declaration of the invoice",
 			selfkept.Describe(name))
 	}
@@ -184,7 +184,7 @@ func verifyArchive(archive []byte) (d *Declaration, err error) {
 		return nil, err
 	}
 	d = &Declaration{archive: archive, sum: sha256.Sum256(archive), lent: map[ledger.ItemID]bool{}}
-	if d.Proof, err = declaration.VerifyEach(context.Background(), bytes.NewReader(archive), int64(len(archive)), proof.UnderOwnGenesis(), d.visit); err != nil {
+	if d.Proof, err = declaration.VerifyEach(context.Background(), bytes.NewReader(archive), int64(len(archive)), anchor.UnderOwnGenesis(), d.visit); err != nil {
 		return nil, altered(err)
 	}
 	return d, nil
@@ -195,7 +195,7 @@ func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := declaration.VerifyFolder(context.Background(), unpacked, proof.UnderOwnGenesis(), func(*provenance.Item, *summary.Summary) {})
+	p, err := declaration.VerifyFolder(context.Background(), unpacked, anchor.UnderOwnGenesis(), func(*provenance.Item, *summary.Summary) {})
 	if err != nil {
 		return nil, altered(err)
 	}

@@ -1,0 +1,91 @@
+package auditor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Where names the sources of a ledger. Without any, the nodes of today's members are read.
+type Where struct {
+	Nodes []string // addresses
+	Dirs  []string // folders of exports
+	Tiles []string // URLs below which servers have tiles
+	Data  []string // data folders of nodes that are not running, which OpenData opens
+
+	OpenData func(path string, id ledger.LedgerID) (DataFolder, error)
+}
+
+// DataFolder is the data folder of a node, as the source of an audit.
+type DataFolder interface {
+	audit.CheckpointSource
+	io.Closer
+	// CheckMail returns an error if the mail in the folder is damaged. An audit of the entries does not read the mail.
+	CheckMail() error
+}
+
+func (w Where) namesSources() bool { return len(slices.Concat(w.Nodes, w.Data, w.Dirs, w.Tiles)) > 0 }
+
+// Open opens the folders, and connects to the servers and nodes. closeAll ends the connections too, because a watch
+// opens new ones when the members change.
+func (w Where) Open(ctx context.Context, access Access, id ledger.LedgerID) (sources []audit.Source, closeAll func(), err error) {
+	var closers []io.Closer
+	closeAll = func() {
+		for _, c := range closers {
+			c.Close()
+		}
+	}
+	defer func() {
+		if err != nil {
+			closeAll()
+		}
+	}()
+	for _, folder := range w.Data {
+		source, err := w.OpenData(folder, id)
+		if err != nil {
+			return nil, closeAll, err
+		}
+		sources, closers = append(sources, source), append(closers, source)
+	}
+	for _, folder := range w.Dirs {
+		source, err := audit.OpenTiles(folder)
+		if err != nil {
+			return nil, closeAll, fmt.Errorf("--dir: %w", err)
+		}
+		sources, closers = append(sources, source), append(closers, source)
+	}
+	for _, prefix := range w.Tiles {
+		source, err := audit.TilesAt(prefix)
+		if err != nil {
+			return nil, closeAll, fmt.Errorf("--tiles: %w", err)
+		}
+		sources, closers = append(sources, source), append(closers, source)
+	}
+	addresses := w.Nodes
+	if !w.namesSources() {
+		all, err := access.ClientOf(nil)
+		if err != nil {
+			return nil, closeAll, err
+		}
+		closers = append(closers, all)
+		// Two histories are for the audit to examine.
+		if _, err := all.AskMembers(ctx); err != nil && !errors.Is(err, client.ErrOtherHistory) {
+			return nil, closeAll, err
+		}
+		addresses = all.Addresses()
+	}
+	for _, address := range addresses {
+		c, err := access.ClientOf([]string{address})
+		if err != nil {
+			return nil, closeAll, err
+		}
+		sources, closers = append(sources, newNodeSource(c, address)), append(closers, c)
+	}
+	return sources, closeAll, nil
+}
