@@ -1,0 +1,75 @@
+package main
+
+import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+)
+
+func addStateFlags(cmd *cobra.Command, options *auditor.Options) {
+	cmd.Flags().StringVar(&options.State, "state", "", "`file` that keeps what was verified, so that a rewritten history is detected")
+	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found")
+}
+
+func (a *app) auditCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "audit --genesis FILE [--state FILE]",
+		Short: "Verify every signature, rule and hash of the ledger once",
+		Long: `Verify every signature, rule and hash of the ledger, and compare the result with the
+checkpoints that the associations signed. Several sources must hold the same ledger.
+With --state, the audit goes on where the last one ended, and refuses a ledger that
+does not continue what was verified then.`,
+		Args: arguments(),
+	}
+	var options auditor.Options
+	where := a.addSourceFlags(cmd)
+	addStateFlags(cmd, &options)
+	cmd.Flags().StringVar(&options.PolicyPath, "policy", "", "policy `file` that the ledger must also hold under")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		options.Where = where()
+		a.genesisPath = cmp.Or(a.genesisPath, options.GenesisUnderPolicy())
+		return auditor.Run(cmd.Context(), a.program(), options)
+	}
+	return cmd
+}
+
+func (a *app) watchCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "watch --genesis FILE --state FILE [--witness NAME]",
+		Short: "Audit new entries every second, raise alarms, and act as a witness",
+		Long: `Audit new entries every second, print each new final checkpoint, and raise alarms.
+The first finding ends the watch with exit code 5, and is repeated at every start.
+With --witness, the watch also cosigns the nodes' checkpoints, and only one history.`,
+		Args: arguments(),
+	}
+	options := auditor.Options{Watch: true}
+	where := a.addSourceFlags(cmd)
+	addStateFlags(cmd, &options)
+	options.Alarms.AddFlags(cmd, "")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := options.Alarms.Check(); err != nil {
+			return usageError(cmd, err)
+		}
+		options.Where = where()
+		return auditor.Run(cmd.Context(), a.program(), options)
+	}
+	return cmd
+}
+
+func (a *app) exportCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "export DIR --genesis FILE",
+		Short: "Copy the final ledger into a folder, or extend that copy",
+		Long: `Write everything up to the last final checkpoint as files, which 'audit --dir' verifies
+without a node. A folder that was exported before is checked and extended. The entries
+hold every member's trade, so protect the folder.`,
+		Args: arguments("DIR"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return auditor.ExportNodes(cmd.Context(), a.program(), a.nodes, args[0])
+		},
+	}
+	a.addFlags(cmd)
+	return cmd
+}
