@@ -110,7 +110,7 @@ func TestNodeThatKeepsFailing(t *testing.T) {
 
 // An alarm without a rule would page nobody.
 func TestEveryAlarmHasAnAlertRule(t *testing.T) {
-	rules, err := os.ReadFile("../../../../../deploy/audit-alerts.yml")
+	rules, err := os.ReadFile("../../../../deploy/audit-alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
