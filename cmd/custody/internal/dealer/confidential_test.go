@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -198,7 +199,7 @@ func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 		WantEqual(t, "the stone's report", sh.Lines[0].Files[0].Kind, "grading-report")
 		WantEqual(t, "reports on the whole lot", len(sh.Lines[1].Files), 0)
 	}
-	sent := Must(wholesaler.Book.Note(book.Manifest, id))
+	sent := Must(book.Bind[json.RawMessage](book.Manifest).Text(wholesaler.Book, id))
 	WantEqual(t, "forwards an event", strings.Contains(sent, `"event"`), false)
 	got := bytes.NewBufferString(sent + book.JSONText(Must(shop.Book.Files())) + fmt.Sprint(shop.Namer().Known))
 	Must(0, wholesaler.Fresh().Papers.PrintShipment(t.Context(), got, id, false))

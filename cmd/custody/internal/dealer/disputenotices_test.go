@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -121,7 +122,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 		Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED,
 	}))
 	var noted struct{ Ruling []byte }
-	Must(shop.Book.DecodeNote("dispute", first.String(), &noted))
+	Must(book.Bind[struct{ Ruling []byte }](book.Dispute).Read(shop.Book, first, &noted))
 	ruling := noted.Ruling
 	m.Rule(appealed, dispute(shop, appealed, ruling), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	text := shop.Attention()

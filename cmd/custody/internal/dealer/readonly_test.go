@@ -29,7 +29,7 @@ func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 		Signer: func() (sign.PrivateKey, error) { return key, nil },
 	})
 	audience := fmt.Sprintf("%x", Must(reader.Audience(ctx)))
-	Must(0, s.Book.SetNote(book.Telephone, "supplier", "555-0100"))
+	Must(0, markNote.Set(s.Book, "supplier", "555-0100"))
 	Must(0, reader.Put(ctx, "0", Must(s.Book.Pack("0", []string{audience}, 1<<20))))
 	Must(0, s.Book.Derive(func(t *book.Tx) error {
 		t.ConfirmObject("0")
@@ -40,7 +40,7 @@ func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 		t.Helper()
 		b := m.Open(owner).Book
 		restored := Must(backup.Restore(ctx, b, s.Mail))
-		if got := Must(b.Note(book.Telephone, "supplier")); restored.Refused != refused || got != note {
+		if got := Must(markNote.Get(b, "supplier")); restored.Refused != refused || got != note {
 			t.Errorf("restored %+v with the note %q, want %d refused and %q", restored, got, refused, note)
 		}
 	}
@@ -48,3 +48,6 @@ func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 	Must(0, s.SyncBook(ctx))
 	wantRestored(0, "555-0100")
 }
+
+// markNote is a kind of note in which these tests leave marks under any subject.
+const markNote = book.NoteKind[string, string](book.Telephone)

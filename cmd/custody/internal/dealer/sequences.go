@@ -115,7 +115,7 @@ func (s *Core) SyncForPaper(ctx context.Context) error {
 func (s *Core) SealedDuplicates(
 	ctx context.Context, numbers []*custodyv1.OutsideId, discreet bool,
 ) ([]records.Duplicate, error) {
-	sealed, err := s.Book.Notes(book.Sealed)
+	sealed, err := book.Sealed.All(s.Book)
 	if err != nil {
 		return nil, err
 	}

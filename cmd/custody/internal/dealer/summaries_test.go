@@ -45,7 +45,7 @@ func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 	seller.Do(seller.Shipping.PlanOffer(t.Context(), stone, shipping.Sending{
 		OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
 	}))
-	Must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
+	Must(0, book.SupplierSaid.Set(seller.Book, stone.Item.String()+" 0", book.SaidGrown))
 	checkCached(t, seller, stone.Item)
 	checkCached(t, buyer, stone.Item)
 	if found := Must(seller.SyncedPrivateConcerns(t.Context(), stone.Item)); !found[stone.Item].Has(summary.AnswerUnrecorded) {
@@ -71,7 +71,7 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	parcel := s.Do(plan, nil).Item
 	Must(0, s.Fresh().Book.Update(func(tx *book.Tx) error {
 		tx.CorrectPurchase(tx.StartPurchase(parcel, 1), supplier, "", time.Time{})
-		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", book.SaidGrown)
+		book.SupplierSaid.Put(tx, parcel.String()+" 0", book.SaidGrown)
 		return nil
 	}))
 	rest := Must(s.Commit(t.Context(), "",

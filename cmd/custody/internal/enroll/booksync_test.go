@@ -24,7 +24,7 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 	defer counter.Book.Close()
 	oldKey := must(second.OpenKey()).Private
 	must(first.OpenKey())
-	noError(t, counter.Book.SetNote(book.Telephone, "before", "555-0100"))
+	noError(t, markNote.Set(counter.Book, "before", "555-0100"))
 	noError(t, counter.SyncBook(ctx))
 
 	// The counter's keys with the office's login stand for a copy of the node's store.
@@ -34,9 +34,9 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 	}
 
 	noError(t, must(PlanRemoval(ctx, first, "counter")).Commit(ctx, Accept(BookNotMerged)))
-	noError(t, office.Book.SetNote(book.Telephone, "after", "555-0101"))
+	noError(t, markNote.Set(office.Book, "after", "555-0101"))
 	noError(t, office.SyncBook(ctx))
-	if got := must(office.Book.Note(book.Telephone, "before")); got != "555-0100" {
+	if got := must(markNote.Get(office.Book, "before")); got != "555-0100" {
 		t.Errorf("the counter's last change is %q", got)
 	}
 	objects := must(office.Mail.Objects(ctx)).Objects
@@ -47,7 +47,10 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 		_, err := withOldKeys.Get(ctx, o)
 		wantCode(t, err, mail.Unreadable)
 	}
-	if err := counter.SyncBook(ctx); err == nil || must(counter.Book.Note(book.Telephone, "after")) != "" {
+	if err := counter.SyncBook(ctx); err == nil || must(markNote.Get(counter.Book, "after")) != "" {
 		t.Errorf("the counter still syncs: %v", err)
 	}
 }
+
+// markNote is a kind of note in which these tests leave marks under any subject.
+const markNote = book.NoteKind[string, string](book.Telephone)

@@ -133,7 +133,7 @@ func rememberBusiness(a *account.Account, r *Request, association string, genesi
 	if err := b.SetBusiness(book.Business{Name: r.LegalName.Value, Country: r.Admit.Country}); err != nil {
 		return err
 	}
-	if err := b.SetNote(book.Association, r.Party.String(), association); err != nil {
+	if err := book.Association.Set(b, r.Party, association); err != nil {
 		return err
 	}
 	return keyfile.Write(a.KeyPath+account.GenesisSuffix, genesis, 0o644)

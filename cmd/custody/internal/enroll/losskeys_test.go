@@ -12,7 +12,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -63,13 +62,13 @@ func TestLostRemovalComesFirst(t *testing.T) {
 			noError(t, c.SyncBook(ctx))
 			restore()
 
-			noError(t, c.Book.SetNote(book.Telephone, "secret", "555-0100"))
+			noError(t, markNote.Set(c.Book, "secret", "555-0100"))
 			noError(t, c.SyncBook(ctx))
 			for _, o := range must(c.Mail.Objects(ctx)).Objects {
 				_, err := thief.Mail.With(oldKey).Get(ctx, o)
 				wantCode(t, err, mail.Unreadable)
 			}
-			noError(t, thief.Book.SetNote(book.Telephone, "forged", "555-0101"))
+			noError(t, markNote.Set(thief.Book, "forged", "555-0101"))
 			noError(t, cmp.Or(thief.SyncBook(ctx), c.SyncBook(ctx)))
 
 			losses := c.wantLosses(2)
@@ -82,7 +81,7 @@ func TestLostRemovalComesFirst(t *testing.T) {
 			c.recordAgain(2)
 			thief.wantRevoked()
 			noError(t, c.Syncer.BookSyncer().Sync(ctx))
-			if got := must(c.Book.Note(book.Telephone, "forged")); got != "" {
+			if got := must(markNote.Get(c.Book, "forged")); got != "" {
 				t.Errorf("merged %q from the removed computer", got)
 			}
 		})
@@ -182,11 +181,11 @@ func (g *guild) revive() (owner counter, removed *account.Account, sheet Recover
 
 func (c counter) forge() {
 	must(c.Signer())
-	noError(c.t, c.Book.SetNote(book.Telephone, "forged", "555-0101"))
+	noError(c.t, markNote.Set(c.Book, "forged", "555-0101"))
 	syncBooks(c)
 }
 
-func (c counter) hasForgery() bool { return must(c.Book.Note(book.Telephone, "forged")) != "" }
+func (c counter) hasForgery() bool { return must(markNote.Get(c.Book, "forged")) != "" }
 
 func TestRecoveryAfterARevivedKey(t *testing.T) {
 	suitetest.NeedLong(t)
@@ -248,10 +247,10 @@ func TestKeysThatARevivedKeyAddsGoWithIt(t *testing.T) {
 	second := g.addComputer(removed, "Second", "all")
 	third := g.counter(g.addComputer(second, "Third", "all"))
 	third.forge()
-	noError(t, owner.Book.SetNote(book.Telephone, "secret", "555-0100"))
+	noError(t, markNote.Set(owner.Book, "secret", "555-0100"))
 	noError(t, owner.Syncer.BookSyncer().Sync(ctx))
 	syncBooks(third)
-	if owner.hasForgery() || must(third.Book.Note(book.Telephone, "secret")) != "" {
+	if owner.hasForgery() || must(markNote.Get(third.Book, "secret")) != "" {
 		t.Error("the owner syncs with a computer that the removed one let in")
 	}
 	owner.recordAgain(3)

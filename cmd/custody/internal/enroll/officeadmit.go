@@ -139,7 +139,7 @@ func (p *AdmissionPlan) saveName() {
 	b, err := p.account.Book()
 	if err == nil {
 		defer b.Close()
-		err = b.SetNote(book.PartyName, p.Request.Party.String(), p.Request.LegalName.Value)
+		err = book.PartyName.Set(b, p.Request.Party, p.Request.LegalName.Value)
 	}
 	if err != nil && p.account.BookPath() != "" {
 		p.account.Warn(fmt.Errorf("the name is not in your address book: %w", err))

@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
@@ -24,7 +23,7 @@ func (g *guild) backUpNote(a *account.Account, subject string) *shoptest.Shop {
 	must(a.OpenKey())
 	s := shoptest.NewShop(must(dealer.Open(a)))
 	g.t.Cleanup(func() { s.Book.Close() })
-	noError(g.t, s.Book.SetNote(book.Telephone, subject, "555-0100"))
+	noError(g.t, markNote.Set(s.Book, subject, "555-0100"))
 	noError(g.t, s.SyncBook(g.t.Context()))
 	return s
 }
@@ -33,7 +32,7 @@ func (g *guild) wantNotes(a *account.Account, want int) {
 	g.t.Helper()
 	b := must(a.Book())
 	defer b.Close()
-	if got := must(b.Notes(book.Telephone)); len(got) != want {
+	if got := must(markNote.All(b)); len(got) != want {
 		g.t.Errorf("the book has %v, want %d notes", got, want)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -103,23 +102,23 @@ func lackText(sales []string, lack backup.Lack) string {
 
 // topicOfNote has an owner's words for the kinds of notes that people enter themselves.
 var topicOfNote = map[book.Kind]string{
-	book.PartyName:               "contact details",
-	book.Address:                 "contact details",
-	book.Telephone:               "contact details",
-	book.Country:                 "contact details",
-	book.InvoiceText:             "your texts for papers",
-	book.FormWording:             "your texts for papers",
-	book.StatedRole:              "your texts for papers",
-	book.SupplierEmail:           "suppliers' email addresses",
-	book.SupplierRequest:         "requests to suppliers",
-	book.StandingAnswer:          "suppliers' answers",
-	unrecorded.ReceivedProposals: "proposed corrections",
-	unrecorded.OutgoingProposals: "proposed corrections",
-	book.SupplierSaid:            "suppliers' answers",
-	book.ContraryAnswers:         "suppliers' answers",
-	book.SanctionsList:           "sanctions lists",
-	book.MatchDecision:           "decisions on names in sanctions lists",
-	book.Manifest:                "shipments",
+	book.PartyName.Kind():        "contact details",
+	book.Address.Kind():          "contact details",
+	book.Telephone.Kind():        "contact details",
+	book.Country.Kind():          "contact details",
+	book.InvoiceText.Kind():      "your texts for papers",
+	book.FormWording.Kind():      "your texts for papers",
+	book.StatedRole.Kind():       "your texts for papers",
+	book.SupplierEmail.Kind():    "suppliers' email addresses",
+	book.SupplierRequest.Kind():  "requests to suppliers",
+	book.StandingAnswer.Kind():   "suppliers' answers",
+	book.ReceivedProposal.Kind(): "proposed corrections",
+	book.OutgoingProposal.Kind(): "proposed corrections",
+	book.SupplierSaid.Kind():     "suppliers' answers",
+	book.ContraryAnswers.Kind():  "suppliers' answers",
+	book.SanctionsList.Kind():    "sanctions lists",
+	book.MatchDecision.Kind():    "decisions on names in sanctions lists",
+	book.Manifest.Kind():         "shipments",
 }
 
 // noteTopics words the kinds of lacking notes, whose own names mean nothing to an owner.

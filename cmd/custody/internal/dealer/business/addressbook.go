@@ -38,7 +38,7 @@ func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
 	if s.core.DryRun {
 		return nil
 	}
-	return s.core.Book.SetNote(book.PartyName, party.String(), name)
+	return book.PartyName.Set(s.core.Book, party, name)
 }
 
 // ResolveParty finds the party that a person means: by its id, its name, the first words of its
@@ -133,7 +133,7 @@ func (s *AddressBook) WhomToCall(associations ...[]byte) string {
 	var names []string
 	for _, id := range associations {
 		name := s.core.PartyName(wire.PartyID(id))
-		if telephone, _ := s.core.Book.Note(book.Telephone, wire.PartyID(id).String()); telephone != "" {
+		if telephone, _ := book.Telephone.Get(s.core.Book, wire.PartyID(id)); telephone != "" {
 			name += " (" + telephone + ")"
 		}
 		names = append(names, name)
@@ -166,7 +166,7 @@ func (s *AddressBook) FindContacts(text string) []Contact {
 		matchesID := prefix != "" && strings.HasPrefix(party.String(), prefix)
 		fits := text == "" || matchesName || matchesID
 		if fits && party != s.core.Book.Party {
-			telephone, _ := s.core.Book.Note(book.Telephone, party.String())
+			telephone, _ := book.Telephone.Get(s.core.Book, party)
 			found = append(found, Contact{party.String(), name, telephone})
 		}
 	}

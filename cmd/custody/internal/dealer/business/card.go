@@ -92,12 +92,12 @@ func (s *AddressBook) AddCard(c Card) error {
 			return err
 		}
 	}
-	known, err := s.core.Book.Note(book.Telephone, c.Party.String())
+	known, err := book.Telephone.Get(s.core.Book, c.Party)
 	if err != nil {
 		return err
 	}
 	if known != "" || c.Telephone == "" || s.core.DryRun {
 		return nil
 	}
-	return s.core.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
+	return book.Telephone.Set(s.core.Book, c.Party, c.Telephone)
 }

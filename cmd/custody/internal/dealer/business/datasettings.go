@@ -23,12 +23,12 @@ func (s Settings) SetLetterhead(change book.Business) (book.Business, error) {
 
 // Association returns the name of the business's association, or "".
 func (s Settings) Association() (string, error) {
-	return s.book.Note(book.Association, s.book.Party.String())
+	return book.Association.Get(s.book, s.book.Party)
 }
 
 // NameMember sets an association's name for one of its members.
 func (s Settings) NameMember(party ledger.PartyID, name string) error {
-	return s.book.SetNote(book.PartyName, party.String(), name)
+	return book.PartyName.Set(s.book, party, name)
 }
 
 // TableFormat returns the format of the shop's spreadsheet.
@@ -47,10 +47,10 @@ func (s Settings) SetPosition(watcher book.Setting, position string) error {
 
 // ComputerName returns the name of the computer that has a key, or "".
 func (s Settings) ComputerName(key sign.KeyID) (string, error) {
-	return s.book.Note(book.ComputerName, ledger.KeyIDText(key))
+	return book.ComputerName.Get(s.book, ledger.KeyIDText(key))
 }
 
 // NameComputer sets a ComputerName.
 func (s Settings) NameComputer(key sign.KeyID, name string) error {
-	return s.book.SetNote(book.ComputerName, ledger.KeyIDText(key), name)
+	return book.ComputerName.Set(s.book, ledger.KeyIDText(key), name)
 }

@@ -78,7 +78,7 @@ func (s *Business) RewordedTexts() ([]Warning, error) {
 // needsRewordingCheck reports whether the book may have reworded texts that nobody has checked. Only the book of a
 // shop on its own can have them, or a book to which such a shop's stock was carried.
 func (s *Business) needsRewordingCheck() (bool, error) {
-	checked, err := s.Book.Note(book.TextsChecked, "")
+	checked, err := book.TextsChecked.Get(s.Book, book.NoKey{})
 	if err != nil {
 		return false, err
 	}
@@ -86,7 +86,7 @@ func (s *Business) needsRewordingCheck() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	carried, err := s.Book.Notes(book.CarriedFrom)
+	carried, err := book.CarriedFrom.All(s.Book)
 	if err != nil {
 		return false, err
 	}
@@ -131,4 +131,6 @@ func (s *Business) rewordingWarnings(all []book.TypedText) []Warning {
 const rewordedPlacesShown = 10
 
 // DismissReworded ends the warnings with the code TextReworded, on all computers of the business.
-func (s *Business) DismissReworded() error { return s.Book.SetNote(book.TextsChecked, "", "true") }
+func (s *Business) DismissReworded() error {
+	return book.TextsChecked.Set(s.Book, book.NoKey{}, "true")
+}

@@ -36,14 +36,14 @@ func (s *Business) CheckNotCarried(items ...ledger.ItemID) error {
 	if !s.IsSelfKept() {
 		return nil
 	}
-	profile, err := s.Book.Note(book.CarriedTo, "")
+	profile, err := book.BusinessCarriedTo.Get(s.Book, book.NoKey{})
 	if profile == "" {
 		return err
 	}
 	for _, item := range items {
 		what := "Your stock"
 		if item != (ledger.ItemID{}) {
-			to, err := s.Book.Note(book.CarriedTo, item.String())
+			to, err := book.CarriedTo.Get(s.Book, item)
 			if err != nil {
 				return err
 			}

@@ -224,5 +224,5 @@ func (r *Request) Steps(receipts []ledger.Receipt) (steps []book.Step) {
 // NoteUntilUndone writes a note with the plan's event. Undoing the action gives the note another value.
 func (p *Plan) NoteUntilUndone(n book.Note, undone string) {
 	p.change.Notes = append(p.change.Notes, n)
-	p.undoEdits = append(p.undoEdits, book.Edit{Slot: book.Slot{Kind: n.Kind, Subject: n.Subject}, Was: undone, Now: n.Value})
+	p.undoEdits = append(p.undoEdits, book.Edit{Slot: n.Slot(), Was: undone, Now: n.Value})
 }

@@ -120,7 +120,7 @@ func (c Change) applyToEvent(tx *book.Tx, item ledger.ItemID, receipt ledger.Rec
 		tx.LinkFile(sum, item)
 	}
 	if c.NotedAt.Kind != "" {
-		tx.SetNote(c.NotedAt.Kind, c.NotedAt.Subject, item.String())
+		tx.WriteNote(c.NotedAt.Note(item.String()))
 	}
 }
 
@@ -148,16 +148,16 @@ func (c Change) applyToGoods(tx *book.Tx, item ledger.ItemID, receipt ledger.Rec
 		tx.AddOutgoing(*c.Outgoing, item, receipt)
 	}
 	if c.Outwork != nil {
-		tx.SetNote(book.Outwork, item.String(), book.JSONText(c.Outwork))
+		business.OutworkNote.Put(tx, item, *c.Outwork)
 	}
 	if c.IsRest {
-		tx.SetNote(book.Rest, item.String(), "yes")
+		book.Rest.Put(tx, item, true)
 	}
 	if !c.Label.Empty() {
 		c.Label.Write(tx, item)
 	}
 	if c.Grades != "" {
-		tx.SetNote(book.Grades, item.String(), c.Grades)
+		book.Grades.Put(tx, item, c.Grades)
 		tx.Invalidate(item, receipt.Index)
 	}
 	if !c.Taken.Empty() {
@@ -169,7 +169,7 @@ func (c Change) applyToGoods(tx *book.Tx, item ledger.ItemID, receipt ledger.Rec
 		}
 	}
 	if c.Sealed != "" {
-		tx.SetNote(book.Sealed, item.String(), c.Sealed)
+		book.Sealed.Put(tx, item, c.Sealed)
 		tx.Invalidate(item, receipt.Index)
 	}
 }

@@ -70,11 +70,11 @@ func (s *Reader) readScreening(version string, me rules.Party) (*Screening, erro
 	if err != nil {
 		return nil, err
 	}
-	lists, err := s.Book.NotesVersion(book.SanctionsList)
+	lists, err := book.SanctionsList.Version(s.Book)
 	if err != nil {
 		return nil, err
 	}
-	decisions, err := s.Book.NotesVersion(book.MatchDecision)
+	decisions, err := book.MatchDecision.Version(s.Book)
 	if err != nil {
 		return nil, err
 	}

@@ -1,8 +1,6 @@
 package records
 
 import (
-	"slices"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -14,10 +12,11 @@ import (
 // HasSealed reports whether the book may have descriptions or grades that the ledger does not show. It reports true if
 // the book cannot be read.
 func HasSealed(b *book.Book) bool {
-	return slices.ContainsFunc([]book.Kind{book.Sealed, book.Grades}, func(kind book.Kind) bool {
-		has, err := b.HasNotes(kind)
-		return has || err != nil
-	})
+	if has, err := book.Sealed.Any(b); has || err != nil {
+		return true
+	}
+	has, err := book.Grades.Any(b)
+	return has || err != nil
 }
 
 // unseal adds to goods the description and the report numbers that only the book has.
@@ -25,12 +24,12 @@ func (s *Reader) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error
 	if len(goods.OutsideIds) > 0 || goods.Description.GetShape() != "" { // never sealed, or published since
 		return nil
 	}
-	sealed, err := s.Book.Note(book.Sealed, item.String())
+	sealed, err := book.Sealed.Get(s.Book, item)
 	if err != nil {
 		return err
 	}
 	if sealed == "" {
-		sealed, err = s.Book.Note(book.Grades, item.String())
+		sealed, err = book.Grades.Get(s.Book, item)
 		if err != nil {
 			return err
 		}
@@ -45,6 +44,6 @@ func (s *Reader) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error
 
 // IsDiscreet reports whether the book has a description of an item that the ledger does not show.
 func (s *Reader) IsDiscreet(item ledger.ItemID) (bool, error) {
-	sealed, err := s.Book.Note(book.Sealed, item.String())
+	sealed, err := book.Sealed.Get(s.Book, item)
 	return sealed != "", err
 }

@@ -37,7 +37,7 @@ func (s *Service) Builder() *Builder {
 		queued:   sync.OnceValues(s.Reservations),
 		lost:     sync.OnceValues(s.lostSales),
 		repaired: sync.OnceValues(s.unrecorded.ReadRepairParts),
-		carried:  sync.OnceValues(func() (bool, error) { return s.Book.HasNotes(book.CarriedTo) }),
+		carried:  sync.OnceValues(func() (bool, error) { return book.CarriedTo.Any(s.Book) }),
 	}
 }
 

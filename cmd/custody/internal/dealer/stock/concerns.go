@@ -15,9 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// handledNote is a note by an advisory's handle or a concern's key: the shop has dealt with it.
-const handledNote book.Kind = "advisory handled"
-
 // Problems returns the item's stops and warnings, except that something is not checked.
 func (item *Item) Problems() summary.Concerns { return format.Problems(item.Concerns) }
 
@@ -86,9 +83,11 @@ func (item *Item) keyOf(c summary.Concern) string {
 	return business.Digest(item.ID, book.JSONText(c))
 }
 
-// unhandled returns the news that the shop has not dealt with. handled has keys of concerns and handles of advisories.
-func (item *Item) unhandled(handled map[string]string) summary.Concerns {
-	isHandled := func(a advisory.Advisory) bool { return handled[a.Handle.String()] != "" }
+// unhandled returns the news that the shop has not dealt with.
+func (item *Item) unhandled(handled handledNews) summary.Concerns {
+	isHandled := func(a advisory.Advisory) bool {
+		return handled.byShop[a.Handle.String()] || handled.lifted[a.Handle.String()]
+	}
 	open := func(all []advisory.Advisory) []advisory.Advisory {
 		return slices.DeleteFunc(slices.Clone(all), isHandled)
 	}
@@ -98,14 +97,14 @@ func (item *Item) unhandled(handled map[string]string) summary.Concerns {
 		if c.Code == summary.CorrectedInBook && item.toTell == nil && (item.State != Gone || item.Entry >= c.Cause.Index) { // no buyer has the old value
 			return false
 		}
-		if handled[item.keyOf(c)] == liftedBySupplier { // also if an advisory repeats it
+		if handled.lifted[item.keyOf(c)] { // also if an advisory repeats it
 			return false
 		}
 		raises := func(a summary.Concern) bool { return refines(c, a) }
 		if slices.ContainsFunc(advised, raises) {
 			return slices.ContainsFunc(advisedAnew, raises)
 		}
-		return handled[item.keyOf(c)] == ""
+		return !handled.byShop[item.keyOf(c)]
 	})
 }
 
@@ -124,10 +123,10 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning, so there is nothing to mark as dealt with", item.Title())
 		}
 		for _, a := range item.row.Advisories.All() {
-			notes = append(notes, book.Note{Kind: handledNote, Subject: a.Handle.String(), Value: "yes"})
+			notes = append(notes, book.ConcernHandled.Note(a.Handle.String(), true))
 		}
 		for _, c := range item.News() {
-			notes = append(notes, book.Note{Kind: handledNote, Subject: item.keyOf(c), Value: "yes"})
+			notes = append(notes, book.ConcernHandled.Note(item.keyOf(c), true))
 		}
 	}
 	return s.WriteNotes(notes...)

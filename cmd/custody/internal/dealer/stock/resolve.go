@@ -114,11 +114,11 @@ func (s *Service) byReference(text string) ([]*book.Row, error) {
 // byDeclaredNumber finds goods that came with a declaration by their supplier's number. Such goods once took that
 // number as their own, and scripts rely on it.
 func (s *Service) byDeclaredNumber(text string) ([]*book.Row, error) {
-	received, err := s.Book.Notes(book.ReceivedItem)
+	received, err := book.ReceivedItem.Texts(s.Book)
 	if err != nil || len(received) == 0 {
 		return nil, err
 	}
-	numbers, err := s.Book.Notes(book.SupplierStock)
+	numbers, err := book.SupplierStock.All(s.Book)
 	if err != nil {
 		return nil, err
 	}

@@ -110,9 +110,9 @@ func successors(b *book.Book, old *book.Row) ([]*book.Row, error) {
 	if len(outputs) == 0 {
 		return nil, nil
 	}
-	rest, restErr := b.Note(book.Rest, outputs[0].ID.String())
+	rest, restErr := book.Rest.Get(b, outputs[0].ID)
 	isSplit, splitErr := b.IsSplitOff(outputs[0].ID)
-	if err := cmp.Or(restErr, splitErr); err != nil || rest != "" {
+	if err := cmp.Or(restErr, splitErr); err != nil || rest {
 		return outputs[:1], err
 	}
 	if isSplit {

@@ -13,9 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// supplierWordNote is a SupplierWord as JSON, by item.
-const supplierWordNote book.Kind = "supplier word"
-
 // SupplierWord is what a supplier's newest declaration says about an item's warnings, and the ledger cannot record.
 // It changes no paper and no screening.
 type SupplierWord struct {
@@ -32,11 +29,10 @@ type SupplierWord struct {
 
 // Note returns the note that keeps the word, or that deletes an earlier one if there is nothing to keep.
 func (w SupplierWord) Note(item ledger.ItemID) book.Note {
-	note := book.Note{Kind: supplierWordNote, Subject: item.String()}
-	if len(w.Details)+len(w.Files) > 0 {
-		note.Value = book.JSONText(w)
+	if len(w.Details)+len(w.Files) == 0 {
+		return supplierWordNote.Deletion(item)
 	}
-	return note
+	return supplierWordNote.Note(item, w)
 }
 
 // Lifts reports whether a concern rests only on what the supplier no longer declares.
@@ -72,7 +68,7 @@ func (w SupplierWord) NextStep(c summary.Concern) string {
 
 // SupplierWords returns the word on each of some items that has one, or whose lot has one.
 func (s *Service) SupplierWords(items ...*Item) (map[ledger.ItemID]SupplierWord, error) {
-	notes, err := book.JSONNotes[SupplierWord](s.Book, supplierWordNote)
+	notes, err := supplierWordNote.All(s.Book)
 	if err != nil || len(notes) == 0 {
 		return nil, err
 	}
@@ -106,23 +102,27 @@ func (s *Service) SupplierWords(items ...*Item) (map[ledger.ItemID]SupplierWord,
 	return all, nil
 }
 
-// liftedBySupplier is the value that handledOf gives a lifted warning. The book never stores it.
-const liftedBySupplier = "lifted"
+// handledNews has the keys of concerns and the handles of advisories that need no more attention.
+type handledNews struct {
+	byShop map[string]bool // the shop has dealt with them
+	lifted map[string]bool // the supplier has lifted these warnings
+}
 
 // handledOf returns the notes on what the shop has dealt with, and adds the items' lifted warnings. A stop stays open.
-func (s *Service) handledOf(items []*Item) (map[string]string, error) {
-	handled, err := s.Book.Notes(handledNote)
+func (s *Service) handledOf(items []*Item) (handled handledNews, err error) {
+	handled.byShop, err = book.ConcernHandled.All(s.Book)
 	if err != nil {
-		return nil, err
+		return handled, err
 	}
 	said, err := s.SupplierWords(items...)
 	if err != nil {
-		return nil, err
+		return handled, err
 	}
+	handled.lifted = map[string]bool{}
 	for _, item := range items {
 		for _, c := range item.Concerns {
 			if c.Rank == summary.Warning && said[item.ID].Lifts(c) {
-				handled[item.keyOf(c)] = liftedBySupplier
+				handled.lifted[item.keyOf(c)] = true
 			}
 		}
 	}

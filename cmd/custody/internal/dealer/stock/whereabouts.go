@@ -95,7 +95,7 @@ func (b *Builder) noteMove(item *Item) error {
 	if err != nil || !some {
 		return err
 	}
-	item.where.movedTo, err = b.Book.Note(book.CarriedTo, item.ID.String())
+	item.where.movedTo, err = book.CarriedTo.Get(b.Book, item.ID)
 	return err
 }
 
@@ -113,7 +113,7 @@ func (b *Builder) locateBusy(item *Item) error {
 		item.State = Out
 		where.place = withNonMember
 		var outwork business.Outwork
-		found, err := b.Book.DecodeNote(book.Outwork, item.ID.String(), &outwork)
+		found, err := business.OutworkNote.Read(b.Book, item.ID, &outwork)
 		if err != nil {
 			return err
 		}

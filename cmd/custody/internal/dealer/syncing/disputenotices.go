@@ -3,7 +3,6 @@ package syncing
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,9 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// disputeKind is the kind of the notes that hold a disputeNote as JSON. The subject is the dispute's event id.
-const disputeKind book.Kind = "dispute"
 
 // rulingShown is how long the inbox shows the outcome of a dispute.
 const rulingShown = 30 * 24 * time.Hour
@@ -79,20 +75,19 @@ func (u *update) keepRulings(t *book.Tx, f *records.Record) {
 		}
 	}
 	for id, d := range ended {
-		t.SetNote(disputeKind, id.String(), book.JSONText(d))
+		disputeKind.Put(t, id, d)
 	}
 }
 
 // disputeNotes returns the book's dispute notes by event id. It skips notes that cannot be decoded.
 func disputeNotes(b *book.Book) (map[ledger.EventID]disputeNote, error) {
-	texts, err := b.Notes(disputeKind)
+	notes, err := disputeKind.All(b)
 	if err != nil {
 		return nil, err
 	}
 	all := map[ledger.EventID]disputeNote{}
-	for subject, text := range texts {
-		var d disputeNote
-		if id, err := ledger.ParseEventID(subject); err == nil && json.Unmarshal([]byte(text), &d) == nil {
+	for subject, d := range notes {
+		if id, err := ledger.ParseEventID(subject); err == nil {
 			all[id] = d
 		}
 	}
@@ -117,14 +112,14 @@ func (s *Syncer) syncDisputes(ctx context.Context) error {
 		if end == nil && recorded {
 			continue
 		}
-		text := "" // an empty text deletes the note of a dispute that the ledger lost in a recovery
+		note := disputeKind.Deletion(id) // the ledger lost the dispute in a recovery
 		if end != nil {
 			d.Outcome = end.Outcome
 			d.RuledAt = end.RecordedAtMs
-			text = book.JSONText(d)
+			note = disputeKind.Note(id, d)
 		}
 		if err := s.Book.Derive(func(t *book.Tx) error {
-			t.SetNote(disputeKind, id.String(), text)
+			t.WriteNote(note)
 			return nil
 		}); err != nil {
 			return err
@@ -187,6 +182,6 @@ func (s *Syncer) rulingNotice(d disputeNote, isAppeal bool) string {
 func NoteOwnDispute(tx *book.Tx, event *ledger.Event) {
 	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
 		note := disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}
-		tx.SetNote(disputeKind, event.ID.String(), book.JSONText(note))
+		disputeKind.Put(tx, event.ID, note)
 	}
 }

@@ -13,10 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// keyMisuse is the kind of the notes that hold a keylog.Misuse as JSON. The subject is the key and the time of the
-// finding, so that merging two computers' books never replaces one finding by another.
-const keyMisuse book.Kind = "key misuse"
-
 // shareMisuses copies the key log's findings into the book. A full disk leaves that to a later sync.
 func (s *LossCheck) shareMisuses() error {
 	if s.core.Book.Absent() || s.core.Mail.CheckWrite() != nil {
@@ -24,9 +20,9 @@ func (s *LossCheck) shareMisuses() error {
 	}
 	for _, m := range s.core.Mail.KeyLog().Misuses() {
 		subject := fmt.Sprint(ledger.KeyIDText(m.Key), " ", m.Found.UnixMilli())
-		noted, err := s.core.Book.Note(keyMisuse, subject)
+		noted, err := keyMisuse.Text(s.core.Book, subject)
 		if noted == "" && err == nil {
-			err = s.core.Book.SetNote(keyMisuse, subject, book.JSONText(m))
+			err = keyMisuse.Set(s.core.Book, subject, m)
 		}
 		if err != nil && !book.IsFull(err) {
 			return err
@@ -39,7 +35,7 @@ func (s *LossCheck) shareMisuses() error {
 // finding in the book that lists the most acts.
 func (s *LossCheck) recentMisuses() (recent []keylog.Misuse) {
 	var shared []keylog.Misuse
-	notes, _ := s.core.Book.Notes(keyMisuse) // on an error, the key log's own findings are still returned
+	notes, _ := keyMisuse.Texts(s.core.Book) // on an error, the key log's own findings are still returned
 	for subject, text := range notes {
 		keyText, _, _ := strings.Cut(subject, " ")
 		key, err := ledger.ParseKeyID(keyText)

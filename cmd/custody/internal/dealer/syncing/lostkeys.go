@@ -130,7 +130,7 @@ func (s *LossCheck) ComputerName(key sign.KeyID) string {
 	if key == s.core.Mail.KeyLog().Own {
 		return "this computer"
 	}
-	if name, _ := s.core.Book.Note(book.ComputerName, ledger.KeyIDText(key)); name != "" {
+	if name, _ := book.ComputerName.Get(s.core.Book, ledger.KeyIDText(key)); name != "" {
 		return fmt.Sprintf("the computer %s (key %.8s)", words.OneLine(name), ledger.KeyIDText(key))
 	}
 	return fmt.Sprintf("the computer with key %.8s", ledger.KeyIDText(key))

@@ -24,7 +24,7 @@ func (s *Finder) ContraryAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 
 // readObjections returns the concerns of the book's contrary answers, by the material that each answer was about.
 func readObjections(b *book.Book) (map[records.PartPlace]summary.Concerns, error) {
-	notes, err := b.Notes(book.SupplierSaid)
+	notes, err := book.SupplierSaid.All(b)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func readObjections(b *book.Book) (map[records.PartPlace]summary.Concerns, error
 			continue
 		}
 		var answers []book.ContraryAnswer
-		if _, err := b.DecodeNote(book.ContraryAnswers, subject, &answers); err != nil {
+		if _, err := book.ContraryAnswers.Read(b, subject, &answers); err != nil {
 			return nil, err
 		}
 		isGrown := func(a book.ContraryAnswer) bool { return a.Grown }

@@ -18,17 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// A buyer outside the ledger learns of news about its goods only from the seller, so the book tracks what each buyer
-// knows. These notes hold a gist, and their subject is a saleSubject.
-const (
-	customerKnowsNote book.Kind = "customer knows" // the gist at the sale, or at the last reply to the buyer
-	customerNewsNote  book.Kind = "customer news"  // today's gist, if it differs
-)
-
-// customerKnowsAnswersNote also has a saleSubject. It holds a hash of the suppliers' contrary answers that the last
-// reply reported, since no summary has these answers.
-const customerKnowsAnswersNote book.Kind = "customer knows answers"
-
 // gist has short hashes of what a buyer cares about in a summary. concerns is empty if no concern is adverse.
 type gist struct{ origins, concerns string }
 
@@ -73,7 +62,7 @@ func (s *Finder) FindCustomerNews(stored *book.Summary, row *book.Row, now *summ
 		return nil
 	}
 	subject := saleSubject(row)
-	known, err := s.Book.Note(customerKnowsNote, subject)
+	known, err := book.CustomerKnows.Get(s.Book, subject)
 	if err != nil || known == "" && now.Owner.Role != summary.NonMember {
 		return err
 	}
@@ -92,18 +81,18 @@ func (s *Finder) FindCustomerNews(stored *book.Summary, row *book.Row, now *summ
 		if err != nil {
 			return err
 		}
-		stored.Suggested = append(stored.Suggested, book.Note{Kind: customerKnowsNote, Subject: subject, Value: known})
+		stored.Suggested = append(stored.Suggested, book.CustomerKnows.Note(subject, known))
 	}
-	news := book.Note{Kind: customerNewsNote, Subject: subject, Value: gistOf(now.Parts, now.Concerns, true).String()}
-	if news.Value == known {
-		news.Value = ""
+	news := gistOf(now.Parts, now.Concerns, true).String()
+	if news == known {
+		news = ""
 	}
-	was, err := s.Book.Note(news.Kind, subject)
+	was, err := book.CustomerNews.Get(s.Book, subject)
 	if err != nil {
 		return err
 	}
-	if was != news.Value {
-		stored.Notes = append(stored.Notes, news)
+	if was != news {
+		stored.Notes = append(stored.Notes, book.CustomerNews.Note(subject, news))
 	}
 	return nil
 }
@@ -145,11 +134,11 @@ func (s *Finder) untoldAnswers() (items []ledger.ItemID, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	followed, err := s.Book.Notes(customerKnowsNote)
+	followed, err := book.CustomerKnows.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
-	told, err := s.Book.Notes(customerKnowsAnswersNote)
+	told, err := book.CustomerKnowsAnswers.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
@@ -164,21 +153,20 @@ func (s *Finder) untoldAnswers() (items []ledger.ItemID, _ error) {
 
 // ToldAnswersNote returns the note that the buyer of sold goods knows of some contrary answers.
 func ToldAnswersNote(row *book.Row, answers summary.Concerns) book.Note {
-	note := book.Note{Kind: customerKnowsAnswersNote, Subject: saleSubject(row)}
 	var said []string
 	for _, answer := range answers {
 		said = append(said, book.JSONText(answer.Found))
 	}
-	if said != nil {
-		slices.Sort(said)
-		note.Value = business.Digest(slices.Compact(said))
+	if said == nil {
+		return book.CustomerKnowsAnswers.Deletion(saleSubject(row))
 	}
-	return note
+	slices.Sort(said)
+	return book.CustomerKnowsAnswers.Note(saleSubject(row), business.Digest(slices.Compact(said)))
 }
 
 // newsInSummaries is CustomerNews for what the ledger knows.
 func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
-	news, err := s.Book.Notes(customerNewsNote)
+	news, err := book.CustomerNews.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +180,7 @@ func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
 		item, _ := ledger.ParseItemID(id) // a damaged id matches no goods
 		items = append(items, item)
 	}
-	known, err := s.Book.Notes(customerKnowsNote)
+	known, err := book.CustomerKnows.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
@@ -215,11 +203,11 @@ func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
 
 // CustomerNewsMark returns a value that changes whenever the result of CustomerNews may change.
 func (s *Finder) CustomerNewsMark() (string, error) {
-	return s.Book.MarkOfNotes(customerNewsNote, customerKnowsAnswersNote, book.SupplierSaid, book.ContraryAnswers,
-		ReceivedProposals, OutgoingProposals, toldProposals)
+	return s.Book.MarkOfNotes(book.CustomerNews.Kind(), book.CustomerKnowsAnswers.Kind(), book.SupplierSaid.Kind(), book.ContraryAnswers.Kind(),
+		ReceivedProposals.Kind(), OutgoingProposals.Kind(), book.ToldProposals.Kind())
 }
 
 // ToldNote returns the note that the buyer of sold goods knows a summary of them.
 func ToldNote(row *book.Row, s *summary.Summary) book.Note {
-	return book.Note{Kind: customerKnowsNote, Subject: saleSubject(row), Value: gistOf(s.Parts, s.Concerns, true).String()}
+	return book.CustomerKnows.Note(saleSubject(row), gistOf(s.Parts, s.Concerns, true).String())
 }

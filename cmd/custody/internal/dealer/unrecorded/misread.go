@@ -110,7 +110,7 @@ func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) e
 	if edits == nil {
 		return nil
 	}
-	listings, err := book.JSONNotes[stocklist.Wording](b, book.ListedRow)
+	listings, err := wordingNote.All(b)
 	if err != nil {
 		return err
 	}

@@ -20,16 +20,6 @@ import (
 // The book keeps what sellers have proposed, and never whether it was adopted. That follows from the records, so an undo,
 // a fix by hand and a fix on another computer all count.
 
-// Notes on proposals.
-const (
-	// ReceivedProposals has a Received as JSON. Its subject is the proposal's id.
-	ReceivedProposals book.Kind = "proposal received"
-	// OutgoingProposals has an Outgoing as JSON; see Outgoing.Note.
-	OutgoingProposals book.Kind = "proposal outgoing"
-	// toldProposals has, by sale, a hash of the changes that the last reply gave to a buyer outside the ledger.
-	toldProposals book.Kind = "proposal told"
-)
-
 // Received is all that a seller proposes about one purchase. Each of its changes has an Item.
 type Received struct {
 	Item    ledger.ItemID     `json:"item"`          // as it was bought
@@ -57,7 +47,7 @@ type Outgoing struct {
 
 // Note returns the note that stores the proposal.
 func (o Outgoing) Note() book.Note {
-	return book.Note{Kind: OutgoingProposals, Subject: words.Join(" ", o.Sale.String(), o.Source), Value: book.JSONText(o)}
+	return OutgoingProposals.Note(words.Join(" ", o.Sale.String(), o.Source), o)
 }
 
 // ProposalID returns the id of the proposal about a trade, given its offer or the item that was registered for it.
@@ -65,7 +55,7 @@ func ProposalID(trade fmt.Stringer) string { return business.Digest("proposal", 
 
 // ProposalsBySale joins the outgoing proposals of each sale.
 func (s *Finder) ProposalsBySale() (map[ledger.EventID]Outgoing, error) {
-	notes, err := book.JSONNotes[Outgoing](s.Book, OutgoingProposals)
+	notes, err := OutgoingProposals.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
@@ -89,11 +79,10 @@ func (s *Finder) ProposalsBySale() (map[ledger.EventID]Outgoing, error) {
 
 // ToldProposalNote returns the note that the buyer of a sale knows of some changes.
 func ToldProposalNote(sale ledger.EventID, changes []proposal.Change) book.Note {
-	note := book.Note{Kind: toldProposals, Subject: sale.String()}
-	if len(changes) > 0 {
-		note.Value = business.Digest(book.JSONText(changes))
+	if len(changes) == 0 {
+		return book.ToldProposals.Deletion(sale)
 	}
-	return note
+	return book.ToldProposals.Note(sale, business.Digest(book.JSONText(changes)))
 }
 
 // untoldProposals is like untoldAnswers for the proposals that no reply has carried.
@@ -102,7 +91,7 @@ func (s *Finder) untoldProposals() (items []ledger.ItemID, _ error) {
 	if err != nil || len(bySale) == 0 {
 		return nil, err
 	}
-	told, err := s.Book.Notes(toldProposals)
+	told, err := book.ToldProposals.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +111,7 @@ func (s *Finder) untoldProposals() (items []ledger.ItemID, _ error) {
 		if len(rows) == 0 || !isLastSale || !s.IsCustomers(rows[0].View) {
 			continue
 		}
-		followed, err := s.Book.Note(customerKnowsNote, saleSubject(rows[0]))
+		followed, err := book.CustomerKnows.Get(s.Book, saleSubject(rows[0]))
 		if err != nil {
 			return nil, err
 		}

@@ -87,21 +87,21 @@ func (s *Finder) Proposals() ([]*Traced, error) {
 
 // HasProposals reports whether the business has ever received or made a proposal.
 func (s *Finder) HasProposals() (bool, error) {
-	if has, err := s.Book.HasNotes(ReceivedProposals); has || err != nil {
+	if has, err := ReceivedProposals.Any(s.Book); has || err != nil {
 		return has, err
 	}
-	return s.Book.HasNotes(OutgoingProposals)
+	return OutgoingProposals.Any(s.Book)
 }
 
 func (s *Finder) readProposals() (all []*Traced, _ error) {
-	received, err := book.JSONNotes[Received](s.Book, ReceivedProposals)
+	received, err := ReceivedProposals.All(s.Book)
 	if err != nil {
 		return nil, err
 	}
 	for _, id := range slices.Sorted(maps.Keys(received)) {
 		all = append(all, &Traced{Received: received[id], ID: id})
 	}
-	outgoing, err := book.JSONNotes[Outgoing](s.Book, OutgoingProposals)
+	outgoing, err := OutgoingProposals.All(s.Book)
 	if err != nil {
 		return nil, err
 	}

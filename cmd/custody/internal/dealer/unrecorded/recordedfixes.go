@@ -19,7 +19,7 @@ type recordedFix struct {
 // recordedFixes returns the fixes that are in the record of each item: its own, and the earlier fixes of the goods that
 // it was made of.
 func (s *Finder) recordedFixes(splits book.Splits) (map[ledger.ItemID][]recordedFix, error) {
-	notes, err := book.JSONNotes[uint64](s.Book, book.CorrectionsRecorded)
+	notes, err := book.CorrectionsRecorded.All(s.Book)
 	if err != nil || len(notes) == 0 {
 		return nil, err
 	}

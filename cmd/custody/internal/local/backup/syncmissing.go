@@ -8,23 +8,19 @@ import (
 	"github.com/custodyledger/custodyledger/node/contract"
 )
 
-// missingObject notes have the handle of an object that a recovery could not merge. They are synced, so that every
-// computer warns, and one that has the object's rows can end the warning.
-const missingObject book.Kind = "missing object"
-
 func missingHandles(b *book.Book) ([]string, error) {
-	notes, err := b.Notes(missingObject)
-	maps.DeleteFunc(notes, func(_, value string) bool { return value == "" })
+	notes, err := book.MissingObject.All(b)
+	maps.DeleteFunc(notes, func(_ string, isMissing bool) bool { return !isMissing })
 	return slices.Collect(maps.Keys(notes)), err
 }
 
-func setMissing(b *book.Book, handles []string, value string) error {
+func setMissing(b *book.Book, handles []string, isMissing bool) error {
 	if len(handles) == 0 {
 		return nil
 	}
 	return b.Update(func(t *book.Tx) error {
 		for _, handle := range handles {
-			t.SetNote(missingObject, handle, value)
+			book.MissingObject.Put(t, handle, isMissing)
 		}
 		return nil
 	})
@@ -46,7 +42,7 @@ func clearArrived(b *book.Book) error {
 			arrived = append(arrived, handle)
 		}
 	}
-	return setMissing(b, arrived, "")
+	return setMissing(b, arrived, false)
 }
 
 // DismissMissing resets Status.Missing, on all computers of the business.
@@ -55,5 +51,5 @@ func DismissMissing(b *book.Book) error {
 	if err != nil {
 		return err
 	}
-	return setMissing(b, missing, "")
+	return setMissing(b, missing, false)
 }

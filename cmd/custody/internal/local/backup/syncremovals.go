@@ -12,15 +12,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// removedKey notes pass a computer's knowledge of revocations on to a recovery, which has no key log. The subject is
-// a key and a time in Unix milliseconds, so that no merge replaces one.
-const removedKey book.Kind = "removed key"
-
 // removals has the earliest time at which a computer knew each key as revoked.
 type removals map[sign.KeyID]time.Time
 
 func readRemovals(b *book.Book) (removals, error) {
-	notes, err := b.Notes(removedKey)
+	notes, err := book.RemovedKey.All(b)
 	all := removals{}
 	for subject := range notes {
 		keyText, timeText, _ := strings.Cut(subject, " ")
@@ -44,7 +40,7 @@ func noteRemovals(b *book.Book, keys keylog.Log) error {
 	noted, err := readRemovals(b)
 	for _, c := range keys.Revocations() {
 		if err == nil && !c.Known.IsZero() && !noted.before(c.Key, c.Known.Add(time.Millisecond)) {
-			err = b.SetNote(removedKey, fmt.Sprint(ledger.KeyIDText(c.Key), " ", c.Known.UnixMilli()), "yes")
+			err = book.RemovedKey.Set(b, fmt.Sprint(ledger.KeyIDText(c.Key), " ", c.Known.UnixMilli()), true)
 		}
 	}
 	return err

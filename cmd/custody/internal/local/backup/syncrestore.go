@@ -76,7 +76,7 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (Restored, error)
 			missing = append(missing, handle)
 		}
 	}
-	notesErr := errors.Join(setMissing(b, missing, "yes"), clearArrived(b), noteRefused(b, refused...))
+	notesErr := errors.Join(setMissing(b, missing, true), clearArrived(b), noteRefused(b, refused...))
 	failure = cmp.Or(failure, notesErr)
 	for key, times := range r.stored {
 		r.Revived += len(slices.DeleteFunc(times, func(at time.Time) bool { return !r.removed.before(key, at) }))

@@ -59,9 +59,9 @@ func (s *Syncer) Status() (SyncStatus, error) {
 	objects, objectsErr := s.Book.Objects()
 	unsent, unsentErr := s.Book.Unsent()
 	status.Off, status.Unsent, status.Unreadable = isOff != "", unsent && !status.ReadOnly, 0
-	refused, refusedErr := s.Book.Notes(refusedObject)
+	refused, refusedErr := book.RefusedObject.All(s.Book)
 	for _, o := range objects {
-		if o.State == book.Skipped && refused[contract.BookHandle(o.Name)] != "" {
+		if o.State == book.Skipped && refused[contract.BookHandle(o.Name)] {
 			o.State = book.Refused
 		}
 		switch o.State {

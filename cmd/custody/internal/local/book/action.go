@@ -9,14 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// The log of actions is made of notes, so it syncs through every release.
-const (
-	actionHead  Kind = "action"       // an Action as JSON, by its id
-	actionSteps Kind = "action steps" // some of its Steps as JSON, by its id, a space and their hash
-	// Undone marks an action, one of its steps or a request id.
-	Undone Kind = "undone"
-)
-
 // ActionKind says what an action was.
 type ActionKind string
 
@@ -88,9 +80,8 @@ func (t *Tx) Log(a *Action, steps ...Step) {
 	if a == nil || len(steps) == 0 {
 		return
 	}
-	text := JSONText(steps)
-	t.SetNote(actionHead, a.ID, JSONText(a))
-	t.SetNote(actionSteps, a.ID+" "+shortHash(a.ID+text), text)
+	actionHead.Put(t, a.ID, *a)
+	actionSteps.Put(t, a.ID+" "+shortHash(a.ID+JSONText(steps)), steps)
 }
 
 // Actions returns the latest actions of a kind, or of all kinds, the latest first. A negative limit is none.
@@ -118,7 +109,7 @@ func (b *Book) ActionsOn(kind ActionKind, item ledger.ItemID) (all []Action, err
 
 // Action returns the action with an id.
 func (b *Book) Action(id string) (a Action, found bool, err error) {
-	found, err = b.DecodeNote(actionHead, id, &a)
+	found, err = actionHead.Read(b, id, &a)
 	return a, found, err
 }
 

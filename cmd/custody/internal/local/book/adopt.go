@@ -26,8 +26,8 @@ type Translation struct {
 
 // notAdopted are the notes about a ledger's own keys, actions and mishaps.
 var notAdopted = []Kind{
-	actionHead, actionSteps, Undone, lostEvent, lossSettled, tradeMoved, ComputerName, Association, WaitingSale, QueuedSale,
-	saleCanceled, renumbered, CarriedTo, CarriedBy, "removed key", "key misuse", "refused object", "missing object",
+	actionHead.Kind(), actionSteps.Kind(), Undone.Kind(), lostEvent.Kind(), lossSettled.Kind(), tradeMoved.Kind(), ComputerName.Kind(), Association.Kind(), WaitingSale.Kind(), QueuedSale.Kind(),
+	saleCanceled.Kind(), renumbered.Kind(), CarriedTo.Kind(), CarriedBy.Kind(), RemovedKey.Kind(), KeyMisuse.Kind(), RefusedObject.Kind(), MissingObject.Kind(),
 }
 
 // anyID matches an id as text, and as a JSON array of bytes.
@@ -99,12 +99,12 @@ func (a adoption) wants(n Note, ofTrade bool) bool {
 	linesMoved, restated := a.Restated[item]
 	switch {
 	case slices.Contains(notAdopted, n.Kind),
-		restated && slices.Contains([]Kind{splitFrom, madeFrom, Rest, linesRemoved, madeOfLine}, n.Kind),
-		linesMoved && (n.Kind == SupplierSaid || n.Kind == ContraryAnswers):
+		restated && slices.Contains([]Kind{splitFrom.Kind(), madeFrom.Kind(), Rest.Kind(), linesRemoved.Kind(), madeOfLine.Kind()}, n.Kind),
+		linesMoved && (n.Kind == SupplierSaid.Kind() || n.Kind == ContraryAnswers.Kind()):
 		return false
-	case n.Kind == ReceivedItem: // its subject has a supplier's ids
+	case n.Kind == ReceivedItem.Kind(): // its subject has a supplier's ids
 		return true
-	case err == nil, ofTrade, slices.Contains([]Kind{outgoing, vendorCredit, releaseEnded}, n.Kind):
+	case err == nil, ofTrade, slices.Contains([]Kind{outgoing.Kind(), vendorCredit.Kind(), releaseEnded.Kind()}, n.Kind):
 		return a.texts[id] != ""
 	}
 	return true
@@ -112,11 +112,11 @@ func (a adoption) wants(n Note, ofTrade bool) bool {
 
 func (a adoption) value(n Note) string {
 	value := a.translate(n.Value)
-	if parts := strings.Fields(value); (n.Kind == splitFrom || n.Kind == madeFrom) && len(parts) > 1 {
+	if parts := strings.Fields(value); (n.Kind == splitFrom.Kind() || n.Kind == madeFrom.Kind()) && len(parts) > 1 {
 		parts[1] = a.entry(parts[1])
 		return strings.Join(parts, " ")
 	}
-	if n.Kind == SupplierRequest { // an answer must not land on another line
+	if n.Kind == SupplierRequest.Kind() { // an answer must not land on another line
 		value = anyID.ReplaceAllStringFunc(n.Value, func(id string) string {
 			var item ledger.ItemID
 			if json.Unmarshal([]byte(id), &item) == nil && a.Restated[item] {
@@ -130,18 +130,18 @@ func (a adoption) value(n Note) string {
 		return value
 	}
 	switch n.Kind {
-	case delivered:
+	case delivered.Kind():
 		fields["order"] = []byte(a.entry(string(fields["order"])))
-	case outgoing: // OutgoingLines relies on the order of the fields
+	case outgoing.Kind(): // OutgoingLines relies on the order of the fields
 		entry := string(fields["entry"])
 		return strings.Replace(value, `"entry":`+entry, `"entry":`+a.entry(entry), 1)
-	case corrected:
+	case corrected.Kind():
 		size, _ := strconv.ParseUint(string(fields["size"]), 10, 64)
 		last, _ := strconv.ParseUint(a.entry(fmt.Sprint(max(size, 1)-1)), 10, 64)
 		fields["size"] = []byte(fmt.Sprint(last + 1))
-	case StandingAnswer:
+	case StandingAnswer.Kind():
 		fields["ledger_size"] = []byte(JSONText(a.Size))
-	case SupplierRequest:
+	case SupplierRequest.Kind():
 		delete(fields, "ledger_size")
 		fields["asked_by"] = []byte(JSONText(a.party))
 	default:

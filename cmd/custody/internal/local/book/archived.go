@@ -11,16 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Notes on what stayed in the archive when the stock was carried over.
-const (
-	ArchivedItem    Kind = "archived item"    // by old item: an Item as JSON, without its customer and details
-	PartialShipment Kind = "partial shipment" // by shipment: some of its lines stayed
-	PartialInvoice  Kind = "partial invoice"  // by number in lower case: some of its sales stayed
-	CopiedSale      Kind = "copied sale"      // by trade: both books have it
-
-	archivedNumbers Kind = "archived numbers" // by old ledger: ArchivedNumbers as JSON
-)
-
 // ArchivedNumbers has the numbers that the business used before it moved, oldest first.
 type ArchivedNumbers struct {
 	Invoices  []string `json:"invoices"`
@@ -29,7 +19,7 @@ type ArchivedNumbers struct {
 
 // ArchivedNumbers returns those of all archives.
 func (b *Book) ArchivedNumbers() (all ArchivedNumbers, _ error) {
-	notes, err := JSONNotes[ArchivedNumbers](b, archivedNumbers)
+	notes, err := archivedNumbers.All(b)
 	for _, source := range slices.Sorted(maps.Keys(notes)) {
 		all.Invoices = append(all.Invoices, notes[source].Invoices...)
 		all.Shipments = append(all.Shipments, notes[source].Shipments...)
@@ -39,7 +29,7 @@ func (b *Book) ArchivedNumbers() (all ArchivedNumbers, _ error) {
 
 // ArchivedItems returns the goods that only an archive has, oldest first. Their ids and entries are the old ledger's.
 func (b *Book) ArchivedItems() ([]Item, error) {
-	notes, err := JSONNotes[Item](b, ArchivedItem)
+	notes, err := ArchivedItem.All(b)
 	return slices.SortedFunc(maps.Values(notes), func(a, b Item) int {
 		return cmp.Or(cmp.Compare(a.Entry, b.Entry), slices.Compare(a.ID[:], b.ID[:]))
 	}), err
@@ -69,7 +59,7 @@ func (a adoption) archivedItems(old *Book) (notes []Note, _ error) {
 		}
 		i.State = Left
 		i.Private = Private{Stock: i.Stock, Name: i.Name, Layout: i.Layout, Source: i.Source}
-		notes = append(notes, Note{Kind: ArchivedItem, Subject: i.ID.String(), Value: JSONText(i)})
+		notes = append(notes, ArchivedItem.Note(i.ID, i))
 		return err
 	})
 	return notes, err
@@ -91,21 +81,21 @@ func (a adoption) archivedPapers(old *Book) (notes []Note, _ error) {
 	}
 	for _, sale := range sales {
 		if event, found := a.Events[sale.Event]; found {
-			notes = append(notes, Note{Kind: CopiedSale, Subject: event.String(), Value: "yes"})
+			notes = append(notes, CopiedSale.Note(event, true))
 		}
 		if sale.Invoice != "" {
 			numbers.Invoices = append(numbers.Invoices, sale.Invoice)
-			count(Slot{Kind: PartialInvoice, Subject: words.Lower(sale.Invoice)}, sale.Event)
+			count(PartialInvoice.Slot(words.Lower(sale.Invoice)), sale.Event)
 		}
 	}
 	for _, o := range lines {
 		if o.Number != "" {
 			numbers.Shipments = append(numbers.Shipments, o.Number)
 		}
-		count(Slot{Kind: PartialShipment, Subject: o.Shipment}, o.Event)
+		count(PartialShipment.Slot(o.Shipment), o.Event)
 	}
 	for paper := range copied {
-		n := Note{Kind: paper.Kind, Subject: paper.Subject}
+		n := paper.Note("")
 		if stayed[paper] {
 			n.Value = "yes"
 		}
@@ -113,25 +103,25 @@ func (a adoption) archivedPapers(old *Book) (notes []Note, _ error) {
 	}
 	numbers.Invoices = slices.Compact(numbers.Invoices)
 	numbers.Shipments = slices.Compact(numbers.Shipments)
-	return append(notes, Note{Kind: archivedNumbers, Subject: old.Ledger.String(), Value: JSONText(numbers)}), cmp.Or(salesErr, err)
+	return append(notes, archivedNumbers.Note(old.Ledger, numbers)), cmp.Or(salesErr, err)
 }
 
 // noteArchive stores what only the old book has, and drops the goods that have followed since an earlier move.
 func (a adoption) noteArchive(b, old *Book) error {
 	items, itemsErr := a.archivedItems(old)
 	papers, papersErr := a.archivedPapers(old)
-	earlier, err := b.Notes(ArchivedItem)
+	earlier, err := ArchivedItem.Texts(b)
 	if err := cmp.Or(itemsErr, papersErr, err); err != nil {
 		return err
 	}
 	return b.Update(func(tx *Tx) error {
 		for id := range earlier {
 			if a.texts[id] != "" {
-				tx.SetNote(ArchivedItem, id, "")
+				tx.setNote(ArchivedItem.Kind(), id, "")
 			}
 		}
 		for _, n := range slices.Concat(items, papers) {
-			tx.SetNote(n.Kind, n.Subject, n.Value)
+			tx.setNote(n.Kind, n.Subject, n.Value)
 		}
 		return nil
 	})

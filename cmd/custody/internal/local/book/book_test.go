@@ -130,8 +130,8 @@ func TestForgottenContactLeavesNoTrace(t *testing.T) {
 	b := open(t, Owner{Party: own})
 	must(t, b.Update(func(tx *Tx) error {
 		for party, name := range map[ledger.PartyID]string{own: "North Guild", byName: "North Gems", byID: "South Gems", stays: "West Gems"} {
-			tx.SetNote(PartyName, party.String(), name)
-			tx.SetNote(Telephone, party.String(), "telephone of "+name)
+			PartyName.Put(tx, party, name)
+			Telephone.Put(tx, party, "telephone of "+name)
 			tx.Journal(Loss{Event: ledger.EventID{party[0]}, Title: "Suspend " + name, Signed: []byte{1}})
 		}
 		return nil

@@ -7,28 +7,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Notes on stock that is carried from a self-kept ledger to an association's.
-const (
-	// CarriedTo, in the old book, is the name of the new profile: by item, and under "" for the business.
-	CarriedTo Kind = "carried to"
-	// CarriedBy, in the old book, is the Owner.FileName of the new one. Its subject is empty.
-	CarriedBy Kind = "carried by"
-	// CarriedFrom is by old ledger, and is set once the stock is carried over.
-	CarriedFrom Kind = "carried from"
-	// OldTag is by old item: the item that its tag is on.
-	OldTag Kind = "old tag"
-
-	replayed Kind = "replayed" // by old event: the new one and its entry
-)
-
 // AddReplay stores the receipt of the event that repeats one of another ledger.
 func (t *Tx) AddReplay(old ledger.EventID, r ledger.Receipt) {
-	t.SetNote(replayed, old.String(), fmt.Sprintf("%s %d", r.Event, r.Index))
+	replayed.Put(t, old, fmt.Sprintf("%s %d", r.Event, r.Index))
 }
 
 // Replays returns the event and index of those receipts, by old event.
 func (b *Book) Replays() (map[ledger.EventID]ledger.Receipt, error) {
-	notes, err := b.Notes(replayed)
+	notes, err := replayed.All(b)
 	all := map[ledger.EventID]ledger.Receipt{}
 	for subject, value := range notes {
 		var text string

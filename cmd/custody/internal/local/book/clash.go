@@ -7,9 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// renumbered is a note by item: the stock number that it had to give up.
-const renumbered Kind = "renumbered"
-
 // noteClashes keeps the stock numbers that a merge is about to give to a second item.
 func (t *Tx) noteClashes() {
 	t.exec(`WITH arriving (item, stock) AS MATERIALIZED (
@@ -51,7 +48,7 @@ func (b *Book) SettleNumbers() error {
 			// It is dated just after the number that it replaces, so that a person's later edit wins.
 			t.exec(`UPDATE notes SET value = ?, changed_at = changed_at + 1 WHERE kind = 'stock' AND subject = ?`, number, h.item)
 			t.exec(`UPDATE items SET stock = ? WHERE item = ?`, number, h.item)
-			t.SetNote(renumbered, h.item, h.stock)
+			t.setNote(renumbered.Kind(), h.item, h.stock)
 		}
 		t.exec(`DELETE FROM clashes`)
 		return nil

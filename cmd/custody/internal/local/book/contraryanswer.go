@@ -5,10 +5,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ContraryAnswers is a note with a JSON list of ContraryAnswer. Its subject is that of a SupplierSaid note, and it
-// counts only while that note is SaidContrary or SaidGrown. Earlier releases wrote only the SupplierSaid note.
-const ContraryAnswers Kind = "contrary answers"
-
 // ContraryAnswer is what a supplier has said of one material against the record, and what is not on the ledger.
 // It is printed on papers, so it never has the supplier's name.
 type ContraryAnswer struct {

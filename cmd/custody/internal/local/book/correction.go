@@ -9,9 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// corrected is a note by item, part, field and recorded value: a Correction as JSON.
-const corrected Kind = "corrected"
-
 // Correction is the business's own word on a value that the ledger does not let it change. It holds for the item and for
 // all that is made of it, while their record has the value Was. If Now is the same, it confirms the record.
 type Correction struct {
@@ -30,7 +27,7 @@ func (c Correction) Note(item ledger.ItemID) Note {
 	if c.Line > 0 {
 		subject += fmt.Sprint(" ", c.Line)
 	}
-	return Note{Kind: corrected, Subject: subject, Value: JSONText(c)}
+	return corrected.Note(subject, c)
 }
 
 // Figure is a corrected fineness or weight of a line, or of loose goods for line 0. Without a new fineness, that is
@@ -43,7 +40,7 @@ type Figure struct {
 
 // Corrections returns them by item.
 func (b *Book) Corrections() (map[ledger.ItemID][]Correction, error) {
-	notes, err := JSONNotes[Correction](b, corrected)
+	notes, err := corrected.All(b)
 	all := map[ledger.ItemID][]Correction{}
 	for subject, c := range notes {
 		id, _, _ := strings.Cut(subject, " ")
@@ -54,18 +51,14 @@ func (b *Book) Corrections() (map[ledger.ItemID][]Correction, error) {
 	return all, err
 }
 
-// CorrectionsRecorded is a note by item: the size of the ledger just before a fix put the book's corrections into the
-// item's record. Earlier corrections no longer apply to that item.
-const CorrectionsRecorded Kind = "corrections recorded"
-
 // IsOnRecord reports whether an edit kept a correction that a later fix has put on the ledger.
 func (b *Book) IsOnRecord(e Edit) (bool, error) {
 	var kept Correction
-	if e.Slot.Kind != corrected || json.Unmarshal([]byte(e.Now), &kept) != nil {
+	if e.Slot.Kind != corrected.Kind() || json.Unmarshal([]byte(e.Now), &kept) != nil {
 		return false, nil
 	}
 	item, _, _ := strings.Cut(e.Slot.Subject, " ")
 	var sizeAtFix uint64
-	found, err := b.DecodeNote(CorrectionsRecorded, item, &sizeAtFix)
+	found, err := b.decodeNote(CorrectionsRecorded.Kind(), item, &sizeAtFix)
 	return found && kept.Size <= sizeAtFix && kept.Now != kept.Was, err
 }

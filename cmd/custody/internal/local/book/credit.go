@@ -8,18 +8,21 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// creditFor is a note by the offer of a return for credit: JSON of its Reversal.
-const creditFor Kind = "credit for"
-
 // Reversal marks a sale as the return of goods for credit.
 type Reversal struct {
 	Offer ledger.EventID `json:"offer"`          // under which they were bought
 	Whole bool           `json:"whole,omitzero"` // it is all that was bought
 }
 
+// storedReversal is a Reversal as its note has it. Queries read both fields.
+type storedReversal struct {
+	Offer string `json:"offer"`
+	Whole bool   `json:"whole"`
+}
+
 // Note returns the note that marks the offer of the return.
 func (r Reversal) Note(offer ledger.EventID) Note {
-	return Note{Kind: creditFor, Subject: offer.String(), Value: JSONText(map[string]any{"offer": r.Offer.String(), "whole": r.Whole})}
+	return creditFor.Note(offer, storedReversal{Offer: r.Offer.String(), Whole: r.Whole})
 }
 
 // Credit is an accepted return of the goods of a trade, or of a part of them.
@@ -46,11 +49,11 @@ func (b *Book) Credits() (Credits, error) {
 	var c Credit
 	var event, reversed string
 	var at int64
-	return all, b.each(`SELECT t.event, o.event, coalesce(`+noteOf(tradePrice, "t.event")+`, t.price), t.invoice, t.note, t.at,
+	return all, b.each(`SELECT t.event, o.event, coalesce(`+noteOf(tradePrice.Kind(), "t.event")+`, t.price), t.invoice, t.note, t.at,
 			coalesce(n.value ->> 'whole', 0)
 		FROM notes n CROSS JOIN trades t ON t.event = n.subject CROSS JOIN trades o ON o.event = n.value ->> 'offer'
 		WHERE n.kind = ? AND t.entry > 0 AND o.entry > 0 AND o.partner = t.partner AND o.purchase != t.purchase
-			AND `+noteOf(tradeMoved, "t.event")+` IS NULL AND `+noteOf(tradeMoved, "o.event")+` IS NULL ORDER BY t.entry`,
+			AND `+noteOf(tradeMoved.Kind(), "t.event")+` IS NULL AND `+noteOf(tradeMoved.Kind(), "o.event")+` IS NULL ORDER BY t.entry`,
 		[]any{&event, &reversed, &c.Amount, &c.Number, &c.Note, &at, &c.whole}, func() error {
 			c.At = timeOf(at)
 			all.byTrade[reversed] = append(all.byTrade[reversed], c)
@@ -86,7 +89,7 @@ func (t Trade) Net() money.Price {
 
 // trades returns the selected trades with their credits, and without the returns themselves.
 func (b *Book) trades(where string, args ...any) ([]Trade, error) {
-	all, err := b.storedTrades(where+` AND `+noteOf(tradeVoided, "event")+` IS NOT 'yes'`, args...)
+	all, err := b.storedTrades(where+` AND `+noteOf(tradeVoided.Kind(), "event")+` IS NOT 'yes'`, args...)
 	if err != nil || !slices.ContainsFunc(all, func(t Trade) bool { return t.WithMember() || t.Purchase }) {
 		return all, err
 	}

@@ -9,13 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-const (
-	// delivered is a note by item: a Delivery as JSON. The first delivery of a product has none.
-	delivered Kind = "delivery"
-	// soldByNumber is a note by item and sale: JSON, the deliveries that the piece may be from.
-	soldByNumber Kind = "sold by number"
-)
-
 // Delivery marks an item as a further delivery of a product.
 type Delivery struct {
 	Product ledger.ItemID `json:"product"` // the first delivery
@@ -25,7 +18,7 @@ type Delivery struct {
 
 // AddDelivery stores a delivery.
 func (t *Tx) AddDelivery(item ledger.ItemID, d Delivery) {
-	t.SetNote(delivered, item.String(), JSONText(d))
+	delivered.Put(t, item, d)
 }
 
 // Deliveries maps items to their delivery and product. A delivery has the id that its goods arrived with.
@@ -43,7 +36,7 @@ func (b *Book) HasDeliveries() (found bool, err error) {
 
 // Deliveries returns those of all computers.
 func (b *Book) Deliveries() (*Deliveries, error) {
-	notes, notesErr := JSONNotes[Delivery](b, delivered)
+	notes, notesErr := delivered.All(b)
 	splits, err := b.Splits()
 	all := &Deliveries{splits, map[ledger.ItemID]Delivery{}, map[ledger.ItemID][]ledger.ItemID{}}
 	for subject, d := range notes {
@@ -102,12 +95,12 @@ func IsNumberOf(stock, product string) bool {
 
 // AddSaleByNumber stores the deliveries that a sold piece may be from.
 func (t *Tx) AddSaleByNumber(item ledger.ItemID, sale ledger.EventID, deliveries []ledger.ItemID) {
-	t.SetNote(soldByNumber, item.String()+" "+sale.String(), JSONText(deliveries))
+	soldByNumber.Put(t, item.String()+" "+sale.String(), deliveries)
 }
 
 // SalesByNumber returns the deliveries that each sold piece may be from. It omits voided sales.
 func (b *Book) SalesByNumber() (map[ledger.ItemID][]ledger.ItemID, error) {
-	notes, err := JSONNotes[[]ledger.ItemID](b, soldByNumber)
+	notes, err := soldByNumber.All(b)
 	if len(notes) == 0 {
 		return nil, err
 	}

@@ -24,30 +24,30 @@ type Edit struct {
 }
 
 // StockSlot returns the place of an item's stock number.
-func StockSlot(item ledger.ItemID) Slot { return Slot{"stock", item.String()} }
+func StockSlot(item ledger.ItemID) Slot { return itemStock.Slot(item) }
 
 // Restored describes the earlier value for a person. It returns "" for bookkeeping.
 func (e Edit) Restored() string {
 	name := map[Kind]string{
-		"stock": "stock number", "price": "asking price", "name": "name", "customer": "customer", tradeName: "supplier",
-		tradeInvoice: "invoice", tradePrice: "cost", tradeDay: "date", SupplierStock: "supplier's number",
-		SupplierSaid: "supplier's remark",
+		itemStock.Kind(): "stock number", itemPrice.Kind(): "asking price", itemName.Kind(): "name", itemCustomer.Kind(): "customer", tradeName.Kind(): "supplier",
+		tradeInvoice.Kind(): "invoice", tradePrice.Kind(): "cost", tradeDay.Kind(): "date", SupplierStock.Kind(): "supplier's number",
+		SupplierSaid.Kind(): "supplier's remark",
 	}[e.Kind]
-	if detail, ok := strings.CutPrefix(string(e.Kind), "detail "); ok {
+	if detail, ok := strings.CutPrefix(string(e.Kind), detailPrefix); ok {
 		name = detail
 	}
 	switch ms, _ := strconv.ParseInt(e.Was, 10, 64); {
-	case e.Kind == itemFile:
+	case e.Kind == itemFile.Kind():
 		return "without the file"
-	case e.Kind == corrected:
+	case e.Kind == corrected.Kind():
 		return "without this correction (whoever has bought the goods keeps it, so tell them)"
-	case e.Kind == StandingAnswer:
+	case e.Kind == StandingAnswer.Kind():
 		return "without this standing answer"
 	case name == "" || e.Was == e.Now:
 		return ""
 	case e.Was == "":
 		return "no " + name
-	case e.Kind == tradeDay:
+	case e.Kind == tradeDay.Kind():
 		return name + " " + format.ISODay(timeOf(ms))
 	}
 	return name + " " + e.Was
@@ -61,8 +61,7 @@ var itemValues = `WITH chosen (item) AS (SELECT DISTINCT value FROM json_each(?)
 		WHERE key NOTNULL
 	UNION ALL SELECT item, key, event, coalesce((SELECT n.value FROM notes n WHERE kind = j.key AND subject = event), j.value)
 		FROM chosen CROSS JOIN trades USING (item), json_each(json_object(` +
-	fmt.Sprintf(`'%s', name, '%s', invoice, '%s', price, '%s', iif(at, at || '', ''), '%s', ''`,
-		tradeName, tradeInvoice, tradePrice, tradeDay, tradeVoided) + `)) j WHERE purchase
+	fmt.Sprintf(`'%s', name, '%s', invoice, '%s', price, '%s', iif(at, at || '', ''), '%s', ''`, tradeName, tradeInvoice, tradePrice, tradeDay, tradeVoided) + `)) j WHERE purchase
 	UNION ALL SELECT item, kind, subject, value FROM chosen CROSS JOIN notes
 		WHERE kind IN ('` + string(itemFile) + `', '` + string(SupplierStock) + `') AND subject BETWEEN item AND item || '!'`
 
@@ -88,7 +87,7 @@ func (t *Tx) Edits(items []ledger.ItemID, change func()) []Step {
 	edits := map[string][]Edit{}
 	t.eachValue(items, func(item string, slot Slot, value string) {
 		was, existed := before[slot]
-		if !existed && slot.Kind == tradeVoided { // the purchase is new
+		if !existed && slot.Kind == tradeVoided.Kind() { // the purchase is new
 			was = "yes"
 		}
 		if was != value || !existed {
@@ -115,7 +114,7 @@ func (t *Tx) LogNotes(a *Action, notes ...Note) {
 			item, _ := ledger.ParseItemID(id)
 			steps = append(steps, Step{Verb: Edited, Item: item, Edits: []Edit{{slot, was, n.Value}}})
 		}
-		t.SetNote(n.Kind, n.Subject, n.Value)
+		t.setNote(n.Kind, n.Subject, n.Value)
 	}
 	t.Log(a, steps...)
 }
@@ -164,8 +163,8 @@ func (t *Tx) Restore(steps []Step) {
 			continue
 		}
 		for _, e := range steps[i].Edits {
-			t.SetNote(e.Kind, e.Subject, e.Was)
-			if key, ok := strings.CutPrefix(string(e.Kind), "detail "); ok {
+			t.setNote(e.Kind, e.Subject, e.Was)
+			if key, ok := strings.CutPrefix(string(e.Kind), detailPrefix); ok {
 				t.exec(`UPDATE items SET details = json_patch(details, json_object(?, nullif(?, ''))) WHERE item = ?`,
 					key, e.Was, e.Subject)
 			} else if slices.Contains(datedColumns, string(e.Kind)) {

@@ -15,9 +15,6 @@ import (
 // FileBytesMax is the size limit of a kept file.
 const FileBytesMax = 32 << 20
 
-// itemFile links a file to an item. Its subject is the item's id, a space and the file's hash.
-const itemFile Kind = "item file"
-
 // File is an invoice, an answer or another paper of a supplier.
 type File struct {
 	Name string
@@ -42,7 +39,7 @@ func (t *Tx) AddFile(f File, supplier string, items ...ledger.ItemID) {
 		changed_at = max(changed_at + 1, excluded.changed_at), name = excluded.name, supplier = excluded.supplier, data = excluded.data
 		WHERE name = '' OR excluded.supplier NOT IN ('', supplier)`, sum, f.Name, supplier, f.Data)
 	for _, item := range items {
-		t.SetNote(itemFile, item.String()+" "+sum, "linked")
+		itemFile.Put(t, item.String()+" "+sum, "linked")
 	}
 }
 

@@ -34,9 +34,6 @@ func (t *Tx) CopyFiling(event *ledger.Event, entry uint64) {
 	}
 }
 
-// lateFiling is the note of a filing, or of its withdrawal, on goods that were gone. Its value is the filing's event.
-const lateFiling Kind = "late filing"
-
 // NoteLateFiling tells the business's other computers of a copied event, if it is on goods that are gone.
 // On a confidential ledger, the history that they read ends at the sale.
 func (t *Tx) NoteLateFiling(event *ledger.Event) {
@@ -53,7 +50,7 @@ func (t *Tx) NoteLateFiling(event *ledger.Event) {
 }
 
 // ForgetLateFiling drops the note of an event that the ledger has lost.
-func (t *Tx) ForgetLateFiling(event ledger.EventID) { t.SetNote(lateFiling, event.String(), "") }
+func (t *Tx) ForgetLateFiling(event ledger.EventID) { lateFiling.Delete(t, event) }
 
 // UncopiedFilings returns the events that NoteLateFiling has noted and the copy lacks, withdrawals last.
 func (b *Book) UncopiedFilings() (events []ledger.EventID, _ error) {
@@ -118,7 +115,7 @@ func (f FiledAnswer) repeats(earlier FiledAnswer) bool {
 func (b *Book) MarkOfPurchases() (string, error) {
 	var filed string
 	filedErr := b.one(&filed, `SELECT count(*) || ':' || total(withdrawn) FROM filings`)
-	edited, err := b.MarkOfNotes(tradeName, tradeInvoice)
+	edited, err := b.MarkOfNotes(tradeName.Kind(), tradeInvoice.Kind())
 	return filed + " " + edited, cmp.Or(filedErr, err)
 }
 

@@ -9,20 +9,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// fixed is a note by item: JSON, its goods before each fix.
-const fixed Kind = "fixed"
-
 // FixedNote returns the note that adds wrong goods to an item's earlier ones.
 func (b *Book) FixedNote(item ledger.ItemID, wrong *custodyv1.ItemRegister) (Note, error) {
 	var all [][]byte
-	_, readErr := b.DecodeNote(fixed, item.String(), &all)
+	_, readErr := fixed.Read(b, item, &all)
 	encoded, err := proto.Marshal(wrong)
-	return Note{Kind: fixed, Subject: item.String(), Value: JSONText(append(all, encoded))}, cmp.Or(readErr, err)
+	return fixed.Note(item, append(all, encoded)), cmp.Or(readErr, err)
 }
 
 // WrongGoods returns what fixed items, and the parts that were split off them since, were recorded as before.
 func (b *Book) WrongGoods() (map[ledger.ItemID][]*custodyv1.ItemRegister, error) {
-	notes, err := JSONNotes[[][]byte](b, fixed)
+	notes, err := fixed.All(b)
 	if len(notes) == 0 {
 		return nil, err
 	}
@@ -43,7 +40,7 @@ func (b *Book) WrongGoods() (map[ledger.ItemID][]*custodyv1.ItemRegister, error)
 
 // FixedItems returns the items whose own record was corrected.
 func (b *Book) FixedItems() (map[ledger.ItemID]bool, error) {
-	notes, err := b.Notes(fixed)
+	notes, err := fixed.Texts(b)
 	all := map[ledger.ItemID]bool{}
 	for subject := range notes {
 		item, idErr := ledger.ParseItemID(subject)

@@ -48,16 +48,16 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 				return nil
 			}
 			m.subject = ""
-			m.note = map[string]Kind{"customer": "customer", "name": "name", "details": Kind("detail " + key)}[place]
+			m.note = map[string]Kind{"customer": itemCustomer.Kind(), "name": itemName.Kind(), "details": DetailNote(key).Kind()}[place]
 			switch place {
 			case "trades":
 				m.Value = strings.TrimSpace(m.Value)
 				m.query, m.args = `UPDATE trades SET forgotten = 1 WHERE event = ?`, []any{key}
 			case "openings":
 				m.query, m.args = `DELETE FROM openings WHERE event = ? AND field = ?`, []any{key, m.Field}
-				m.note, m.subject = counterpartyForgotten, key
+				m.note, m.subject = counterpartyForgotten.Kind(), key
 				if m.Field != "counterparty" {
-					m.note = issuerForgotten
+					m.note = issuerForgotten.Kind()
 				}
 			case "details":
 				m.query, m.args = `UPDATE items SET details = json_patch(details, json_object(?, NULL)) WHERE item = ?`, []any{key, m.Item}
@@ -94,12 +94,12 @@ func (b *Book) Forget(mentions []Mention) error {
 		for _, m := range mentions {
 			// Empty notes keep a merge from bringing the values back.
 			if m.note != "" {
-				t.SetNote(m.note, cmp.Or(m.subject, m.Item), "")
+				t.setNote(m.note, cmp.Or(m.subject, m.Item), "")
 			}
-			if m.note == "customer" {
+			if m.note == itemCustomer.Kind() {
 				t.exec(`INSERT INTO notes SELECT 'detail ' || key, item, '', `+now+` FROM items, json_each(details) WHERE item = ?`+replaceNote, m.Item)
 			}
-			if m.note == PartyName || m.inSentences {
+			if m.note == PartyName.Kind() || m.inSentences {
 				t.forgetSentences(m.Value)
 			}
 			t.exec(m.query, m.args...)
@@ -119,12 +119,6 @@ func (b *Book) Forget(mentions []Mention) error {
 
 // PapersSuffix, after a book's path, names the folder of papers that wait to be fetched. Forget empties it.
 const PapersSuffix = ".papers"
-
-// These notes mark an event whose private issuer, or counterparty, was deleted.
-const (
-	issuerForgotten       Kind = "issuer forgotten"
-	counterpartyForgotten Kind = "counterparty forgotten"
-)
 
 func (t *Tx) blankForgotten() {
 	t.exec(`DELETE FROM main.openings WHERE field = 'document-issuer' AND event IN (SELECT subject FROM main.notes WHERE kind = ?)`, string(issuerForgotten))

@@ -16,7 +16,7 @@ func (b *Book) contactMentions(wanted []string) (found []Mention, err error) {
 
 func contactMention(party, name string) Mention {
 	return Mention{
-		Field: "address book", Value: name, note: PartyName, subject: party,
+		Field: "address book", Value: name, note: PartyName.Kind(), subject: party,
 		query: `UPDATE notes SET value = '', changed_at = max(changed_at + 1, ` + now + `) WHERE subject = ? AND kind IN (?, ?) AND value != ''`,
 		args:  []any{party, string(Address), string(Telephone)},
 	}
@@ -24,7 +24,7 @@ func contactMention(party, name string) Mention {
 
 // ForgetContact deletes a party's name, address and telephone number, as Forget does.
 func (b *Book) ForgetContact(party ledger.PartyID) error {
-	name, err := b.Note(PartyName, party.String())
+	name, err := PartyName.Get(b, party)
 	if err != nil {
 		return err
 	}

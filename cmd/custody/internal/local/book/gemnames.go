@@ -11,9 +11,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// partsChanged is a note by item: the last entry for which OutdateGemNames has dropped its names.
-const partsChanged Kind = "parts changed"
-
 // OutdateGemNames drops an item's gem names once for each entry after which its gems may be other ones.
 func (t *Tx) OutdateGemNames(item ledger.ItemID, history []client.Entry) {
 	for _, entry := range slices.Backward(history) {
@@ -31,7 +28,7 @@ func (t *Tx) OutdateGemNames(item ledger.ItemID, history []client.Entry) {
 			continue
 		}
 		if index := fmt.Sprint(entry.Index); !t.exists(`notes WHERE kind = ? AND subject = ? AND value = ?`, string(partsChanged), item.String(), index) {
-			t.SetNote(partsChanged, item.String(), index)
+			partsChanged.Put(t, item, index)
 			t.DropGemNames(item)
 		}
 		return

@@ -42,7 +42,7 @@ type Record struct {
 }
 
 // unlistedNotes are the program's own bookkeeping, which nobody would enter again.
-var unlistedNotes = []Kind{actionHead, actionSteps, Undone, ComputerName, TextsChecked, offerCopy}
+var unlistedNotes = []Kind{actionHead.Kind(), actionSteps.Kind(), Undone.Kind(), ComputerName.Kind(), TextsChecked.Kind(), offerCopy.Kind()}
 
 // Inventory reads all of the book, except for the content of files and photos.
 func (b *Book) Inventory() (Inventory, error) {
@@ -53,9 +53,9 @@ func (b *Book) Inventory() (Inventory, error) {
 	err := b.each(`SELECT 'goods', item, item, stock, '', 0, state = 'void' FROM items
 		UNION ALL SELECT 'goods', item, item, '', '', 0, false FROM views WHERE item NOT IN (SELECT item FROM items)
 		UNION ALL SELECT iif(purchase, 'purchase', 'sale'), event, item, '', '', 0,
-			coalesce(`+noteOf(tradeVoided, "event")+`, '') != '' FROM trades WHERE entry > 0
+			coalesce(`+noteOf(tradeVoided.Kind(), "event")+`, '') != '' FROM trades WHERE entry > 0
 		UNION ALL SELECT 'payment', p.id, coalesce((SELECT item FROM trades WHERE event = p.trade), ''), '', '', 0,
-			`+noteOf(paymentRemoved, "p.id")+` IS NOT NULL FROM payments p
+			`+noteOf(paymentRemoved.Kind(), "p.id")+` IS NOT NULL FROM payments p
 		UNION ALL SELECT 'file', sha256, '', name, '', 0, name = '' FROM files
 		UNION ALL SELECT 'photo', item, item, '', '', changed_at, length(data) = 0 FROM pictures
 		UNION ALL SELECT 'history', item, item, '', '', entry, false FROM views

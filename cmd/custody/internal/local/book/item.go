@@ -110,7 +110,7 @@ func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
 
 // IsRenamed reports whether SetPrivate has ever changed an item's name.
 func (b *Book) IsRenamed(item ledger.ItemID) (bool, error) {
-	name, err := b.Note("name", item.String())
+	name, err := itemName.Get(b, item)
 	return name != "", err
 }
 

@@ -11,12 +11,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Notes by item, copied from the ledger.
-const (
-	linesRemoved Kind = "lines removed" // JSON: the stable numbers of the lines that a piece has lost, ascending
-	madeOfLine   Kind = "made of line"  // the stable number of the line that the item was
-)
-
 // RemovedLines has the stable numbers of the lines that were removed from a piece, ascending. The ledger renumbers
 // later lines at a removal. A stable number counts removed lines too, so notes and requests to suppliers use it.
 type RemovedLines []uint32
@@ -49,7 +43,7 @@ func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset 
 		}
 		for i, o := range body.Outputs {
 			if o.BillLine != 0 {
-				t.SetNote(madeOfLine, ledger.NewItemID(entry.Event.ID, uint32(i)).String(), JSONText(removed.Stable(o.BillLine)))
+				madeOfLine.Put(t, ledger.NewItemID(entry.Event.ID, uint32(i)), removed.Stable(o.BillLine))
 			}
 		}
 		if r := body.LineRemoval; r != nil && r.Count == 0 && r.Micrograms == 0 {
@@ -58,7 +52,7 @@ func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset 
 		}
 	}
 	if removed != nil {
-		t.SetNote(linesRemoved, piece.String(), JSONText(removed))
+		linesRemoved.Put(t, piece, removed)
 	} else if reset {
 		t.exec(`UPDATE notes SET value = '[]', changed_at = changed_at + 1 WHERE kind = ? AND subject = ? AND value != '[]'`,
 			string(linesRemoved), piece.String())
@@ -68,7 +62,7 @@ func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset 
 // HasLostLine reports whether a line was removed from a piece. It is true if the book cannot tell.
 func (b *Book) HasLostLine(piece ledger.ItemID) bool {
 	var removed RemovedLines
-	_, err := b.DecodeNote(linesRemoved, piece.String(), &removed)
+	_, err := linesRemoved.Read(b, piece, &removed)
 	return len(removed) > 0 || err != nil
 }
 
@@ -80,8 +74,8 @@ type LineNumbers struct {
 
 // LineNumbers returns those of all items.
 func (b *Book) LineNumbers() (LineNumbers, error) {
-	removed, removedErr := JSONNotes[RemovedLines](b, linesRemoved)
-	madeOf, err := JSONNotes[uint32](b, madeOfLine)
+	removed, removedErr := linesRemoved.All(b)
+	madeOf, err := madeOfLine.All(b)
 	return LineNumbers{removed, madeOf}, cmp.Or(removedErr, err)
 }
 

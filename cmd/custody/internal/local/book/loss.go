@@ -15,14 +15,6 @@ import (
 )
 
 const (
-	lostEvent Kind = "lost event" // a Loss as JSON, by event
-	// lossSettled is by event: the event or imported item that replaced it, or dismissed.
-	lossSettled Kind = "loss settled"
-	// tradeMoved hides a trade that was copied to another event.
-	tradeMoved Kind = "trade moved"
-	// ReceivedAs is by item: the id under which the business received it again.
-	ReceivedAs Kind = "received as"
-
 	dismissed   = "dismissed"
 	journalKept = 180 * 24 * time.Hour
 )
@@ -84,7 +76,7 @@ func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 			WHERE t.rowid > ?2 AND NOT purchase AND event NOT IN (SELECT event FROM journal)
 		UNION ALL SELECT '', item, entry, changed_at * 1000, '', NULL, NULL, source FROM items
 			WHERE rowid > ?3 AND entry > 0 AND source != '' AND state != 'void')
-		WHERE `+noteOf(lossSettled, "event")+` IS NULL ORDER BY entry`,
+		WHERE `+noteOf(lossSettled.Kind(), "event")+` IS NULL ORDER BY entry`,
 		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed, &offer, &l.Source}, func() (err error) {
 			var copied ledger.SignedEvent
 			if l.copied = offer != nil && json.Unmarshal(offer, &copied) == nil; l.copied {
@@ -108,7 +100,7 @@ func (t *Tx) AddLoss(l Loss) {
 	encoded, err := json.Marshal(l)
 	t.err = cmp.Or(t.err, err)
 	if len(l.Signed) > 0 && !l.copied {
-		t.SetNote(lostEvent, l.Event.String(), string(encoded))
+		lostEvent.Put(t, l.Event, l)
 	} else { // in a merge it yields to the note of the computer that signed
 		t.exec(`INSERT INTO notes VALUES (?, ?, ?, 1)`+replaceNote+` AND value = ''`,
 			string(lostEvent), l.Event.String(), string(encoded))
@@ -119,7 +111,7 @@ func (t *Tx) AddLoss(l Loss) {
 }
 
 // RemoveLoss notes that the ledger has an event after all, as when a later backup of it was found.
-func (t *Tx) RemoveLoss(event ledger.EventID) { t.SetNote(lostEvent, event.String(), "") }
+func (t *Tx) RemoveLoss(event ledger.EventID) { lostEvent.Delete(t, event) }
 
 // CopiedOffers returns the offers that the book has copied from the ledger.
 func (b *Book) CopiedOffers() (all []Loss, err error) {
@@ -148,7 +140,7 @@ func (t *Tx) DropOffer(event ledger.EventID) {
 func (b *Book) Losses() (all []Loss, err error) {
 	var encoded []byte
 	var outcome string
-	err = b.each(`SELECT value, coalesce(`+noteOf(lossSettled, "n.subject")+`, '') FROM notes n WHERE kind = ? ORDER BY subject`,
+	err = b.each(`SELECT value, coalesce(`+noteOf(lossSettled.Kind(), "n.subject")+`, '') FROM notes n WHERE kind = ? ORDER BY subject`,
 		[]any{&encoded, &outcome}, func() error {
 			l := Loss{Settled: outcome != ""}
 			l.Replacement, _ = ledger.ParseEventID(outcome)
@@ -166,16 +158,16 @@ func (b *Book) Losses() (all []Loss, err error) {
 // a book may have many settled ones.
 func (b *Book) HasOpenLostEvents() (bool, error) {
 	open, err := b.column(`SELECT subject FROM notes n WHERE kind = ? AND value != '' AND NOT instr(value, '"imported":true')
-		AND coalesce(`+noteOf(lossSettled, "n.subject")+`, '') = '' LIMIT 1`, string(lostEvent))
+		AND coalesce(`+noteOf(lossSettled.Kind(), "n.subject")+`, '') = '' LIMIT 1`, string(lostEvent))
 	return len(open) > 0, err
 }
 
 // DismissLoss stops naming a loss.
-func (t *Tx) DismissLoss(event ledger.EventID) { t.SetNote(lossSettled, event.String(), dismissed) }
+func (t *Tx) DismissLoss(event ledger.EventID) { lossSettled.Put(t, event, dismissed) }
 
 // ReplaceImport moves what the book has on a lost imported item to the one that was imported in its place.
 func (t *Tx) ReplaceImport(l Loss, by ledger.ItemID, entry uint64) {
-	t.SetNote(lossSettled, l.Event.String(), by.String())
+	lossSettled.Put(t, l.Event, by.String())
 	t.MoveItem(l.Item, by, entry)
 }
 
@@ -198,7 +190,7 @@ func (t *Tx) ReplaceEvent(lost ledger.EventID, outputs int, by ledger.Receipt, i
 		t.RemoveLoss(lost)
 		return
 	}
-	t.SetNote(lossSettled, lost.String(), by.Event.String())
+	lossSettled.Put(t, lost, by.Event.String())
 	t.MoveTrade(lost, by.Event, item, by.Index)
 	t.moveOutgoing(lost, item, by)
 	for i := range uint32(outputs) {
@@ -222,7 +214,7 @@ func (t *Tx) MoveReceipt(m ReceiptMove, received ledger.ItemID, entry uint64) {
 	}
 	if m.LostItem != received {
 		t.MoveItem(m.LostItem, received, entry)
-		t.SetNote(ReceivedAs, m.LostItem.String(), received.String())
+		ReceivedAs.Put(t, m.LostItem, received)
 		t.followMoves()
 	}
 }
@@ -282,7 +274,7 @@ func (t *Tx) MoveItem(from, to ledger.ItemID, entry uint64) {
 	t.SetPrivate(to, p)
 	t.exec(`INSERT OR IGNORE INTO pictures SELECT ?2, changed_at, data FROM pictures WHERE item = ?1`, old, replacement)
 	t.MoveTrade(purchaseID(from), purchaseID(to), to, max(entry, 1))
-	t.SetNote("stock", old, "")
+	t.setNote(itemStock.Kind(), old, "")
 	t.exec(`UPDATE items SET stock = '' WHERE item = ?`, old)
 }
 

@@ -9,7 +9,7 @@ import (
 // new id. Keys and values are the raw bytes of the ids.
 func (b *Book) ReplacedIDs(losses []Loss) map[string][]byte {
 	ids := map[string][]byte{}
-	received, _ := b.Notes(ReceivedAs) // on an error, these goods count as missing
+	received, _ := ReceivedAs.Texts(b) // on an error, these goods count as missing
 	for subject, value := range received {
 		old, err := ledger.ParseItemID(subject)
 		if err != nil {

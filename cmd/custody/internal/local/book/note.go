@@ -1,24 +1,15 @@
 package book
 
 import (
+	"strings"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Kind says what a note is.
+// Kind is the stored name of a NoteKind.
 type Kind string
-
-// The kinds of notes.
-const (
-	PartyName    Kind = "party name"
-	Address      Kind = "address"
-	Telephone    Kind = "telephone"
-	Country      Kind = "country"
-	Association  Kind = "association"
-	ComputerName Kind = "computer name" // of a key
-	Sealed       Kind = "sealed"        // an item's description that the ledger has as a salted hash only
-)
 
 const (
 	now = `CAST(unixepoch('subsec') * 1000 AS INTEGER)`
@@ -26,27 +17,19 @@ const (
 	replaceNote = ` ON CONFLICT DO UPDATE SET value = excluded.value, changed_at = max(changed_at + 1, excluded.changed_at) WHERE value != excluded.value`
 )
 
-// SetNote sets a value; an empty one deletes it.
-func (t *Tx) SetNote(kind Kind, subject, value string) {
+// setNote sets a value; an empty one deletes it.
+func (t *Tx) setNote(kind Kind, subject, value string) {
 	t.exec(`INSERT INTO notes VALUES (?, ?, ?, `+now+`)`+replaceNote, string(kind), subject, value)
 }
 
-// SetNote is Tx.SetNote as a change of its own.
-func (b *Book) SetNote(kind Kind, subject, value string) error {
-	return b.Update(func(t *Tx) error {
-		t.SetNote(kind, subject, value)
-		return nil
-	})
-}
-
-// Note gives a value, or "".
-func (b *Book) Note(kind Kind, subject string) (value string, err error) {
+// note gives a value, or "".
+func (b *Book) note(kind Kind, subject string) (value string, err error) {
 	err = b.one(&value, `SELECT value FROM notes WHERE kind = ? AND subject = ?`, string(kind), subject)
 	return value, err
 }
 
-// Notes gives all values of a kind, by subject.
-func (b *Book) Notes(kind Kind) (map[string]string, error) {
+// notes gives all values of a kind, by subject.
+func (b *Book) notes(kind Kind) (map[string]string, error) {
 	all := map[string]string{}
 	var subject, value string
 	return all, b.each(`SELECT subject, value FROM notes WHERE kind = ?`, []any{&subject, &value}, func() error {
@@ -55,11 +38,44 @@ func (b *Book) Notes(kind Kind) (map[string]string, error) {
 	}, string(kind))
 }
 
+// marks is like notes, and says only whether each note has a value.
+func (b *Book) marks(kind Kind) (map[string]bool, error) {
+	all := map[string]bool{}
+	var subject string
+	var isSet bool
+	return all, b.each(`SELECT subject, value != '' FROM notes WHERE kind = ?`, []any{&subject, &isSet}, func() error {
+		all[subject] = isSet
+		return nil
+	}, string(kind))
+}
+
+// Deletions returns the notes that delete all values of some kinds whose subjects begin with a prefix.
+func (b *Book) Deletions(prefix string, kinds ...Kind) (notes []Note, _ error) {
+	for _, kind := range kinds {
+		all, err := b.marks(kind)
+		if err != nil {
+			return nil, err
+		}
+		for subject := range all {
+			if strings.HasPrefix(subject, prefix) {
+				notes = append(notes, Note{Kind: kind, Subject: subject})
+			}
+		}
+	}
+	return notes, nil
+}
+
+// Stored returns the text of the note in a slot, or "".
+func (b *Book) Stored(slot Slot) (string, error) { return b.note(slot.Kind, slot.Subject) }
+
+// WriteNote stores a note as it is. Unlike Note.Write, it queues no message.
+func (t *Tx) WriteNote(n Note) { t.setNote(n.Kind, n.Subject, n.Value) }
+
 // Contacts is the address book. It has the owner's own name too, and "" for a partner in trade
 // that has no name yet.
 func (b *Book) Contacts() (map[ledger.PartyID]string, error) {
 	contacts := map[ledger.PartyID]string{}
-	names, err := b.Notes(PartyName)
+	names, err := PartyName.All(b)
 	for id, name := range names {
 		if party, err := ledger.ParsePartyID(id); err == nil {
 			contacts[party] = name
@@ -77,13 +93,13 @@ type Business struct {
 }
 
 func (own *Business) notes() map[Kind]*string {
-	return map[Kind]*string{PartyName: &own.Name, Address: &own.Address, Telephone: &own.Telephone, Country: &own.Country}
+	return map[Kind]*string{PartyName.Kind(): &own.Name, Address.Kind(): &own.Address, Telephone.Kind(): &own.Telephone, Country.Kind(): &own.Country}
 }
 
 // Business gives the letterhead, as far as it is filled in.
 func (b *Book) Business() (own Business, err error) {
 	for kind, value := range own.notes() {
-		if *value, err = b.Note(kind, b.Party.String()); err != nil {
+		if *value, err = b.note(kind, b.Party.String()); err != nil {
 			break
 		}
 		*value = words.CutName(*value)
@@ -108,7 +124,7 @@ func (b *Book) SetBusiness(own Business) error {
 	return b.Update(func(t *Tx) error {
 		for kind, value := range own.notes() {
 			if *value != "" {
-				t.SetNote(kind, b.Party.String(), *value)
+				t.setNote(kind, b.Party.String(), *value)
 			}
 		}
 		return nil
@@ -117,18 +133,12 @@ func (b *Book) SetBusiness(own Business) error {
 
 // LocaleOf returns the conventions of the business's country.
 func LocaleOf(b *Book) format.Locale {
-	country, _ := b.Note(Country, b.Party.String()) // without a book, the zero locale is safe
+	country, _ := Country.Get(b, b.Party) // without a book, the zero locale is safe
 	return format.Locale(country)
 }
 
-// HasNotes reports whether the book has a value of a kind.
-func (b *Book) HasNotes(kind Kind) (has bool, err error) {
-	err = b.one(&has, `SELECT EXISTS (SELECT 1 FROM notes WHERE kind = ? AND value != '')`, string(kind))
-	return has, err
-}
-
-// NotesAbout is like Notes for those whose subjects are some items.
-func (b *Book) NotesAbout(kind Kind, items []ledger.ItemID) (map[string]string, error) {
+// notesAbout is like notes for those whose subjects are some items.
+func (b *Book) notesAbout(kind Kind, items []ledger.ItemID) (map[string]string, error) {
 	all := map[string]string{}
 	var subject, value string
 	chosen := oneOf("subject", items)

@@ -9,16 +9,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// A node stops showing an offer whose item the party may no longer see: one that was declined or withdrawn, or of
-// a part of a parcel. So each row of the table offers is kept in notes too, from which a merge makes it again.
-// All of these are by offer.
-const (
-	offerCopy   Kind = "offer"        // JSON, with the number of recoveries that the ledger had had
-	offerAnswer Kind = "offer answer" // JSON
-	offerMissed Kind = "offer missed" // Offer.Missed
-	partNamed   Kind = "part named"   // see UnnamedParts
-)
-
 func decodeSigned(signed []byte) (*ledger.Event, error) {
 	var encoded ledger.SignedEvent
 	if err := json.Unmarshal(signed, &encoded); err != nil {
@@ -76,7 +66,7 @@ func (t *Tx) ReopenOffer(offer ledger.EventID) {
 
 func (t *Tx) noteAnswer(offer ledger.EventID) {
 	t.exec(`INSERT INTO notes SELECT ?, event, json_object('outcome', outcome, 'at', answered_at, 'received', received), `+now+`
-		FROM offers WHERE event = ? AND (outcome != '' OR `+noteOf(offerAnswer, "event")+` IS NOT NULL)`+replaceNote,
+		FROM offers WHERE event = ? AND (outcome != '' OR `+noteOf(offerAnswer.Kind(), "event")+` IS NOT NULL)`+replaceNote,
 		string(offerAnswer), offer.String())
 }
 
@@ -120,11 +110,11 @@ func (t *Tx) FixGoods(o *Offer, value string) {
 
 // UnnamedParts returns the accepted offers of parts that had no call of SetPartNamed, on any computer.
 func (b *Book) UnnamedParts() ([]*Offer, error) {
-	return b.offers(`received NOT IN ('', item) AND ` + noteOf(partNamed, "o.event") + ` IS NULL`)
+	return b.offers(`received NOT IN ('', item) AND ` + noteOf(partNamed.Kind(), "o.event") + ` IS NULL`)
 }
 
 // SetPartNamed notes that the part that an offer made needs nothing more from its parcel.
-func (t *Tx) SetPartNamed(offer ledger.EventID) { t.SetNote(partNamed, offer.String(), "yes") }
+func (t *Tx) SetPartNamed(offer ledger.EventID) { partNamed.Put(t, offer, true) }
 
 // FillPrivate gives an item the number, price, name and details that it lacks. They are first values,
 // which yield to a person's edit on any computer.

@@ -12,15 +12,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const (
-	outgoing     Kind = "outgoing"      // by release: an Outgoing as JSON
-	lastOutgoing Kind = "last outgoing" // by item: its latest such release
-	vendorCredit Kind = "vendor credit" // by the release of a return: the purchase that it reverses
-	releaseEnded Kind = "release ended" // by release: a ReleaseEnd
-	// Outwork is a note by item: JSON, the non-member who has it, and until when.
-	Outwork Kind = "outwork"
-)
-
 // Purpose says why goods go to a business that is not a member. The ledger records a return and scrap as sold.
 type Purpose string
 
@@ -75,10 +66,10 @@ func (t *Tx) AddOutgoing(o Outgoing, item ledger.ItemID, release ledger.Receipt)
 	o.Item = item
 	o.Event = release.Event
 	o.Entry = release.Index
-	t.SetNote(outgoing, o.Event.String(), JSONText(o))
-	t.SetNote(lastOutgoing, item.String(), o.Event.String())
+	outgoing.Put(t, o.Event, o)
+	lastOutgoing.Put(t, item, o.Event)
 	if o.Reverses != (Reversal{}) {
-		t.SetNote(vendorCredit, o.Event.String(), o.Reverses.Offer.String())
+		vendorCredit.Put(t, o.Event, o.Reverses.Offer)
 	}
 }
 
@@ -89,7 +80,7 @@ func (t *Tx) moveOutgoing(lost ledger.EventID, item ledger.ItemID, by ledger.Rec
 		string(outgoing), lost.String())
 	var o Outgoing
 	if json.Unmarshal(text, &o) == nil {
-		t.SetNote(outgoing, lost.String(), "")
+		outgoing.Delete(t, lost)
 		t.AddOutgoing(o, item, by)
 	}
 }
@@ -97,7 +88,7 @@ func (t *Tx) moveOutgoing(lost ledger.EventID, item ledger.ItemID, by ledger.Rec
 // EndRelease copies from the ledger what followed a release. It ignores the zero event.
 func (t *Tx) EndRelease(release ledger.EventID, end ReleaseEnd) {
 	if release != (ledger.EventID{}) {
-		t.SetNote(releaseEnded, release.String(), string(end))
+		releaseEnded.Put(t, release, string(end))
 	}
 }
 
@@ -118,7 +109,7 @@ func (b *Book) OutgoingOf(item Copy) (*Outgoing, error) {
 	if outside == nil || outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 		return nil, nil
 	}
-	found, err := b.outgoing(`n.subject = `+noteOf(lastOutgoing, "?"), item.ID.String())
+	found, err := b.outgoing(`n.subject = `+noteOf(lastOutgoing.Kind(), "?"), item.ID.String())
 	if len(found) == 0 || found[0].Entry != outside.SinceIndex {
 		return nil, err
 	}
@@ -128,7 +119,7 @@ func (b *Book) OutgoingOf(item Copy) (*Outgoing, error) {
 // outgoing returns the selected lines, with the corrections of their sales.
 func (b *Book) outgoing(where string, args ...any) (all []Outgoing, err error) {
 	columns := "n.value"
-	for _, kind := range []Kind{releaseEnded, tradeVoided, tradePrice, tradeName, tradeAddress, tradeInvoice} {
+	for _, kind := range []Kind{releaseEnded.Kind(), tradeVoided.Kind(), tradePrice.Kind(), tradeName.Kind(), tradeAddress.Kind(), tradeInvoice.Kind()} {
 		columns += ", coalesce(" + noteOf(kind, "n.subject") + ", '')"
 	}
 	var text []byte

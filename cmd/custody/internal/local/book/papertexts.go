@@ -6,25 +6,21 @@ import (
 	"time"
 )
 
-// The notes that hold what a business says on its own papers.
-const (
-	InvoiceText Kind = "invoice text" // by the day from which it applies: a JSON string
-	FormWording Kind = "form wording" // by the name of a form
-	StatedRole  Kind = "stated role"  // of a business on its own; it has no subject
-)
+// FootText is the text at the foot of invoices and memos. It is stored as JSON, so that it can be empty.
+type FootText string
 
 // SetInvoiceText sets the text at the foot of the invoices and memos of a day and of all later days. It may be empty.
 func (b *Book) SetInvoiceText(from time.Time, text string) error {
-	texts, err := b.Notes(InvoiceText)
+	texts, err := InvoiceText.Texts(b)
 	if err != nil {
 		return err
 	}
 	first := from.Format(time.DateOnly)
 	return b.Update(func(t *Tx) error {
-		t.SetNote(InvoiceText, first, JSONText(text))
+		InvoiceText.Put(t, first, FootText(text))
 		for day := range texts {
 			if day > first { // a computer's clock was ahead
-				t.SetNote(InvoiceText, day, JSONText(text))
+				InvoiceText.Put(t, day, FootText(text))
 			}
 		}
 		return nil
@@ -33,13 +29,13 @@ func (b *Book) SetInvoiceText(from time.Time, text string) error {
 
 // InvoiceTextOn returns the text for an invoice or memo of a day. For the zero time it returns the newest text.
 func (b *Book) InvoiceTextOn(day time.Time) (string, error) {
-	texts, err := JSONNotes[string](b, InvoiceText)
+	texts, err := InvoiceText.All(b)
 	if err != nil {
 		return "", err
 	}
 	for _, from := range slices.Backward(slices.Sorted(maps.Keys(texts))) {
 		if day.IsZero() || from <= day.Format(time.DateOnly) {
-			return texts[from], nil
+			return string(texts[from]), nil
 		}
 	}
 	return "", nil

@@ -6,9 +6,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// SupplierStock is the supplier's own number for an item.
-const SupplierStock Kind = "supplier stock"
-
 // AddPurchase stores the purchase of a recorded item from a non-member, unless the book has one.
 // Its id follows from the item, so that two computers that import one list agree.
 func (t *Tx) AddPurchase(r Trade) {
@@ -27,7 +24,3 @@ func (t *Tx) AddPurchase(r Trade) {
 func purchaseID(item ledger.ItemID) ledger.EventID {
 	return sha256.Sum256(append([]byte("purchase\n"), item[:]...))
 }
-
-// ReceivedItem has each item imported from a declaration, by its identity there and by its invoice line.
-// References need the key, and find no goods that are used up.
-const ReceivedItem Kind = "received item"

@@ -8,12 +8,8 @@ import (
 )
 
 // Goods from stock that go into a customer's piece are released to the customer, so the ledger does not tie them to
-// the piece. Two kinds of notes do. Their subjects begin with a random name of the work, because the id of a part or
-// a piece may be known only once the events are signed.
-const (
-	repairedPiece Kind = "repaired piece" // the piece, by the name of the work
-	repairPart    Kind = "repair part"    // the part, by the name of the work, its first line and its number of lines
-)
+// the piece. The notes repairedPiece and repairPart do. Their subjects begin with a random name of the work, because
+// the id of a part or a piece may be known only once the events are signed.
 
 // RepairWork names one addition of goods from stock to a customer's piece.
 type RepairWork string
@@ -22,12 +18,12 @@ type RepairWork string
 func NewRepairWork() RepairWork { return RepairWork(rand.Text()) }
 
 // PieceSlot is the note that is to hold the id of the piece.
-func (w RepairWork) PieceSlot() Slot { return Slot{Kind: repairedPiece, Subject: string(w)} }
+func (w RepairWork) PieceSlot() Slot { return repairedPiece.Slot(string(w)) }
 
 // PartSlot is the note that is to hold the id of a part, which becomes some lines of the piece's bill.
 // The first line has its stable number.
 func (w RepairWork) PartSlot(firstLine uint32, lines int) Slot {
-	return Slot{Kind: repairPart, Subject: fmt.Sprintf("%s %d %d", w, firstLine, lines)}
+	return repairPart.Slot(fmt.Sprintf("%s %d %d", w, firstLine, lines))
 }
 
 // RepairPart is goods from stock that went into a customer's piece.
@@ -39,11 +35,11 @@ type RepairPart struct {
 
 // RepairParts returns all goods that went into customers' pieces, in no order.
 func (b *Book) RepairParts() ([]RepairPart, error) {
-	parts, err := b.Notes(repairPart)
+	parts, err := repairPart.Texts(b)
 	if err != nil || len(parts) == 0 {
 		return nil, err
 	}
-	pieces, err := b.Notes(repairedPiece)
+	pieces, err := repairedPiece.Texts(b)
 	if err != nil {
 		return nil, err
 	}

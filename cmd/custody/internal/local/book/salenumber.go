@@ -7,9 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// soldAs is a note by sale: the stock number that the goods had then. It is written when sold goods are renumbered.
-const soldAs Kind = "sold as"
-
 // keepNumberOfSales is called before an item gets a stock number.
 func (t *Tx) keepNumberOfSales(item ledger.ItemID, newNumber string) {
 	t.exec(`INSERT OR IGNORE INTO notes SELECT ?, event, stock, `+now+` FROM items JOIN trades USING (item)
@@ -26,8 +23,8 @@ func (b *Book) NumbersAtSale(sales []Trade) (map[ledger.EventID]string, error) {
 	var at int
 	var invoiced, kept, today string
 	err := b.each(`SELECT sale.key,
-			coalesce(nullif(`+noteOf(outgoing, "(sale.value ->> 0)")+`, '') ->> 'stock', ''),
-			coalesce(`+noteOf(soldAs, "(sale.value ->> 0)")+`, ''),
+			coalesce(nullif(`+noteOf(outgoing.Kind(), "(sale.value ->> 0)")+`, '') ->> 'stock', ''),
+			coalesce(`+noteOf(soldAs.Kind(), "(sale.value ->> 0)")+`, ''),
 			coalesce((SELECT stock FROM items WHERE item = (sale.value ->> 1)), '')
 		FROM json_each(?) sale`, []any{&at, &invoiced, &kept, &today}, func() error {
 		number := cmp.Or(kept, today)

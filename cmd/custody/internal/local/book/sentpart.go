@@ -2,20 +2,16 @@ package book
 
 import "cmp"
 
-// sentPart is a note by the stock number of a part that was split off to be sent: the stock number of its lot. It has
-// numbers and not ids, because both items get a new id whenever something is sold from them.
-const sentPart Kind = "sent part"
-
 // SentPartNote returns the note for a part that is split off to be sent. If the goods that it comes from are such a
 // part too, it belongs to their lot.
 func (b *Book) SentPartNote(part, from string) (Note, error) {
 	lot, err := b.LotNumber(from)
-	return Note{Kind: sentPart, Subject: part, Value: lot}, err
+	return sentPart.Note(part, lot), err
 }
 
 // LotNumber returns the stock number of the lot that a part was split off to be sent, and any other number as it is.
 func (b *Book) LotNumber(number string) (string, error) {
-	lot, err := b.Note(sentPart, number)
+	lot, err := sentPart.Get(b, number)
 	return cmp.Or(lot, number), err
 }
 

@@ -15,18 +15,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// The kinds of notes on shipments.
-const (
-	Manifest      Kind = "manifest"       // by shipment: JSON
-	Unposted      Kind = "unposted"       // by message: JSON, until its receiver has confirmed it
-	Keeping       Kind = "keeping"        // by offer of a memo: this business, its holder, buys the goods
-	WaitingSale   Kind = "waiting sale"   // by its own id: JSON, a sale of memo goods that waits for the title
-	QueuedSale    Kind = "queued sale"    // like WaitingSale, for a node; older releases would take a part for the whole lot
-	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
-	OfferedGoods  Kind = "offered goods"  // by offer: JSON, the goods as they were when they were sent
-	DocumentKind  Kind = "document kind"  // by a file's hash: what the ledger has it as
-)
-
 // Outcome is the answer to an offer. It is empty while the book knows of none.
 type Outcome string
 
@@ -123,7 +111,7 @@ func (b *Book) offers(where string, args ...any) (all []*Offer, err error) {
 	)
 	targets := []any{&o.Shipment, &o.Entry, &at, &signed, (*string)(&o.Outcome), &answered, &received, &o.KeptHere, &missed, &o.Goods}
 	err = b.each(`SELECT shipment, entry, at, signed, outcome, answered_at, received, kept_here,
-		coalesce(`+noteOf(offerMissed, "o.event")+`, 0), coalesce(`+noteOf(OfferedGoods, "o.event")+`, '')
+		coalesce(`+noteOf(offerMissed.Kind(), "o.event")+`, 0), coalesce(`+noteOf(OfferedGoods.Kind(), "o.event")+`, '')
 		FROM offers o WHERE `+where+` ORDER BY entry`,
 		targets, func() (err error) {
 			o := o
@@ -184,7 +172,7 @@ func (t *Tx) CopyPicture(from, to ledger.ItemID) {
 
 // LinkFile links a file to an item, also before the book has its content.
 func (t *Tx) LinkFile(sum string, item ledger.ItemID) {
-	t.SetNote(itemFile, item.String()+" "+sum, "linked")
+	itemFile.Put(t, item.String()+" "+sum, "linked")
 }
 
 // FilesByItem is FilesOf for many items.
@@ -264,7 +252,7 @@ func (b *Book) AnyStillLent(offers []ledger.EventID) (found bool) {
 // AddDocumentKind notes what the ledger has a file as. The first kind stays, unless this one outranks it.
 func (t *Tx) AddDocumentKind(sum, kind string, outranks bool) {
 	if outranks {
-		t.SetNote(DocumentKind, sum, kind)
+		DocumentKind.Put(t, sum, kind)
 		return
 	}
 	t.exec(`INSERT OR IGNORE INTO notes VALUES (?, ?, ?, 0)`, string(DocumentKind), sum, kind)
@@ -281,15 +269,6 @@ func (b *Book) OpeningsOf(field custodyv1.PrivateField) (map[ledger.ItemID]Openi
 			}
 			return nil
 		}, text.Field)
-}
-
-// ReplaceNote sets a note, unless it has changed since it was read as old.
-func (b *Book) ReplaceNote(kind Kind, subject, old, value string) error {
-	return b.Update(func(t *Tx) error {
-		t.exec(`UPDATE notes SET value = ?, changed_at = max(changed_at + 1, `+now+`) WHERE kind = ? AND subject = ? AND value = ?`,
-			value, string(kind), subject, old)
-		return nil
-	})
 }
 
 // Reencode returns only the pixels of a picture that another business sent.

@@ -126,7 +126,7 @@ func TestLongTextOfEarlierReleasesIsCut(t *testing.T) {
 	if sales[0].Name != want || own.Address != want || private.Name != want || private.Details != `{"Note":"`+strings.Repeat("é", 2046)+`…"}` {
 		t.Errorf("%d, %d, %d and %d bytes", len(sales[0].Name), len(own.Address), len(private.Name), len(private.Details))
 	}
-	if stored, _ := b.Note(Address, b.Party.String()); stored != long {
+	if stored, _ := Address.Get(b, b.Party); stored != long {
 		t.Error("the stored text changed")
 	}
 }

@@ -10,18 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// splitFrom is a note by item: the id of the item that it was a part of, the entry that parted them and Split.Sent.
-const splitFrom Kind = "split from"
-
-// madeFrom is like splitFrom for a line that came out of a piece, and for a melt of one item.
-const madeFrom Kind = "made from"
-
-// Rest is a note by item: it is what stayed in the packet when a part was taken out.
-const Rest Kind = "rest"
-
-// Grades is a note by item: the description of the parcel that it was received out of. A node shows none for such a part.
-const Grades Kind = "grades"
-
 // Split says of which item another one was a part, up to an entry of the ledger.
 type Split struct {
 	From  ledger.ItemID
@@ -35,33 +23,33 @@ type Splits map[ledger.ItemID]Split
 
 // AddSplit copies from the ledger that an item was split off another.
 func (t *Tx) AddSplit(item ledger.ItemID, s Split) {
-	t.SetNote(splitFrom, item.String(), fmt.Sprintf("%s %d %d", s.From, s.Entry, s.Sent))
+	splitFrom.Put(t, item, fmt.Sprintf("%s %d %d", s.From, s.Entry, s.Sent))
 }
 
 // IsSplitOff reports whether an item was a part of another.
 func (b *Book) IsSplitOff(item ledger.ItemID) (bool, error) {
-	value, err := b.Note(splitFrom, item.String())
+	value, err := splitFrom.Get(b, item)
 	return value != "", err
 }
 
 // Splits returns all that the book has copied.
-func (b *Book) Splits() (Splits, error) { return b.splits(splitFrom) }
+func (b *Book) Splits() (Splits, error) { return b.splits(splitFrom.Kind()) }
 
 // AddMadeFrom copies from the ledger that an item was made of one other item alone.
 func (t *Tx) AddMadeFrom(item, from ledger.ItemID, entry uint64) {
-	t.SetNote(madeFrom, item.String(), fmt.Sprintf("%s %d", from, entry))
+	madeFrom.Put(t, item, fmt.Sprintf("%s %d", from, entry))
 }
 
 // Descents returns Splits and what AddMadeFrom noted. Such items share a purchase, but are not of one lot.
 func (b *Book) Descents() (Splits, error) {
-	all, madeErr := b.splits(madeFrom)
+	all, madeErr := b.splits(madeFrom.Kind())
 	splits, err := b.Splits()
 	maps.Copy(all, splits)
 	return all, cmp.Or(madeErr, err)
 }
 
 func (b *Book) splits(kind Kind) (Splits, error) {
-	notes, err := b.Notes(kind)
+	notes, err := b.notes(kind)
 	all := Splits{}
 	for subject, value := range notes {
 		fromText, rest, _ := strings.Cut(value, " ")

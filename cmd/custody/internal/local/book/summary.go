@@ -84,7 +84,7 @@ func (t *Tx) SetSummary(s Summary) {
 			t.SuggestNote(n)
 		}
 		for _, n := range s.Notes {
-			t.SetNote(n.Kind, n.Subject, n.Value)
+			t.setNote(n.Kind, n.Subject, n.Value)
 		}
 		t.exec(`DELETE FROM cache_sources WHERE item = ?`, item)
 		t.exec(`INSERT OR IGNORE INTO cache_sources SELECT value, ? FROM json_each(?)`, item, jsonList(s.Sources))

@@ -11,20 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Notes about suppliers. Those in JSON have the field "supplier", by which Mentions finds them.
-const (
-	SupplierEmail   Kind = "supplier email"   // JSON, by SupplierID
-	SupplierRequest Kind = "supplier request" // JSON, by the request's id
-	StandingAnswer  Kind = "standing answer"  // JSON, by SupplierID and material
-	// AskingCustomer is JSON by customer, with the field "customer". Its requests count only while it is there.
-	AskingCustomer Kind = "asking customer"
-	// SupplierSaid is why an answer left a material's origin open, by item and line.
-	SupplierSaid Kind = "supplier said"
-
-	tradeName Kind = "trade name"
-	tradeDay  Kind = "trade day"
-)
-
 // SupplierID stands for a supplier's name, whatever its case, accents and signs. It is a hash because the
 // subject of a note outlasts Forget.
 func SupplierID(name string) string {
@@ -44,10 +30,10 @@ func (t *Tx) StartPurchase(item ledger.ItemID, entry uint64) ledger.EventID {
 func (t *Tx) CorrectPurchase(trade ledger.EventID, supplier, invoice string, at time.Time) {
 	t.CorrectTrade(trade, money.Price{}, invoice)
 	if supplier != "" {
-		t.SetNote(tradeName, trade.String(), supplier)
+		tradeName.Put(t, trade, supplier)
 	}
 	if !at.IsZero() {
-		t.SetNote(tradeDay, trade.String(), strconv.FormatInt(at.UnixMilli(), 10))
+		tradeDay.Put(t, trade, strconv.FormatInt(at.UnixMilli(), 10))
 	}
 }
 

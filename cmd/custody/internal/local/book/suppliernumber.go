@@ -7,15 +7,12 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// firstSupplierStock is by item: the SupplierStock that the goods had before they came back from a member.
-const firstSupplierStock Kind = "first supplier stock"
-
 // NoteSenderStock notes the number under which a member has sent an item. An earlier supplier's number is kept too.
 func (t *Tx) NoteSenderStock(item ledger.ItemID, number string) {
-	if earlier := t.note(Slot{SupplierStock, item.String()}); earlier != "" && earlier != number {
-		t.SuggestNote(Note{Kind: firstSupplierStock, Subject: item.String(), Value: earlier})
+	if earlier := t.note(SupplierStock.Slot(item)); earlier != "" && earlier != number {
+		t.SuggestNote(firstSupplierStock.Note(item, earlier))
 	}
-	t.SetNote(SupplierStock, item.String(), number)
+	SupplierStock.Put(t, item, number)
 }
 
 // SupplierNumbers tells apart the numbers that several suppliers have for the same goods.
@@ -27,10 +24,10 @@ type SupplierNumbers struct {
 
 // SupplierNumbers reads the suppliers' numbers of some items.
 func (b *Book) SupplierNumbers(items []ledger.ItemID) (n SupplierNumbers, err error) {
-	if n.latest, err = b.NotesAbout(SupplierStock, items); err != nil || len(n.latest) == 0 {
+	if n.latest, err = b.notesAbout(SupplierStock.Kind(), items); err != nil || len(n.latest) == 0 {
 		return n, err
 	}
-	if n.first, err = b.NotesAbout(firstSupplierStock, items); err != nil {
+	if n.first, err = b.notesAbout(firstSupplierStock.Kind(), items); err != nil {
 		return n, err
 	}
 	chosen := oneOf("item", items)
@@ -46,7 +43,7 @@ func (b *Book) SupplierNumbers(items []ledger.ItemID) (n SupplierNumbers, err er
 		}
 		n.comebacks[o.Received] = append(n.comebacks[o.Received], o)
 		if _, isRead := n.manifests[o.Shipment]; !isRead {
-			if n.manifests[o.Shipment], err = b.Note(Manifest, o.Shipment); err != nil {
+			if n.manifests[o.Shipment], err = b.note(Manifest.Kind(), o.Shipment); err != nil {
 				return n, err
 			}
 		}

@@ -47,12 +47,6 @@ type Trade struct {
 	Clash     string         `json:"-"` // the code of what a person must decide
 }
 
-// These notes keep Trade.PartOf and Trade.SoldAs, by the trade's event.
-const (
-	tradePartOf Kind = "trade part of"
-	tradeSoldAs Kind = "trade sold as"
-)
-
 // IsSoldAs reports whether the trade was made under a stock number that stood for several items.
 func (t Trade) IsSoldAs(number string) bool {
 	return t.SoldAs != "" && strings.EqualFold(t.SoldAs, number)
@@ -110,10 +104,10 @@ func (t *Tx) AddTrade(r Trade) {
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`+mergeTrade,
 		r.Event.String(), r.Item.String(), r.Purchase, partner, r.Name, r.Address, r.At.UnixMilli(), r.Part, r.Price, r.Invoice, r.Note, r.Entry)
 	if r.PartOf != "" {
-		t.SetNote(tradePartOf, r.Event.String(), r.PartOf)
+		tradePartOf.Put(t, r.Event, r.PartOf)
 	}
 	if r.SoldAs != "" {
-		t.SetNote(tradeSoldAs, r.Event.String(), r.SoldAs)
+		tradeSoldAs.Put(t, r.Event, r.SoldAs)
 	}
 	for _, p := range r.Payments {
 		t.AddPayment(r.Event, p)
@@ -136,40 +130,31 @@ func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
 		cmp.Or(p.ID, rand.Text()), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 }
 
-// Corrections are notes, so they outlast a merge with a book that lacks them, and the later one wins.
-const (
-	tradePrice     Kind = "trade price"
-	tradeInvoice   Kind = "trade invoice"
-	paymentRemoved Kind = "payment removed"
-	paidUnder      Kind = "paid under"
-	saleCanceled   Kind = "sale canceled" // by the id of a waiting sale
-)
-
 // AdoptPayments counts for a trade the payments under another event, also those that a later merge brings.
 func (t *Tx) AdoptPayments(trade, under ledger.EventID) {
-	t.SetNote(paidUnder, trade.String(), under.String())
+	paidUnder.Put(t, trade, under)
 }
 
 // CancelWaiting notes that a waiting sale is canceled, in case another computer has recorded it.
-func (t *Tx) CancelWaiting(sale ledger.EventID) { t.SetNote(saleCanceled, sale.String(), "yes") }
+func (t *Tx) CancelWaiting(sale ledger.EventID) { saleCanceled.Put(t, sale, true) }
 
 // CanceledSales returns the sales that one computer recorded and another canceled, unless they were taken back or upheld.
 func (b *Book) CanceledSales() ([]Trade, error) {
 	return b.trades(`taken_back = 0 AND event IN (SELECT subject FROM notes n
-		WHERE kind = ? AND `+noteOf(saleCanceled, "n.value")+` != '')`, string(paidUnder))
+		WHERE kind = ? AND `+noteOf(saleCanceled.Kind(), "n.value")+` != '')`, string(paidUnder))
 }
 
 // UpholdSale takes a sale out of CanceledSales.
 func (t *Tx) UpholdSale(trade ledger.EventID) {
 	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1
-		WHERE kind = ? AND value != '' AND subject = `+noteOf(paidUnder, "?"), string(saleCanceled), trade.String())
+		WHERE kind = ? AND value != '' AND subject = `+noteOf(paidUnder.Kind(), "?"), string(saleCanceled), trade.String())
 }
 
 // PaymentsUnder returns the payments under an event that is no trade yet, oldest first.
 func (b *Book) PaymentsUnder(event ledger.EventID) (all []Payment, err error) {
 	var p Payment
 	var at int64
-	err = b.each(`SELECT id, at, amount, means, note FROM payments p WHERE trade = ? AND `+noteOf(paymentRemoved, "p.id")+` IS NULL ORDER BY at, rowid`,
+	err = b.each(`SELECT id, at, amount, means, note FROM payments p WHERE trade = ? AND `+noteOf(paymentRemoved.Kind(), "p.id")+` IS NULL ORDER BY at, rowid`,
 		[]any{&p.ID, &at, &p.Amount, &p.Means, &p.Note}, func() error {
 			p.At = timeOf(at)
 			all = append(all, p)
@@ -179,15 +164,15 @@ func (b *Book) PaymentsUnder(event ledger.EventID) (all []Payment, err error) {
 }
 
 // RemovePayment removes a payment for good.
-func (t *Tx) RemovePayment(id string) { t.SetNote(paymentRemoved, id, "") }
+func (t *Tx) RemovePayment(id string) { paymentRemoved.Delete(t, id) }
 
 // CorrectTrade replaces a trade's price and invoice. An empty value changes nothing.
 func (t *Tx) CorrectTrade(trade ledger.EventID, price money.Price, invoice string) {
 	if !price.IsZero() {
-		t.SetNote(tradePrice, trade.String(), price.String())
+		tradePrice.Put(t, trade, price.String())
 	}
 	if invoice != "" {
-		t.SetNote(tradeInvoice, trade.String(), invoice)
+		tradeInvoice.Put(t, trade, invoice)
 	}
 }
 
@@ -238,15 +223,15 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
 		&r.PartOf, &r.SoldAs, &p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
-	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+rareNoteOf(tradeName, "event")+`, name),
-		coalesce(`+rareNoteOf(tradeAddress, "event")+`, address),
-		coalesce(CAST(`+rareNoteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
-		coalesce(`+rareNoteOf(tradePrice, "event")+`, price), coalesce(`+rareNoteOf(tradeInvoice, "event")+`, invoice),
+	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+rareNoteOf(tradeName.Kind(), "event")+`, name),
+		coalesce(`+rareNoteOf(tradeAddress.Kind(), "event")+`, address),
+		coalesce(CAST(`+rareNoteOf(tradeDay.Kind(), "event")+` AS INTEGER), t.at), part,
+		coalesce(`+rareNoteOf(tradePrice.Kind(), "event")+`, price), coalesce(`+rareNoteOf(tradeInvoice.Kind(), "event")+`, invoice),
 		t.note, entry, taken_back,
-		coalesce(`+rareNoteOf(tradePartOf, "event")+`, ''), coalesce(`+rareNoteOf(tradeSoldAs, "event")+`, ''),
+		coalesce(`+rareNoteOf(tradePartOf.Kind(), "event")+`, ''), coalesce(`+rareNoteOf(tradeSoldAs.Kind(), "event")+`, ''),
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
-		FROM trades t LEFT JOIN payments p ON trade IN (event, `+rareNoteOf(paidUnder, "event")+`) AND `+rareNoteOf(paymentRemoved, "p.id")+` IS NULL
-		WHERE entry > 0 AND `+rareNoteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+		FROM trades t LEFT JOIN payments p ON trade IN (event, `+rareNoteOf(paidUnder.Kind(), "event")+`) AND `+rareNoteOf(paymentRemoved.Kind(), "p.id")+` IS NULL
+		WHERE entry > 0 AND `+rareNoteOf(tradeMoved.Kind(), "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
 		targets, func() error {
 			var errs [3]error
 			r := r

@@ -2,17 +2,10 @@ package book
 
 import (
 	"cmp"
-	"crypto/rand"
-	"fmt"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
-)
-
-const (
-	tradeVoided  Kind = "trade voided" // hides a trade that never took place
-	tradeAddress Kind = "trade address"
 )
 
 // SaleField names a value of a sale that can be edited.
@@ -37,7 +30,7 @@ type Earlier struct {
 // KeepEarlier keeps a value that a sale had until now, unless it is empty.
 func (t *Tx) KeepEarlier(sale ledger.EventID, field SaleField, was string) {
 	if was != "" {
-		t.SetNote(Kind(fmt.Sprintf("earlier %s %.10s", field, rand.Text())), sale.String(), was)
+		earlierNote(field).Put(t, sale, was)
 	}
 }
 
@@ -46,13 +39,13 @@ func (t *Tx) EditSale(was, now Trade) {
 	set := func(field SaleField, kind Kind, old, value string) {
 		if old != value {
 			t.KeepEarlier(was.Event, field, old)
-			t.SetNote(kind, was.Event.String(), value)
+			t.setNote(kind, was.Event.String(), value)
 		}
 	}
-	set(SalePrice, tradePrice, was.Price.String(), now.Price.String())
-	set(SaleCustomer, tradeName, was.Name, now.Name)
-	set(SaleAddress, tradeAddress, was.Address, now.Address)
-	set(SaleInvoice, tradeInvoice, was.Invoice, now.Invoice)
+	set(SalePrice, tradePrice.Kind(), was.Price.String(), now.Price.String())
+	set(SaleCustomer, tradeName.Kind(), was.Name, now.Name)
+	set(SaleAddress, tradeAddress.Kind(), was.Address, now.Address)
+	set(SaleInvoice, tradeInvoice.Kind(), was.Invoice, now.Invoice)
 }
 
 // EarlierValues returns the earlier values of all sales by event id, oldest first.
@@ -83,7 +76,7 @@ func (t *Tx) blankEditedCustomers() {
 
 // VoidNotes returns the notes that take a trade and its payments out of all lists and sums. The rows stay.
 func (r Trade) VoidNotes() []Note {
-	notes := []Note{{Kind: tradeVoided, Subject: r.Event.String(), Value: "yes"}}
+	notes := []Note{tradeVoided.Note(r.Event, true)}
 	for _, p := range r.Payments { // for releases that do not know the first note
 		notes = append(notes, p.RemovalNote())
 	}
@@ -91,10 +84,10 @@ func (r Trade) VoidNotes() []Note {
 }
 
 // RemovalNote returns the note that Tx.RemovePayment writes.
-func (p Payment) RemovalNote() Note { return Note{Kind: paymentRemoved, Subject: p.ID} }
+func (p Payment) RemovalNote() Note { return paymentRemoved.Deletion(p.ID) }
 
 // VoidSale copies from the ledger that the goods of a sale never left.
-func (t *Tx) VoidSale(sale ledger.EventID) { t.SetNote(tradeVoided, sale.String(), "yes") }
+func (t *Tx) VoidSale(sale ledger.EventID) { tradeVoided.Put(t, sale, true) }
 
 // VoidedSales returns the sales that were voided, in the order of the ledger.
 func (b *Book) VoidedSales() ([]Trade, error) {
@@ -104,17 +97,17 @@ func (b *Book) VoidedSales() ([]Trade, error) {
 
 // Sale returns a sale to a customer by its event, and whether it was voided. It is zero if the book lacks it.
 func (b *Book) Sale(event ledger.EventID) (sale Trade, voided bool, err error) {
-	mark, markErr := b.Note(tradeVoided, event.String())
+	isVoid, markErr := tradeVoided.Get(b, event)
 	found, err := b.storedTrades(string(CustomerSales)+` AND event = ?`, event.String())
 	if len(found) > 0 {
 		sale = found[0]
 	}
-	return sale, mark != "", cmp.Or(markErr, err)
+	return sale, isVoid, cmp.Or(markErr, err)
 }
 
 // revivePurchase gives new values to a purchase that was voided. An item's purchase always has the same id.
 func (t *Tx) revivePurchase(id ledger.EventID, r Trade, atMs int64) {
 	t.exec(`INSERT INTO notes SELECT column1, ?1, column2, `+now+` FROM (VALUES (?2, ?3), (?4, ?5), (?6, ?7), (?8, ?9), (?10, ''))
-		WHERE `+noteOf(tradeVoided, "?1")+` != ''`+replaceNote, id.String(), string(tradeName), r.Name,
+		WHERE `+noteOf(tradeVoided.Kind(), "?1")+` != ''`+replaceNote, id.String(), string(tradeName), r.Name,
 		string(tradeInvoice), r.Invoice, string(tradePrice), r.Price, string(tradeDay), atMs, string(tradeVoided))
 }

@@ -7,10 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// TextsChecked is set if no text of the book can have been reworded by release 350d5ede: the book is younger, or
-// its owner has checked them. Its subject is empty.
-const TextsChecked Kind = "texts checked"
-
 // TypedText is free text that a person has entered.
 type TypedText struct {
 	Field string        // in the shop's words: "stock number"
@@ -39,20 +35,20 @@ func typedTexts() string {
 	add(`'stock number'`, `item`, `stock`, `items`)
 	add(`'customer'`, `item`, `customer`, `items`)
 
-	stands := noteOf(tradeVoided, "event") + ` IS NULL`
+	stands := noteOf(tradeVoided.Kind(), "event") + ` IS NULL`
 	for _, edited := range []struct {
 		field, column string
 		kind          Kind
 	}{
-		{`iif(purchase, 'supplier', 'customer')`, "name", tradeName},
-		{`'address'`, "address", tradeAddress},
-		{`'invoice number'`, "invoice", tradeInvoice},
+		{`iif(purchase, 'supplier', 'customer')`, "name", tradeName.Kind()},
+		{`'address'`, "address", tradeAddress.Kind()},
+		{`'invoice number'`, "invoice", tradeInvoice.Kind()},
 	} {
 		add(edited.field, `item`, edited.column, `trades WHERE `+stands+` AND `+noteOf(edited.kind, "event")+` IS NULL`)
 		add(edited.field, `item`, `n.value`, `notes n JOIN trades ON event = n.subject WHERE n.kind = '`+string(edited.kind)+`' AND `+stands)
 	}
 	add(`'note'`, `item`, `note`, `trades WHERE `+stands)
-	add(`'payment note'`, `item`, `p.note`, `payments p JOIN trades ON event = trade WHERE `+noteOf(paymentRemoved, "p.id")+` IS NULL`)
+	add(`'payment note'`, `item`, `p.note`, `payments p JOIN trades ON event = trade WHERE `+noteOf(paymentRemoved.Kind(), "p.id")+` IS NULL`)
 
 	add(`iif(kind = '`+string(PartyName)+`', 'business name', kind)`, `''`, `value`,
 		fmt.Sprintf(`notes WHERE kind IN ('%s', '%s', '%s', '%s')`, PartyName, Address, Telephone, ComputerName))

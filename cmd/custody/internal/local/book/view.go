@@ -226,7 +226,7 @@ func (b *Book) Uncopied() ([]string, error) {
 	return b.column(`WITH copied AS (SELECT max(size, coalesce((SELECT max(size) FROM views), 0)) AS size FROM synced)
 		SELECT title FROM (
 			SELECT title, entry FROM journal, copied
-				WHERE entry >= size AND item != ? AND `+noteOf(lostEvent, "event")+` IS NULL
+				WHERE entry >= size AND item != ? AND `+noteOf(lostEvent.Kind(), "event")+` IS NULL
 			UNION ALL SELECT trim('Import ' || stock), entry FROM items, copied WHERE entry >= size AND source != '')
 		ORDER BY entry`, ledger.ItemID{}.String())
 }

@@ -5,22 +5,22 @@ import (
 	"strings"
 )
 
-// voidedNumber is a note by stock number in lower case: the concern that its goods had when they were voided.
-const voidedNumber Kind = "voided number"
-
 // VoidedNumberNotes returns the notes that goods are voided despite a concern.
 func VoidedNumberNotes(stock, concern string) []Note {
 	if stock == "" {
 		return nil
 	}
-	return []Note{{Kind: voidedNumber, Subject: strings.ToLower(stock), Value: concern}}
+	return []Note{voidedNumber.Note(strings.ToLower(stock), concern)}
 }
 
 // VoidedNumbers has what VoidedNumberNotes noted.
 type VoidedNumbers map[string]string
 
 // VoidedNumbers returns those of all computers.
-func (b *Book) VoidedNumbers() (VoidedNumbers, error) { return b.Notes(voidedNumber) }
+func (b *Book) VoidedNumbers() (VoidedNumbers, error) {
+	all, err := voidedNumber.All(b)
+	return VoidedNumbers(all), err
+}
 
 // Warning returns the text for somebody who uses a stock number again, or "".
 func (v VoidedNumbers) Warning(stock string) string {

@@ -3,8 +3,6 @@ package watchlist
 
 import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 
-const screeningRulesNote book.Kind = "screening rules" // JSON; its subject is empty
-
 // Store reads and writes the rules and lists of one book. It is safe for concurrent use.
 type Store struct {
 	book *book.Book

@@ -61,7 +61,7 @@ func (s *Store) SetRules(r Rules) error {
 	if _, err := r.Parse(); err != nil {
 		return err
 	}
-	return s.book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, screeningRulesNote, "", r) })
+	return screeningRulesNote.Set(s.book, book.NoKey{}, r)
 }
 
 // Rules returns the default rule file.
@@ -72,7 +72,7 @@ func (s *Store) Rules() (Rules, error) {
 
 // Chosen is like Rules, but returns the zero value if the business has never chosen.
 func (s *Store) Chosen() (Rules, error) {
-	chosen, err := book.JSONNotes[Rules](s.book, screeningRulesNote)
+	chosen, err := screeningRulesNote.All(s.book)
 	return chosen[""], err
 }
 
@@ -135,9 +135,7 @@ func (s *Store) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop) e
 	}
 	return added, s.book.Update(func(tx *book.Tx) error {
 		for _, l := range lists {
-			if err := book.SetJSONNote(tx, book.SanctionsList, listKey(l.Name), l); err != nil {
-				return err
-			}
+			listNote.Put(tx, listKey(l.Name), l)
 		}
 		return nil
 	})
@@ -152,7 +150,7 @@ func (s *Store) RemoveList(name string) error {
 	if err != nil {
 		return err
 	}
-	return s.book.SetNote(book.SanctionsList, listKey(name), "")
+	return listNote.Clear(s.book, listKey(name))
 }
 
 // Lists describes the sanctions lists in the book, by name.
@@ -186,7 +184,7 @@ func (s *Store) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error) {
 		}
 		watchlist = sanctions.Watchlist(sortedLists(kept)...)
 	}
-	decisions, err := book.JSONNotes[screen.Decision](s.book, book.MatchDecision)
+	decisions, err := book.MatchDecision.All(s.book)
 	return watchlist.WithDecisions(decisions), err
 }
 
@@ -202,11 +200,11 @@ func (s *Store) keptLists() (map[string]*sanctions.List, *screen.Watchlist, erro
 	c := &s.lists
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	version, err := s.book.NotesVersion(book.SanctionsList)
+	version, err := listNote.Version(s.book)
 	if err != nil || c.watchlist != nil && version == c.version {
 		return c.lists, c.watchlist, err
 	}
-	lists, err := book.JSONNotes[*sanctions.List](s.book, book.SanctionsList)
+	lists, err := listNote.All(s.book)
 	if err != nil {
 		return nil, nil, err
 	}

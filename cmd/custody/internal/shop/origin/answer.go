@@ -489,11 +489,8 @@ func (a *Answer) title() string {
 
 // replyNotes say that the supplier has answered, what it left open, and its standing answers.
 func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
-	add := func(kind book.Kind, subject, value string) {
-		notes = append(notes, book.Note{Kind: kind, Subject: subject, Value: value})
-	}
 	for id, said := range a.said {
-		add(book.SupplierSaid, id.String(), said)
+		notes = append(notes, book.SupplierSaid.Note(id.String(), said))
 	}
 	notes = slices.Concat(notes, a.contraryNotes(), a.resaleNotes())
 	if a.old {
@@ -501,7 +498,7 @@ func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
 	}
 	notes = append(notes, s.repliedNote(a.Supplier))
 	for _, standing := range a.Standing {
-		add(book.StandingAnswer, standingKey(a.Supplier, standing.Material), book.JSONText(standing))
+		notes = append(notes, StandingAnswerNote.Note(standingKey(a.Supplier, standing.Material), standing))
 	}
 	return notes
 }

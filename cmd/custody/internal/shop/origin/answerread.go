@@ -67,7 +67,7 @@ func (s *Suppliers) IsCustomers(r *Returned) (bool, error) {
 	if len(r.Rows) == 0 || slices.ContainsFunc(r.rows, inquiry.Answered.HasReply) {
 		return false, nil
 	}
-	requests, err := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, err := requestNote.All(s.book)
 	return !slices.ContainsFunc(r.Rows, func(a inquiry.Answered) bool {
 		return a.Reference.Shop == requests[a.Reference.Request].shopCode(s.shopCode())
 	}), err
@@ -78,7 +78,7 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	if len(r.rows) == 0 {
 		return nil, fault.New(EmptyAnswer, "", "%s is a request for origins in which nothing is filled in", book.BaseNamed(r.file).Name)
 	}
-	requests, err := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, err := requestNote.All(s.book)
 	if err != nil {
 		return nil, err
 	}

@@ -84,13 +84,13 @@ func ParseEmail(text string) (*mail.Address, error) {
 // EmailOf returns the address that the book has for a supplier or customer, or "".
 func (s *Suppliers) EmailOf(business string) (string, error) {
 	var noted supplierEmail
-	_, err := s.book.DecodeNote(book.SupplierEmail, book.SupplierID(business), &noted)
+	_, err := emailNote.Read(s.book, book.SupplierID(business), &noted)
 	return noted.Address, err
 }
 
 // EmailNote returns the note that remembers such an address.
 func EmailNote(business, address string) book.Note {
-	return book.Note{Kind: book.SupplierEmail, Subject: book.SupplierID(business), Value: book.JSONText(supplierEmail{business, address})}
+	return emailNote.Note(book.SupplierID(business), supplierEmail{business, address})
 }
 
 // PlanInquiry writes the request for one supplier's gaps. email may be empty, for the remembered address or none.
@@ -150,9 +150,7 @@ func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
 		for _, q := range all {
 			q.stored.Asked = s.core.Now()
 			q.stored.Size = size
-			if err := book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored); err != nil {
-				return err
-			}
+			requestNote.Put(tx, q.id, q.stored)
 			if q.email != "" {
 				EmailNote(q.Supplier, q.email).Write(tx, q.stored.Asked)
 			}

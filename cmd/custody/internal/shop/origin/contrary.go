@@ -30,11 +30,11 @@ const NoContraryAnswer fault.Code = "no-contrary-answer"
 type keptAnswers map[records.PartPlace][]book.ContraryAnswer
 
 func (s *Suppliers) keptAnswers() (keptAnswers, error) {
-	notes, err := book.JSONNotes[[]book.ContraryAnswer](s.book, book.ContraryAnswers)
+	notes, err := book.ContraryAnswers.All(s.book)
 	if err != nil || len(notes) == 0 {
 		return nil, err
 	}
-	said, err := s.book.Notes(book.SupplierSaid)
+	said, err := book.SupplierSaid.All(s.book)
 	if err != nil {
 		return nil, err
 	}
@@ -123,9 +123,9 @@ func (a *Answer) dropContrary(st *Statement, m *Material) {
 // contraryNotes returns the notes that keepContrary and dropContrary have changed.
 func (a *Answer) contraryNotes() (notes []book.Note) {
 	for place, answers := range a.keep {
-		note := book.Note{Kind: book.ContraryAnswers, Subject: place.String()}
+		note := book.ContraryAnswers.Deletion(place.String())
 		if len(answers) > 0 {
-			note.Value = book.JSONText(answers)
+			note = book.ContraryAnswers.Note(place.String(), answers)
 		}
 		notes = append(notes, note)
 	}
@@ -211,7 +211,7 @@ func (m *Material) hasAnswer(answer summary.Concern) bool {
 
 // WhoContradicts returns the supplier whose contrary answer concerns an item, or "". It asks no node.
 func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
-	said, err := s.book.Notes(book.SupplierSaid)
+	said, err := book.SupplierSaid.All(s.book)
 	if err != nil {
 		return "", err
 	}

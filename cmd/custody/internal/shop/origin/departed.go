@@ -40,7 +40,7 @@ func (s *Suppliers) checkNotSuspended(ctx context.Context) error {
 // LeftWarnings returns a warning for each member that has left while a request by mail was open. A later request with
 // a workbook ends the warning.
 func (s *Suppliers) LeftWarnings(ctx context.Context) (warnings []business.Warning, _ error) {
-	requests, err := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, err := requestNote.All(s.book)
 	if err != nil {
 		return nil, err
 	}

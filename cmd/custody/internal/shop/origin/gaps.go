@@ -18,9 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// supplierRepliedNote is when a supplier last answered, in Unix milliseconds, by SupplierID.
-const supplierRepliedNote book.Kind = "supplier replied"
-
 // SupplierGaps are the materials of unknown origin in one supplier's goods.
 type SupplierGaps struct {
 	Supplier  string         `json:"supplier"` // empty for goods without one
@@ -134,7 +131,7 @@ func (s *Suppliers) Questioned(supplier string) ([]stock.ConcernGroup, error) {
 // countGaps counts the chosen materials by supplier.
 func (s *Suppliers) countGaps(groups []*group, c choice) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
-	emails, emailsErr := book.JSONNotes[supplierEmail](s.book, book.SupplierEmail)
+	emails, emailsErr := emailNote.All(s.book)
 	standing, standingErr := s.standingAnswers()
 	unasked, unaskedErr := s.countUnasked()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr, unaskedErr); err != nil {
@@ -298,8 +295,8 @@ type exchange struct {
 
 // exchanges returns them by book.SupplierID.
 func (s *Suppliers) exchanges() (map[string]exchange, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
-	replies, err := s.book.Notes(supplierRepliedNote)
+	requests, requestsErr := requestNote.All(s.book)
+	replies, err := book.SupplierReplied.All(s.book)
 	all := map[string]exchange{}
 	for _, r := range requests {
 		if id := book.SupplierID(r.Supplier); r.Asked.After(all[id].asked) {

@@ -185,9 +185,9 @@ func (l *materialLister) list(items []ledger.ItemID, own bool) (found []*Materia
 func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 	var errs [4]error
 	l.splits, errs[0] = l.book.Splits()
-	l.said, errs[1] = l.book.Notes(book.SupplierSaid)
+	l.said, errs[1] = book.SupplierSaid.All(l.book)
 	l.numbers, errs[2] = l.book.LineNumbers()
-	l.states, errs[3] = l.book.Notes(supplierStateNote)
+	l.states, errs[3] = book.SupplierState.All(l.book)
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}

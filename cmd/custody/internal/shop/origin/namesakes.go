@@ -72,21 +72,21 @@ func (s *Suppliers) mergeNotes(replaced []string, supplier string) (notes []book
 	if len(replaced) == 0 || supplier == "" {
 		return nil, nil
 	}
-	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, requestsErr := requestNote.All(s.book)
 	standing, standingErr := s.standingAnswers()
-	emails, err := book.JSONNotes[supplierEmail](s.book, book.SupplierEmail)
+	emails, err := emailNote.All(s.book)
 	for _, name := range replaced {
 		for id, r := range requests {
 			if equalNames(r.Supplier, name) {
 				r.Supplier = supplier
-				notes = append(notes, book.Note{Kind: book.SupplierRequest, Subject: id, Value: book.JSONText(r)})
+				notes = append(notes, requestNote.Note(id, r))
 			}
 		}
 		for key, a := range standing {
 			if _, has := standing[standingKey(supplier, a.Material)]; equalNames(a.Supplier, name) && !has {
 				a.Supplier = supplier
-				notes = append(notes, book.Note{Kind: book.StandingAnswer, Subject: key},
-					book.Note{Kind: book.StandingAnswer, Subject: standingKey(supplier, a.Material), Value: book.JSONText(a)})
+				notes = append(notes, StandingAnswerNote.Deletion(key),
+					StandingAnswerNote.Note(standingKey(supplier, a.Material), a))
 			}
 		}
 		if address := emails[book.SupplierID(name)].Address; address != "" && emails[book.SupplierID(supplier)].Address == "" {

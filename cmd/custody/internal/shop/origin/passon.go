@@ -29,12 +29,6 @@ import (
 
 // A customer's question about sold goods becomes one about the purchases that they were made of.
 
-// SourcesNote is JSON by customer: the sources of the goods that it has asked about.
-const SourcesNote book.Kind = "asked sources"
-
-// supplierStateNote is by PartPlace: the inquiry.State that the supplier's program has reported.
-const supplierStateNote book.Kind = "supplier state"
-
 // recheckFor is how long after a question its open sources are checked daily. A node tells nobody of news on goods
 // that went to a member.
 const recheckFor = 90 * 24 * time.Hour
@@ -64,7 +58,7 @@ type sourcePart struct {
 
 // NewsMark changes whenever PassOn may have another result for the same questions.
 func (s *Suppliers) NewsMark() (string, error) {
-	notes, notesErr := s.book.MarkOfNotes(book.SupplierSaid, book.SupplierRequest, supplierStateNote)
+	notes, notesErr := s.book.MarkOfNotes(book.SupplierSaid.Kind(), requestNote.Kind(), book.SupplierState.Kind())
 	purchases, err := s.book.MarkOfPurchases()
 	return fmt.Sprint(notes, " ", purchases, " ", format.ISODay(s.core.Now())), cmp.Or(notesErr, err)
 }
@@ -74,7 +68,7 @@ func (s *Suppliers) NewsMark() (string, error) {
 func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Question) ([]inquiry.State, error) {
 	t, err := s.newTracer(questions)
 	var before []source
-	_, beforeErr := s.book.DecodeNote(SourcesNote, customer, &before)
+	_, beforeErr := sourcesNote.Read(s.book, customer, &before)
 	if err := cmp.Or(err, beforeErr); err != nil {
 		return nil, err
 	}
@@ -109,9 +103,13 @@ func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Que
 	if s.core.DryRun {
 		return states, nil
 	}
-	note := book.Note{Kind: SourcesNote, Subject: customer}
+	note := sourcesNote.Deletion(customer)
 	if len(all) > 0 {
-		note.Value = book.JSONText(all)
+		sources := make([]source, len(all))
+		for i, from := range all {
+			sources[i] = *from
+		}
+		note = sourcesNote.Note(customer, sources)
 	}
 	return states, s.core.WriteNotes(note)
 }
@@ -147,8 +145,8 @@ func (s *Suppliers) newTracer(questions []Question) (*tracer, error) {
 	t.madeOf, errs[1] = s.book.SourcesOf(slices.Compact(sold))
 	t.byEvent, errs[2] = s.purchasesByEvent()
 	filings, errs[3] = s.book.FiledAnswers()
-	t.said, errs[4] = s.book.Notes(book.SupplierSaid)
-	t.states, errs[5] = s.book.Notes(supplierStateNote)
+	t.said, errs[4] = book.SupplierSaid.All(s.book)
+	t.states, errs[5] = book.SupplierState.All(s.book)
 	t.asked, errs[6] = s.askedMaterials()
 	t.numbers, errs[7] = s.book.LineNumbers()
 	for _, p := range slices.SortedFunc(maps.Values(t.byEvent), func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) }) {
@@ -175,7 +173,7 @@ func (s *Suppliers) purchasesByEvent() (map[ledger.EventID]book.Trade, error) {
 
 // askedMaterials returns what any request has had.
 func (s *Suppliers) askedMaterials() (map[askedKey]bool, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, requestsErr := requestNote.All(s.book)
 	splits, err := s.book.Splits()
 	all := map[askedKey]bool{}
 	for _, r := range requests {
@@ -301,7 +299,7 @@ func (t *tracer) stateOf(from *source, material string) (state inquiry.State) {
 // forCustomers returns the gaps in purchases that customers have asked about, as they were delivered. inStock has the
 // items whose gaps are among the business's own too.
 func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]bool, _ error) {
-	byCustomer, err := book.JSONNotes[[]source](s.book, SourcesNote)
+	byCustomer, err := sourcesNote.All(s.book)
 	if len(byCustomer) == 0 {
 		return nil, nil, err
 	}
@@ -313,8 +311,8 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 	rows, rowsErr := s.book.RowsByID(items)
 	purchases, purchasesErr := s.purchasesByEvent()
 	numbers, numbersErr := s.book.SupplierNumbers(items)
-	said, saidErr := s.book.Notes(book.SupplierSaid)
-	states, err := s.book.Notes(supplierStateNote)
+	said, saidErr := book.SupplierSaid.All(s.book)
+	states, err := book.SupplierState.All(s.book)
 	seen, inStock := map[records.PartPlace]bool{}, map[ledger.ItemID]bool{}
 	// Of goods that were bought twice, the first supplier is asked.
 	slices.SortFunc(sources, func(a, b source) int { return cmp.Compare(purchases[a.Purchase].Entry, purchases[b.Purchase].Entry) })

@@ -53,7 +53,7 @@ type Objection struct {
 // Objections returns those to some items, by material and kind.
 func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	all := []Objection{}
-	said, err := s.book.Notes(book.SupplierSaid)
+	said, err := book.SupplierSaid.All(s.book)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), book.IsObjection) { // the usual case needs no look at the goods
 		return all, err
 	}
@@ -80,7 +80,7 @@ func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 // LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
 // and of the lots that they were split off.
 func (s *Suppliers) LotsSaidUnknown() (map[string]bool, error) {
-	said, err := s.book.Notes(book.SupplierSaid)
+	said, err := book.SupplierSaid.All(s.book)
 	if len(said) == 0 {
 		return nil, err
 	}

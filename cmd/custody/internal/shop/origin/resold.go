@@ -156,7 +156,7 @@ func (a *Answer) weighResale(st Statement, m *Material) {
 func (a *Answer) resaleNotes() (notes []book.Note) {
 	for _, w := range a.Withheld {
 		if w.Code == Resold {
-			notes = append(notes, book.Note{Kind: supplierStateNote, Subject: w.id().String(), Value: string(inquiry.StateAnswered)})
+			notes = append(notes, book.SupplierState.Note(w.id().String(), string(inquiry.StateAnswered)))
 		}
 	}
 	return notes

@@ -30,9 +30,6 @@ import (
 
 // An answer reaches goods that were sold or worked on by a filing on the item that the business registered for them.
 
-// refusedNote is, by PartPlace, the origin whose filing on sold goods the ledger has refused.
-const refusedNote book.Kind = "answer refused"
-
 // Codes of an answer that does not reach sold goods.
 const (
 	NotPassedOn fault.Code = "not-passed-on" // the nodes run an older release
@@ -132,7 +129,7 @@ func (s *Suppliers) loadGoneParts(ctx context.Context, materials []*Material) er
 	}
 	today, _, err := s.core.Records.FreshSummaries(ctx, nil, slices.Collect(maps.Keys(byItem))...)
 	filings, filingsErr := s.book.FiledAnswers()
-	refused, refusedErr := s.book.Notes(refusedNote)
+	refused, refusedErr := book.AnswerRefused.All(s.book)
 	answered := map[records.PartPlace]bool{}
 	for _, f := range filings {
 		place := records.PartPlace{Item: cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item)), Line: f.Attest.BillLine}
@@ -309,7 +306,7 @@ func (s *Suppliers) recordGone(ctx context.Context, a *Answer, changes []*Statem
 	if a.AsFindings || len(st.Raises) > 0 { // the papers must still give it
 		a.keepContrary(st, st.Material)
 	}
-	return s.core.WriteNotes(book.Note{Kind: refusedNote, Subject: st.id.String(), Value: st.Origin})
+	return s.core.WriteNotes(book.AnswerRefused.Note(st.id.String(), st.Origin))
 }
 
 // noteWhoIsTold says whom else a first recorder's document reaches. It reports whether it has said anything.

@@ -54,7 +54,8 @@ type standingAnswers map[string]StandingAnswer
 func standingKey(supplier, material string) string { return book.SupplierID(supplier) + " " + material }
 
 func (s *Suppliers) standingAnswers() (standingAnswers, error) {
-	return book.JSONNotes[StandingAnswer](s.book, book.StandingAnswer)
+	all, err := StandingAnswerNote.All(s.book)
+	return standingAnswers(all), err
 }
 
 // StandingAnswers lists all standing answers, by supplier and material.
@@ -137,7 +138,7 @@ func (s *Suppliers) EndStanding(supplier, material string) (ended []StandingAnsw
 	}
 	return ended, s.book.Update(func(tx *book.Tx) error {
 		for _, a := range ended {
-			tx.SetNote(book.StandingAnswer, standingKey(a.Supplier, a.Material), "")
+			StandingAnswerNote.Delete(tx, standingKey(a.Supplier, a.Material))
 		}
 		return nil
 	})

@@ -52,12 +52,12 @@ func (s *Suppliers) MemberRequest(gaps []*Material) (lines []MemberLine, note bo
 			seen[line], lines = true, append(lines, line)
 		}
 	}
-	return lines, book.Note{Kind: book.SupplierRequest, Subject: r.id(), Value: book.JSONText(r)}
+	return lines, requestNote.Note(r.id(), r)
 }
 
 // MemberStates returns the notes for what a member says of the requests that it was mailed.
 func (s *Suppliers) MemberStates(member ledger.PartyID, lines []MemberLine) ([]book.Note, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, requestsErr := requestNote.All(s.book)
 	purchases, err := s.purchasesByEvent()
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err
@@ -81,8 +81,8 @@ func (s *Suppliers) MemberStates(member ledger.PartyID, lines []MemberLine) ([]b
 
 // stateNotes returns the notes that states change. An objection of the supplier stays.
 func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inquiry.State) (notes []book.Note, _ error) {
-	said, saidErr := s.book.Notes(book.SupplierSaid)
-	before, err := s.book.Notes(supplierStateNote)
+	said, saidErr := book.SupplierSaid.All(s.book)
+	before, err := book.SupplierState.All(s.book)
 	hasBegun := len(states) > 0 // on every line
 	for place, state := range states {
 		subject, now := place.String(), ""
@@ -93,10 +93,10 @@ func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inq
 			continue
 		}
 		if before[subject] != string(state) {
-			notes = append(notes, book.Note{Kind: supplierStateNote, Subject: subject, Value: string(state)})
+			notes = append(notes, book.SupplierState.Note(subject, string(state)))
 		}
 		if said[subject] != now && !book.IsObjection(said[subject]) {
-			notes = append(notes, book.Note{Kind: book.SupplierSaid, Subject: subject, Value: now})
+			notes = append(notes, book.SupplierSaid.Note(subject, now))
 		}
 		hasBegun = hasBegun && state != inquiry.StateAsked
 	}
@@ -108,7 +108,7 @@ func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inq
 }
 
 func (s *Suppliers) repliedNote(supplier string) book.Note {
-	return book.Note{Kind: supplierRepliedNote, Subject: book.SupplierID(supplier), Value: strconv.FormatInt(s.core.Now().UnixMilli(), 10)}
+	return book.SupplierReplied.Note(book.SupplierID(supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
 }
 
 // Replied is what the workbook of a reply adds to its declarations.
@@ -123,7 +123,7 @@ type Replied struct {
 
 // ReadReplied leaves out the rows that are not as the business sent them.
 func (s *Suppliers) ReadReplied(rows []inquiry.Answered) (*Replied, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	requests, requestsErr := requestNote.All(s.book)
 	purchases, err := s.supplierPurchases()
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ type selection struct {
 // choose returns the goods of a request, and notes in the heading if they are the whole stock.
 func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Heading) (c *selection, err error) {
 	c = &selection{ids: r.Items, lines: map[ledger.ItemID]shipping.InvoiceLine{}}
-	partial, err := s.book.Note(book.PartialInvoice, words.Lower(r.Sale))
+	partial, err := book.PartialInvoice.Get(s.book, words.Lower(r.Sale))
 	switch {
 	case len(c.ids) > 0, err != nil:
 	case len(r.Sales) > 0:
@@ -40,7 +40,7 @@ func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Head
 			c.ids = append(c.ids, t.Item)
 		}
 		err = s.addTrades(c, r.Sales)
-	case partial != "":
+	case partial:
 		err = shipping.ErrPartial
 	case r.Shipment != "":
 		err = s.chooseShipment(c, r.Shipment, bySummaries)

@@ -157,9 +157,6 @@ func (s *Service) signLink(by business.Signer, terms LinkTerms, link ledger.Shar
 	return terms.Site + ledger.ShareLinkPath + token, err
 }
 
-// checkSite is the note of the last site that a request named.
-const checkSite book.Kind = "check site"
-
 func rememberSite(b *book.Book, text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
@@ -172,7 +169,7 @@ func rememberSite(b *book.Book, text string) (string, error) {
 	if b.Absent() {
 		return site, nil
 	}
-	return site, b.SetNote(checkSite, "", site)
+	return site, book.CheckSite.Set(b, book.NoKey{}, site)
 }
 
 // site returns the last site that a request named, or else that of the business's association.
@@ -180,7 +177,7 @@ func (s *Service) site(ctx context.Context) (string, error) {
 	if s.core.IsSelfKept() {
 		return "", business.ErrSelfKept
 	}
-	if site, err := s.book.Note(checkSite, ""); site != "" || err != nil {
+	if site, err := book.CheckSite.Get(s.book, book.NoKey{}); site != "" || err != nil {
 		return site, err
 	}
 	members, err := s.core.Client.AskMembers(ctx)

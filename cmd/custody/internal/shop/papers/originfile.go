@@ -9,22 +9,19 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// exportedOrigin is the note, by its hash, of an orderfile.Value. Some releases hashed the text alone.
-const exportedOrigin book.Kind = "exported origin"
-
 // OriginFile is list.File for the request r. For Shopify, it tells the texts of earlier files from the shop's own.
 func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, products *orderfile.Products) ([]byte, error) {
 	if products == nil {
 		return list.File(as, nil)
 	}
-	written, err := s.book.Notes(exportedOrigin)
+	written, err := book.ExportedOrigin.All(s.book)
 	if err != nil {
 		return nil, err
 	}
 	hash := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
 	key := func(v orderfile.Value) string { return hash(fmt.Sprintf("%q %q", v.Handle, v.Text)) }
 	products.Written = func(v orderfile.Value) bool {
-		return written[key(v)] != "" || v.Text != "" && written[hash(v.Text)] != ""
+		return written[key(v)] || v.Text != "" && written[hash(v.Text)]
 	}
 	products.Partial = r.Search != ""
 	file, err := list.File(as, products)
@@ -50,7 +47,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 	var notes []book.Note
 	for _, v := range products.Values {
 		if !products.Written(v) {
-			notes = append(notes, book.Note{Kind: exportedOrigin, Subject: key(v), Value: "yes"})
+			notes = append(notes, book.ExportedOrigin.Note(key(v), true))
 		}
 	}
 	if notes == nil || s.core.Mail.CheckWrite() != nil {

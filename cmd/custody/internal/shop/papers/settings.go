@@ -35,11 +35,11 @@ func (s *Service) Settings() (settings Settings, err error) {
 		return Settings{}, err
 	}
 	if s.core.IsSelfKept() { // once a business has joined, its association has recorded its role
-		if settings.Role, err = s.book.Note(book.StatedRole, ""); err != nil {
+		if settings.Role, err = book.StatedRole.Get(s.book, book.NoKey{}); err != nil {
 			return Settings{}, err
 		}
 	}
-	notes, err := s.book.Notes(book.FormWording)
+	notes, err := book.FormWording.All(s.book)
 	if err != nil {
 		return Settings{}, err
 	}
@@ -62,14 +62,14 @@ func (s *Service) ChangeSettings(change SettingsChange) error {
 		if err := words.CheckField("wording", text); err != nil {
 			return fault.At("wording", err)
 		}
-		notes = append(notes, book.Note{Kind: book.FormWording, Subject: string(kind), Value: words.Paragraphs(text)})
+		notes = append(notes, book.FormWording.Note(string(kind), words.Paragraphs(text)))
 	}
 	if change.Role != nil {
 		role, err := s.parseRole(*change.Role)
 		if err != nil {
 			return err
 		}
-		notes = append(notes, book.Note{Kind: book.StatedRole, Value: role})
+		notes = append(notes, book.StatedRole.Note(book.NoKey{}, role))
 	}
 	if change.InvoiceText != nil {
 		if err := words.CheckField("invoice-text", *change.InvoiceText); err != nil {

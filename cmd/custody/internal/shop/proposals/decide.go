@@ -75,7 +75,7 @@ func (s *Service) PlanAdopt(ctx context.Context, id string) (*planning.Batch, er
 		warn(b, NotAdopted, p.Remark)
 	}
 	for _, plan := range b.Plans { // an undo declines the proposal
-		plan.NoteUntilUndone(book.Note{Kind: decidedNote, Subject: p.ID, Value: "0"}, book.JSONText(p.serial))
+		plan.NoteUntilUndone(book.DeclinedProposal.Note(p.ID, 0), book.JSONText(p.serial))
 	}
 	return b, nil
 }
@@ -94,7 +94,7 @@ func (s *Service) PlanDecline(ctx context.Context, id string) (*planning.Batch, 
 		return nil, err
 	}
 	what := "the correction of " + p.Goods + ": " + p.changesText
-	b := newBatch("Decline "+what+"?", "Declined "+what+".", book.Note{Kind: decidedNote, Subject: p.ID, Value: book.JSONText(p.serial)})
+	b := newBatch("Decline "+what+"?", "Declined "+what+".", book.DeclinedProposal.Note(p.ID, p.serial))
 	if len(p.lacking) > 0 {
 		warn(b, NotAdopted, "Your papers go on saying that a supplier contradicts the record, and later buyers get the proposal too. "+
 			"That ends if you adopt it after all, or if the seller withdraws it.")
@@ -117,7 +117,7 @@ func (s *Service) PlanWithdraw(ctx context.Context, id string) (*planning.Batch,
 	if err != nil {
 		return nil, err
 	}
-	outgoing, err := book.JSONNotes[unrecorded.Outgoing](s.book, unrecorded.OutgoingProposals)
+	outgoing, err := unrecorded.OutgoingProposals.All(s.book)
 	if err != nil {
 		return nil, err
 	}

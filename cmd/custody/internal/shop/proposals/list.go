@@ -14,9 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// decidedNote has, by proposal, the serial that the business has declined.
-const decidedNote book.Kind = "proposal decided"
-
 // State says where a proposal stands.
 type State string
 
@@ -194,7 +191,7 @@ func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
 	}
 
 	var declined int64
-	if _, err := s.book.DecodeNote(decidedNote, p.ID, &declined); err != nil {
+	if _, err := book.DeclinedProposal.Read(s.book, p.ID, &declined); err != nil {
 		return nil, err
 	}
 	if len(p.Changes) == 0 {
@@ -211,7 +208,7 @@ func (s *Service) sent() (all []*Proposal, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	letters, err := book.JSONNotes[posted](s.book, postedNote)
+	letters, err := postedNote.All(s.book)
 	if err != nil {
 		return nil, err
 	}
@@ -246,7 +243,7 @@ func (s *Service) sent() (all []*Proposal, _ error) {
 // ownProposal returns what the business itself proposes about a sale.
 func (s *Service) ownProposal(sale ledger.EventID) (unrecorded.Outgoing, error) {
 	own := unrecorded.Outgoing{Sale: sale}
-	_, err := s.book.DecodeNote(unrecorded.OutgoingProposals, own.Note().Subject, &own)
+	_, err := unrecorded.OutgoingProposals.Read(s.book, own.Note().Subject, &own)
 	return own, err
 }
 

@@ -16,9 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// postedNote has a posted as JSON, by sale.
-const postedNote book.Kind = "proposal posted"
-
 const (
 	postedFor = 90 * 24 * time.Hour
 	// lateAfter is when the seller is told that the buyer has not fetched a letter.
@@ -60,16 +57,16 @@ func (s *Service) Take(m *mail.Message) (bool, error) {
 	}
 	id := unrecorded.ProposalID(letter.Sale)
 	var last unrecorded.Received
-	if _, err := s.book.DecodeNote(unrecorded.ReceivedProposals, id, &last); err != nil {
+	if _, err := unrecorded.ReceivedProposals.Read(s.book, id, &last); err != nil {
 		return true, err
 	}
 	if letter.Serial <= last.Serial || s.core.DryRun {
 		return true, nil
 	}
-	return true, s.book.SetNote(unrecorded.ReceivedProposals, id, book.JSONText(unrecorded.Received{
+	return true, unrecorded.ReceivedProposals.Set(s.book, id, unrecorded.Received{
 		Item: purchase.Item, From: m.From, Bought: purchase.Entry, Size: s.core.Synced(), Serial: letter.Serial,
 		Changes: proposal.Replace(last.Changes, letter.Changes),
-	}))
+	})
 }
 
 var errNotSold = fault.New(mail.Stranger, "", "a proposed correction is about goods that you have not bought from them; it was ignored, so call the sender if it should apply")
@@ -163,7 +160,7 @@ func (s *Service) passOn() error {
 	if err != nil {
 		return err
 	}
-	stored, err := book.JSONNotes[unrecorded.Outgoing](s.book, unrecorded.OutgoingProposals)
+	stored, err := unrecorded.OutgoingProposals.All(s.book)
 	if err != nil {
 		return err
 	}
@@ -236,15 +233,14 @@ func (s *Service) onward(p *unrecorded.Traced, splits book.Splits) (all []unreco
 // post sends the letter about a sale, unless the buyer has confirmed it. Without retries, it sends only a new one.
 func (s *Service) post(ctx context.Context, o unrecorded.Outgoing, retries bool) error {
 	var p posted
-	subject := o.Sale.String()
-	if _, err := s.book.DecodeNote(postedNote, subject, &p); err != nil {
+	if _, err := postedNote.Read(s.book, o.Sale, &p); err != nil {
 		return err
 	}
 	isNew := book.JSONText(p.Letter.Changes) != book.JSONText(o.Changes)
 	if isNew {
 		serial := max(p.Letter.Serial+1, s.core.Now().UnixMilli())
 		p = posted{Since: s.core.Now(), Letter: proposal.Letter{Sale: o.Sale, Serial: serial, Changes: o.Changes}}
-		if err := s.book.SetNote(postedNote, subject, book.JSONText(p)); err != nil {
+		if err := postedNote.Set(s.book, o.Sale, p); err != nil {
 			return err
 		}
 	}
@@ -260,7 +256,7 @@ func (s *Service) post(ctx context.Context, o unrecorded.Outgoing, retries bool)
 		p.Problem = err.Error()
 	}
 	if after := book.JSONText(p); after != before {
-		return s.book.ReplaceNote(postedNote, subject, before, after)
+		return postedNote.Replace(s.book, o.Sale, before, after)
 	}
 	return nil
 }

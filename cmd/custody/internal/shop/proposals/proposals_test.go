@@ -160,7 +160,7 @@ func TestUndoneAndDeclinedProposalsGoOn(t *testing.T) {
 		dealer.sell(shop, ring)
 		p := shop.only(proposals.Open)
 		WantEqual(t, "partner", p.Partner, shop.PartyName(dealer.Book.Party))
-		stored := fmt.Sprint(Must(shop.Book.Notes(unrecorded.ReceivedProposals)))
+		stored := fmt.Sprint(Must(unrecorded.ReceivedProposals.Texts(shop.Book)))
 		WantEqual(t, "names the maker", strings.Contains(stored, maker.Book.Party.String()), false)
 		shop.run(shop.Proposals.PlanDecline(t.Context(), p.ID))
 		shop.only(proposals.Declined)

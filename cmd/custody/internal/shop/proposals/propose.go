@@ -255,7 +255,7 @@ func (s *Service) draft(x *subject, sales []saleOf, changes []proposal.Change, b
 		at := slices.IndexFunc(drafts, func(d *draft) bool { return d.after.Sale == sale.Sale })
 		if at < 0 {
 			stored := sale.Outgoing
-			if _, err := s.book.DecodeNote(unrecorded.OutgoingProposals, stored.Note().Subject, &stored); err != nil {
+			if _, err := unrecorded.OutgoingProposals.Read(s.book, stored.Note().Subject, &stored); err != nil {
 				return nil, err
 			}
 			at = len(drafts)

@@ -122,9 +122,6 @@ func chainInPieces(fixed []*record) {
 	}
 }
 
-// beforeAdoption has, by item, the fingerprint of the goods that its last adoption has replaced.
-const beforeAdoption book.Kind = "before adoption"
-
 // planAdoption plans to give one item a supplier's values.
 func (s *Service) planAdoption(
 	ctx context.Context, item ledger.ItemID, values typedgoods.Values, planned []*record,
@@ -156,7 +153,7 @@ func (s *Service) planAdoption(
 	if r.plans, err = s.revise(ctx, r, values, lot); err != nil {
 		return nil, err
 	}
-	r.NoteUntilUndone(book.Note{Kind: beforeAdoption, Subject: item.String(), Value: fingerprint(r.goods)}, "")
+	r.NoteUntilUndone(book.BeforeAdoption.Note(item, fingerprint(r.goods)), "")
 	return r, nil
 }
 
@@ -179,7 +176,7 @@ func (s *Service) undoAdoption(r *record, values typedgoods.Values) error {
 	if err != nil {
 		return err
 	}
-	replacedWanted := func(e book.Edit) bool { return e.Kind == beforeAdoption && e.Now == fingerprint(wanted) }
+	replacedWanted := func(e book.Edit) bool { return e.Kind == book.BeforeAdoption.Kind() && e.Now == fingerprint(wanted) }
 	at := slices.IndexFunc(steps, func(step book.Step) bool {
 		return bytes.Equal(step.Event[:], view.Prev) && slices.ContainsFunc(step.Edits, replacedWanted)
 	})
@@ -196,12 +193,12 @@ func (s *Service) undoAdoption(r *record, values typedgoods.Values) error {
 	r.plans = []*planning.Plan{r.Plan}
 
 	// Restore the book, and mark the step as package undo would.
-	notes := []book.Note{{Kind: book.Undone, Subject: actions[0].ID + " " + steps[at].Key(), Value: "yes"}}
+	notes := []book.Note{book.Undone.Note(actions[0].ID+" "+steps[at].Key(), true)}
 	if len(steps) == 1 {
-		notes = append(notes, book.Note{Kind: book.Undone, Subject: actions[0].ID, Value: "yes"})
+		notes = append(notes, book.Undone.Note(actions[0].ID, true))
 	}
 	for _, e := range steps[at].Edits {
-		notes = append(notes, book.Note{Kind: e.Kind, Subject: e.Subject, Value: e.Was})
+		notes = append(notes, e.Slot.Note(e.Was))
 	}
 	r.Change().Notes = notes
 	return nil

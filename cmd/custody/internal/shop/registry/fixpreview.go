@@ -142,7 +142,7 @@ func (x *itemFix) warn(code fault.Code, clause string) {
 func (x *itemFix) warnIfPublished() {
 	if x.sealed && described(x.wanted) != described(x.goods) {
 		x.warn(GradesPublished, "this cannot be kept discreet; its grades and numbers go on the ledger for all its readers")
-		x.Change().Notes = append(x.Change().Notes, book.Note{Kind: book.Sealed, Subject: x.Item.String()})
+		x.Change().Notes = append(x.Change().Notes, book.Sealed.Deletion(x.Item))
 	}
 }
 

@@ -70,7 +70,7 @@ func (r *record) withKeptValues(typed typedgoods.Values) (values typedgoods.Valu
 }
 
 func (s *Service) recordedNote(r *record) book.Note {
-	return book.Note{Kind: book.CorrectionsRecorded, Subject: r.Item.String(), Value: book.JSONText(s.core.Synced())}
+	return book.CorrectionsRecorded.Note(r.Item, s.core.Synced())
 }
 
 // withdrawKept has the book stop correcting an item whose record was right after all.

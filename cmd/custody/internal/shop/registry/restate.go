@@ -321,7 +321,7 @@ func (s *Service) restoreNotesOnUndo(p *planning.Plan) error {
 	notes := p.Change().Notes
 	p.Change().Notes = nil
 	for _, note := range notes {
-		before, err := s.book.Note(note.Kind, note.Subject)
+		before, err := s.book.Stored(note.Slot())
 		if err != nil {
 			return err
 		}

@@ -29,14 +29,6 @@ const (
 	postedFor        = 90 * 24 * time.Hour
 )
 
-// Notes on mail.
-const (
-	unpostedNote    book.Kind = "unposted request" // JSON, until its receiver confirms it
-	sentStatesNote  book.Kind = "states sent"      // by customer: a hash of the last ones
-	takenStatesNote book.Kind = "states taken"     // by supplier: the serial of the last ones
-	passOnNote      book.Kind = "pass on"          // without a subject: "no" if only a person asks members
-)
-
 // letter is a request or, with a serial, the state of its lines. It has no name, number or price.
 type letter struct {
 	Serial int64               `json:"serial,omitzero"`
@@ -104,27 +96,27 @@ func (s *Service) Take(m *mail.Message) (bool, error) {
 	if len(r.Lines)+len(requests[c.id()]) == 0 {
 		return true, nil
 	}
-	return true, s.keep(c, r, shipping.ReadsRequestsNote(m.From), book.Note{Kind: sentStatesNote, Subject: c.id()})
+	return true, s.keep(c, r, shipping.ReadsRequestsNote(m.From), book.StatesSent.Deletion(c.id()))
 }
 
 func (s *Service) takeStates(from ledger.PartyID, l letter) error {
 	var last int64
 	subject := (&customer{Member: from}).id()
-	if _, err := s.book.DecodeNote(takenStatesNote, subject, &last); err != nil || l.Serial < last {
+	if _, err := book.StatesTaken.Read(s.book, subject, &last); err != nil || l.Serial < last {
 		return err
 	}
 	notes, err := s.supplier.MemberStates(from, l.Lines)
 	if err != nil {
 		return err
 	}
-	return s.core.WriteNotes(append(notes, book.Note{Kind: takenStatesNote, Subject: subject, Value: book.JSONText(l.Serial)})...)
+	return s.core.WriteNotes(append(notes, book.StatesTaken.Note(subject, l.Serial))...)
 }
 
 // queue returns the notes that send lines to a member. They replace the unposted ones of the same name.
 func (s *Service) queue(name string, to ledger.PartyID, l letter) (notes []book.Note) {
 	for lines := range slices.Chunk(l.Lines, letterLinesMax) {
-		value := book.JSONText(unposted{to, s.core.Now(), letter{l.Serial, lines}})
-		notes = append(notes, book.Note{Kind: unpostedNote, Subject: fmt.Sprint(name, " ", len(notes)), Value: value})
+		value := unposted{to, s.core.Now(), letter{l.Serial, lines}}
+		notes = append(notes, unpostedNote.Note(fmt.Sprint(name, " ", len(notes)), value))
 	}
 	return notes
 }
@@ -137,8 +129,8 @@ func (s *Service) queueStates(c *customer, lines []*line) error {
 			l.Lines = append(l.Lines, origin.MemberLine{Sale: origin.SaleID(line.sales[0].Event), Material: line.Material, State: line.state})
 		}
 	}
-	sent := book.Note{Kind: sentStatesNote, Subject: c.id(), Value: fmt.Sprintf("%.8x", sha256.Sum256([]byte(book.JSONText(l.Lines))))}
-	if was, err := s.book.Note(sent.Kind, sent.Subject); err != nil || was == sent.Value || !s.shipping.ReadsRequests(c.Member) {
+	sent := book.StatesSent.Note(c.id(), fmt.Sprintf("%.8x", sha256.Sum256([]byte(book.JSONText(l.Lines)))))
+	if was, err := s.book.Stored(sent.Slot()); err != nil || was == sent.Value || !s.shipping.ReadsRequests(c.Member) {
 		return err
 	}
 	return s.core.WriteNotes(append(s.queue(c.id(), c.Member, l), sent)...)
@@ -209,18 +201,18 @@ func (s *Service) askMembers() (asked bool, _ error) {
 
 // PassesOn reports whether customers' questions go to members by themselves.
 func (s *Service) PassesOn() bool {
-	noted, err := s.book.Note(passOnNote, "")
+	noted, err := book.PassOn.Get(s.book, book.NoKey{})
 	return noted == "" && err == nil
 }
 
 // SetPassingOn turns that on or off.
 func (s *Service) SetPassingOn(on bool) error {
-	return s.book.SetNote(passOnNote, "", map[bool]string{false: "no"}[on])
+	return book.PassOn.Set(s.book, book.NoKey{}, map[bool]string{false: "no"}[on])
 }
 
 // post sends the letters that their receivers have not confirmed.
 func (s *Service) post(ctx context.Context) {
-	queued, _ := s.book.Notes(unpostedNote)
+	queued, _ := unpostedNote.Texts(s.book)
 	for subject, text := range queued {
 		if text == "" || s.core.DryRun || s.core.Mail.CheckWrite() != nil {
 			continue
@@ -233,7 +225,7 @@ func (s *Service) post(ctx context.Context) {
 			})
 		}
 		if done {
-			_ = s.book.ReplaceNote(unpostedNote, subject, text, "")
+			_ = unpostedNote.Replace(s.book, subject, text, "")
 		}
 	}
 }

@@ -124,7 +124,7 @@ func (s *Service) match(c *customer, requests []request) (lines []*line, err err
 	if m.salesIndex, err = s.indexSales(c, len(m.invoices) > 0); err != nil {
 		return nil, err
 	}
-	if m.chosen, err = book.JSONNotes[handMatch](s.book, matchNote); err != nil {
+	if m.chosen, err = matchNote.All(s.book); err != nil {
 		return nil, err
 	}
 	byOffer := map[origin.SaleID][]sold{}
@@ -253,7 +253,7 @@ func (s *Service) Match(name string, chosen map[string]string) error {
 			}
 		}
 	}
-	notes := []book.Note{{Kind: repliedNote, Subject: c.id()}} // the customer is due a new reply
+	notes := []book.Note{book.CustomerReplied.Deletion(c.id())} // the customer is due a new reply
 	for _, theirs := range slices.Sorted(maps.Keys(chosen)) {
 		meant, err := linesMeant(byName[words.Lower(theirs)], theirs, chosen[theirs])
 		if err != nil {
@@ -270,7 +270,7 @@ func (s *Service) Match(name string, chosen map[string]string) error {
 				"choose another sale, or ask the customer to check its description", theirs, asked.facts, sale.Title(), sale.Description)
 		}
 		for _, l := range meant {
-			notes = append(notes, book.Note{Kind: matchNote, Subject: matchSubject(c, l.askedRow), Value: book.JSONText(choice)})
+			notes = append(notes, matchNote.Note(matchSubject(c, l.askedRow), choice))
 		}
 	}
 	if s.core.DryRun {

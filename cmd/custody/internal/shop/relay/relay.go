@@ -17,13 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
-// Notes. A customer's id begins each subject.
-const (
-	requestNote book.Kind = "customer request" // JSON
-	matchNote   book.Kind = "customer match"   // JSON: the sale that a person chose for some of its goods
-	repliedNote book.Kind = "customer replied" // JSON: when
-)
-
 // UnknownCustomer is the code of the error for a name that no sale has.
 const UnknownCustomer fault.Code = "unknown-customer"
 

@@ -117,7 +117,7 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 	}
 	r.Archive, r.FileName = archive.Bytes(), table.FileName()
 	r.Draft = table.Draft(to, r.Workbook, r.Archive)
-	if r.notes = append(r.notes, book.Note{Kind: repliedNote, Subject: c.id(), Value: book.JSONText(s.core.Now())}); email != "" {
+	if r.notes = append(r.notes, book.CustomerReplied.Note(c.id(), s.core.Now())); email != "" {
 		r.notes = append(r.notes, origin.EmailNote(c.Name, email))
 	}
 	return r, nil

@@ -145,7 +145,7 @@ func (s *Service) keep(c *customer, r request, more ...book.Note) error {
 		question += fmt.Sprint(row.Reference, " ", matching.InvoiceKey(row.Invoice), " ", matching.InvoiceKey(row.Ours))
 	}
 	subject := fmt.Sprintf("%s %.8x", c.id(), sha256.Sum256([]byte(question)))
-	known, err := s.book.Note(requestNote, subject)
+	known, err := requestNote.Text(s.book, subject)
 	if err != nil {
 		return err
 	}
@@ -154,14 +154,14 @@ func (s *Service) keep(c *customer, r request, more ...book.Note) error {
 	sameQuantity := func(a, b askedRow) bool { return a.Quantity == b.Quantity }
 	isKnown := json.Unmarshal([]byte(known), &before) == nil && slices.EqualFunc(before.Rows, r.Rows, sameQuantity)
 	if !isKnown && len(r.Rows)+len(r.Lines) > 0 {
-		more = append(more, book.Note{Kind: requestNote, Subject: subject, Value: book.JSONText(r)})
+		more = append(more, requestNote.Note(subject, r))
 	}
-	return s.core.WriteNotes(append(more, book.Note{Kind: book.AskingCustomer, Subject: c.id(), Value: book.JSONText(c)})...)
+	return s.core.WriteNotes(append(more, customerNote.Note(c.id(), *c))...)
 }
 
 // requests returns those of each customer, oldest first.
 func (s *Service) requests() (map[string][]request, error) {
-	notes, err := book.JSONNotes[request](s.book, requestNote)
+	notes, err := requestNote.All(s.book)
 	all := map[string][]request{}
 	for _, subject := range slices.SortedFunc(maps.Keys(notes), func(a, b string) int {
 		return cmp.Or(notes[a].Came.Compare(notes[b].Came), strings.Compare(a, b))
@@ -207,17 +207,6 @@ func (s *Service) Dismiss(name string) error {
 }
 
 // deletions returns the notes that delete all that a customer has asked.
-func (s *Service) deletions(id string) (notes []book.Note, _ error) {
-	for _, kind := range []book.Kind{book.AskingCustomer, requestNote, matchNote, repliedNote, origin.SourcesNote} {
-		all, err := s.book.Notes(kind)
-		if err != nil {
-			return nil, err
-		}
-		for subject := range all {
-			if strings.HasPrefix(subject, id) {
-				notes = append(notes, book.Note{Kind: kind, Subject: subject})
-			}
-		}
-	}
-	return notes, nil
+func (s *Service) deletions(id string) ([]book.Note, error) {
+	return s.book.Deletions(id, customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.CustomerReplied.Kind(), book.AskedSources.Kind())
 }

@@ -161,8 +161,8 @@ func withLikelySales(lines []*line) []*line {
 // If no node answers, the lines are as last known.
 func (s *Service) Customers(ctx context.Context) ([]*Customer, error) {
 	known, _ := s.update(ctx)
-	asking, askingErr := book.JSONNotes[customer](s.book, book.AskingCustomer)
-	replied, repliedErr := book.JSONNotes[time.Time](s.book, repliedNote)
+	asking, askingErr := customerNote.All(s.book)
+	replied, repliedErr := book.CustomerReplied.All(s.book)
 	news, err := s.core.Unrecorded.CustomerNews()
 	var buyers map[string]*customer
 	if len(news) > 0 && err == nil {
@@ -224,7 +224,7 @@ func (s *Service) Exchange(ctx context.Context) {
 }
 
 func (s *Service) mark() (string, error) {
-	own, ownErr := s.book.MarkOfNotes(book.AskingCustomer, requestNote, matchNote, passOnNote, sentStatesNote)
+	own, ownErr := s.book.MarkOfNotes(customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.PassOn.Kind(), book.StatesSent.Kind())
 	news, newsErr := s.core.Unrecorded.CustomerNewsMark()
 	suppliers, err := s.supplier.NewsMark()
 	return cacheFormat + " " + own + " " + news + " " + suppliers, cmp.Or(ownErr, newsErr, err)
@@ -232,7 +232,7 @@ func (s *Service) mark() (string, error) {
 
 // update passes all requests on, and tells members the states of theirs. Unless something has changed, it does nothing.
 func (s *Service) update(ctx context.Context) (known cache, _ error) {
-	if has, err := s.book.HasNotes(requestNote); !has {
+	if has, err := requestNote.Any(s.book); !has {
 		return known, err
 	}
 	s.updating.Lock()
@@ -261,7 +261,7 @@ func (s *Service) update(ctx context.Context) (known cache, _ error) {
 
 func (s *Service) passAllOn(ctx context.Context) (map[string]*Customer, error) {
 	requests, requestsErr := s.requests()
-	asking, askingErr := book.JSONNotes[customer](s.book, book.AskingCustomer)
+	asking, askingErr := customerNote.All(s.book)
 	buyers, err := s.customers()
 	if err := cmp.Or(requestsErr, askingErr, err); err != nil {
 		return nil, err

@@ -87,9 +87,9 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Res
 		if cents < due {
 			text += " " + s.core.Signs().Price(money.New(due-cents, open.Currency())) + " is still to be paid."
 		}
-		if partial, err := s.book.Note(book.PartialInvoice, words.Lower(r.Sale)); err != nil {
+		if partial, err := book.PartialInvoice.Get(s.book, words.Lower(r.Sale)); err != nil {
 			return nil, err
-		} else if partial != "" {
+		} else if partial {
 			text += " Its other lines are in your old records; note their payment there."
 		}
 		whole := lines[0] // cash limits look at the payment as one

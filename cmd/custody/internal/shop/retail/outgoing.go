@@ -56,7 +56,7 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t stock.Target, to Sale)
 		return nil, fault.New(business.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status())
 	}
 	var holder business.Outwork
-	if _, err := s.book.DecodeNote(book.Outwork, t.Item.String(), &holder); err != nil {
+	if _, err := business.OutworkNote.Read(s.book, t.Item, &holder); err != nil {
 		return nil, err
 	}
 	memo := cmp.Or(l.Outgoing, &book.Outgoing{})

@@ -197,7 +197,7 @@ func (s *Service) payOne(r PaymentRequest, sale book.Trade, remark string) (*out
 		t.UpholdSale(sale.Event)
 		t.Log(r.Action, book.Step{
 			Verb: book.Paid, Item: sale.Item, Event: sale.Event, Payment: payment.ID,
-			Edits: []book.Edit{{Slot: book.Slot{Kind: book.Undone, Subject: r.Key.ID}, Was: "yes"}},
+			Edits: []book.Edit{{Slot: book.Undone.Slot(r.Key.ID), Was: "yes"}},
 		})
 	})
 }

@@ -249,7 +249,7 @@ func (s *Service) findRest(sale *WaitingSale) (err error) {
 			return nil
 		}
 		item = ledger.NewItemID(ledger.EventID(q.view.Prev), planning.KeptOutput)
-		if isRest, err := s.book.Note(book.Rest, item.String()); isRest == "" {
+		if isRest, err := book.Rest.Get(s.book, item); !isRest {
 			return err
 		}
 	}

@@ -117,15 +117,15 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		return nil, err
 	}
 	earlier, earlierErr := s.book.EarlierValues()
-	copied, copiedErr := s.book.Notes(book.CopiedSale)
-	partial, partialErr := s.book.Notes(book.PartialInvoice)
+	copied, copiedErr := book.CopiedSale.All(s.book)
+	partial, partialErr := book.PartialInvoice.All(s.book)
 	signs := s.core.Signs()
 	for _, linked := range customers {
 		if c := newCustomer(linked, lines, q, flags(linked, country, signs)); len(c.Sales) > 0 {
 			for i, sale := range c.Sales {
 				c.Sales[i].Earlier = earlier[cmp.Or(sale.Waiting, sale.Event)]
-				c.Sales[i].Copied = copied[sale.Event] != ""
-				c.Sales[i].Partial = partial[words.Lower(sale.Invoice)] != ""
+				c.Sales[i].Copied = copied[sale.Event]
+				c.Sales[i].Partial = partial[words.Lower(sale.Invoice)]
 			}
 			r.Customers = append(r.Customers, c)
 		}

@@ -49,8 +49,8 @@ func (s *Service) mentionLinks(p *planning.Plan, lot ledger.ItemID) error {
 	if s.core.IsSelfKept() {
 		return nil
 	}
-	rest, err := s.book.Note(book.Rest, lot.String())
-	if err == nil && rest == "" {
+	rest, err := book.Rest.Get(s.book, lot)
+	if err == nil && !rest {
 		p.Text += " Each sale of a part ends the lot's links: print its certificates and labels, and export its web-shop text, again."
 	}
 	return err

@@ -40,11 +40,15 @@ type WaitingSale struct {
 
 // Note returns the note that stores it.
 func (sale WaitingSale) Note() book.Note {
-	kind := book.WaitingSale
+	return sale.noteKind().Note(sale.id, sale)
+}
+
+// noteKind returns the kind of note that stores the sale.
+func (sale WaitingSale) noteKind() book.NoteKind[ledger.EventID, WaitingSale] {
 	if sale.Queue != nil {
-		kind = book.QueuedSale
+		return queuedSaleNote
 	}
-	return book.Note{Kind: kind, Subject: sale.id.String(), Value: book.JSONText(sale)}
+	return waitingSaleNote
 }
 
 // trade returns the sale as lists show it.
@@ -108,11 +112,11 @@ func (s *Service) findMemo(sale *WaitingSale) error {
 		if sale.offer = s.memoAmong(offers, sale.Offer); sale.offer != nil || err != nil {
 			return err
 		}
-		text, err := s.book.Note(book.ReceivedAs, sale.Item.String())
+		next, err := book.ReceivedAs.Get(s.book, sale.Item)
 		if err != nil {
 			return err
 		}
-		if next, err := ledger.ParseItemID(text); err == nil {
+		if next != (ledger.ItemID{}) {
 			sale.Item = next
 			sale.Trade.Item = next
 		}
@@ -426,7 +430,7 @@ func (sale WaitingSale) Release(p *planning.Plan) {
 	c := p.Change()
 	c.Trade = &sale.Trade
 	c.PaidUnder = sale.id
-	c.Notes = []book.Note{{Kind: sale.Note().Kind, Subject: sale.id.String()}}
+	c.Notes = []book.Note{sale.noteKind().Deletion(sale.id)}
 	p.UseReservation()
 }
 

@@ -82,9 +82,9 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 		for _, m := range matches {
 			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.core.Now().Format(time.DateOnly), Reason: d.Reason}
 			if d.Finding == Undecided {
-				tx.SetNote(book.MatchDecision, m.ID, "")
-			} else if err := book.SetJSONNote(tx, book.MatchDecision, m.ID, decision); err != nil {
-				return err
+				book.MatchDecision.Delete(tx, m.ID)
+			} else {
+				book.MatchDecision.Put(tx, m.ID, decision)
 			}
 		}
 		return nil

@@ -80,7 +80,7 @@ func (s *Service) proposedTexts() (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	received, err := book.JSONNotes[unrecorded.Received](s.book, unrecorded.ReceivedProposals)
+	received, err := unrecorded.ReceivedProposals.All(s.book)
 	if err != nil {
 		return nil, err
 	}

@@ -257,9 +257,9 @@ func (p *ShipmentPlan) nameSender(n business.Namer, sh *Shipment) {
 			return
 		}
 	}
-	p.notes = append(p.notes, book.Note{Kind: book.PartyName, Subject: sh.Partner.String(), Value: sh.sender.Name})
+	p.notes = append(p.notes, book.PartyName.Note(sh.Partner, sh.sender.Name))
 	if sh.sender.Telephone != "" {
-		p.notes = append(p.notes, book.Note{Kind: book.Telephone, Subject: sh.Partner.String(), Value: sh.sender.Telephone})
+		p.notes = append(p.notes, book.Telephone.Note(sh.Partner, sh.sender.Telephone))
 	}
 }
 
@@ -324,11 +324,11 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 		t.NoteSenderStock(o.Received, l.Stock)
 	}
 	if l.Sealed != nil && o.Received != l.Item {
-		t.SetNote(book.Sealed, o.Received.String(), l.Sealed.Value)
+		book.Sealed.Put(t, o.Received, l.Sealed.Value)
 		t.Invalidate(o.Received, 0)
 	}
 	if l.Described != "" && o.Received != l.Item {
-		t.SetNote(book.Sealed, o.Received.String(), l.Described)
+		book.Sealed.Put(t, o.Received, l.Described)
 		t.Invalidate(o.Received, 0)
 	}
 	t.CopyPicture(l.Item, o.Received)

@@ -88,5 +88,5 @@ func (s *Service) keepDescription(item ledger.ItemID, content []byte) error {
 	if err != nil || ledger.NewItemID(event.ID, 0) != item || d.Field != words.Of(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION) {
 		return fault.New(WrongDisclosure, "disclosure", "the file is not the description that was registered for this item; ask the sender for the right file")
 	}
-	return s.book.SetNote(book.Sealed, item.String(), d.Value)
+	return book.Sealed.Set(s.book, item, d.Value)
 }

@@ -92,7 +92,7 @@ func hasAnyFrom(kept corrections, sender ledger.PartyID) bool {
 
 // CorrectOffered adopts the figures of the open offers to the business into kept. The book stores them only on acceptance.
 func (s *Service) CorrectOffered(kept map[ledger.ItemID][]book.Correction) error {
-	offers, err := s.book.UnansweredOffers(revisionNote)
+	offers, err := s.book.UnansweredOffers(revisionNote.Kind())
 	offers = slices.DeleteFunc(offers, func(o *book.Offer) bool { return !s.core.IsMe(o.To) || !o.Missed.IsZero() || !s.needsManifest(o) })
 	lines := map[string]map[ledger.EventID]manifestLine{}
 	for _, o := range offers {
@@ -138,7 +138,7 @@ func (s *Service) adoptFigures(kept corrections, o *book.Offer, figures []book.F
 		delete(kept, id)
 		for _, c := range earlier {
 			if note := c.Note(id); c.From == sender {
-				notes = append(notes, book.Note{Kind: note.Kind, Subject: note.Subject})
+				notes = append(notes, note.Slot().Note(""))
 			} else {
 				kept[id] = append(kept[id], c)
 			}

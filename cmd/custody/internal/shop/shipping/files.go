@@ -55,7 +55,7 @@ func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, tick
 	var ofLot func(ledger.ItemID, book.KeptFile) bool
 	if len(kept) > 0 {
 		var errs [3]error
-		kinds, errs[0] = s.book.Notes(book.DocumentKind)
+		kinds, errs[0] = book.DocumentKind.All(s.book)
 		confidentialFrom, errs[1] = s.core.Client.Confidential(ctx)
 		ofLot, errs[2] = s.describesLot(items)
 		if err := cmp.Or(errs[:]...); err != nil {
@@ -104,7 +104,7 @@ func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, tick
 // listDescriptions opens the sealed descriptions of goods for their receiver. PlanOffer does not: its
 // sender discloses a description by hand.
 func (s *Service) listDescriptions(ctx context.Context, plans []*planning.Plan) error {
-	sealed, err := s.book.Notes(book.Sealed)
+	sealed, err := book.Sealed.All(s.book)
 	if err != nil || len(sealed) == 0 {
 		return err
 	}
@@ -123,7 +123,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*planning.Plan) 
 			return nil
 		}
 		passedOn := &manifestOpening{}
-		if found, err := s.book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
+		if found, err := openingNote.Read(s.book, p.Item, passedOn); found || err != nil {
 			listingOf(p).Sealed = passedOn
 			return err
 		}

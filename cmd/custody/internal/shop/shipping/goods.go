@@ -26,7 +26,7 @@ func restatedGoods(o *book.Offer, item *stock.Item) book.Note {
 	var sent sentGoods
 	_ = json.Unmarshal([]byte(o.Goods), &sent) // it is empty until fixGoods has run
 	sent.Goods = item.DescribePortion(o.Part)
-	return book.Note{Kind: book.OfferedGoods, Subject: o.Event.ID.String(), Value: book.JSONText(sent)}
+	return sentGoodsNote.Note(o.Event.ID, sent)
 }
 
 // completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
@@ -122,7 +122,7 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	id := wire.ItemID(o.Item.Item)
 	rows, rowsErr := s.book.RowsByID([]ledger.ItemID{id, o.Received})
-	sealed, err := s.book.Note(book.Sealed, id.String())
+	sealed, err := book.Sealed.Get(s.book, id)
 	parcel := rows[id]
 	if err := cmp.Or(rowsErr, err); err != nil || parcel == nil || rows[o.Received] == nil {
 		return false, err
@@ -143,7 +143,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 		t.FillPrivate(o.Received, private)
 		t.CopyPicture(id, o.Received)
 		if grades != "" {
-			t.SetNote(kind, o.Received.String(), grades)
+			kind.Put(t, o.Received, grades)
 			t.Invalidate(o.Received, 0)
 		}
 		return nil

@@ -92,7 +92,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 		Service: s, newIDs: s.book.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
-	manifests, manifestsErr := s.book.Notes(book.Manifest)
+	manifests, manifestsErr := manifestNote.Texts(s.book)
 	for _, text := range manifests {
 		of := &manifest{}
 		if json.Unmarshal([]byte(text), of) != nil || of.To != s.book.Party {
@@ -178,7 +178,7 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if price != was.Total {
 		a.move.NewPrice = price
 	}
-	goods, goodsErr := m.book.Note(book.OfferedGoods, answered.String())
+	goods, goodsErr := sentGoodsNote.Text(m.book, answered)
 	a.same = price == was.Total && proto.Equal(event.GetAccept().GetReceived(), o.Part) && (sameItem || goods == o.Goods)
 	private, err := m.book.PrivateOf(had)
 	if m.core.CheckLabel(had, business.Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {

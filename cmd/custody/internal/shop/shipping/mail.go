@@ -91,7 +91,7 @@ func (s *Service) Post(ctx context.Context) {
 	s.posting.Lock()
 	defer s.posting.Unlock()
 	_ = s.queueRevisions(ctx) // the next call tries again
-	queued, _ := s.book.Notes(book.Unposted)
+	queued, _ := unpostedNote.Texts(s.book)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
 	_ = meter.Each(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
@@ -106,7 +106,7 @@ func (s *Service) Post(ctx context.Context) {
 func (s *Service) postOne(ctx context.Context, name, text string) {
 	replace := func(next string) (err error) {
 		if next != text {
-			err = s.book.ReplaceNote(book.Unposted, name, text, next)
+			err = unpostedNote.Replace(s.book, name, text, next)
 			text = next
 		}
 		return err
@@ -182,18 +182,18 @@ func (s *Service) SendLetters(ctx context.Context, letters ...mail.Letter) (conf
 func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 	var last int64
 	id := offers[0].Shipment
-	_, lastErr := s.book.DecodeNote(keepSerialNote, id, &last)
-	keeping, err := s.book.Notes(book.Keeping)
+	_, lastErr := book.KeepSerial.Read(s.book, id, &last)
+	keeping, err := book.Keeping.All(s.book)
 	if err := cmp.Or(lastErr, err); err != nil {
 		return nil, err
 	}
 	notice := &keepNotice{Shipment: id, Serial: max(last+1, s.core.Now().UnixMilli())}
 	for _, o := range offers {
-		if keeping[o.Event.ID.String()] != "" {
+		if keeping.Of(o.Event.ID) {
 			notice.Offers = append(notice.Offers, o.Event.ID)
 		}
 	}
-	return notice, s.book.SetNote(keepSerialNote, id, book.JSONText(notice.Serial))
+	return notice, book.KeepSerial.Set(s.book, id, notice.Serial)
 }
 
 func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
@@ -351,23 +351,23 @@ type refusal struct {
 func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
-	if _, err := s.book.DecodeNote(refusedMailNote, from.String(), &last); err != nil ||
+	if _, err := refusedMailNote.Read(s.book, from, &last); err != nil ||
 		last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
-		_ = s.book.SetNote(refusedMailNote, from.String(), book.JSONText(refusal{s.core.Now(), text}))
+		_ = refusedMailNote.Set(s.book, from, refusal{s.core.Now(), text})
 	}
 }
 
 func (s *Service) mailNotices() (notices []string, err error) {
 	n := s.core.Namer()
 	notices, revisionsErr := s.revisionNotices()
-	refused, refusedErr := s.book.Notes(refusedMailNote)
+	refused, refusedErr := refusedMailNote.Texts(s.book)
 	for subject, text := range refused {
 		var r refusal
 		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
 			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
 		}
 	}
-	queued, err := s.book.Notes(book.Unposted)
+	queued, err := unpostedNote.Texts(s.book)
 	for name, text := range queued {
 		var p posting
 		id, isKeep := strings.CutSuffix(name, keepSuffix)

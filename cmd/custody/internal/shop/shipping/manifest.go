@@ -130,7 +130,7 @@ func (s *Service) manifestOf(shipment string) (*manifest, error) {
 // sentManifest is manifestOf without the revision.
 func (s *Service) sentManifest(shipment string) (*manifest, error) {
 	m := &manifest{}
-	if found, err := s.book.DecodeNote(book.Manifest, shipment, m); !found {
+	if found, err := manifestNote.Read(s.book, shipment, m); !found {
 		return nil, err
 	}
 	return m, nil
@@ -175,9 +175,7 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 		if p.Record() != nil && e.Summary.Item == p.Item { // fixGoods describes a part that is split off from its own record
 			sent := sentGoods{p.Goods.DescribePortion(offer.Part), p.Goods.Report, p.Goods.Treatments()}
 			c := e.Change
-			c.Notes = append(slices.Clip(c.Notes), book.Note{
-				Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent),
-			})
+			c.Notes = append(slices.Clip(c.Notes), sentGoodsNote.Note(event.ID, sent))
 		}
 	}
 	for _, m := range all {
@@ -190,8 +188,8 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) error {
 	m, err := pendingManifest(encoded)
 	if err == nil {
-		tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
-		book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, signedAt)
+		manifestNote.Put(tx, m.Shipment, *m)
+		book.QueueMessage(m.Shipment).Write(tx, signedAt)
 		if m.hasFigures() {
 			tx.SuggestNote(revision{Shipment: m.Shipment}.note())
 		}

@@ -86,10 +86,10 @@ func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) erro
 		return err
 	}
 	var last keepNotice
-	if _, err := s.book.DecodeNote(keptByHolderNote, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
+	if _, err := keptByHolderNote.Read(s.book, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
 		return err
 	}
-	return s.book.SetNote(keptByHolderNote, notice.Shipment, book.JSONText(notice))
+	return keptByHolderNote.Set(s.book, notice.Shipment, *notice)
 }
 
 func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
@@ -125,7 +125,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	}
 	m.Digest = digest
 	return m, s.book.Update(func(t *book.Tx) error {
-		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
+		manifestNote.Put(t, m.Shipment, *m)
 		if m.hasFigures() || hasAnyFrom(kept, from) {
 			t.SuggestNote(revision{Shipment: m.Shipment, Incoming: true}.note())
 		}
@@ -137,12 +137,12 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 				l.Reverses.Note(l.Offer).Write(t, s.core.Now())
 			}
 			if l.Described != "" {
-				t.SetNote(book.Sealed, l.Item.String(), l.Described)
+				book.Sealed.Put(t, l.Item, l.Described)
 				t.Invalidate(l.Item, 0)
 			}
 			if l.Sealed != nil {
-				t.SetNote(book.Sealed, l.Item.String(), l.Sealed.Value)
-				t.SetNote(book.SealedOpening, l.Item.String(), book.JSONText(l.Sealed))
+				book.Sealed.Put(t, l.Item, l.Sealed.Value)
+				openingNote.Put(t, l.Item, *l.Sealed)
 				t.Invalidate(l.Item, 0)
 			}
 		}
@@ -152,13 +152,13 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 
 // ReadsRequestsNote returns the note behind ReadsRequests.
 func ReadsRequestsNote(party ledger.PartyID) book.Note {
-	return book.Note{Kind: readsRequestsNote, Subject: party.String(), Value: "yes"}
+	return book.ReadsRequests.Note(party, true)
 }
 
 // ReadsRequests reports whether a member's letters have shown that it takes requests for origins by mail.
 func (s *Service) ReadsRequests(party ledger.PartyID) bool {
-	noted, _ := s.book.Note(readsRequestsNote, party.String()) // a workbook works for all
-	return noted != "" && s.core.Mail != nil
+	noted, _ := book.ReadsRequests.Get(s.book, party) // a workbook works for all
+	return noted && s.core.Mail != nil
 }
 
 // filesBatchBytes is about how much of a letter's files one transaction stores.

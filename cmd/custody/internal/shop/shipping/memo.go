@@ -222,11 +222,7 @@ const keepSuffix = " keep"
 
 // keepNotes mark the goods of a memo's offer as kept or not, and queue a keepNotice.
 func keepNotes(o *book.Offer, keep bool) []book.Note {
-	mark := book.Note{Kind: book.Keeping, Subject: o.Event.ID.String()}
-	if keep {
-		mark.Value = "yes"
-	}
-	return []book.Note{mark, {Kind: book.Unposted, Subject: o.Shipment + keepSuffix}}
+	return []book.Note{book.Keeping.Note(o.Event.ID, keep), book.QueueMessage(o.Shipment + keepSuffix)}
 }
 
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
@@ -328,7 +324,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 // finishKept accepts the title of goods that this computer agreed to buy, and records the sales that waited for it.
 // It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
 func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
-	offers, err := s.book.OffersNoted(book.Keeping)
+	offers, err := s.book.OffersNoted(book.Keeping.Kind())
 	if len(offers) == 0 || err != nil || s.core.Secret == nil || s.core.DryRun {
 		return false, err
 	}
@@ -349,7 +345,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		for _, l := range sh.In(LineSold, LineReturned) {
 			saleIsDue = saleIsDue || l.SaleWaits
 			if !l.SaleWaits && slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer }) {
-				done = append(done, book.Note{Kind: book.Keeping, Subject: l.Offer.String()})
+				done = append(done, book.Keeping.Deletion(l.Offer))
 			}
 		}
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
@@ -395,7 +391,7 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 	for partner, labels := range byPartner {
 		notices = append(notices, n.PartyName(partner)+" declined "+words.Some(labels, 12, "and")+".")
 	}
-	told, toldErr := s.book.Notes(keptByHolderNote)
+	told, toldErr := keptByHolderNote.Texts(s.book)
 	for id, text := range told {
 		var notice keepNotice
 		if json.Unmarshal([]byte(text), &notice) != nil || !s.book.AnyStillLent(notice.Offers) {
@@ -421,12 +417,12 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
 			continue
 		}
-		kept, keptErr := s.book.Note(book.Keeping, sale.Memo().Event.ID.String())
+		kept, keptErr := book.Keeping.Get(s.book, sale.Memo().Event.ID)
 		_, line, err := s.MemoOf(sale.Item)
 		if err := cmp.Or(keptErr, err); err != nil {
 			return err
 		}
-		if kept == "" && line != nil && line.SaleWaits {
+		if !kept && line != nil && line.SaleWaits {
 			notes = append(notes, keepNotes(sale.Memo(), true)...)
 		}
 	}

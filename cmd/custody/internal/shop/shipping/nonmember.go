@@ -63,7 +63,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	p := &ShipmentPlan{
 		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: chosen.warnings,
-		notes: []book.Note{{Kind: numberSeriesNote, Subject: number, Value: firstNumbers[r.Kind]}},
+		notes: []book.Note{book.NumberSeries.Note(number, firstNumbers[r.Kind])},
 	}
 	p.claim(chosen, lines[0].Plan)
 	for i, line := range lines {
@@ -201,8 +201,8 @@ func (s *Service) readOutgoing(id string) (*Shipment, error) {
 		sh.Lines = append(sh.Lines, outgoingLine(o, goods[o.Item]))
 	}
 	sh.Total = totalOfLines(sh.Lines)
-	partial, err := s.book.Note(book.PartialShipment, id)
-	sh.Partial = partial != ""
+	partial, err := book.PartialShipment.Get(s.book, id)
+	sh.Partial = partial
 	return sh, err
 }
 

@@ -55,7 +55,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
 	}
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.book.Notes(numberSeriesNote)
+	series, err := book.NumberSeries.All(s.book)
 	old, oldErr := s.book.ArchivedNumbers()
 	if err := cmp.Or(numbersErr, oldErr, err); err != nil {
 		return "", err
@@ -167,7 +167,7 @@ const clashShown = 14 * 24 * time.Hour
 // numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
 func (s *Service) numberNotices() (notices []string, err error) {
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.book.Notes(numberSeriesNote)
+	series, err := book.NumberSeries.All(s.book)
 	byNumber := map[string][]string{}
 	for _, n := range numbers {
 		if series[n.Number] != "" { // single offers may share an invoice

@@ -36,12 +36,12 @@ type revision struct {
 }
 
 func (r revision) note() book.Note {
-	return book.Note{Kind: revisionNote, Subject: r.Shipment, Value: book.JSONText(r)}
+	return revisionNote.Note(r.Shipment, r)
 }
 
 func (s *Service) revisionOf(shipment string) (revision, error) {
 	r := revision{Shipment: shipment, Lines: map[string]lineGoods{}}
-	_, err := s.book.DecodeNote(revisionNote, shipment, &r)
+	_, err := revisionNote.Read(s.book, shipment, &r)
 	return r, err
 }
 
@@ -49,7 +49,7 @@ func (s *Service) revisionOf(shipment string) (revision, error) {
 // So it does not matter whether a fix, an undo, a merge or a supplier's own revision has changed them.
 func (s *Service) queueRevisions(ctx context.Context) error {
 	kept, keptErr := s.book.Corrections()
-	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
+	revisions, err := revisionNote.All(s.book)
 	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
 	if err := cmp.Or(keptErr, err); err != nil || len(kept)+len(revisions) == 0 {
 		return err
@@ -129,7 +129,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 		return nil
 	}
 	r.Serial = max(r.Serial+1, s.core.Now().UnixMilli())
-	return s.core.WriteNotes(append(notes, r.note(), book.Note{Kind: book.Unposted, Subject: id + revisionSuffix})...)
+	return s.core.WriteNotes(append(notes, r.note(), book.QueueMessage(id+revisionSuffix))...)
 }
 
 // sameFigures ignores the items, since an accepted part of a lot gets a new id.
@@ -184,7 +184,7 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 func (s *Service) revisionNotices() (notices []string, _ error) {
 	type news struct{ sender, text string }
 	labels := map[news][]string{}
-	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
+	revisions, err := revisionNote.All(s.book)
 	for id, r := range revisions {
 		if s.core.Now().Sub(r.Received) > noticeDays {
 			continue

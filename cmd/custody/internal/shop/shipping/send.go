@@ -190,7 +190,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	n := s.core.Namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true, Credit: isCredit}
 	p := &ShipmentPlan{
-		service: s, Shipment: sh, notes: []book.Note{{Kind: numberSeriesNote, Subject: number, Value: firstNumbers[series]}},
+		service: s, Shipment: sh, notes: []book.Note{book.NumberSeries.Note(number, firstNumbers[series])},
 	}
 	p.Warnings = chosen.warnings
 	p.claim(chosen, plans[0])

@@ -12,16 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
-// The notes that only this package reads.
-const (
-	refusedMailNote   book.Kind = "refused mail"   // by sender: JSON
-	keptByHolderNote  book.Kind = "kept"           // by shipment: JSON, what its holder said last
-	keepSerialNote    book.Kind = "keep serial"    // by shipment: that of the last notice to its owner
-	revisionNote      book.Kind = "revision"       // by shipment: JSON
-	readsRequestsNote book.Kind = "reads requests" // by party: its program takes requests for origins by mail
-	numberSeriesNote  book.Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
-)
-
 // Service sends, receives and settles goods.
 type Service struct {
 	// TakeOther is offered each letter first. It reports whether the letter was its own.

@@ -305,22 +305,23 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
 	*Service
-	names          business.Namer
-	items          *stock.Builder
-	keeping, kinds map[string]string
-	proposed       map[string]string // see proposedTexts
-	sales          retail.WaitingSales
-	credits        book.Credits
-	files          map[string]bool
+	names    business.Namer
+	items    *stock.Builder
+	keeping  book.Notes[ledger.EventID, bool]
+	kinds    map[string]string
+	proposed map[string]string // see proposedTexts
+	sales    retail.WaitingSales
+	credits  book.Credits
+	files    map[string]bool
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{Service: s, items: s.core.Stock.Builder(), files: map[string]bool{}}
 	r.names = r.items.Namer
 	var errs [5]error
-	r.keeping, errs[0] = s.book.Notes(book.Keeping)
+	r.keeping, errs[0] = book.Keeping.All(s.book)
 	r.sales, errs[1] = s.retail.WaitingSales()
-	r.kinds, errs[2] = s.book.Notes(book.DocumentKind)
+	r.kinds, errs[2] = book.DocumentKind.All(s.book)
 	r.credits, errs[3] = s.book.Credits()
 	r.proposed, errs[4] = s.proposedTexts()
 	files, err := s.book.Files()
@@ -367,7 +368,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	sh.Total = totalOfLines(sh.Lines)
 	if !sh.Incoming {
 		var p posting
-		_, err = r.book.DecodeNote(book.Unposted, id, &p)
+		_, err = unpostedNote.Read(r.book, id, &p)
 		sh.Undelivered = p.reason()
 	}
 	return sh, err
@@ -513,7 +514,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 		later[wire.ItemID(o.Item.Item)] = append(later[wire.ItemID(o.Item.Item)], o)
 	}
 	var told keepNotice
-	if _, err := r.book.DecodeNote(keptByHolderNote, sh.ID, &told); err != nil {
+	if _, err := keptByHolderNote.Read(r.book, sh.ID, &told); err != nil {
 		return err
 	}
 	for _, l := range sh.In(LineAccepted) {
@@ -521,7 +522,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale retail.WaitingSale) bool {
 			return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer
 		})
-		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
+		if r.keeping.Of(l.Offer) || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}
 		r.follow(l, later[l.Received], rows)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"image"
 	"image/png"
@@ -88,7 +89,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 		t.Errorf("in the buyer's book: %+v", got.Private)
 	}
 	WantEqual(t, "part", Must(buyer.Stock.Item(buyer.SyncedShipment(id).Lines[3].Received)).Stock, "D-102")
-	WantEqual(t, "seller's number", Must(buyer.Book.Note(book.SupplierStock, got.ID.String())), "N-1")
+	WantEqual(t, "seller's number", Must(book.SupplierStock.Get(buyer.Book, got.ID)), "N-1")
 	WantEqual(t, "contact", buyer.Contacts()[seller.Book.Party], "North Gems")
 	WantEqual(t, "declined", strings.HasSuffix(seller.Attention(), " declined N-2."), true)
 	WantEqual(t, "undelivered", seller.SyncedShipment(id).Undelivered, "")
@@ -378,10 +379,10 @@ func TestPendingManifestKeepsItsStoredForm(t *testing.T) {
 
 	seller = m.Restart(seller).Fresh()
 	id := Must(seller.Book.ShipmentIDs())[0]
-	if manifest := Must(seller.Book.Note(book.Manifest, id)); !strings.HasSuffix(pending, `,"manifests":[`+manifest+`]}`) {
+	if manifest := Must(book.Bind[json.RawMessage](book.Manifest).Text(seller.Book, id)); !strings.HasSuffix(pending, `,"manifests":[`+manifest+`]}`) {
 		t.Errorf("the outbox had %s, and the book has %s", pending, manifest)
 	}
-	queued := Must(seller.Book.Note(book.Unposted, id))
+	queued := Must(book.Bind[book.Queued](book.Unposted).Text(seller.Book, id))
 	if !regexp.MustCompile(`^{"since":"[^"]+","nonce":"\w+"}$`).MatchString(queued) {
 		t.Errorf("queued as %s", queued)
 	}

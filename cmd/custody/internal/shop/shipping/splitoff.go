@@ -84,8 +84,8 @@ func (s *splitter) splitOff(ctx context.Context, p *planning.Plan) error {
 	// Make the offer one of the new item.
 	p.SplitFirst(split)
 	offer.Part = nil
-	isRest, err := s.book.Note(book.Rest, p.Item.String())
-	if err == nil && isRest == "" {
+	isRest, err := book.Rest.Get(s.book, p.Item)
+	if err == nil && !isRest {
 		listingOf(p).endsLinks = true
 	}
 	return err

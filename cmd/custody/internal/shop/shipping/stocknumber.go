@@ -46,7 +46,7 @@ func (s *Service) newNumberer(partner ledger.PartyID) (*numberer, error) {
 	goodsErr := s.book.Goods(book.In(book.Shelf, book.Busy, book.Gone), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
 		materials[id] = g.Material
 	})
-	theirs, notesErr := s.book.Notes(book.SupplierStock)
+	theirs, notesErr := book.SupplierStock.All(s.book)
 	purchases, purchasesErr := s.book.Trades(book.Purchases)
 	theirNumber := map[ledger.ItemID]string{}
 	for _, t := range purchases {

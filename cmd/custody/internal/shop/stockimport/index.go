@@ -62,7 +62,7 @@ type standing struct {
 }
 
 func newIndex(b *book.Book, secret []byte) (*index, error) {
-	sealed, err := b.Notes(book.Sealed)
+	sealed, err := book.Sealed.All(b)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func (l listing) repeats(other listing) bool {
 
 func (l listing) write(t *book.Tx, item ledger.ItemID) {
 	if l.Goods != "" {
-		t.SetNote(book.ListedRow, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), book.JSONText(l))
+		listingNote.Put(t, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), l)
 	}
 }
 
@@ -64,7 +64,7 @@ type lot struct {
 // addLots groups the items, and adds their purchases.
 func (x *index) addLots(b *book.Book) error {
 	deliveries, deliveriesErr := b.Deliveries()
-	listings, listingsErr := book.JSONNotes[listing](b, book.ListedRow)
+	listings, listingsErr := listingNote.All(b)
 	splits, splitsErr := b.Splits()
 	if err := cmp.Or(deliveriesErr, listingsErr, splitsErr); err != nil {
 		return err

@@ -65,7 +65,7 @@ func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {
 		t.AddPurchase(book.Trade{Item: item, Name: p.Supplier, Invoice: p.Invoice, Price: money.Stored(p.Cost), At: p.Day})
 	}
 	if p.SupplierStock != "" {
-		t.SetNote(book.SupplierStock, item.String(), p.SupplierStock)
+		book.SupplierStock.Put(t, item, p.SupplierStock)
 	}
 }
 

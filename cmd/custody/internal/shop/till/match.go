@@ -21,9 +21,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// importedOrder is the note of an orderRecord, by its id. It is written together with the sale or return.
-const importedOrder book.Kind = "imported order"
-
 // singlesMax is the largest quantity that is sold piece by piece. The ledger takes back only whole items, so that is
 // what lets a customer return one of three.
 const singlesMax = 20
@@ -49,7 +46,7 @@ func (r orderRecord) id() string {
 }
 
 func (r orderRecord) note() book.Note {
-	return book.Note{Kind: importedOrder, Subject: r.id(), Value: book.JSONText(r)}
+	return importedOrder.Note(r.id(), r)
 }
 
 var formattedNumber = lazyregexp.New(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
@@ -122,7 +119,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
 	}
-	notes, err := s.book.Notes(importedOrder)
+	notes, err := importedOrder.Texts(s.book)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +132,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 			m.records[r.SKU] = append(m.records[r.SKU], r)
 		}
 	}
-	installments, err := book.JSONNotes[installment](s.book, seenInstallment)
+	installments, err := seenInstallment.All(s.book)
 	if err != nil {
 		return nil, err
 	}

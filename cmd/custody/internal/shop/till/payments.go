@@ -22,9 +22,6 @@ import (
 
 // Each payment of an order file is in the book once, or its line is listed for checking.
 
-// seenInstallment is the note of an installment, by its id. A later export may leave it out.
-const seenInstallment book.Kind = "order installment"
-
 // tender identifies a payment within a line.
 type tender struct {
 	Day   string `json:"day"`
@@ -98,7 +95,7 @@ func (m *orderMatcher) rememberInstallments(l *OrderLine) {
 	for t, cents := range l.tenders() {
 		i := installment{orderKey(l.Order), l.SKU, t, cents, l.from.Open}
 		if l.from.Itemized && (i.Deposit || t.Day != l.Day) && !slices.Contains(m.installments[orderSKU{i.Order, i.SKU}], i) {
-			m.notes = append(m.notes, book.Note{Kind: seenInstallment, Subject: i.id(), Value: book.JSONText(i)})
+			m.notes = append(m.notes, seenInstallment.Note(i.id(), i))
 		}
 	}
 }

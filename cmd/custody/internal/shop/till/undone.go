@@ -8,7 +8,7 @@ const undoneRecord = "{}"
 // nextRound returns the record with an id that no undone import has used, since a request id is answered only once.
 func (s *Service) nextRound(r orderRecord) (orderRecord, error) {
 	for ; ; r.Round++ {
-		if value, err := s.book.Note(importedOrder, r.id()); value != undoneRecord {
+		if value, err := importedOrder.Text(s.book, r.id()); value != undoneRecord {
 			return r, err
 		}
 	}
@@ -17,7 +17,7 @@ func (s *Service) nextRound(r orderRecord) (orderRecord, error) {
 // nextPaymentID is like nextRound for the request id of a payment.
 func (s *Service) nextPaymentID(id string) (string, error) {
 	for ; ; id += "+" {
-		if undone, err := s.book.Note(book.Undone, id); undone == "" {
+		if undone, err := book.Undone.Get(s.book, id); !undone {
 			return id, err
 		}
 	}
@@ -30,8 +30,8 @@ func (s *Service) logNotes(action *book.Action, notes []book.Note) error {
 	}
 	return s.book.Update(func(tx *book.Tx) error {
 		for _, n := range notes {
-			if n.Kind == importedOrder {
-				tx.SetNote(n.Kind, n.Subject, undoneRecord) // the value to restore
+			if n.Kind == importedOrder.Kind() {
+				tx.WriteNote(n.Slot().Note(undoneRecord)) // the value to restore
 			}
 		}
 		tx.LogNotes(action, notes...)

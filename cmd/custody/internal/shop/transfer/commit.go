@@ -81,7 +81,7 @@ func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) err
 			}
 		}
 		for _, n := range p.notes {
-			if n.Kind == declarantNote && !p.OtherSigner { // the first one is not taken back
+			if n.Kind == book.Declarant.Kind() && !p.OtherSigner { // the first one is not taken back
 				n.Write(tx, s.core.Now())
 			}
 		}
@@ -198,7 +198,7 @@ func (s *Service) record(ctx context.Context, group []*update, kept map[*Declara
 		u.mark(Updated)
 		if l := u.lines[0]; u.own == nil {
 			l.Outcome, l.Item = Registered, done.Results[0].Item
-			notes = append(notes, newest{}.noteWith(l.Item, l.from), book.Note{Kind: book.SupplierStock, Subject: l.Item.String(), Value: l.SupplierStock})
+			notes = append(notes, newest{}.noteWith(l.Item, l.from), book.SupplierStock.Note(l.Item, l.SupplierStock))
 			if l.details != nil {
 				notes = append(notes, stock.SupplierWord{Details: l.details}.Note(l.Item))
 			}

@@ -15,9 +15,6 @@ import (
 // A business's stock numbers and names of goods are on its invoices and declarations. A supplier's would tell
 // customers who that supplier is, so imported goods get their own unless the business chooses otherwise.
 
-// keepsLabelsNote is by book.SupplierID: "yes" if the goods of that supplier keep its numbers and names.
-const keepsLabelsNote book.Kind = "keeps labels"
-
 // seriesPrefix begins the stock numbers that an import gives.
 const seriesPrefix = "S-"
 
@@ -27,18 +24,14 @@ func (r *planner) chooseLabels() error {
 		r.KeepsLabels = *r.keepLabels
 		return nil
 	}
-	noted, err := r.book.Note(keepsLabelsNote, book.SupplierID(r.Supplier))
-	r.KeepsLabels = noted != ""
+	noted, err := book.KeepsLabels.Get(r.book, book.SupplierID(r.Supplier))
+	r.KeepsLabels = noted
 	return err
 }
 
 // labelsNote returns the note that remembers the choice.
 func (p *Purchase) labelsNote() book.Note {
-	note := book.Note{Kind: keepsLabelsNote, Subject: book.SupplierID(p.Supplier)}
-	if p.KeepsLabels {
-		note.Value = "yes"
-	}
-	return note
+	return book.KeepsLabels.Note(book.SupplierID(p.Supplier), p.KeepsLabels)
 }
 
 // labelFor returns the stock number and name of a line that is registered.

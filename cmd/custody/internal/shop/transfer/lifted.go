@@ -26,7 +26,7 @@ func (n *newsPlanner) noteSupplierWord(m *match, row *book.Row, filed []book.Fil
 	if word.Files != nil {
 		l.Lifted = set(l.Lifted, word.Codes)
 		n.remarkOnLifted(m, word)
-		signer, err := n.book.Note(declarantNote, book.SupplierID(n.Supplier))
+		signer, err := book.Declarant.Get(n.book, book.SupplierID(n.Supplier))
 		if err != nil {
 			return err
 		}
@@ -38,7 +38,7 @@ func (n *newsPlanner) noteSupplierWord(m *match, row *book.Row, filed []book.Fil
 		word.Details = set(word.Details, line.details)
 	}
 	note := word.Note(row.ID)
-	before, err := n.book.Note(note.Kind, note.Subject)
+	before, err := n.book.Stored(note.Slot())
 	if err != nil {
 		return err
 	}

@@ -77,7 +77,7 @@ func (r *planner) loadPurchases() error {
 	if err != nil {
 		return err
 	}
-	received, err := r.book.Notes(book.ReceivedItem)
+	received, err := book.ReceivedItem.Texts(r.book)
 	if err != nil {
 		return err
 	}

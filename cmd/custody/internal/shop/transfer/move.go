@@ -82,7 +82,7 @@ func PlanMove(ctx context.Context, from, to *dealer.Core, profile string) (*Move
 			return nil, err
 		}
 	}
-	finished, err := to.Book.Note(book.CarriedFrom, from.Book.Ledger.String())
+	finished, err := book.CarriedFrom.Get(to.Book, from.Book.Ledger)
 	m.repeated = finished != "" && len(m.remaining(m.units...)) == 0
 	if err != nil {
 		return m, err
@@ -128,7 +128,7 @@ func (m *Move) load(ctx context.Context) error {
 
 // checkTarget refuses to carry one stock to two businesses.
 func (m *Move) checkTarget() error {
-	by, err := m.from.Book.Note(book.CarriedBy, "")
+	by, err := book.CarriedBy.Get(m.from.Book, book.NoKey{})
 	if by != "" && by != m.to.Book.FileName() {
 		return m.from.CheckNotCarried(ledger.ItemID{})
 	}
@@ -278,7 +278,7 @@ func newStep(body proto.Message, repeats ledger.EventID, item ledger.ItemID) *pl
 
 // checkNumbers remarks on the report numbers that the new ledger has already.
 func (m *Move) checkNumbers(ctx context.Context) error {
-	sealed, err := m.from.Book.Notes(book.Sealed)
+	sealed, err := book.Sealed.All(m.from.Book)
 	if err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ func (m *Move) Commit(ctx context.Context) error {
 	if err := m.begin(ctx); err != nil {
 		return err
 	}
-	finished, err := m.to.Book.Note(book.CarriedFrom, m.from.Book.Ledger.String())
+	finished, err := book.CarriedFrom.Get(m.to.Book, m.from.Book.Ledger)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (m *Move) Commit(ctx context.Context) error {
 	if len(m.Report().LeftBehind) > 0 {
 		state = partial
 	}
-	if err := m.to.Book.SetNote(book.CarriedFrom, m.from.Book.Ledger.String(), state); err != nil {
+	if err := book.CarriedFrom.Set(m.to.Book, m.from.Book.Ledger, state); err != nil {
 		return err
 	}
 	m.done = true
@@ -96,15 +96,15 @@ func (m *Move) begin(ctx context.Context) error {
 // freeze marks the goods that move in the old book, and releases those that stay.
 func (m *Move) freeze(units ...*unit) error {
 	return m.from.Book.Update(func(tx *book.Tx) error {
-		tx.SetNote(book.CarriedTo, "", m.profile)
-		tx.SetNote(book.CarriedBy, "", m.to.Book.FileName())
+		book.BusinessCarriedTo.Put(tx, book.NoKey{}, m.profile)
+		book.CarriedBy.Put(tx, book.NoKey{}, m.to.Book.FileName())
 		for _, u := range units {
 			profile := m.profile
 			if u.left && !m.isBegun(u) {
 				profile = ""
 			}
 			for _, id := range u.items {
-				tx.SetNote(book.CarriedTo, id.String(), profile)
+				book.CarriedTo.Put(tx, id, profile)
 			}
 		}
 		return nil
@@ -112,15 +112,14 @@ func (m *Move) freeze(units ...*unit) error {
 }
 
 func (m *Move) move(ctx context.Context) error {
-	source := m.from.Book.Ledger.String()
-	if err := m.to.Book.SetNote(book.CarriedFrom, source, ""); err != nil {
+	if err := book.CarriedFrom.Clear(m.to.Book, m.from.Book.Ledger); err != nil {
 		return err
 	}
-	checked, err := m.from.Book.Note(book.TextsChecked, "")
+	checked, err := book.TextsChecked.Get(m.from.Book, book.NoKey{})
 	if err != nil {
 		return err
 	}
-	if err := m.to.Book.SetNote(book.TextsChecked, "", checked); err != nil {
+	if err := book.TextsChecked.Set(m.to.Book, book.NoKey{}, checked); err != nil {
 		return err
 	}
 	if err := m.recordAll(ctx); err != nil {
@@ -248,7 +247,7 @@ func (m *Move) keepTags(t book.Translation) error {
 			}
 		}
 		if found {
-			notes = append(notes, book.Note{Kind: book.OldTag, Subject: id.String(), Value: item.String()})
+			notes = append(notes, book.OldTag.Note(id, item))
 		}
 	}
 	return m.to.WriteNotes(notes...)

@@ -21,7 +21,7 @@ func emptyBook(t *testing.T) *book.Book {
 
 func TestMoveKeepsNoteIfOldBookCannotBeRead(t *testing.T) {
 	from, to := emptyBook(t), emptyBook(t)
-	if err := to.SetNote(book.TextsChecked, "", "true"); err != nil {
+	if err := book.TextsChecked.Set(to, book.NoKey{}, "true"); err != nil {
 		t.Fatal(err)
 	}
 	if err := from.Close(); err != nil {
@@ -32,7 +32,7 @@ func TestMoveKeepsNoteIfOldBookCannotBeRead(t *testing.T) {
 	if err := m.move(t.Context()); err == nil {
 		t.Fatal("the move read a closed book")
 	}
-	if checked, err := to.Note(book.TextsChecked, ""); checked != "true" || err != nil {
+	if checked, err := book.TextsChecked.Get(to, book.NoKey{}); checked != "true" || err != nil {
 		t.Errorf("the note in the new book is %q (error %v), want it unchanged", checked, err)
 	}
 }

@@ -69,14 +69,14 @@ func Waiting(a *account.Account, to *dealer.Core) (names []string) {
 	alone, _, _ := Profiles(a) // it is only an offer
 	for _, p := range alone {
 		genesis, _ := os.ReadFile(p.GenesisPath())
-		if done, _ := to.Book.Note(book.CarriedFrom, ledger.GenesisID(genesis).String()); done == complete {
+		if done, _ := book.CarriedFrom.Get(to.Book, ledger.GenesisID(genesis)); done == complete {
 			continue
 		}
 		old, err := accountOf(a, p).Book()
 		if err != nil {
 			continue
 		}
-		if by, _ := old.Note(book.CarriedBy, ""); by == "" || by == to.Book.FileName() {
+		if by, _ := book.CarriedBy.Get(old, book.NoKey{}); by == "" || by == to.Book.FileName() {
 			names = append(names, p.Name)
 		}
 		old.Close()

@@ -34,12 +34,6 @@ import (
 // News on goods that the book has is filed on the item that the business registered. From there it reaches all that
 // came of the item, wherever that is.
 
-// Notes on the declarations that were imported.
-const (
-	newestNote    book.Kind = "newest declaration" // JSON, by item
-	declarantNote book.Kind = "declarant"          // by book.SupplierID: its ledger and party
-)
-
 // newest says how recent the declarations of an item were.
 type newest struct {
 	Sizes  map[string]uint64 `json:"sizes"` // by ledger
@@ -70,7 +64,7 @@ func (n newest) noteWith(item ledger.ItemID, d *Declaration) book.Note {
 	maps.Copy(sizes, n.Sizes)
 	n.Sizes, n.Ledger, n.Day = sizes, shortLedger(d), d.ProofDay
 	n.Sizes[n.Ledger] = d.Size
-	return book.Note{Kind: newestNote, Subject: item.String(), Value: book.JSONText(n)}
+	return newestNote.Note(item, n)
 }
 
 // newsPlanner has what the book knows of the matched goods.
@@ -467,7 +461,7 @@ func (n *newsPlanner) noteIfGrown(l *Line, row *book.Row, p ownPart, declared, f
 		return
 	}
 	place := records.PartPlace{Item: row.ID, Line: n.numbers.Removed(row.ID).Stable(p.line)}
-	n.notes = append(n.notes, book.Note{Kind: book.SupplierSaid, Subject: place.String(), Value: book.SaidGrown})
+	n.notes = append(n.notes, book.SupplierSaid.Note(place.String(), book.SaidGrown))
 	l.remark("The supplier declares the " + p.name + " laboratory-grown, and your record of " + n.core.RowLabel(row) + " does not. Correct it, or have it tested.")
 }
 

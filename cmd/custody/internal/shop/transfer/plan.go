@@ -116,13 +116,13 @@ type planner struct {
 
 // load reads what the book has on the supplier.
 func (r *planner) load() (err error) {
-	if r.newest, err = book.JSONNotes[newest](r.book, newestNote); err != nil {
+	if r.newest, err = newestNote.All(r.book); err != nil {
 		return err
 	}
-	if r.linesSeen, err = book.JSONNotes[lineSeen](r.book, lineSeenNote); err != nil {
+	if r.linesSeen, err = lineSeenNote.All(r.book); err != nil {
 		return err
 	}
-	if r.unplacedBefore, err = book.JSONNotes[unplaced](r.book, unplacedNote); err != nil {
+	if r.unplacedBefore, err = unplacedNote.All(r.book); err != nil {
 		return err
 	}
 	if err := r.loadPurchases(); err != nil {
@@ -311,8 +311,8 @@ func (r *planner) planUnknown(ctx context.Context, l *Line) (err error) {
 // planNotes adds what the book keeps of the supplier, and the states of a reply that is not outdated.
 func (r *planner) planNotes() error {
 	d := r.declaration
-	signer := book.Note{Kind: declarantNote, Subject: book.SupplierID(r.Supplier), Value: d.Ledger + " " + d.Declarant.Party}
-	before, err := r.book.Note(signer.Kind, signer.Subject)
+	signer := book.Declarant.Note(book.SupplierID(r.Supplier), d.Ledger+" "+d.Declarant.Party)
+	before, err := r.book.Stored(signer.Slot())
 	if r.OtherSigner = before != "" && before != signer.Value; r.OtherSigner {
 		r.Notices = slices.Insert(r.Notices, 0, "The earlier declarations of "+r.Supplier+" came from another ledger or signer. Make sure that this one is theirs.")
 	}
@@ -403,15 +403,14 @@ func (r *planner) reference(identity string) []byte {
 func (r *planner) imported(ctx context.Context, l *Line) (*book.Row, error) {
 	identity := l.identity
 	rows, rowsErr := r.book.Rows(book.WithReference(ledger.Reference(r.reference(identity))))
-	noted, err := r.book.Note(book.ReceivedItem, identity)
+	item, err := book.ReceivedItem.Get(r.book, identity)
 	if err := cmp.Or(rowsErr, err); err != nil {
 		return nil, err
 	}
 	if at := slices.IndexFunc(rows, stands); at >= 0 {
 		return rows[at], nil
 	}
-	item, err := ledger.ParseItemID(noted)
-	if err != nil {
+	if item == (ledger.ItemID{}) {
 		return nil, nil
 	}
 	if rows, err = r.book.Rows(book.WithID(item)); len(rows) > 0 && stands(rows[0]) || err != nil {
@@ -484,7 +483,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 	at, _ := r.supplier.PastDay(r.Day) // Plan has checked it
 	*p.Change() = planning.Change{
 		Trade:   &book.Trade{Purchase: true, Name: r.Supplier, Invoice: r.Invoice, At: at},
-		NotedAt: book.Slot{Kind: book.ReceivedItem, Subject: l.identity},
+		NotedAt: book.ReceivedItem.Slot(l.identity),
 	}
 	steps, err := r.filings(p, ledger.ItemID{}, goods.Documents, l.from.sum)
 	if err != nil {

@@ -39,7 +39,7 @@ func (n *newsPlanner) noteProposal(ctx context.Context, m *match) error {
 	}
 	id := unrecorded.ProposalID(m.own.ID)
 	var last unrecorded.Received
-	if _, err := n.book.DecodeNote(unrecorded.ReceivedProposals, id, &last); err != nil {
+	if _, err := unrecorded.ReceivedProposals.Read(n.book, id, &last); err != nil {
 		return err
 	}
 	all := proposal.Replace(last.Changes, changes)
@@ -56,9 +56,9 @@ func (n *newsPlanner) noteProposal(ctx context.Context, m *match) error {
 		advice = " Your papers warn of that until you fix the record by hand, or adopt the proposal under rules version 5."
 	}
 	n.Notices = append(n.Notices, notice+advice)
-	n.notes = append(n.notes, book.Note{Kind: unrecorded.ReceivedProposals, Subject: id, Value: book.JSONText(unrecorded.Received{
+	n.notes = append(n.notes, unrecorded.ReceivedProposals.Note(id, unrecorded.Received{
 		Item: m.own.ID, Bought: m.own.View.GetRegisteredIndex(), Size: n.core.Synced(), Serial: last.Serial + 1, Changes: all,
-	})})
+	}))
 	return nil
 }
 

@@ -142,12 +142,6 @@ type Match struct {
 	Ours string
 }
 
-// Notes by item on what a person has matched it with.
-const (
-	handMatchNote book.Kind = "lines chosen"     // JSON
-	confirmedNote book.Kind = "number confirmed" // the supplier's number; only earlier releases write it
-)
-
 // handMatch holds while the book has the same invoice and supplier's number for the goods.
 type handMatch struct {
 	Invoice       string         `json:"invoice"`
@@ -161,11 +155,11 @@ type handMatch struct {
 
 // handMatches returns the matches that the book has, and those of this import, which the book is to keep.
 func (r *planner) handMatches(purchases []origin.Purchased, index *lineIndex) (map[ledger.ItemID]handMatch, error) {
-	stored, err := book.JSONNotes[handMatch](r.book, handMatchNote)
+	stored, err := handMatchNote.All(r.book)
 	if err != nil {
 		return nil, err
 	}
-	confirmed, err := r.book.Notes(confirmedNote)
+	confirmed, err := book.NumberConfirmed.All(r.book)
 	if err != nil {
 		return nil, err
 	}
@@ -182,8 +176,8 @@ func (r *planner) handMatches(purchases []origin.Purchased, index *lineIndex) (m
 			if choice.None && (!isStored || before.None) { // the number did not come from the match that this one ends
 				choice.SupplierStock = p.SupplierStock
 			}
-			r.notes = append(r.notes, book.Note{Kind: handMatchNote, Subject: subject, Value: book.JSONText(choice)},
-				book.Note{Kind: book.SupplierStock, Subject: subject, Value: choice.SupplierStock})
+			r.notes = append(r.notes, handMatchNote.Note(p.ID, choice),
+				book.SupplierStock.Note(p.ID, choice.SupplierStock))
 		case isStored && before.Invoice == p.Invoice && before.SupplierStock == p.SupplierStock:
 			before.word = matching.Chosen
 			all[p.ID] = before

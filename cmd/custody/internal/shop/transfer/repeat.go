@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 
@@ -16,19 +15,18 @@ import (
 // lineSlot returns the note for the item that a line of the invoice became. It outlasts a supplier's change of ledger.
 func (r *planner) lineSlot(stock string) book.Slot {
 	sum := sha256.Sum256([]byte(words.Lower(fmt.Sprintf("%q %q %q", r.Supplier, r.Invoice, stock))))
-	return book.Slot{Kind: book.ReceivedItem, Subject: fmt.Sprintf("%x", sum[:16])}
+	return book.ReceivedItem.Slot(fmt.Sprintf("%x", sum[:16]))
 }
 
 // checkRepeat refuses a line whose supplier, invoice and stock number were imported before as other goods.
 func (r *planner) checkRepeat(stock string) error {
 	slot := r.lineSlot(stock)
-	noted, err := r.book.Note(slot.Kind, slot.Subject)
-	if noted == "" || r.Invoice == "" {
+	item, err := book.ReceivedItem.Get(r.book, slot.Subject)
+	if item == (ledger.ItemID{}) || r.Invoice == "" {
 		return err
 	}
-	item, idErr := ledger.ParseItemID(noted)
 	rows, err := r.book.Rows(book.WithID(item))
-	if err := cmp.Or(idErr, err); err != nil || len(rows) > 0 && !stands(rows[0]) {
+	if err != nil || len(rows) > 0 && !stands(rows[0]) {
 		return err
 	}
 	return fault.New(InStock, "", "you have imported %s on invoice %s of this supplier before; "+
@@ -37,16 +35,13 @@ func (r *planner) checkRepeat(stock string) error {
 
 // isArchived reports whether goods were imported before the business moved, and stayed in its old records.
 func (r *planner) isArchived(identity string) (bool, error) {
-	noted, err := r.book.Note(book.ReceivedItem, identity)
-	if noted == "" {
+	noted, err := book.ReceivedItem.Get(r.book, identity)
+	if noted == (ledger.ItemID{}) {
 		return false, err
 	}
-	archived, err := r.book.Note(book.ArchivedItem, noted)
+	archived, err := book.ArchivedItem.Text(r.book, noted)
 	return archived != "", err
 }
-
-// lineSeenNote is JSON by Line.seenSubject: the newest declaration of a supplier's item. It outlasts undo and void.
-const lineSeenNote book.Kind = "declared item seen"
 
 type lineSeen struct {
 	Day  string `json:"day"`
@@ -90,7 +85,7 @@ func (r *planner) noteSeen() {
 		}
 		now := lineSeen{l.from.ProofDay, l.from.Size, l.gist}
 		if before := r.linesSeen[l.seenSubject()]; before != now && !before.isAfter(l.from) {
-			r.seen = append(r.seen, book.Note{Kind: lineSeenNote, Subject: l.seenSubject(), Value: book.JSONText(now)})
+			r.seen = append(r.seen, lineSeenNote.Note(l.seenSubject(), now))
 		}
 	}
 }

@@ -18,9 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// unplacedNote is JSON by item: bad news on lines that the item may be. Earlier releases wrote one for each invoice.
-const unplacedNote book.Kind = "unplaced news"
-
 // UnplacedNews is the code of the warning about it.
 const UnplacedNews fault.Code = "news-unmatched"
 
@@ -126,12 +123,12 @@ func (r *planner) noteUnplaced() {
 	isCurrent := r.Count(Outdated) == 0
 	for subject, u := range before {
 		if r.settled[u.Item] && isCurrent {
-			r.notes = append(r.notes, book.Note{Kind: unplacedNote, Subject: subject})
+			r.notes = append(r.notes, unplacedNote.Deletion(subject))
 		}
 	}
 	for item, numbers := range r.unplaced {
 		if !r.further && !slices.Equal(numbers, before[item.String()].Numbers) {
-			r.openNews = append(r.openNews, book.Note{Kind: unplacedNote, Subject: item.String(), Value: book.JSONText(unplaced{item, numbers})})
+			r.openNews = append(r.openNews, unplacedNote.Note(item.String(), unplaced{item, numbers}))
 		}
 	}
 }
@@ -147,7 +144,7 @@ func (s *Service) KeepOpenNews(p *Purchase) error {
 
 // Warnings returns one for each invoice with such news.
 func (s *Service) Warnings() (warnings []business.Warning, _ error) {
-	all, err := book.JSONNotes[unplaced](s.book, unplacedNote)
+	all, err := unplacedNote.All(s.book)
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}

@@ -64,13 +64,13 @@ func isWorthShowing(step book.Step) bool { return step.Verb != book.Edited || re
 
 func (s *Service) load(head book.Action) (*Action, error) {
 	steps, stepsErr := s.book.Steps(head.ID)
-	mark, err := s.book.Note(book.Undone, head.ID)
-	a := &Action{Action: head, Undone: mark != "", steps: steps, logged: true}
-	begun, begunErr := s.book.Note(book.Undone, a.begunMark())
+	isUndone, err := book.Undone.Get(s.book, head.ID)
+	a := &Action{Action: head, Undone: isUndone, steps: steps, logged: true}
+	begun, begunErr := book.Undone.Get(s.book, a.begunMark())
 	if err := cmp.Or(stepsErr, err, begunErr); err != nil {
 		return a, err
 	}
-	a.Partly = begun != "" && !a.Undone
+	a.Partly = begun && !a.Undone
 	return a, s.describe(a)
 }
 

@@ -115,20 +115,20 @@ func (u *unlogged) addNote(title, file string, item ledger.ItemID, slot book.Slo
 // addFilings makes one answer of the declarations that have the same supplier, file and origin.
 func (u *unlogged) addFilings() error {
 	filings, filingsErr := u.book.FiledAnswers()
-	texts, textsErr := u.book.Notes(book.StandingAnswer)
-	standing, err := book.JSONNotes[origin.StandingAnswer](u.book, book.StandingAnswer)
+	texts, textsErr := origin.StandingAnswerNote.Texts(u.book)
+	standing, err := origin.StandingAnswerNote.All(u.book)
 	for _, f := range filings {
 		if u.events[f.Event] {
 			continue
 		}
 		d := f.Attest
-		origin := inquiry.Origin{Kind: d.OriginKind, Countries: d.Countries, Producer: d.Producer, Refiner: d.Refiner}
-		title := words.Join(", ", f.Supplier, origin.Of(""))
+		stated := inquiry.Origin{Kind: d.OriginKind, Countries: d.Countries, Producer: d.Producer, Refiner: d.Refiner}
+		title := words.Join(", ", f.Supplier, stated.Of(""))
 		file := fmt.Sprintf("%x", d.DocumentSha256)
 		u.add(title, file, book.Step{Verb: book.Filed, Item: wire.ItemID(d.Item), Event: f.Event, Entry: f.Entry}, f.Withdrawn)
 		for subject, a := range standing {
 			if a.File == file && a.Supplier == f.Supplier && a.Origin.Kind == d.OriginKind && slices.Equal(a.Origin.Countries, d.Countries) {
-				u.addNote(title, file, ledger.ItemID{}, book.Slot{Kind: book.StandingAnswer, Subject: subject}, texts[subject])
+				u.addNote(title, file, ledger.ItemID{}, origin.StandingAnswerNote.Slot(subject), texts[subject])
 			}
 		}
 	}
@@ -138,12 +138,12 @@ func (u *unlogged) addFilings() error {
 // addObjections makes an answer of each item's statements that were never recorded. The book does not say which came
 // together, and clearing a slip must not clear a true one.
 func (u *unlogged) addObjections() error {
-	notes, err := u.book.Notes(book.SupplierSaid)
+	notes, err := book.SupplierSaid.All(u.book)
 	for _, subject := range slices.Sorted(maps.Keys(notes)) {
 		said := notes[subject]
 		id, _, _ := strings.Cut(subject, " ")
 		if item, err := ledger.ParseItemID(id); err == nil && book.IsObjection(said) {
-			u.addNote("not recorded, "+said, id, item, book.Slot{Kind: book.SupplierSaid, Subject: subject}, said)
+			u.addNote("not recorded, "+said, id, item, book.SupplierSaid.Slot(subject), said)
 		}
 	}
 	return err

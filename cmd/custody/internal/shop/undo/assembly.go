@@ -109,10 +109,10 @@ func batchLots(lines []*Line) map[ledger.ItemID]ledger.ItemID {
 // rests maps each lot that was split to the item that continues it.
 func (r *planner) rests() (map[ledger.ItemID]ledger.ItemID, error) {
 	splits, splitsErr := r.book.Splits()
-	isRest, err := r.book.Notes(book.Rest)
+	isRest, err := book.Rest.All(r.book)
 	restOf := map[ledger.ItemID]ledger.ItemID{}
 	for item, split := range splits {
-		if isRest[item.String()] != "" && split.Entry > splits[split.From].Entry {
+		if isRest.Of(item) && split.Entry > splits[split.From].Entry {
 			restOf[split.From] = item
 		}
 	}

@@ -44,10 +44,10 @@ func (s *Service) LastWork(item ledger.ItemID) (*Action, error) {
 
 // reverseWork plans the events and corrections that undo a task at the bench.
 func (r *planner) reverseWork(ctx context.Context, l *Line) error {
-	done := book.Note{Kind: book.Undone, Subject: l.mark + " work", Value: "yes"}
+	done := book.Undone.Note(l.mark+" work", true)
 	w := l.step.Work
 	switch {
-	case r.marks[done.Subject] != "":
+	case r.marks[done.Subject]:
 		return nil
 	case w.Final != "":
 		return fault.New(NoReversal, "", "%s", cmp.Or(nextSteps[w.Final], "a newer version of this program did this; update the program"))

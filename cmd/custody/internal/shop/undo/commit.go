@@ -46,7 +46,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		}
 		if len(open) > 0 && r.Action.logged {
 			r.Action.Partly = true
-			if err := s.book.SetNote(book.Undone, r.Action.begunMark(), "yes"); err != nil {
+			if err := book.Undone.Set(s.book, r.Action.begunMark(), true); err != nil {
 				return err
 			}
 		}
@@ -164,12 +164,12 @@ func (r *Reversal) restore(tx *book.Tx, at time.Time) error {
 			n.Write(tx, at)
 		}
 		if steps = append(steps, l.step); len(l.step.Edits) > 0 && r.Action.logged {
-			tx.SetNote(book.Undone, l.mark, "yes") // or a repeat would undo the same edit, made again on purpose
+			book.Undone.Put(tx, l.mark, true) // or a repeat would undo the same edit, made again on purpose
 		}
 	}
 	tx.Restore(steps)
 	if r.Count(Stays) == 0 && r.Action.logged {
-		tx.SetNote(book.Undone, r.Action.ID, "yes")
+		book.Undone.Put(tx, r.Action.ID, true)
 	}
 	return nil
 }

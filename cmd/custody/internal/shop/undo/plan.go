@@ -29,7 +29,7 @@ type planner struct {
 	steps     []book.Step // the action's, then those of addRefiled
 	refiled   map[ledger.EventID]bool
 	copies    map[ledger.ItemID]*stock.Item // with the concerns of the last sync
-	marks     map[string]string
+	marks     map[string]bool
 	heirs     map[ledger.ItemID][]ledger.ItemID
 	withdrawn map[ledger.EventID]bool
 	others    map[ledger.EventID]string // by filing, a caveat about the supplier's other answers
@@ -98,7 +98,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 }
 
 func (r *planner) loadBook(ctx context.Context) (err error) {
-	if r.marks, err = r.book.Notes(book.Undone); err != nil {
+	if r.marks, err = book.Undone.All(r.book); err != nil {
 		return err
 	}
 	var items []ledger.ItemID
@@ -127,7 +127,7 @@ const restoreBook = "restore your book"
 
 // planLine leaves a line as it is if nothing is left to do.
 func (r *planner) planLine(ctx context.Context, l *Line, changed bool) (err error) {
-	if r.marks[l.mark] != "" {
+	if r.marks[l.mark] {
 		return nil
 	}
 	if err := r.final[l.step.Event]; err != nil {

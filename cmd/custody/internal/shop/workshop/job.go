@@ -112,7 +112,7 @@ func (j *job) checkAtBench(ctx context.Context, l *stock.Item) error {
 
 func (j *job) goodsOf(l *stock.Item) (*goods, error) {
 	label, labelErr := j.labelOf(l.ID)
-	sealed, err := j.book.Note(book.Sealed, l.ID.String())
+	sealed, err := book.Sealed.Get(j.book, l.ID)
 	ref := &custodyv1.ItemRef{Item: l.ID[:], Prev: l.Raw().View.Prev}
 	return &goods{MatterView: proto.CloneOf(l.Raw().View.Matter), ref: ref, line: l, label: label, sealed: sealed}, cmp.Or(labelErr, err)
 }

@@ -62,7 +62,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		return nil, err
 	}
 	whole, labelErr := s.labelOf(item)
-	sealed, err := s.book.Note(book.Sealed, item.String())
+	sealed, err := book.Sealed.Get(s.book, item)
 	if err := cmp.Or(labelErr, err); err != nil {
 		return nil, err
 	}

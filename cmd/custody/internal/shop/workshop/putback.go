@@ -23,7 +23,7 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 		return nil, err
 	}
 	label, labelErr := s.labelOf(lot)
-	sealed, err := s.book.Note(book.Sealed, lot.String())
+	sealed, err := book.Sealed.Get(s.book, lot)
 	if err := cmp.Or(labelErr, err); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ func threeMembers(t *testing.T) (importer, wholesaler, shop *bench) {
 	all := []*bench{importer, importer.join("Wholesaler"), importer.join("Corner Shop")}
 	for _, b := range all {
 		for _, other := range all {
-			Must(0, b.Book.SetNote(book.PartyName, other.Book.Party.String(), Must(other.Book.Business()).Name))
+			Must(0, book.PartyName.Set(b.Book, other.Book.Party, Must(other.Book.Business()).Name))
 		}
 	}
 	return all[0], all[1], all[2]

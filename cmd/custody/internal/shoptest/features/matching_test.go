@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -80,7 +81,7 @@ func TestReleasedHandMatchStaysWithItsInvoice(t *testing.T) {
 	p := newPair(t, "CA")
 	first := p.shop.typeIn("Example Gems", "K-560", "S", "wrong")[0]
 	subject := fmt.Sprintf("%s %.8x", book.SupplierID("Corner Shop"), sha256.Sum256([]byte("s-1")))
-	Must(0, p.supplier.Book.SetNote("customer match", subject, `{"invoice":"(any)","number":"007"}`))
+	Must(0, book.Bind[json.RawMessage](book.CustomerMatch).Set(p.supplier.Book, subject, []byte(`{"invoice":"(any)","number":"007"}`)))
 	WantEqual(t, "unmatched", len(p.supplier.open(p.shop.request("Example Gems")).Unmatched), 0)
 
 	reordered := p.supplier.enter("009", "form=piece", shank, diamond+"count=2 mass=0.02ct origin=RU", ruby+"mass=0.5ct origin=MZ")
@@ -118,7 +119,7 @@ func TestWorkbookRowMustStillDescribeItsGoods(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	for n, weight := range []string{"1.52ct", "3.05ct"} {
 		stone := b.buy(fmt.Sprint("D-", n), Castings, diamond+"mass="+weight).Item
-		Must(0, b.Book.SetNote(book.SupplierStock, stone.String(), fmt.Sprint("C-", n)))
+		Must(0, book.SupplierStock.Set(b.Book, stone, fmt.Sprint("C-", n)))
 	}
 	for column, errorsCount := range map[string]int{"Remarks": 0, "Your number": 2, "Quantity": 2, "Our number": 2} {
 		table := b.Ask(Castings).Set(2, "Country of mining", "Canada").Set(4, "Country of mining", "Russia")

@@ -13,6 +13,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -89,7 +90,7 @@ func TestBuyingBackLeaksNoNumber(t *testing.T) {
 		WantEqual(t, "items", gaps.Items, 2)
 		for _, m := range gaps.Gaps {
 			WantEqual(t, "the number of "+m.Stock, m.SupplierStock, want)
-			Must(0, importer.Book.SetNote("first supplier stock", m.Item.String(), "")) // as in the book of an earlier release
+			Must(0, book.NoteKind[ledger.ItemID, string]("first supplier stock").Clear(importer.Book, m.Item)) // as in the book of an earlier release
 		}
 	}
 }

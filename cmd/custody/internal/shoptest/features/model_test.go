@@ -69,7 +69,7 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 			},
 			"receive": func() { s.AcceptAll(seller.Ship(shipping.SaleShipment, s, m.Stones(seller, 2, "100 USD")...)) },
 			"name member": func() {
-				Must(0, s.Book.SetNote(book.PartyName, seller.Book.Party.String(), next("Example Seller ")))
+				Must(0, book.PartyName.Set(s.Book, seller.Book.Party, next("Example Seller ")))
 			},
 			"answer": func() {
 				name := next("Example Mint ")
@@ -127,7 +127,7 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	whole := Must(s.Stock.List(stock.Query{})).Totals
 	s.Take(t, "M", 50)
 	s.AcceptAll(seller.Ship(shipping.SaleShipment, s, PartOf(m.Melee(seller, false), "2ct/100")))
-	Must(0, s.Book.SetNote(book.PartyName, seller.Book.Party.String(), "Example Vendor"))
+	Must(0, book.PartyName.Set(s.Book, seller.Book.Party, "Example Vendor"))
 	s.BuyRings(Castings, "R", 1)
 	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Country of mining", "Namibia")))
 

@@ -182,7 +182,7 @@ func TestInvoicesOfNonMembers(t *testing.T) {
 	_, s := NewBuyer(t)
 	ctx := t.Context()
 	rings := s.BuyRings(Castings, "R", 3)
-	Must(0, s.WriteNotes(book.Note{Kind: book.SupplierStock, Subject: rings[0].String(), Value: "C-77"}))
+	Must(0, s.WriteNotes(book.SupplierStock.Note(rings[0], "C-77")))
 	d := wantLines(t, s, papers.DeclareRequest{Invoice: "4411"}, "owner", "0 C-77 1", "0 R-2 1", "0 R-3 1")
 	WantEqual(t, "seller", d.Declarant.Shipment.Seller.Name, Castings)
 	d, _ = declareSigned(t, s, papers.DeclareRequest{Invoice: "4411", For: declaration.Customer})

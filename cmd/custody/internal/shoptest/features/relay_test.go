@@ -78,7 +78,7 @@ func (b *bench) typeIn(supplier, invoice, prefix string, theirs ...string) (item
 	var notes []book.Note
 	for n, result := range Must(b.Commit(b.t.Context(), "", plans...)) {
 		items = append(items, result.Item)
-		notes = append(notes, book.Note{Kind: book.SupplierStock, Subject: result.Item.String(), Value: theirs[n]})
+		notes = append(notes, book.SupplierStock.Note(result.Item, theirs[n]))
 	}
 	Must(0, b.Fresh().WriteNotes(notes...))
 	return items
@@ -190,7 +190,7 @@ func newChain(t *testing.T, count int) *chain {
 		from, to *bench
 		prefix   string
 	}{{c.importer, c.distributor, "DST"}, {c.distributor, c.wholesaler, "WHL"}} {
-		Must(0, sale.to.Book.SetNote(book.PartyName, sale.from.Book.Party.String(), Must(sale.from.Book.Business()).Name))
+		Must(0, book.PartyName.Set(sale.to.Book, sale.from.Book.Party, Must(sale.from.Book.Business()).Name))
 		for part := range slices.Chunk(goods, count/4) {
 			sale.from.sell(sale.to, part...)
 		}

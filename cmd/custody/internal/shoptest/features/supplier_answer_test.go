@@ -88,7 +88,7 @@ func TestRequestShowsOnlyTheSuppliersGoods(t *testing.T) {
 	_, s := NewBuyer(t)
 	items := s.BuyRings(Castings, "R", 1)
 	s.BuyRings("Example Rival", "X", 1)
-	Must(0, s.Book.SetNote(book.SupplierStock, items[0].String(), "EC-77"))
+	Must(0, book.SupplierStock.Set(s.Book, items[0], "EC-77"))
 	if text := fmt.Sprint(s.Ask("example cast")); strings.Contains(text, "X-1") || !strings.Contains(text, "EC-77") {
 		t.Error(text)
 	}

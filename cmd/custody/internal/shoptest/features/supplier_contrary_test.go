@@ -55,10 +55,10 @@ func TestDamagedNoteNeverLeavesAnItemClean(t *testing.T) {
 	item := b.buy("D-1", Castings, botswanaStone).Item
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 	WantEqual(t, "the warning", Must(b.Fresh().Stock.Item(item)).Concerns.Has(summary.AnswerUnrecorded), true)
-	notes := Must(b.Book.Notes(book.ContraryAnswers))
+	notes := Must(book.ContraryAnswers.Texts(b.Book))
 	Must(0, b.Book.Update(func(tx *book.Tx) error {
 		for subject, value := range notes {
-			tx.SetNote(book.ContraryAnswers, subject, value[:len(value)/2])
+			tx.WriteNote(book.ContraryAnswers.Slot(subject).Note(value[:len(value)/2]))
 		}
 		return nil
 	}))
@@ -200,7 +200,7 @@ func TestContraryAnswerEnds(t *testing.T) {
 func TestContraryAnswerWithoutItsCountry(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	stone := b.buy("D-1", Castings, botswanaStone).Item
-	Must(0, b.Book.SetNote(book.SupplierSaid, stone.String()+" 0", book.SaidContrary))
+	Must(0, book.SupplierSaid.Set(b.Book, stone.String()+" 0", book.SaidContrary))
 	c, _, err := b.Fresh().Papers.Certificate(t.Context(), papers.CertificateRequest{
 		Item: stone, LinkTerms: papers.LinkTerms{Until: b.Now().AddDate(1, 0, 0), Site: "check.example.org"},
 	})

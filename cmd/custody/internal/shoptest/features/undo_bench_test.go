@@ -363,7 +363,7 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	want("the manifest's correction undone", "")
 	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
 	want("corrected while held", "5850")
-	WantEqual(t, "mail left", Must(b.Fresh().Book.HasNotes(book.Unposted)), false)
+	WantEqual(t, "mail left", Must(book.Bind[book.Queued](book.Unposted).Any(b.Fresh().Book)), false)
 
 	last := Must(b.Undo.Recent(1))[0].ID
 	back := holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item})

@@ -175,7 +175,7 @@ func TestAnswersOfEarlierReleasesAreUndone(t *testing.T) {
 	s.answers("gold", inquiry.Reply{Countries: "Peru"})
 	s.answers("diamond", inquiry.Reply{Source: "laboratory-grown"})
 	for _, a := range Must(s.Undo.Answers()) {
-		Must(0, s.Book.SetNote("action", a.ID, "")) // they kept no log
+		Must(0, book.NoteKind[string, book.Action]("action").Clear(s.Book, a.ID)) // they kept no log
 	}
 	s = s.on(s.m.OtherComputer(s.Shop))
 	for _, a := range Must(s.Undo.Answers()) {

@@ -256,7 +256,7 @@ func TestRemovedLineKeepsAnswersInPlace(t *testing.T) {
 	ring := b.enter("R", "form=piece", diamond+"mass=1ct", diamond+"mass=0.5ct", diamond+"mass=0.2ct")
 	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
 	table := b.Ask(Castings)
-	Must(0, b.Book.SetNote(book.SupplierSaid, records.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
+	Must(0, book.SupplierSaid.Set(b.Book, records.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
 	b.do(b.Workshop.PlanReplacement(t.Context(), ring, workshop.Replacement{Stone: "1", Old: workshop.Kept}))
 	noted := Must(b.Fresh().Unrecorded.NotedConcerns())
 	WantEqual(t, "objections to the ring", len(noted[ring.Item]), 0)

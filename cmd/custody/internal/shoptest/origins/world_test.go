@@ -110,7 +110,7 @@ func (w *world) register(b *trader, delivery []*goods, plans []*planning.Plan) {
 		for i, g := range delivery {
 			g.item, g.number = results[i].Item, w.numberFor(b, g, delivery)
 			business.Label{Stock: g.number}.Write(tx, g.item)
-			tx.SetNote(book.SupplierStock, g.item.String(), g.theirs)
+			book.SupplierStock.Put(tx, g.item, g.theirs)
 			w.tell("The %s registers %s, with the supplier's number %q.", b.name, g, g.theirs)
 		}
 		return nil
@@ -169,7 +169,7 @@ func (w *world) importDeclaration(seller, buyer *trader, bought []*goods) {
 	var archive bytes.Buffer
 	Must(0, Must(seller.Fresh().Papers.Declare(w.t.Context(), request)).Write(&archive, declaration.ArchiveFile))
 	for _, l := range w.take(buyer, archive.Bytes()).Lines {
-		theirs := Must(buyer.Book.Note(book.SupplierStock, l.Item.String()))
+		theirs := Must(book.SupplierStock.Get(buyer.Book, l.Item))
 		g := bought[slices.IndexFunc(bought, func(g *goods) bool { return g.theirs == theirs })]
 		g.item, g.number = l.Item, l.Stock
 		w.tell("The %s imports %s from a declaration.", buyer.name, g)

@@ -32,7 +32,7 @@ func (s *firm) checkBooks() {
 	for _, c := range s.all() {
 		c.checkStock()
 		keys = append(keys, ledger.KeyIDText(c.key))
-		by := must(c.Book.Note(book.Telephone, forged))
+		by := must(markNote.Get(c.Book, forged))
 		require(by == "" || c == s.reader, "%s has merged a change by %s", c.name, by)
 	}
 	first := s.computers[0]

@@ -65,7 +65,7 @@ func (s *firm) retire(old *computer) {
 // forge edits the book, past the program's own guard, and syncs it.
 func (c *computer) forge() error {
 	noError(c.open().Book.Derive(func(t *book.Tx) error {
-		t.SetNote(book.Telephone, forged, fmt.Sprint(c.name, " ", c.next()))
+		markNote.Put(t, forged, fmt.Sprint(c.name, " ", c.next()))
 		return nil
 	}))
 	return c.Syncer.BookSyncer().Sync(c.ctx)
@@ -204,3 +204,6 @@ func TestKeyOfAnUnusedComputerIsLostInARestore(t *testing.T) {
 	}
 	c.checkBooks()
 }
+
+// markNote is a kind of note in which these tests leave marks under any subject.
+const markNote = book.NoteKind[string, string](book.Telephone)

@@ -1,0 +1,13 @@
+package unrecorded
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
+
+// The kinds of notes whose values are types of this package. Package book describes each kind.
+var (
+	wordingNote       = book.Bind[stocklist.Wording](book.ListedRow) // the part of a row that this package reads
+	ReceivedProposals = book.Bind[Received](book.ReceivedProposal)
+	OutgoingProposals = book.Bind[Outgoing](book.OutgoingProposal)
+)

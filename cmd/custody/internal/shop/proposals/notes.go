@@ -1,0 +1,8 @@
+package proposals
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+
+// The kinds of notes whose values are types of this package. Package book describes each kind.
+var (
+	postedNote = book.Bind[posted](book.PostedProposal)
+)

@@ -1,0 +1,9 @@
+package retail
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+
+// The kinds of notes whose values are types of this package. Package book describes each kind.
+var (
+	waitingSaleNote = book.Bind[WaitingSale](book.WaitingSale)
+	queuedSaleNote  = book.Bind[WaitingSale](book.QueuedSale)
+)
