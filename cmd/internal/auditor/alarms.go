@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 )
 
 const scrapeTimeout = 30 * time.Second
@@ -40,7 +41,7 @@ func (o AlarmOptions) Check() error {
 }
 
 // startAlarms prints alarms and serves metrics beside the audit, until stop is called.
-func startAlarms(ctx context.Context, p Program, options AlarmOptions) (monitor *auditalarm.Monitor, stop func(), err error) {
+func startAlarms(ctx context.Context, p Program, options AlarmOptions, record *journal.Writer) (monitor *auditalarm.Monitor, stop func(), err error) {
 	monitor = auditalarm.New(options.Limits, time.Now)
 	server := &http.Server{Handler: monitor.Handler(), ReadTimeout: scrapeTimeout, WriteTimeout: scrapeTimeout}
 	var running sync.WaitGroup
@@ -52,7 +53,7 @@ func startAlarms(ctx context.Context, p Program, options AlarmOptions) (monitor 
 		running.Go(func() { _ = server.Serve(listener) }) // if it ends early, Prometheus reports the auditor as gone
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	running.Go(func() { printAlarms(ctx, p.Err, monitor) })
+	running.Go(func() { printAlarms(ctx, p.Err, monitor, record) })
 	return monitor, func() {
 		cancel()
 		server.Close()
@@ -60,8 +61,9 @@ func startAlarms(ctx context.Context, p Program, options AlarmOptions) (monitor 
 	}, nil
 }
 
-// printAlarms prints one line when an alarm is raised, and one when it clears.
-func printAlarms(ctx context.Context, w io.Writer, monitor *auditalarm.Monitor) {
+// printAlarms prints one line when an alarm is raised, and one when it clears. It also tells the journal every
+// second which alarms are raised, which shows that the watch runs even while a round hangs.
+func printAlarms(ctx context.Context, w io.Writer, monitor *auditalarm.Monitor, record *journal.Writer) {
 	ticker := time.NewTicker(watchEvery)
 	defer ticker.Stop()
 	var printed []auditalarm.Alarm
@@ -72,6 +74,7 @@ func printAlarms(ctx context.Context, w io.Writer, monitor *auditalarm.Monitor) 
 		case <-ticker.C:
 		}
 		raised := monitor.Alarms()
+		record.Alarms(raised)
 		for _, alarm := range raised {
 			if !slices.Contains(printed, alarm) {
 				fmt.Fprintf(w, "alarm: %s: %s\n", alarm.Kind, alarmText(alarm))

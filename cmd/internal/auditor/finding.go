@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 )
 
@@ -26,6 +27,7 @@ func (s *session) concludeWithFinding(r *Result) error {
 
 	// Nobody may be reading a watch's output, so the watch keeps its finding for the next start.
 	verdict := r.conviction()
+	s.journal.Note(journal.Finding, "", verdict.Error())
 	if s.options.Watch && s.options.State != "" {
 		err := s.saveFinding(r, verdict)
 		s.warnUnsaved("the finding", err)

@@ -65,6 +65,12 @@ func (p Program) newBar(total uint64, what string) Bar {
 
 func (p Program) auditHint() string { return fmt.Sprintf("'%s audit' finds out more.", p.Name) }
 
+// ShowProgress returns a function for audit.Auditor.Progress, and one to call when the audit has ended.
+func (p Program) ShowProgress() (show func(audit.Progress), done func()) {
+	bars := &progress{program: p}
+	return bars.show, bars.done
+}
+
 // progress shows one bar for each source in turn.
 type progress struct {
 	program Program

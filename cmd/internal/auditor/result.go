@@ -56,11 +56,7 @@ func newResult(program string, report *audit.Report, state *audit.State) *Result
 		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), program: program,
 	}
 	for _, s := range report.Sources {
-		line := SourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: s.Finding}
-		var tampered *client.Tampered
-		if errors.As(s.Err, &tampered) && line.Finding == nil {
-			line.Finding = &audit.Finding{Source: s.Name, Index: tampered.Index, Kind: answerContradicts, Message: tampered.Error()}
-		}
+		line := SourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: FindingOf(s)}
 		switch {
 		case line.Finding != nil:
 			r.findings++
@@ -73,6 +69,14 @@ func newResult(program string, report *audit.Report, state *audit.State) *Result
 	}
 	r.OK = r.findings == 0 && r.unread == nil
 	return r
+}
+
+// FindingOf returns what does not hold about a source, or nil. That includes a node whose answers contradict each other.
+func FindingOf(s audit.SourceReport) *audit.Finding {
+	if tampered, ok := errors.AsType[*client.Tampered](s.Err); ok && s.Finding == nil {
+		return &audit.Finding{Source: s.Name, Index: tampered.Index, Kind: answerContradicts, Message: tampered.Error()}
+	}
+	return s.Finding
 }
 
 // withholdFinal removes the final checkpoints from a result, because the saved checkpoint does not cover them.

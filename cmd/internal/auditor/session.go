@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -110,6 +111,7 @@ type session struct {
 	policy  *checkpoint.Policy // of options.PolicyPath, or nil
 	store   *auditstore.Store
 	auditor *audit.Auditor
+	journal *journal.Writer // nil except in a watch with a state file
 
 	loadedSize uint64                 // of the state that the session began with
 	expected   *audit.SavedCheckpoint // the saved checkpoint, until warnOfLoss has seen what became of it

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 )
@@ -27,7 +28,9 @@ const (
 
 // watchAudit follows the sources. An interrupt ends it in order.
 func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, bars *progress) error {
-	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms)
+	s.journal = journal.Open(s.options.State, time.Now)
+	defer func() { s.warnUnsaved("the journal", s.journal.Close()) }()
+	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms, s.journal)
 	if err != nil {
 		return err
 	}
@@ -125,7 +128,7 @@ func (v *watching) saveAndShow(report *audit.Report) error {
 	// 3. Raise the alarms.
 	loss, lossErr := v.store.NoticeLoss(state.Recoveries(), now)
 	v.monitor.ObserveLoss(loss.Entries, loss.Noticed)
-	failure := cmp.Or(checkpointErr, v.stateErr, lossErr)
+	failure := cmp.Or(checkpointErr, v.stateErr, lossErr, v.journal.Err())
 	v.monitor.ObserveSaving(failure)
 	if failure != nil && !v.cannotSave {
 		fmt.Fprintf(v.program.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
@@ -143,6 +146,10 @@ func (v *watching) saveLastGoodState(report *audit.Report) error {
 	}
 	return v.store.SaveState(state)
 }
+
+// OutageExplains reports whether a round has findings, and all of them may only mean that a source lags while the
+// sources that are ahead cannot be read.
+func OutageExplains(report *audit.Report) bool { return laggingHeads(report) != nil }
 
 // laggingHeads returns the heads of the sources with findings if an outage explains all of those findings, and nil
 // otherwise. While the nodes that are ahead cannot be read, a node that merely lags looks like a ledger that has shrunk.
@@ -192,9 +199,10 @@ func (l WatchLine) Text(w io.Writer) {
 	fmt.Fprintf(w, "final: %d entries, root %s, cosigned by %s; at %s\n", l.Size, l.Root, cosigners(&audit.SignedReport{Cosigned: l.Cosigned}), strings.Join(l.Sources, ", "))
 }
 
-// observe passes a round to the monitor, and prints which sources have failed or returned.
+// observe passes a round to the monitor and the journal, and prints which sources have failed or returned.
 func (v *watching) observe(report *audit.Report) {
 	v.monitor.Observe(report)
+	problems := map[string]string{}
 	for _, s := range report.Sources {
 		problem := ""
 		if s.Err != nil {
@@ -206,8 +214,9 @@ func (v *watching) observe(report *audit.Report) {
 		case problem == "" && known != "":
 			fmt.Fprintf(v.program.Err, "%s: can be read again\n", s.Name)
 		}
-		v.problems[s.Name] = problem
+		v.problems[s.Name], problems[s.Name] = problem, problem
 	}
+	v.journal.Sources(problems)
 }
 
 // showFinal prints the report's final checkpoint if it is new.

@@ -11,6 +11,7 @@ package auditstore
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -104,6 +105,19 @@ func (s *Store) Load(genesis []byte) (*audit.State, error) {
 	s.savedState = positionOf(state)
 	state.Expect(saved)
 	return state, nil
+}
+
+// LoadCheckpoint returns the newest final checkpoint that was saved, or nil. It reads the large state only if the
+// checkpoint's own file is missing or cannot be used.
+func (s *Store) LoadCheckpoint(genesis []byte) (*audit.SavedCheckpoint, error) {
+	if saved, err := s.readCheckpoint(); err == nil && saved != nil && saved.LedgerID() == ledger.GenesisID(genesis) {
+		return saved, nil
+	}
+	state, err := s.Load(genesis) // which explains what is wrong with either file
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(state.Expected(), state.SavedCheckpoint()), nil
 }
 
 func (s *Store) readState(genesis []byte) (*audit.State, error) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
 )
 
 var start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -26,11 +28,14 @@ func newMachine(t *testing.T) *machine {
 
 func (m *machine) open() *Writer { return Open(m.state, func() time.Time { return m.now }) }
 
+// beat says that a watch still runs, and that its alarms are the same.
+func beat(w *Writer) { w.Alarms(w.alarms) }
+
 // run lets a watch run for some time, with a beat every five seconds.
 func (m *machine) run(w *Writer, d time.Duration) {
 	for end := m.now.Add(d); m.now.Before(end); {
 		m.now = m.now.Add(5 * time.Second)
-		w.Beat()
+		beat(w)
 	}
 }
 
@@ -72,10 +77,10 @@ func TestOnlyTimeWithARunningWatchIsWatched(t *testing.T) {
 	w := m.open()
 	m.run(w, time.Minute)
 	m.now = start.Add(20 * time.Minute) // the machine sleeps
-	w.Beat()
+	beat(w)
 	m.run(w, time.Minute)
 	m.now = start.Add(15 * time.Minute) // the clock is set back
-	w.Beat()
+	beat(w)
 	m.run(w, time.Minute)
 	m.must(w.Close())
 	m.run(w, time.Minute)
@@ -87,11 +92,11 @@ func TestProblemsEndWithTheirStretch(t *testing.T) {
 	w := m.open()
 	w.Sources(map[string]string{"a": "down", "b": "refused", "c": ""})
 	m.run(w, time.Minute)
-	w.Alarms([]Alarm{{"source-unreachable", "a"}})
+	w.Alarms([]auditalarm.Alarm{{Kind: "source-unreachable", Source: "a"}})
 	w.Sources(map[string]string{"a": "down"}) // b has left the ledger
 	m.run(w, 2*time.Minute)
 	m.now = start.Add(10 * time.Minute)
-	w.Beat()
+	beat(w)
 	m.run(w, time.Minute)
 	w.Sources(map[string]string{"a": ""})
 	w.Alarms(nil)
@@ -168,7 +173,7 @@ func TestUnsavedTimeIsNotWatched(t *testing.T) {
 	unblock()
 	m.wantWatched(minutes(0, 1))
 
-	w.Beat()
+	beat(w)
 	m.must(w.Err())
 	m.wantWatched(minutes(0, 2))
 	if notes := m.read().Notes; len(notes) != 1 || !notes[0].At.Equal(start.Add(time.Minute)) {
@@ -181,12 +186,12 @@ func TestOverflowKeepsNotesAndClaimsNoTime(t *testing.T) {
 	w := m.open()
 	m.run(w, time.Minute)
 	unblock := m.block()
-	w.Alarms([]Alarm{{Kind: "cannot-save"}})
+	w.Alarms([]auditalarm.Alarm{{Kind: "cannot-save"}})
 	m.run(w, time.Minute)
 	w.Note(Finding, "a", "")
-	many := make([]Alarm, pendingMax/100)
+	many := make([]auditalarm.Alarm, pendingMax/100)
 	for i := range many {
-		many[i].Kind = fmt.Sprint(i)
+		many[i].Source = fmt.Sprint(i)
 	}
 	for range 60 {
 		w.Alarms(many)
@@ -207,14 +212,14 @@ func TestRemovedJournalTakesItsTimeAlong(t *testing.T) {
 	w.Note(WitnessRefusedHistory, "a", "")
 	m.run(w, time.Minute)
 	m.must(os.Remove(Path(m.state)))
-	w.Beat()
+	beat(w)
 	m.run(w, time.Minute)
 	m.wantWatched(minutes(1, 2))
 }
 
 func TestWithoutStateFileNothingIsKept(t *testing.T) {
 	w := Open("", time.Now)
-	w.Beat()
+	w.Alarms(nil)
 	w.Note(Finding, "", "")
 	if err := w.Close(); w != nil || err != nil {
 		t.Error(w, err)

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -33,9 +34,6 @@ const (
 	fileMode = 0o600
 )
 
-// Alarm is an alarm of the watch. Source is empty unless the alarm is about one source.
-type Alarm struct{ Kind, Source string }
-
 // Writer keeps the journal of one watch. It is safe for concurrent use, and a nil Writer does nothing.
 //
 // No failure to write stops a Writer. It keeps the lines in memory and tries again at every call, and Err reports the
@@ -51,7 +49,7 @@ type Writer struct {
 	pulsed   time.Time  // when the pulse file was last written
 	pending  []record
 	outages  map[string]outage
-	alarms   []Alarm
+	alarms   []auditalarm.Alarm
 	noted    map[Note]time.Time // by notes without their times
 	failure  error
 	isClosed bool
@@ -63,7 +61,7 @@ type outage struct {
 }
 
 // Open begins a stretch in the journal of a state file. It returns nil if the name is empty.
-// The caller must call Beat every few seconds, and Close at the end.
+// The caller must call Alarms every few seconds, which shows that the watch still runs, and Close at the end.
 func Open(stateFile string, clock func() time.Time) *Writer {
 	if stateFile == "" {
 		return nil
@@ -83,9 +81,6 @@ func Open(stateFile string, clock func() time.Time) *Writer {
 
 // wallTime drops the monotonic reading of the clock, which stands still while a machine sleeps.
 func (w *Writer) wallTime() time.Time { return w.clock().UTC().Truncate(time.Millisecond) }
-
-// Beat says that the watch still runs.
-func (w *Writer) Beat() { w.update(func() {}) }
 
 // Sources takes the problem of each source in the latest round, or "" for a source that could be read.
 // The outage of a source that is no longer listed ends too.
@@ -110,16 +105,16 @@ func (w *Writer) Sources(problems map[string]string) {
 }
 
 // Alarms takes all alarms that are raised now.
-func (w *Writer) Alarms(raised []Alarm) {
+func (w *Writer) Alarms(raised []auditalarm.Alarm) {
 	w.update(func() {
 		for _, alarm := range raised {
 			if !slices.Contains(w.alarms, alarm) {
-				w.add(record{Kind: alarmRaised, Alarm: alarm.Kind, Source: alarm.Source})
+				w.add(record{Kind: alarmRaised, Alarm: string(alarm.Kind), Source: alarm.Source})
 			}
 		}
 		for _, alarm := range w.alarms {
 			if !slices.Contains(raised, alarm) {
-				w.add(record{Kind: alarmCleared, Alarm: alarm.Kind, Source: alarm.Source})
+				w.add(record{Kind: alarmCleared, Alarm: string(alarm.Kind), Source: alarm.Source})
 			}
 		}
 		w.alarms = slices.Clone(raised)
@@ -223,7 +218,7 @@ func (w *Writer) beginStretch() {
 		w.add(record{Kind: outageBegan, Source: source, Detail: w.outages[source].problem})
 	}
 	for _, alarm := range w.alarms {
-		w.add(record{Kind: alarmRaised, Alarm: alarm.Kind, Source: alarm.Source})
+		w.add(record{Kind: alarmRaised, Alarm: string(alarm.Kind), Source: alarm.Source})
 	}
 }
 
