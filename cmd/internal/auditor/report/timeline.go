@@ -1,0 +1,121 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
+)
+
+// routineRowsMax bounds the outages, the alarms and the gaps that the page lists, each. It lists all other events.
+const routineRowsMax = 15
+
+const afterPeriod = " That was after the period, but may concern its entries."
+
+// timeline is the plot and the table of what happened in the period.
+type timeline struct {
+	Lanes      []lane
+	NotWatched []bar
+	Rows       []row
+	Omitted    int // routine rows
+}
+
+// lane is one line of the plot.
+type lane struct {
+	Name, Class string
+	Bars        []bar
+	FromJournal bool // so the lane knows nothing about time that was not watched
+}
+
+type row struct {
+	At                 time.Time
+	Label, Class, Text string
+	Detail             string // for the auditor's version
+	length             time.Duration
+}
+
+func timelineOf(f *Facts) timeline {
+	var t timeline
+	w, period := f.Watch, f.Period
+
+	// A restart leaves a gap of seconds. The total counts it, and the plot and the table do not.
+	gapMin := min(journal.BreakAfter, period.Duration()/100)
+	longGaps := slices.DeleteFunc(slices.Clone(w.NotWatched), func(s Span) bool { return s.Duration() < gapMin })
+	t.NotWatched = barsOf(longGaps, period, barWidthMin)
+
+	// 1. The routine rows.
+	var gapRows, outageRows, alarmRows []row
+	var outages, alarms []Span
+	for _, s := range longGaps {
+		text := fmt.Sprintf("No watch is on record for %s, until %s.", duration(s.Duration()), moment(s.Until))
+		gapRows = append(gapRows, row{At: s.From, Label: "Not watched", Class: "gap", Text: text, length: s.Duration()})
+	}
+	for _, p := range w.Outages {
+		outages = append(outages, p.Span)
+		text := fmt.Sprintf("The auditor could not read %s for %s.", p.Source, lasted(p))
+		outageRows = append(outageRows, row{At: p.From, Label: "Outage", Class: "outage", Text: text, Detail: p.Detail, length: p.Duration()})
+	}
+	for _, p := range w.Alarms {
+		alarms = append(alarms, p.Span)
+		text := fmt.Sprintf("%s. The alarm lasted %s.", alarmText(p), lasted(p))
+		alarmRows = append(alarmRows, row{At: p.From, Label: "Alarm", Class: "alarm", Text: text, length: p.Duration()})
+	}
+	for _, rows := range [][]row{gapRows, outageRows, alarmRows} {
+		slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.length, a.length) })
+		listed := min(len(rows), routineRowsMax)
+		t.Rows = append(t.Rows, rows[:listed]...)
+		t.Omitted += len(rows) - listed
+	}
+
+	// 2. The events.
+	var faults, recoveries, changes []Span
+	for _, c := range f.Changes {
+		r := row{At: c.At, Label: "Change", Class: "change", Text: fmt.Sprintf("%s (Entry %s)", changeText(c), number(c.Entry))}
+		switch {
+		case c.Kind != Recovery:
+			changes = append(changes, Span{c.At, c.At})
+		case period.contains(c.At):
+			r.Label, r.Class = "Recovery", "recovery"
+			recoveries = append(recoveries, Span{c.At, c.At})
+		default:
+			r.Label, r.Class = "Recovery", "recovery"
+			r.Text += afterPeriod
+		}
+		t.Rows = append(t.Rows, r)
+	}
+	for _, n := range w.Notes {
+		r := row{At: n.At, Label: "Witness", Class: "note", Text: noteText(n), Detail: n.Detail}
+		switch {
+		case isOfUnknownKind(n):
+			r.Label = "Note"
+		case isFault(n.Kind) && period.contains(n.At):
+			r.Label, r.Class = "Fault", "fault"
+			faults = append(faults, Span{n.At, n.At})
+		case isFault(n.Kind):
+			r.Label, r.Class = "Fault", "fault"
+			r.Text += afterPeriod
+		}
+		t.Rows = append(t.Rows, r)
+	}
+	slices.SortStableFunc(t.Rows, func(a, b row) int { return a.At.Compare(b.At) })
+
+	const markWidth = 2 * barWidthMin
+	t.Lanes = []lane{
+		{"Watch", "watched", nil, true},
+		{"Outages", "outage", barsOf(outages, period, barWidthMin), true},
+		{"Alarms", "alarm", barsOf(alarms, period, barWidthMin), true},
+		{"Faults", "fault", barsOf(faults, period, markWidth), true},
+		{"Recoveries", "recovery", barsOf(recoveries, period, markWidth), false},
+		{"Members, rules", "change", barsOf(changes, period, markWidth), false},
+	}
+	return t
+}
+
+func lasted(p Problem) string {
+	if p.Ended {
+		return duration(p.Duration())
+	}
+	return "at least " + duration(p.Duration())
+}

@@ -1,0 +1,124 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
+)
+
+// Verdict is the result of a report.
+type Verdict struct {
+	Grade Grade `json:"grade"`
+	// Reasons has every reason why the grade is not Clean, the gravest first.
+	Reasons  []Reason `json:"reasons"`
+	Sentence string   `json:"sentence"`
+}
+
+// Grade ranks a verdict.
+type Grade string
+
+// The grades, from the worst to the best.
+const (
+	Fault      Grade = "fault"
+	Unfinished Grade = "unfinished"
+	Remarks    Grade = "remarks" // no fault was found, but a reader should know something
+	Clean      Grade = "clean"
+)
+
+// Reason is one cause of a grade.
+type Reason string
+
+// The reasons.
+const (
+	AuditFinding      Reason = "audit-finding"
+	SecondHistory     Reason = "second-history"
+	WatchFinding      Reason = "watch-finding"
+	NothingRead       Reason = "no-source-read"
+	SourceUnread      Reason = "source-unread"
+	SavedNotReached   Reason = "saved-checkpoint-not-reached"
+	EntriesLost       Reason = "entries-lost"
+	CheckpointGivenUp Reason = "checkpoint-given-up"
+	NothingFinal      Reason = "nothing-final"
+	LedgerEndsEarly   Reason = "ledger-ends-early"
+	JournalUnreadable Reason = "journal-unreadable"
+	NotWatched        Reason = "not-watched"
+	NoSavedCheckpoint Reason = "no-saved-checkpoint"
+	WitnessStopped    Reason = "witness-stopped"
+	Recovered         Reason = "recovery"
+	AlarmsRaised      Reason = "alarms"
+	GoodsGrew         Reason = "goods-grew"
+)
+
+// staleAfter is how long before the period's end the ledger's last sign of life may lie. Nodes sign even an idle
+// ledger every five minutes.
+const staleAfter = time.Hour
+
+// judge derives the verdict from all other facts.
+func judge(f *Facts) Verdict {
+	v := Verdict{Grade: Clean, Reasons: []Reason{}}
+	add := func(grade Grade, reason Reason, applies bool) {
+		if !applies {
+			return
+		}
+		if len(v.Reasons) == 0 {
+			v.Grade = grade
+		}
+		v.Reasons = append(v.Reasons, reason)
+	}
+	a, w := f.Audit, f.Watch
+	hasFinding, wasRead := a.hasFinding(), slices.ContainsFunc(a.Sources, Source.holds)
+	hasUnread := slices.ContainsFunc(a.Sources, func(s Source) bool { return s.Problem != "" })
+	isSound := wasRead && !hasFinding
+
+	add(Fault, AuditFinding, hasFinding)
+	add(Fault, SecondHistory, w.hasNote(journal.WitnessRefusedHistory))
+	add(Fault, WatchFinding, w.hasNote(journal.Finding) || w.OpenFinding != nil)
+
+	add(Unfinished, NothingRead, !wasRead && !hasFinding)
+	add(Unfinished, SourceUnread, hasUnread && (wasRead || hasFinding))
+	add(Unfinished, SavedNotReached, isSound && a.Saved.Outcome == NotConfirmed)
+
+	add(Remarks, EntriesLost, f.lostEntries() > 0 || a.Saved.Outcome == LostInRecovery)
+	add(Remarks, CheckpointGivenUp, w.hasNote(journal.WitnessGaveUpCheckpoint))
+	add(Remarks, NothingFinal, isSound && a.Final == nil)
+	add(Remarks, LedgerEndsEarly, isSound && f.Period.Until.Sub(a.KnownUntil) > staleAfter)
+	add(Remarks, JournalUnreadable, w.UnreadableLines > 0 || slices.ContainsFunc(w.Notes, isOfUnknownKind))
+	add(Remarks, NotWatched, w.notWatched() >= min(journal.BreakAfter, f.Period.Duration()))
+	add(Remarks, NoSavedCheckpoint, a.Saved.Outcome == NothingSaved)
+	add(Remarks, WitnessStopped, w.hasNote(journal.WitnessStopped))
+	add(Remarks, Recovered, f.lostEntries() == 0 && slices.ContainsFunc(f.Changes, func(c Change) bool { return c.Kind == Recovery }))
+	add(Remarks, AlarmsRaised, len(w.Alarms) > 0)
+	add(Remarks, GoodsGrew, f.Goods != nil && len(f.Goods.Grown) > 0)
+
+	v.Sentence = verdictSentence(f, v)
+	return v
+}
+
+func (a Audit) hasFinding() bool {
+	return slices.ContainsFunc(a.Sources, func(s Source) bool { return s.Finding != nil })
+}
+
+func (w Watch) hasNote(kind journal.Kind) bool {
+	return slices.ContainsFunc(w.Notes, func(n Note) bool { return n.Kind == kind })
+}
+
+func isOfUnknownKind(n Note) bool {
+	_, known := noteTexts[n.Kind]
+	return !known
+}
+
+func (w Watch) notWatched() (total time.Duration) {
+	for _, s := range w.NotWatched {
+		total += s.Duration()
+	}
+	return total
+}
+
+// lostEntries returns the number of final entries that the period's recoveries declare lost.
+func (f *Facts) lostEntries() (total uint64) {
+	for _, c := range f.Changes {
+		total += c.LostEntries
+	}
+	return total
+}
