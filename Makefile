@@ -42,8 +42,8 @@ test test-race pilot-test: export TMPDIR ?= $(shell scripts/tmpdir.sh)
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-build: ## build the static programs bin/custodyd and bin/custody
-	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody
+build: ## build the static programs bin/custodyd, bin/custody and bin/custody-audit
+	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody ./cmd/custody-audit
 
 .PHONY: release install-test operations-test pilot-test sizing
 
@@ -104,7 +104,7 @@ members: build ## take a ledger of release 652f64c through docs/association/memb
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
 test: ## run the quick tests
-	$(GO) build -buildvcs=false -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
+	$(GO) build -buildvcs=false -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody ./cmd/custody-audit
 	CUSTODY_TEST_PROGRAMS='$(CURDIR)/bin/test' $(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) $(TEST_PACKAGES)
 
 test-all: ## run test-long, then test-concurrency

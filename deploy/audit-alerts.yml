@@ -28,6 +28,18 @@ groups:
         expr: custody_audit_alarm{kind="cannot-save"} > 0
         annotations:
           summary: "Auditor {{ $labels.instance }} cannot save what it has verified. Repair its disk before you restart it"
+      - alert: CustodyAuditWitnessMissing
+        expr: custody_audit_alarm{kind="witness-missing"} > 0
+        annotations:
+          summary: "The final checkpoints lack the signature of witness {{ $labels.instance }}, so dealers who demand it wait"
+      - alert: CustodyAuditWitnessBlocked
+        expr: custody_audit_alarm{kind="witness-blocked"} > 0
+        annotations:
+          summary: "Witness {{ $labels.instance }} cosigns nothing until you consent. Read its log"
+      - alert: CustodyAuditWitnessRefused
+        expr: custody_audit_alarm{kind="witness-refused"} > 0
+        annotations:
+          summary: "Witness {{ $labels.instance }} has refused a second history"
       - alert: CustodyAuditorGone
         expr: up{job="custody-audit"} == 0 or absent(up{job="custody-audit"})
         for: 2m

@@ -2,10 +2,14 @@ package main
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
 
 func addStateFlags(cmd *cobra.Command, options *auditor.Options) {
@@ -48,14 +52,35 @@ With --witness, the watch also cosigns the nodes' checkpoints, and only one hist
 	where := a.addSourceFlags(cmd)
 	addStateFlags(cmd, &options)
 	options.Alarms.AddFlags(cmd, "")
+	cmd.Flags().StringVar(&options.Witness.Name, "witness", "", "cosign checkpoints under this `name`, such as audit.example.org; the first start makes the key")
+	cmd.Flags().StringVar(&options.Witness.Listen, "witness-listen", ":7424", "`address` at which the nodes reach the witness")
+	giveUp := cmd.Flags().String("witness-give-up", "", "consent to give up the cosigned checkpoint with this `root`, as the witness has printed it")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := options.Alarms.Check(); err != nil {
+			return usageError(cmd, err)
+		}
+		if err := readWitnessFlags(cmd, &options, *giveUp); err != nil {
 			return usageError(cmd, err)
 		}
 		options.Where = where()
 		return auditor.Run(cmd.Context(), a.program(), options)
 	}
 	return cmd
+}
+
+func readWitnessFlags(cmd *cobra.Command, options *auditor.Options, giveUp string) (err error) {
+	isWitness := options.Witness.Name != ""
+	switch {
+	case !isWitness && slices.ContainsFunc([]string{"witness", "witness-listen", "witness-give-up"}, cmd.Flags().Changed):
+		return errors.New("a witness needs a name: give --witness with a domain of yours, such as audit.example.org")
+	case isWitness && options.State == "":
+		return errors.New("--witness needs --state, because a witness must remember what it has cosigned")
+	case giveUp != "":
+		if options.Witness.GiveUp, err = merkle.ParseHash(giveUp); err != nil {
+			return fmt.Errorf("--witness-give-up %.80q: expected the 64 hexadecimal digits that the witness has printed", giveUp)
+		}
+	}
+	return nil
 }
 
 func (a *app) exportCommand() *cobra.Command {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
@@ -41,9 +42,9 @@ func (o AlarmOptions) Check() error {
 }
 
 // startAlarms prints alarms and serves metrics beside the audit, until stop is called.
-func startAlarms(ctx context.Context, p Program, options AlarmOptions, record *journal.Writer) (monitor *auditalarm.Monitor, stop func(), err error) {
+func startAlarms(ctx context.Context, p Program, options AlarmOptions, record *journal.Writer, others []prometheus.Collector) (monitor *auditalarm.Monitor, stop func(), err error) {
 	monitor = auditalarm.New(options.Limits, time.Now)
-	server := &http.Server{Handler: monitor.Handler(), ReadTimeout: scrapeTimeout, WriteTimeout: scrapeTimeout}
+	server := &http.Server{Handler: monitor.Handler(others...), ReadTimeout: scrapeTimeout, WriteTimeout: scrapeTimeout}
 	var running sync.WaitGroup
 	if options.MetricsListen != "" {
 		listener, err := net.Listen("tcp", options.MetricsListen)
@@ -99,6 +100,12 @@ func alarmText(alarm auditalarm.Alarm) string {
 		return alarm.Source + " fails again and again, and may be in a crash loop; check your connection, and call its association"
 	case auditalarm.EntriesLost:
 		return "a recovery of the ledger has lost final entries; ask the associations what was lost, and whether the dealers know"
+	case auditalarm.WitnessMissing:
+		return "the final checkpoints lack this witness's signature; ask the associations whether every node lists and reaches the witness"
+	case auditalarm.WitnessBlocked:
+		return "the witness cosigns nothing until you consent; the line \"witness: stopped\" above says how"
+	case auditalarm.WitnessRefused:
+		return "a node has asked the witness to cosign a second history; send the files that are named above to all associations"
 	case auditalarm.CannotSave:
 		return "the audit cannot save what it has verified; free some space, or repair the folder of the state file"
 	}

@@ -23,8 +23,9 @@ type Options struct {
 	Evidence string // folder for the evidence of findings; "" to keep none
 
 	// Watch goes on until a finding or an interrupt.
-	Watch  bool
-	Alarms AlarmOptions
+	Watch   bool
+	Alarms  AlarmOptions
+	Witness WitnessOptions // needs State
 
 	// PolicyPath and Summaries are for a single audit. The ledger must also hold under that policy file.
 	PolicyPath string

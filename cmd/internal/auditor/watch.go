@@ -30,12 +30,17 @@ const (
 func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, bars *progress) error {
 	s.journal = journal.Open(s.options.State, time.Now)
 	defer func() { s.warnUnsaved("the journal", s.journal.Close()) }()
-	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms, s.journal)
+	cosigning, err := startWitness(s)
+	if err != nil {
+		return err
+	}
+	defer cosigning.close()
+	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms, s.journal, cosigning.collectors())
 	if err != nil {
 		return err
 	}
 	defer stop()
-	w := watching{session: s, monitor: monitor, problems: map[string]string{}}
+	w := watching{session: s, monitor: monitor, witness: cosigning, problems: map[string]string{}}
 	return w.follow(ctx, nodes, bars)
 }
 
@@ -60,6 +65,7 @@ func (v *watching) follow(ctx context.Context, nodes *todaysNodes, bars *progres
 			return verdict
 		}
 		v.warnOfLoss()
+		v.witness.afterRound(ctx, report, v.monitor)
 		if err := v.saveAndShow(report); err != nil {
 			return err
 		}
@@ -91,6 +97,7 @@ func (v *watching) round(ctx context.Context) (_ *audit.Report, convicted bool, 
 		return report, false, nil
 	}
 	v.lagging = lagging
+	v.witness.pause()
 	report, recovered, err := v.acrossRecovery(ctx, report)
 	if err != nil {
 		return report, false, err
@@ -128,7 +135,7 @@ func (v *watching) saveAndShow(report *audit.Report) error {
 	// 3. Raise the alarms.
 	loss, lossErr := v.store.NoticeLoss(state.Recoveries(), now)
 	v.monitor.ObserveLoss(loss.Entries, loss.Noticed)
-	failure := cmp.Or(checkpointErr, v.stateErr, lossErr, v.journal.Err())
+	failure := cmp.Or(checkpointErr, v.stateErr, lossErr, v.journal.Err(), v.witness.saveErr())
 	v.monitor.ObserveSaving(failure)
 	if failure != nil && !v.cannotSave {
 		fmt.Fprintf(v.program.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
@@ -174,6 +181,7 @@ func laggingHeads(report *audit.Report) (heads []audit.TreeHead) {
 type watching struct {
 	*session
 	monitor *auditalarm.Monitor
+	witness *witnessing // nil unless the watch is a witness
 
 	stateDue   time.Time // when the state is saved next; zero for as soon as it has changed
 	stateErr   error     // of the last attempt to save the state

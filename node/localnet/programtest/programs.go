@@ -1,4 +1,4 @@
-// Package programtest builds custody and custodyd for the tests that run them.
+// Package programtest builds custody, custodyd and custody-audit for the tests that run them.
 package programtest
 
 import (
@@ -38,7 +38,7 @@ func Run(m *testing.M) int {
 	return m.Run()
 }
 
-// Dir returns a folder with both programs, built at the first call. Tests may keep
+// Dir returns a folder with the programs, built at the first call. Tests may keep
 // there what they share.
 func Dir(tb testing.TB) string {
 	tb.Helper()
@@ -51,7 +51,7 @@ func Dir(tb testing.TB) string {
 	return folder
 }
 
-// Path returns the path of "custody" or "custodyd".
+// Path returns the path of "custody", "custodyd" or "custody-audit".
 func Path(tb testing.TB, program string) string {
 	tb.Helper()
 	return filepath.Join(Dir(tb), program)
@@ -64,7 +64,7 @@ var build = sync.OnceValue(func() error {
 		return err
 	}
 	if built != "" {
-		return errors.Join(link("custody"), link("custodyd"))
+		return errors.Join(link("custody"), link("custodyd"), link("custody-audit"))
 	}
 	// A test binary names no commit. If the programs did, each would discard the summaries that the other has cached.
 	_, err := goCommand("build", "-buildvcs=false", "-ldflags=-w", "-o", folder+string(filepath.Separator))
@@ -99,10 +99,10 @@ func openSources() error {
 	return nil
 }
 
-// goCommand runs the go command on both programs and returns its output.
+// goCommand runs the go command on all programs and returns its output.
 func goCommand(arguments ...string) (string, error) {
 	var complaints strings.Builder
-	command := exec.Command("go", append(arguments, commands+"custody", commands+"custodyd")...)
+	command := exec.Command("go", append(arguments, commands+"custody", commands+"custodyd", commands+"custody-audit")...)
 	command.Dir, command.Env, command.Stderr = workDir, environment, &complaints
 	output, err := command.Output()
 	if err != nil {

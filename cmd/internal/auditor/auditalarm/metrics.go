@@ -8,10 +8,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Handler serves the monitor's state at /metrics, for Prometheus.
-func (m *Monitor) Handler() http.Handler {
+// Handler serves the monitor's state, and any other metrics, at /metrics for Prometheus.
+func (m *Monitor) Handler(others ...prometheus.Collector) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collector{m})
+	registry.MustRegister(others...)
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	return mux

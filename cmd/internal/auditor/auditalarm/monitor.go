@@ -22,7 +22,8 @@ const (
 	StableAfter     = 15 * time.Minute
 )
 
-// LossAlarmLasts is how long the alarm about a recovery's lost entries stays raised. The loss itself never ends.
+// LossAlarmLasts is how long the alarm about a recovery's lost entries, or about a refused history, stays raised.
+// Neither of them ever ends by itself.
 const LossAlarmLasts = 24 * time.Hour
 
 // Limits say how long a problem may last before it raises an alarm.
@@ -42,6 +43,10 @@ const (
 	Unstable    Kind = "source-unstable"    // a source fails again and again, as in a crash loop
 	EntriesLost Kind = "entries-lost"       // a recovery has lost final entries
 	CannotSave  Kind = "cannot-save"        // the audit cannot write what it has verified
+
+	WitnessMissing Kind = "witness-missing" // the final checkpoints lack the signature of the watch's witness
+	WitnessBlocked Kind = "witness-blocked" // the witness waits for its operator's consent
+	WitnessRefused Kind = "witness-refused" // the witness has refused a second history
 )
 
 // Alarm is one problem. Source is empty unless the problem is that of one source.
@@ -73,6 +78,16 @@ type Monitor struct {
 	lostEntries uint64    // by all recoveries
 	lossNoticed time.Time // when the audit first saw the newest loss
 	cannotSave  bool
+
+	witness      *Witness  // nil if the watch is no witness
+	missingSince time.Time // since when the final checkpoints lack the witness
+}
+
+// Witness is the state of a watch's witness after a round.
+type Witness struct {
+	NeedsConsent bool
+	Missing      bool      // the newest final checkpoint lacks its signature
+	RefusedAt    time.Time // when it last refused a second history, or zero
 }
 
 // position orders final checkpoints. Its time is that of the oldest cosignature, which one node alone cannot renew.
@@ -168,6 +183,14 @@ func (m *Monitor) ObserveSaving(err error) {
 	m.cannotSave = err != nil
 }
 
+// ObserveWitness takes the state of the watch's witness.
+func (m *Monitor) ObserveWitness(w Witness) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.witness = &w
+	m.missingSince = since(m.missingSince, w.Missing, m.clock())
+}
+
 // after returns the state of a source after a round. On a busy ledger a source is often one checkpoint behind, so its
 // time starts again whenever it gets the checkpoint that it was missing.
 func (s source) after(report audit.SourceReport, newest position, now time.Time) source {
@@ -226,6 +249,11 @@ func (m *Monitor) eachAlarm(visit func(alarm Alarm, raised bool)) {
 	visit(Alarm{Kind: Stale}, exceeds(m.dueSince, age) || exceeds(m.advanced, max(age, IdleAge)))
 	visit(Alarm{Kind: EntriesLost}, m.lostEntries > 0 && !exceeds(m.lossNoticed, LossAlarmLasts))
 	visit(Alarm{Kind: CannotSave}, m.cannotSave)
+	if w := m.witness; w != nil {
+		visit(Alarm{Kind: WitnessMissing}, !w.NeedsConsent && exceeds(m.missingSince, m.limits.Silence))
+		visit(Alarm{Kind: WitnessBlocked}, w.NeedsConsent)
+		visit(Alarm{Kind: WitnessRefused}, !w.RefusedAt.IsZero() && !exceeds(w.RefusedAt, LossAlarmLasts))
+	}
 	for _, s := range m.sources {
 		unreachable := exceeds(s.failingSince, m.limits.Silence)
 		visit(Alarm{Unreachable, s.name}, unreachable)

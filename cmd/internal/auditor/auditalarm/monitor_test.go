@@ -116,6 +116,7 @@ func TestEveryAlarmHasAnAlertRule(t *testing.T) {
 	}
 	m := New(Limits{}, time.Now)
 	m.Observe(round(1, down("a")))
+	m.ObserveWitness(Witness{})
 	m.eachAlarm(func(alarm Alarm, _ bool) {
 		if !strings.Contains(string(rules), `custody_audit_alarm{kind="`+string(alarm.Kind)+`"} > 0`) {
 			t.Errorf("no rule for %s", alarm.Kind)
