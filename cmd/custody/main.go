@@ -20,10 +20,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/internal/collector"
 )
 
 func main() {
-	tuneCollector()
+	collector.Tune()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The second signal ends a program that the first one could not: one that
 	// waits for a pipe to be opened, say.

@@ -1,4 +1,5 @@
-package main
+// Package collector tunes the garbage collector of custody and custody-audit.
+package collector
 
 import (
 	"os"
@@ -14,8 +15,8 @@ const (
 	percentMax   = 200
 )
 
-// tuneCollector spares short commands a collection, and keeps large jobs from doubling their memory.
-func tuneCollector() {
+// Tune spares short commands a collection, and keeps large jobs from doubling their memory.
+func Tune() {
 	if os.Getenv("GOGC") == "" {
 		setGCPercent(firstPercent)
 	}
