@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/report/volume"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -40,6 +41,9 @@ func eventfulQuarter(t testing.TB) Request {
 			l.creep(l.bought(rough(100*pt.Carat, "BW")), 6)
 			l.restate(l.bought(rough(12*pt.Carat, "BW")), rough(720*pt.Carat, "BW"))
 		case dayOf(time.May, 11):
+			for _, dealer := range l.dealers[:volume.PartiesMin-1] {
+				l.Register(dealer, rough(pt.Carat, "FI"))
+			}
 			lost := &trade{Ledger: l.Fork(t), t: t}
 			lost.admit(3)
 			l.RecoverWithout(lost.Ledger)
@@ -77,9 +81,6 @@ func madeUpGoods(random *rand.Rand) *custodyv1.ItemRegister {
 		return rough(size*pt.Carat/100, []string{"BW", "BW", "BW", "CA", "CA", "ZA", "ZA", "NA"}[random.IntN(8)])
 	}
 	country := []string{"GH", "GH", "GH", "PE", "AU", "AU"}[random.IntN(6)]
-	if size < 1500 {
-		country = "FI" // from too few businesses
-	}
 	gold := pt.Metal(custodyv1.Form_FORM_BULK, pt.Of(custodyv1.Metal_METAL_GOLD, pt.Mined(size*pt.Gram/50, country)))
 	gold.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 	return gold
@@ -90,6 +91,9 @@ func TestOnlyTheAuditorSeesSingleGoods(t *testing.T) {
 	file, err := json.Marshal(f)
 	if err != nil || len(f.Goods.Grown) != 2 {
 		t.Fatal(f.Goods.Grown, err)
+	}
+	if quarter := f.Goods.Registered[0]; quarter.LeftOut != 1 || strings.Contains(string(file), `"FI"`) {
+		t.Errorf("the diamonds of a few businesses are not left out: %+v", quarter)
 	}
 	board, auditor := html(t, f, ForBoard), html(t, f, ForAuditor)
 	for _, private := range []string{f.Goods.Grown[0].Item, f.Goods.Grown[1].Item, "no route to host"} {

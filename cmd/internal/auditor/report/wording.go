@@ -66,7 +66,7 @@ func reasonClause(f *Facts, r Reason) string {
 		if f.Watch.notWatched() == f.Period.Duration() {
 			return "no watch is on record for the period"
 		}
-		return "the ledger was not watched for " + duration(f.Watch.notWatched())
+		return "the auditor did not watch the ledger for " + duration(f.Watch.notWatched())
 	case NoSavedCheckpoint:
 		return "there was no earlier record to compare the ledger with"
 	case WitnessStopped:
