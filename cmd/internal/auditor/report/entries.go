@@ -10,6 +10,7 @@ type Step string
 
 // The steps. A week begins on Monday.
 const (
+	Second Step = "second"
 	Minute Step = "minute"
 	Hour   Step = "hour"
 	Day    Step = "day"
@@ -23,6 +24,8 @@ const day = 24 * time.Hour
 // stepFor returns the smallest step that divides a period into about a hundred parts at most.
 func stepFor(period Span) Step {
 	switch length := period.Duration(); {
+	case length <= 100*time.Second:
+		return Second
 	case length <= 100*time.Minute:
 		return Minute
 	case length <= 100*time.Hour:
@@ -46,7 +49,7 @@ func (s Step) next(t time.Time) time.Time {
 		return time.Date(t.Year()+1, time.January, 1, 0, 0, 0, 0, time.UTC)
 	}
 	// Truncate counts from the zero time, which is a Monday.
-	length := map[Step]time.Duration{Minute: time.Minute, Hour: time.Hour, Day: day, Week: 7 * day}[s]
+	length := map[Step]time.Duration{Second: time.Second, Minute: time.Minute, Hour: time.Hour, Day: day, Week: 7 * day}[s]
 	return t.Truncate(length).Add(length)
 }
 

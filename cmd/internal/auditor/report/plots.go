@@ -41,7 +41,7 @@ func barsOf(spans []Span, period Span, widthMin percent) (bars []bar) {
 
 // timeAxis labels about six of the buckets' beginnings.
 func timeAxis(e Entries, period Span) (ticks []tick) {
-	layouts := map[Step]string{Minute: "15:04", Hour: "Jan 2, 15:04", Day: "Jan 2", Week: "Jan 2", Month: "Jan 2006", Year: "2006"}
+	layouts := map[Step]string{Second: "15:04:05", Minute: "15:04", Hour: "Jan 2, 15:04", Day: "Jan 2", Week: "Jan 2", Month: "Jan 2006", Year: "2006"}
 	every := (len(e.Buckets) + 5) / 6
 	for i, b := range e.Buckets {
 		at := position(b.From, period)

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 )
 
 // routineRowsMax bounds the outages, the alarms and the gaps that the page lists, each. It lists all other events.
@@ -40,9 +38,8 @@ func timelineOf(f *Facts) timeline {
 	var t timeline
 	w, period := f.Watch, f.Period
 
-	// A restart leaves a gap of seconds. The total counts it, and the plot and the table do not.
-	gapMin := min(journal.BreakAfter, period.Duration()/100)
-	longGaps := slices.DeleteFunc(slices.Clone(w.NotWatched), func(s Span) bool { return s.Duration() < gapMin })
+	// The total of the gaps includes the short ones, and the plot and the table do not.
+	longGaps := slices.DeleteFunc(slices.Clone(w.NotWatched), func(s Span) bool { return s.Duration() < notableGap(period) })
 	t.NotWatched = barsOf(longGaps, period, barWidthMin)
 
 	// 1. The routine rows.

@@ -84,7 +84,7 @@ func judge(f *Facts) Verdict {
 	add(Remarks, NothingFinal, isSound && a.Final == nil)
 	add(Remarks, LedgerEndsEarly, isSound && f.Period.Until.Sub(a.KnownUntil) > staleAfter)
 	add(Remarks, JournalUnreadable, w.UnreadableLines > 0 || slices.ContainsFunc(w.Notes, isOfUnknownKind))
-	add(Remarks, NotWatched, w.notWatched() >= min(journal.BreakAfter, f.Period.Duration()))
+	add(Remarks, NotWatched, w.notWatched() >= notableGap(f.Period))
 	add(Remarks, NoSavedCheckpoint, a.Saved.Outcome == NothingSaved)
 	add(Remarks, WitnessStopped, w.hasNote(journal.WitnessStopped))
 	add(Remarks, Recovered, f.lostEntries() == 0 && slices.ContainsFunc(f.Changes, func(c Change) bool { return c.Kind == Recovery }))
@@ -94,6 +94,9 @@ func judge(f *Facts) Verdict {
 	v.Sentence = verdictSentence(f, v)
 	return v
 }
+
+// notableGap returns the least time without a watch that a report points out. A restart leaves a gap of seconds.
+func notableGap(period Span) time.Duration { return min(journal.BreakAfter, period.Duration()/100) }
 
 func (a Audit) hasFinding() bool {
 	return slices.ContainsFunc(a.Sources, func(s Source) bool { return s.Finding != nil })
