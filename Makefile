@@ -87,6 +87,10 @@ ENTRIES ?= 1000000
 bench-screen: ## time 'custody screen --stock' with ITEMS items on a ledger of ENTRIES entries
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 60m -run TestLargeScreening ./cmd/custody -screen-items $(ITEMS) -screen-entries $(ENTRIES)
 
+.PHONY: bench-witness
+bench-witness: ## time final writes with and without a witness, and how far the witness's audit lags behind streamed appends; on Linux
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestWitnessSpeed ./node/localnet
+
 bench-report: ## compare the time and memory of 'custody-audit report' with those of an audit of ENTRIES entries; MIX=trade for all kinds of events; on Linux
 	$(GO) test -count 1 -v -timeout 120m -run TestLargeReport ./cmd/custody-audit -report-entries $(ENTRIES) -report-mix $(or $(MIX),plain)
 

@@ -1,4 +1,4 @@
-# Alerts of an auditor, for Prometheus; docs/auditor/audit.md says what each asks of you.
+# Alerts of an auditor, for Prometheus; docs/auditor/audit.md and witness.md say what each asks of you.
 # The auditor's --max-age and --max-silence decide how soon the first three fire.
 
 groups:

@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -31,7 +31,7 @@ Send the public key to each association whose node you want to read.`,
 			if err != nil {
 				return err
 			}
-			result.PublicKey = hex.EncodeToString(file.Public.Bytes())
+			result.PublicKey = ledger.KeyText(file.Public)
 			return a.print(result)
 		},
 	}

@@ -55,16 +55,16 @@ const rootHelp = `{{.Long}}
   {{rpad .Name 8}} {{.Short}}{{end}}{{end}}
 
 For example:
-  custody-audit audit --genesis genesis.json --key auditor.key --state verified.state
+  custody-audit audit --genesis genesis.json --key auditor.key --state state
 
 Exit codes: 0 all holds, 1 wrong use, 2 refused, 3 a source could not be read,
-5 something does not hold. 'custody-audit COMMAND --help' lists a command's flags.
+5 something does not hold. 'custody-audit COMMAND --help' lists the flags.
 `
 
 func (a *app) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "custody-audit",
-		Long:          "custody-audit verifies a custody ledger from its entries alone, and trusts no node.",
+		Long:          "custody-audit verifies a ledger from its entries alone, and trusts no node.",
 		Version:       version.Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,

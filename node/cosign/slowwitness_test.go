@@ -2,6 +2,7 @@ package cosign
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,5 +68,24 @@ func TestRoundWaitsForWitnessesAsConfigured(t *testing.T) {
 				t.Errorf("wait %v: %d lines after %v of virtual time", wait, len(g.witnesses), time.Since(began))
 			}
 		})
+	}
+}
+
+// The rounds for a missing witness come less and less often, but never stop, and start afresh after each success.
+func TestWitnessRetry(t *testing.T) {
+	var retry witnessRetry
+	for range 2 {
+		var waits []time.Duration
+		for since := leadPoll; len(waits) < 5; since += leadPoll {
+			if retry.isDue(true, since) {
+				waits, since = append(waits, since), 0
+			}
+		}
+		if want := []time.Duration{time.Second, 2 * time.Second, witnessRetryMax, witnessRetryMax, witnessRetryMax}; !slices.Equal(waits, want) {
+			t.Errorf("waits %v, want %v", waits, want)
+		}
+		if retry.isDue(false, time.Hour) {
+			t.Error("a round is repeated although the witness has signed")
+		}
 	}
 }

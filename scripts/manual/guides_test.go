@@ -186,7 +186,7 @@ func TestEveryExampleIsRunAndPortable(t *testing.T) {
 func TestMentionedCommandsExist(t *testing.T) {
 	suitetest.NeedLong(t)
 	s := &stage{t: t, dir: t.TempDir()}
-	mention := regexp.MustCompile("`(custodyd?(?: [a-z][a-z-]*)+)(\\s[^`]*)?`")
+	mention := regexp.MustCompile("`((?:custody-audit|custodyd?)(?: [a-z][a-z-]*)+)(\\s[^`]*)?`")
 	flagName := regexp.MustCompile(`--[a-z-]+`)
 	helps := map[string]string{}
 	for page, text := range readPages(t) {

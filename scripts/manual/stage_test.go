@@ -2,6 +2,7 @@ package manual
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -62,6 +64,13 @@ func newStage(t *testing.T) *stage {
 		key := keyfile.Key{Private: private, Party: ledger.NewPartyID(private.Public().ID())}
 		must(t, keyfile.Create(s.path(name), key, []byte(passphrase), keyfile.Options{WorkFactor: 4}))
 	}
+
+	// The first association lists the auditor's key among its readers.
+	auditor, err := sign.GenerateKey(rand.Reader)
+	must(t, err)
+	must(t, keyfile.Create(s.path("auditor.key"), keyfile.Key{Private: auditor}, []byte(passphrase), keyfile.Options{WorkFactor: 4}))
+	readers := fmt.Appendf(nil, "readers: [{name: Example Audit, key: %q, expires: 2099-12-31}]", ledger.KeyText(auditor.Public()))
+	must(t, keyfile.Write(filepath.Join(net.Nodes()[0].Dir(), "readers.yaml"), readers, 0o600))
 	return s
 }
 

@@ -40,9 +40,10 @@ type witnessing struct {
 	session *session
 	stop    func() // ends the server
 
-	state    *audit.State     // that the witness follows
-	standing witness.Standing // as last printed
-	missing  bool             // the newest final checkpoint lacks the witness's line
+	state     *audit.State          // that the witness follows
+	standing  witness.Standing      // as last printed
+	shownLead checkpoint.Checkpoint // the last one that showLead has printed
+	missing   bool                  // the newest final checkpoint lacks the witness's line
 
 	mu    sync.Mutex      // guards trust, because requests run beside the audit
 	trust *evidence.Trust // in the nodes that the witness cosigns for; nil before the first round
@@ -156,6 +157,7 @@ func (w *witnessing) afterRound(ctx context.Context, report *audit.Report, monit
 	status := w.Status()
 	w.noteFinal(report, status.Cosigned)
 	w.showStanding(status)
+	w.showLead(status.Cosigned, monitor)
 	monitor.ObserveWitness(auditalarm.Witness{NeedsConsent: status.Standing.NeedsConsent(), Missing: w.missing, RefusedAt: status.RefusedAt})
 }
 
@@ -217,6 +219,19 @@ func (w *witnessing) showStanding(status witness.Status) {
 	}
 	w.session.journal.Note(journal.WitnessStopped, "", reason)
 	fmt.Fprintf(w.session.program.Err, "witness: stopped, because %s. Ask the associations what happened.\n  %s\n", reason, consentAdvice(status.Cosigned))
+}
+
+// showLead says once that the witness may have cosigned a checkpoint that the ledger does not have. The audit can
+// prove that only when the ledger has grown to the checkpoint's size, which may never happen.
+func (w *witnessing) showLead(cosigned checkpoint.Checkpoint, monitor *auditalarm.Monitor) {
+	verified := w.state.Head().Size
+	isMissed := slices.Contains(monitor.Alarms(), auditalarm.Alarm{Kind: auditalarm.WitnessMissing})
+	if !isMissed || cosigned.Size <= verified || cosigned == w.shownLead {
+		return
+	}
+	w.shownLead = cosigned
+	fmt.Fprintf(w.session.program.Err, "witness: it has cosigned more entries than the %d that the audited nodes have. Ask the associations what happened.\n  %s\n",
+		verified, consentAdvice(cosigned))
 }
 
 func consentAdvice(cosigned checkpoint.Checkpoint) string {
