@@ -57,11 +57,12 @@ echo '== the archive'
 if command -v go; then exit 1; fi
 archive/custody --version | grep "$commit"
 archive/custodyd --version | grep "$commit"
+archive/custody-audit --version | grep "$commit"
 
 echo '== the package installs, and its node serves'
 dpkg --install custodyledger.deb >>setup.log
 [ -z "$(dpkg --verify custodyledger)" ]
-complaints=$(systemd-analyze verify $packaged 2>&1)
+complaints=$(systemd-analyze verify $packaged /usr/lib/systemd/system/custody-audit.service 2>&1)
 [ -z "$complaints" ]
 systemd-analyze security --offline=true --threshold=20 $packaged | tail -1
 found
@@ -77,6 +78,11 @@ await grep -E "$four_words" join.log
 custody party admit 'Anna Example BV' --words "$(grep -m1 -E "$four_words" join.log | xargs)" "${association[@]}"
 wait $joining
 CUSTODY_HOME=/srv/anna register
+
+echo '== an auditor verifies the ledger'
+reader=$(custody-audit key auditor.key | sed -n 's/^public key: //p')
+echo "readers: [{name: Example Audit, key: '$reader', expires: 2099-12-31}]" >/etc/custodyd/readers.yaml
+await custody-audit audit --genesis /etc/custodyd/genesis.json --key auditor.key
 stop
 
 echo '== a purge keeps keys and ledger'
@@ -125,6 +131,7 @@ stop
 
 echo '== the image serves in a chroot'
 in_image=(chroot --userspec 65532:65532 image/rootfs /usr/bin/custodyd)
+chroot --userspec 65532:65532 image/rootfs /usr/bin/custody-audit --version | grep "$commit"
 archive/custody key new governance.key >>setup.log
 public=$(sed -n 's/.*"public_key": "\(.*\)".*/\1/p' governance.key)
 "${in_image[@]}" init node "${identity[@]}" --governance-key "$public" >>setup.log

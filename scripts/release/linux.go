@@ -13,17 +13,18 @@ import (
 
 // debianPackage is an ar archive as deb(5) describes it.
 func (b *build) debianPackage() ([]byte, error) {
-	unit, unitErr := os.ReadFile("deploy/custodyd.service")
+	units, unitsErr := readFiles("deploy", 0o644, "*.service")
 	config, configErr := os.ReadFile("deploy/association.yaml")
 	control, controlErr := os.ReadFile("deploy/debian/control")
 	scripts, scriptsErr := readFiles("deploy/debian", 0o755, "postinst", "prerm", "postrm")
-	if err := errors.Join(unitErr, configErr, controlErr, scriptsErr); err != nil {
+	if err := errors.Join(unitsErr, configErr, controlErr, scriptsErr); err != nil {
 		return nil, err
 	}
 	// What stands before [Unit] explains an installation by hand.
-	unit = bytes.ReplaceAll(unit[bytes.Index(unit, []byte("[Unit]")):], []byte("/usr/local/bin/"), []byte("/usr/bin/"))
-	files := slices.Concat(under("usr/bin", b.programs), under("usr/share/doc/"+product, b.manuals), []file{
-		{name: "usr/lib/systemd/system/custodyd.service", mode: 0o644, data: unit},
+	for i, unit := range units {
+		units[i].data = bytes.ReplaceAll(unit.data[bytes.Index(unit.data, []byte("[Unit]")):], []byte("/usr/local/bin/"), []byte("/usr/bin/"))
+	}
+	files := slices.Concat(under("usr/bin", b.programs), under("usr/share/doc/"+product, b.manuals), under("usr/lib/systemd/system", units), []file{
 		{name: "usr/share/applications/custody.desktop", mode: 0o644, data: []byte(desktopEntry)},
 		{name: "usr/share/" + product + "/custodyd.yaml", mode: 0o644, data: config},
 	})
