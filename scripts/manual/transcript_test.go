@@ -14,7 +14,7 @@ var (
 	consoleBlock = regexp.MustCompile("(?ms)^```console\n(.*?)^```$")
 	promptLine   = regexp.MustCompile(`^([a-z]+)> (.*)$`)
 	// portable matches the command lines that sh, cmd.exe and PowerShell all split alike.
-	portable = regexp.MustCompile(`^custody( ([\w./:=+-]+|"[\w ./:=,+-]+"))*$`)
+	portable = regexp.MustCompile(`^custody(-audit)?( ([\w./:=+-]+|"[\w ./:=,+-]+"))*$`)
 	argument = regexp.MustCompile(`"[^"]*"|\S+`)
 	// variable matches the parts of output that differ between runs.
 	variable = regexp.MustCompile(strings.Join([]string{

@@ -1,4 +1,4 @@
-// Package readlist presents a node's record of reads, for both programs and for the association app.
+// Package readlist presents a node's record of reads, for custody, custodyd and for the association app.
 package readlist
 
 import (

@@ -1,4 +1,4 @@
-// Package usage lays out the help of both programs.
+// Package usage lays out the help of the programs.
 package usage
 
 import (
