@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -110,24 +109,6 @@ const (
 // releaseOfSummaries1 is the last release that signs only summaries of version 1.
 const releaseOfSummaries1 = "350d5ede"
 
-// releasedBuilds has a func() error for each commit, which builds it once for all tests.
-var releasedBuilds sync.Map
-
-func buildReleased(dir, commit string) error {
-	archive := filepath.Join(dir, commit+".tar")
-	if err := runIn(repository, "git", "archive", "--prefix", commit+"/", "--output", archive, commit); err != nil {
-		return err
-	}
-	if err := runIn(dir, "tar", "-xf", archive); err != nil {
-		return err
-	}
-	build := []string{"go", "build", "-trimpath", "-buildvcs=false", "-o", ".", "./cmd/custodyd"}
-	if commit == releaseOfSummaries1 {
-		build = append(build, "./cmd/custody")
-	}
-	return runIn(filepath.Join(dir, commit), build...)
-}
-
 // releasedProgram is programOf the first release.
 func releasedProgram(t testing.TB) string {
 	t.Helper()
@@ -139,15 +120,7 @@ func programOf(t testing.TB, commit string) string {
 	t.Helper()
 	skipUnlessWholeNodes(t)
 	suitetest.NeedLong(t)
-	if runIn(repository, "git", "cat-file", "-e", commit) != nil {
-		suitetest.Missing(t, "mixed builds need git, and commit %s in the history", commit)
-	}
-	dir := programtest.Dir(t)
-	build, _ := releasedBuilds.LoadOrStore(commit, sync.OnceValue(func() error { return buildReleased(dir, commit) }))
-	if err := build.(func() error)(); err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(dir, commit, "custodyd")
+	return programtest.Released(t, commit, "custodyd")
 }
 
 // keepLogs saves the logs of a run that failed, and shows how they end.

@@ -42,7 +42,7 @@ func upgradeToLateNews(t *testing.T, released string, confidential bool) {
 	n.admit()
 	shop := n.dealers[1]
 	russian, canadian := n.sellAndAnswer(shop, "RU"), n.sellAndAnswer(shop, "CA")
-	oldShop, newShop := n.shopOf(shop, filepath.Join(filepath.Dir(released), "custody")), n.shopOf(shop, programtest.Path(t, "custody"))
+	oldShop, newShop := n.shopOf(shop, programtest.Released(t, releaseOfSummaries1, "custody")), n.shopOf(shop, programtest.Path(t, "custody"))
 	if warnings := newShop.warnings(); len(warnings) != 1 {
 		t.Errorf("want a warning that released nodes lack late news, got %q", warnings)
 	}
