@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -210,11 +212,19 @@ func withParts(name string, parts []string) string {
 
 // NameIn returns the item's description, like the field Stone, with weights written as tag specifies.
 func (f *Record) NameIn(tag telling.Tag) string {
+	return f.NameWith(tag, func(rules.Matter) string { return "" })
+}
+
+// NameWith is NameIn with other names for some lines of a bill. rename returns "" for a line that keeps its name.
+func (f *Record) NameWith(tag telling.Tag, rename func(line rules.Matter) string) string {
 	var parts []string
 	for _, part := range f.Parts {
-		parts = append(parts, part.NameIn(tag))
+		parts = append(parts, part.NameWith(tag, rename))
 	}
-	return withParts(format.NameIn(f.Goods, tag), append(parts, lineNames(f.Goods, tag)...))
+	for i, name := range lineNames(f.Goods, tag) {
+		parts = append(parts, cmp.Or(rename(telling.MatterOf(f.Goods.Bill[i])), name))
+	}
+	return withParts(format.NameIn(f.Goods, tag), parts)
 }
 
 // WithParts returns the record of an item with the parts that the book has. It asks no node.

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -70,6 +71,11 @@ func (item *Item) describesMoreThanGoods() bool {
 // DescriptionIn returns the Description with the units of a tag and the shop's names of gems. If the book lacks a part
 // that the Description mentions, it returns the Description as it is.
 func (item *Item) DescriptionIn(tag telling.Tag) string {
+	return item.descriptionWith(tag, func(rules.Matter) string { return "" })
+}
+
+// descriptionWith is DescriptionIn with other names for some lines; see records.Record.NameWith.
+func (item *Item) descriptionWith(tag telling.Tag, rename func(rules.Matter) string) string {
 	if item.Goods.ItemRegister == nil {
 		return item.Description
 	}
@@ -80,7 +86,7 @@ func (item *Item) DescriptionIn(tag telling.Tag) string {
 	for part := range eachRecord(whole) {
 		part.Goods = item.gemNamesOf(part.ID).Goods(part.Goods)
 	}
-	return whole.NameIn(tag)
+	return whole.NameWith(tag, rename)
 }
 
 // DescribePortion describes a part of a lot, and says nothing of the rest. A nil portion is the whole lot.

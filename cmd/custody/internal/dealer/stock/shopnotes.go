@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -58,6 +59,28 @@ func (item *Item) NameWithPlatings(notes telling.ShopNotes) string {
 		return name
 	}
 	return cmp.Or(name, "piece") + ", " + words.Join(", ", missing...)
+}
+
+// DescriptionWithPlatings returns the Description with the shop's names of gems, and with each plating of the notes
+// named as a plating. It returns "" if no part of the record is such a plating.
+func (item *Item) DescriptionWithPlatings(notes telling.ShopNotes) string {
+	item = item.WithGoods()
+	if notes == (telling.ShopNotes{}) || item.Goods.ItemRegister == nil {
+		return ""
+	}
+	goods := item.materials()
+	hasPlating := false
+	description := item.descriptionWith(telling.Tag{}, func(line rules.Matter) string {
+		if !notes.IsPlating(goods, summary.Part{Matter: line}) {
+			return ""
+		}
+		hasPlating = true
+		return notes.PlatingName(line.Metal)
+	})
+	if !hasPlating {
+		return ""
+	}
+	return description
 }
 
 // materials returns the outline of the goods as the book corrects them.

@@ -70,6 +70,16 @@ func (line *printedLine) Care() []string {
 	return line.care
 }
 
+// Description describes the goods as they were sent. A plating is called a plating if the line's name says that it is one.
+// That name has all platings that the sender's book knew, and both sides have the same name.
+func (line *printedLine) Description() string {
+	asSent := cmp.Or(line.NamedGoods, line.Goods)
+	if line.item == nil || line.item.Description != line.Goods {
+		return asSent
+	}
+	return cmp.Or(line.item.DescriptionWithPlatings(format.ShopNotesIn(line.Name)), asSent)
+}
+
 // PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices.
 // The caller syncs first. If no node answers, the page has what the book knows, and says so.
 func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, packingList bool) error {

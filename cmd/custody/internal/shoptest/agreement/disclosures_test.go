@@ -20,10 +20,10 @@ var disclosureRows = []disclosureRow{
 	{stock: "OILED", cells: "Emerald ring,14K gold,,emerald,minor oil", treatment: "oiled.*not be permanent.*special care|special care.*oiled", never: "resin"},
 	{stock: "RESIN", cells: "Emerald ring,14K gold,,emerald,resin", treatment: "oiled or filled with resin"},
 	{stock: "COATED", cells: "Topaz ring,14K gold,,topaz,coated", treatment: "not be permanent.*special care"},
-	{stock: "SILVER", cells: "Wide cuff,silver plated brass,,,", metals: "silver plat(ed|ing)", never: "possibly"},
-	{stock: "PLATINUM", cells: "Wide band,platinum plated sterling,,,", metals: "platinum plat(ed|ing)", never: "possibly"},
+	{stock: "SILVER", cells: "Wide cuff,silver plated brass,,,", metals: "silver plat(ed|ing)", never: "possibly|unknown fineness"},
+	{stock: "PLATINUM", cells: "Wide band,platinum plated sterling,,,", metals: "platinum plat(ed|ing)", never: "possibly|unknown fineness"},
 	{stock: "RHODIUM", cells: "Wide band,14K white gold,rhodium,,", metals: "rhodium plat(ed|ing)"},
-	{stock: "GOLD", cells: "Wide band,sterling,gold,,", metals: "gold plat(ed|ing)", never: "possibly"},
+	{stock: "GOLD", cells: "Wide band,sterling,gold,,", metals: "gold plat(ed|ing)", never: "possibly|unknown fineness"},
 	{stock: "MIXED", cells: "Wide band,14K gold and sterling silver,,,", metals: "silver 925.*14K gold"},
 	{stock: "KARAT", cells: "Wide band,15K gold,,,", metals: "15K gold", never: "gold 625"},
 }
