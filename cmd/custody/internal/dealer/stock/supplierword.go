@@ -16,7 +16,7 @@ import (
 // SupplierWord is what a supplier's newest declaration says about an item's warnings, and the ledger cannot record.
 // It changes no paper and no screening.
 type SupplierWord struct {
-	// Details has a sentence for each warning that the record shows only as summary.OtherWarning.
+	// Details has a sentence for each warning that the record shows only as summary.OtherWarning or summary.OtherStop.
 	Details []string `json:"details,omitempty"`
 
 	// Codes and Countries are those that earlier declarations had, and the signed declaration of Day no longer has.
@@ -52,7 +52,7 @@ func (w SupplierWord) Remark(c summary.Concern) string {
 	case w.Lifts(c):
 		return "The supplier's newer signed declaration of " + w.Day + " no longer has this. " +
 			"It stays on your record and in screening, so show that declaration to a buyer."
-	case c.Past && c.Code == summary.OtherWarning:
+	case c.Past && (c.Code == summary.OtherWarning || c.Code == summary.OtherStop):
 		return words.After("The supplier's declaration says: ", strings.Join(w.Details, " "))
 	}
 	return ""

@@ -25,6 +25,7 @@ type declaredPart struct {
 	stones    uint32 // in one piece; 0 if they are not counted, or no stones
 	documents []*custodyv1.Attest
 	unlisted  bool
+	details   []string // see Restated.Details
 }
 
 // ownPart is loose goods, or a line of a bill as it was delivered.
@@ -45,7 +46,10 @@ func stonesPerPiece(part, whole rules.Matter) uint32 {
 func (by Filer) declaredParts(s *summary.Summary) (parts []*declaredPart) {
 	for i, p := range s.Parts {
 		restated, _ := by.restatePart(s, i) // a flag that would be lost has become a stop
-		parts = append(parts, &declaredPart{origin.AskedName(p.Matter), stonesPerPiece(p.Matter, s.Matter), by.documents(restated, 0), p.Unlisted})
+		parts = append(parts, &declaredPart{
+			name: origin.AskedName(p.Matter), stones: stonesPerPiece(p.Matter, s.Matter), documents: by.documents(restated, 0),
+			unlisted: p.Unlisted, details: restated.details(),
+		})
 	}
 	return parts
 }

@@ -142,6 +142,9 @@ func (n *newsPlanner) partsOf(l *Line) []*declaredPart {
 	if n.parts[l] == nil {
 		goods, _ := toldGoods(l.item)
 		n.parts[l] = n.filerFor(l.from, goods).declaredParts(goods)
+		for _, p := range n.parts[l] {
+			l.details = set(l.details, p.details)
+		}
 	}
 	return n.parts[l]
 }

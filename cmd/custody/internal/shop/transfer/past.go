@@ -126,9 +126,14 @@ func (by Filer) otherHands(p part, past *custodyv1.Past) []string {
 	return others
 }
 
+// hasPastCode reports whether a past can give a concern by its own code. A past has no ranks, and late news may lower one.
+func hasPastCode(c summary.Concern) bool {
+	return slices.Contains(summary.Codes(), c.Code) && c.Code.Rank() == c.Rank
+}
+
 func pastConcerns(concerns summary.Concerns) (all []*custodyv1.PastConcern) {
 	for _, c := range concerns {
-		if !slices.Contains(summary.Codes(), c.Code) || c.Code.Rank() != c.Rank { // a past has no ranks, and late news may lower one
+		if !hasPastCode(c) {
 			c.Code = summary.OtherWarning
 			if c.Rank >= summary.Stop {
 				c.Code = summary.OtherStop

@@ -110,7 +110,7 @@ type planner struct {
 
 	// What matching has found.
 	settled  map[ledger.ItemID]bool
-	unplaced map[ledger.ItemID][]string
+	unplaced map[ledger.ItemID]suspects
 	noSale   []string // the unmatched goods that the supplier cannot find
 }
 
@@ -150,7 +150,7 @@ func (s *Service) newPlanner(p *Purchase) (*planner, error) {
 	}
 	return &planner{
 		Service: s, Purchase: p, name: own.Name, screener: screen.NewScreener(policy),
-		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID][]string{},
+		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID]suspects{},
 		soldAs: map[ledger.ItemID]string{},
 		filer: Filer{
 			Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER,
@@ -261,7 +261,10 @@ func (r *planner) describe(d *Declaration, item *declaration.Item) *Line {
 		Stock: words.OneLine(item.Label), What: item.What, Origins: originsOf(item), Outcome: ToRegister,
 		Concerns: telling.ConcernsIn(goods, goods.Concerns.Public().Adverse()),
 		identity: d.Ledger + " " + item.ID, from: d, item: item, invoice: cmp.Or(r.Invoice, d.Declarant.Shipment.Invoice),
-		SupplierStock: words.OneLine(item.Label), facts: matching.OfSummary(goods), gist: gistOf(goods), isBad: r.hasBadNews(goods),
+		SupplierStock: words.OneLine(item.Label), facts: matching.OfSummary(goods), gist: gistOf(goods),
+	}
+	if r.hasBadNews(goods) {
+		l.badNews = badNewsOf(goods)
 	}
 	for i, c := range l.Concerns {
 		if c.Code == summary.OtherWarning && c.Detail != "" { // see asFindings
@@ -452,6 +455,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 	if err != nil {
 		return err
 	}
+	l.details = set(l.details, goods.Details)
 	body := goods.Registration
 	if err := r.checkNumbers(ctx, l, body); err != nil {
 		return err

@@ -101,7 +101,7 @@ type Line struct {
 	invoice       string
 	ours          string // the stock number of Item
 	gist          string // see lineSeen
-	isBad         bool   // see planner.hasBadNews
+	badNews       string // see badNewsOf; empty if the line has none
 	isBoughtAgain bool
 	voided        ledger.ItemID // the record of an earlier import, if that is void
 	inherited     []legacy

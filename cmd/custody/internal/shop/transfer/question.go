@@ -115,13 +115,13 @@ func (r *planner) askAbout(open, forced []openGoods, index *lineIndex) {
 			}
 			continue
 		case g.Named != nil:
-		case g.Fitting == nil, !noSale[label] && !isTold && (g.Invoice != "" || news.among(g.Fitting) == nil):
+		case g.Fitting == nil, !noSale[label] && !isTold && (g.Invoice != "" || news.amongFitting(g).Numbers == nil):
 			continue // nothing suggests that the invoice in the book is wrong
 		}
 		r.Unmatched = append(r.Unmatched, label)
 		r.Questions = append(r.Questions, r.question(FitsNone, g.Purchased, g.Verdict, index, spare[invoice]...))
-		if numbers := news.concerning(g, spare[invoice]); numbers != nil {
-			r.unplaced[g.ID] = numbers
+		if lines := news.concerning(g, spare[invoice]); lines.Numbers != nil {
+			r.unplaced[g.ID] = lines
 		}
 	}
 }

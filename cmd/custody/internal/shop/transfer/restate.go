@@ -8,11 +8,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -46,11 +48,14 @@ type Restated struct {
 	Documents []*custodyv1.Attest
 	// Omitted has the numbers of set parts that a piece cannot have, such as inscriptions.
 	Omitted []string
+	// Details names the causes of the warnings for which the ledger has no code; see stock.SupplierWord.
+	Details []string
 }
 
 // Restate restates goods. Items that are set in a piece become lines of its bill. Private concerns and notes are left out.
 //
 // No part screens better than before: one that would turn clear gets a warning, and one that would lose a flag is an error.
+// A return from outside the ledger is the exception; see part.screen.
 func Restate(s *summary.Summary, by Filer) (*Restated, error) {
 	switch isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE; {
 	case len(s.Parts) == 0, !isPiece && (len(s.Parts) > 1 || s.Parts[0].Unlisted):
@@ -67,6 +72,9 @@ func Restate(s *summary.Summary, by Filer) (*Restated, error) {
 		}
 	}
 	g := &Restated{}
+	for _, p := range parts {
+		g.Details = set(g.Details, p.details())
+	}
 	if err := g.register(s, parts, by.Acquisition); err != nil {
 		return nil, err
 	}
@@ -117,14 +125,30 @@ func (by Filer) restatePart(s *summary.Summary, index int) (_ part, losesFlag bo
 			after, lost = reduced, stillLost
 		}
 	}
-	switch lost {
-	case screen.Flagged:
-		listed := summary.Finding{Countries: policies.Listed(before.Part)}
-		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherStop, Rank: summary.Stop, Found: listed})
-	case screen.Undetermined:
-		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherWarning, Rank: summary.Warning})
+	if lost != screen.Clear {
+		c := summary.Concern{
+			Code: summary.OtherWarning, Rank: summary.Warning,
+			Found: summary.Finding{Countries: policies.Listed(before.Part)}, Detail: by.lostCause(before, after, lost),
+		}
+		if lost == screen.Flagged {
+			c.Code, c.Rank = summary.OtherStop, summary.Stop
+		}
+		after.concerns = append(after.concerns, c)
 	}
 	return after, lost == screen.Flagged
+}
+
+// details returns a sentence for each concern of the part that a new record may show without its cause.
+func (p part) details() (sentences []string) {
+	for _, c := range p.concerns.Adverse() {
+		switch {
+		case c.Code == summary.OtherWarning, c.Code == summary.OtherStop:
+			sentences = append(sentences, c.Detail)
+		case !hasPastCode(c), c.Rank == summary.Stop: // joinParts makes a warning of a stop that only some lines have
+			sentences = append(sentences, telling.Sentence(c))
+		}
+	}
+	return set(sentences)
 }
 
 // withAnswerAsOrigin returns a part of unknown origin with the one answer that the declarant reports on it, as filing
@@ -172,13 +196,16 @@ var builtIn = sync.OnceValue(func() (all []*screen.Screener) {
 	return all
 })
 
+func (by Filer) screeners() []*screen.Screener {
+	if by.Rules == nil {
+		return builtIn()
+	}
+	return append(slices.Clip(builtIn()), screen.NewScreener(by.Rules))
+}
+
 // lostVerdict returns the worst verdict that some rules give before, and do not reach after.
 func (by Filer) lostVerdict(before, after part) (lost screen.Verdict) {
-	screeners := builtIn()
-	if by.Rules != nil {
-		screeners = append(slices.Clip(screeners), screen.NewScreener(by.Rules))
-	}
-	for _, screener := range screeners {
+	for _, screener := range by.screeners() {
 		now := after.verdicts(screener, by.Now)
 		for i, was := range before.verdicts(screener, by.Now) {
 			if was > now[i] {
@@ -189,9 +216,36 @@ func (by Filer) lostVerdict(before, after part) (lost screen.Verdict) {
 	return lost
 }
 
+// lostCause words why some rules give a verdict before that they do not reach after.
+func (by Filer) lostCause(before, after part, lost screen.Verdict) string {
+	reasonsOf := func(p part, screener *screen.Screener) (texts []string) {
+		for _, component := range p.screen(screener, by.Now).Components {
+			for _, reason := range component.Reasons {
+				if reason.Verdict >= lost {
+					texts = append(texts, reason.Texts...)
+				}
+			}
+		}
+		return texts
+	}
+	var causes []string
+	for _, screener := range by.screeners() {
+		causes = set(causes, without(reasonsOf(before, screener), reasonsOf(after, screener)...))
+	}
+	material := summary.MaterialOf(before.Matter)
+	return words.Join(": ", "Screening of the "+material+" is "+lost.String(), strings.Join(causes, "; ")) + "."
+}
+
+// screen leaves out the doubt whether goods that came back to the earlier ledger are the same goods. All goods reach
+// a new record from outside its ledger on somebody's word, so that doubt is no worse than the record itself.
+func (p part) screen(s *screen.Screener, now uint64) screen.Result {
+	p.Screening.Reentry = 0
+	return s.Summary(ledger.ItemID{}, &summary.Summary{Parts: []summary.Part{p.Part}, Concerns: p.concerns}, now, 0)
+}
+
 // verdicts returns the verdict on the part as it is, and that which also counts the time before it was set.
 func (p part) verdicts(s *screen.Screener, now uint64) [2]screen.Verdict {
-	result := s.Summary(ledger.ItemID{}, &summary.Summary{Parts: []summary.Part{p.Part}, Concerns: p.concerns}, now, 0)
+	result := p.screen(s, now)
 	loose := result.Verdict
 	for _, c := range result.Components {
 		loose = max(loose, c.Loose)

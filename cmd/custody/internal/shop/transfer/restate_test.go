@@ -161,3 +161,30 @@ func TestProposedKaratIsExplained(t *testing.T) {
 		t.Errorf("it arrives as a %s with the remark %q", filed.Rank, remark)
 	}
 }
+
+// Whatever a new record can show only as "other concern", the book has a sentence for it.
+func TestOtherConcernNamesItsCause(t *testing.T) {
+	w := pt.NewVersion4(t)
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "US")
+	stone := w.Make(shop, pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(pt.Carat, "CA")))[0]
+	for cause, spoil := range map[string]func(*summary.Summary){
+		"stolen": func(s *summary.Summary) {
+			s.Concerns = summary.List(summary.Concern{Code: summary.Stolen, Rank: summary.Warning, Via: summary.ViaSorting})
+		},
+		"Screening of the diamond is undetermined: ": func(s *summary.Summary) { s.Parts[0].Screening.FormerOmitted = true },
+	} {
+		s := summary.Of(w.Graph().Item(stone))
+		spoil(s)
+		g, err := Restate(s, Filer{Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER, Country: "US", Now: w.Now})
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings := record(w, shop, g).Concerns.Adverse()
+		if !warnings.Has(summary.OtherWarning) {
+			t.Fatalf("%s: the warnings are %+v", cause, warnings)
+		}
+		if remark := (stock.SupplierWord{Details: g.Details}).Remark(warnings[0]); !strings.Contains(remark, cause) {
+			t.Errorf("the remark %q lacks %q", remark, cause)
+		}
+	}
+}

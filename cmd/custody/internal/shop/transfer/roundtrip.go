@@ -218,6 +218,7 @@ func (r *planner) bequeath(d *departed, lines ...*Line) {
 	for _, l := range lines {
 		for _, p := range r.filer.declaredParts(d.goods) {
 			l.inherit(p.name, p.documents)
+			l.details = set(l.details, p.details)
 		}
 		l.Concerns = append(l.Concerns, telling.ConcernsIn(d.goods, d.goods.Concerns.Public().Adverse())...)
 		l.remark("These goods are your former " + r.core.RowLabel(d.row) + ", and keep the stops, warnings and countries of that record.")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
@@ -16,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // UnplacedNews is the code of the warning about it.
@@ -25,8 +27,8 @@ const UnplacedNews fault.Code = "news-unmatched"
 const unplacedMax = 5
 
 type unplaced struct {
-	Item    ledger.ItemID `json:"item"`
-	Numbers []string      `json:"numbers"` // the supplier's
+	Item ledger.ItemID `json:"item"`
+	suspects
 }
 
 // hasBadNews reports whether goods have a stop, a warning, or a country that the built-in or the business's rules list.
@@ -53,65 +55,132 @@ func badNewsOf(goods *summary.Summary) string {
 	return telling.List(news, "and")
 }
 
-// openNews finds the lines with bad news that open goods may be. It looks at each list of lines once for each shape.
-type openNews struct {
-	index  *lineIndex
-	byList map[listAndShape][]string
+// suspects are the lines with bad news that some goods may be.
+type suspects struct {
+	Numbers []string `json:"numbers"` // the supplier's
+	// Causes names the news of those lines. The note of an earlier release has none.
+	Causes []string `json:"causes,omitempty"`
 }
 
-type listAndShape struct {
-	first *int
-	shape matching.Shape
-}
-
-func newOpenNews(index *lineIndex) openNews { return openNews{index, map[listAndShape][]string{}} }
-
-func (n openNews) among(lines *matching.Set) []string { return n.at(lines.Positions(), 0) }
-
-func (n openNews) at(positions []int, shape matching.Shape) []string {
-	if len(positions) == 0 {
-		return nil
+func joinSuspects(all ...suspects) (joined suspects) {
+	for _, s := range all {
+		joined.Numbers = append(joined.Numbers, s.Numbers...)
+		joined.Causes = append(joined.Causes, s.Causes...)
 	}
-	key := listAndShape{&positions[0], shape}
-	numbers, isKnown := n.byList[key]
-	if isKnown {
+	if joined.Numbers == nil {
+		return suspects{}
+	}
+	return suspects{Numbers: set(joined.Numbers), Causes: set(joined.Causes)}
+}
+
+func (s suspects) equal(other suspects) bool {
+	return slices.Equal(s.Numbers, other.Numbers) && slices.Equal(s.Causes, other.Causes)
+}
+
+// text words the lines with their news: "7 or 9 (laboratory-grown diamond)".
+func (s suspects) text() string {
+	numbers := words.Some(s.Numbers, unplacedMax, "or")
+	if len(s.Causes) == 0 {
 		return numbers
 	}
-	for _, at := range positions {
-		if l := n.index.lines[at]; l.isBad && len(numbers) < unplacedMax && !shape.Excludes(l.facts.Shape()) {
-			numbers = append(numbers, l.SupplierStock)
+	return numbers + " (" + strings.Join(s.Causes, "; ") + ")"
+}
+
+// lesserNatures names the stones of a line that are not natural, if the goods have that material and no such stones.
+// Such a line is bad news for the goods, although nothing is wrong with the line itself.
+func lesserNatures(goods, line matching.Facts) (stones []string) {
+	for _, theirs := range line.Parts {
+		if theirs.IsMetal || theirs.Nature == 0 || theirs.Nature == custodyv1.Nature_NATURE_NATURAL {
+			continue
+		}
+		hasOtherNature := func(ours matching.Part) bool {
+			mayPassForNatural := ours.Nature == 0 || ours.Nature == custodyv1.Nature_NATURE_NATURAL
+			return ours.Material == theirs.Material && mayPassForNatural
+		}
+		if slices.ContainsFunc(goods.Parts, hasOtherNature) {
+			stones = words.AppendOnce(stones, words.InFull(theirs.Nature)+" "+theirs.Material)
 		}
 	}
-	n.byList[key] = numbers
-	return numbers
+	return stones
+}
+
+// openNews finds the lines with bad news that open goods may be. It looks at each list of lines once for each kind of goods.
+type openNews struct {
+	index  *lineIndex
+	byList map[listAndKind]suspects
+}
+
+type listAndKind struct {
+	first  *int
+	shape  matching.Shape
+	stones string // the materials and natures of the goods
+}
+
+func newOpenNews(index *lineIndex) openNews { return openNews{index, map[listAndKind]suspects{}} }
+
+// at looks at the lines in some positions. It passes over the lines that a shape other than zero excludes.
+func (n openNews) at(positions []int, goods matching.Facts, shape matching.Shape) suspects {
+	if len(positions) == 0 {
+		return suspects{}
+	}
+	key := listAndKind{first: &positions[0], shape: shape}
+	for _, p := range goods.Parts {
+		key.stones += fmt.Sprintln(p.Material, p.Nature)
+	}
+	found, isKnown := n.byList[key]
+	if isKnown {
+		return found
+	}
+	for _, at := range positions {
+		l := n.index.lines[at]
+		if len(found.Numbers) == unplacedMax || shape.Excludes(l.facts.Shape()) {
+			continue
+		}
+		causes := lesserNatures(goods, l.facts)
+		if l.badNews != "" {
+			causes = append(causes, l.badNews)
+		}
+		if causes != nil {
+			found.Numbers = append(found.Numbers, l.SupplierStock)
+			found.Causes = append(found.Causes, causes...)
+		}
+	}
+	n.byList[key] = found
+	return found
+}
+
+// amongFitting looks at the lines that fit the goods.
+func (n openNews) amongFitting(g openGoods) suspects {
+	return n.at(g.Fitting.Positions(), matching.OfRegistration(g.View.Registration), 0)
 }
 
 // doubtMatch keeps the notice on goods that are matched against the facts, given the bad lines that they may be instead.
 // Outside a reply, those lines are registered with their news.
-func (r *planner) doubtMatch(g openGoods, numbers []string) {
-	if numbers == nil || !r.IsReply || r.further {
+func (r *planner) doubtMatch(g openGoods, lines suspects) {
+	if lines.Numbers == nil || !r.IsReply || r.further {
 		return
 	}
-	r.unplaced[g.ID], r.settled[g.ID], r.doubtsMatch = numbers, false, true
-	r.Notices = append(r.Notices, fmt.Sprintf("Your %s does not fit the line that you chose, and may be the supplier's %s, which has a stop, "+
-		"a warning or a listed country. The inbox says so until you correct or confirm the match.",
-		r.core.RowLabel(g.Row), words.Some(numbers, unplacedMax, "or")))
+	r.unplaced[g.ID], r.settled[g.ID], r.doubtsMatch = lines, false, true
+	r.Notices = append(r.Notices, fmt.Sprintf("Your %s does not fit the line that you chose, and may be the supplier's %s. "+
+		"The inbox says so until you correct or confirm the match.", r.core.RowLabel(g.Row), lines.text()))
 }
 
 // concerning looks at the lines of the goods' number, at those that fit them, and at the spare lines of their invoice.
-func (n openNews) concerning(g openGoods, spare []int) []string {
+func (n openNews) concerning(g openGoods, spare []int) suspects {
 	facts := matching.OfRegistration(g.View.Registration)
-	numbers := slices.Concat(n.at(g.Named, facts.Shape()), n.among(g.Fitting), n.at(spare, facts.Shape()))
+	found := []suspects{n.at(g.Named, facts, facts.Shape()), n.amongFitting(g), n.at(spare, facts, facts.Shape())}
 	if len(g.Named) == 1 && !matching.CannotBe(facts, n.index.lines[g.Named[0]].facts) { // such as a ring entered as its stone
-		numbers = append(numbers, n.at(g.Named, 0)...)
+		found = append(found, n.at(g.Named, facts, 0))
 	}
-	if g.Reason == matching.OtherNature { // stones that were bought as natural may be laboratory-grown
-		numbers = append(numbers, n.index.lines[g.Named[0]].SupplierStock)
+	if g.Reason == matching.OtherNature { // the goods' own line is news whichever side has the natural stones
+		l := n.index.lines[g.Named[0]]
+		causes := lesserNatures(facts, l.facts)
+		if causes == nil {
+			causes = []string{"stones of another nature"}
+		}
+		found = append(found, suspects{Numbers: []string{l.SupplierStock}, Causes: causes})
 	}
-	if len(numbers) == 0 {
-		return nil
-	}
-	return set(numbers)
+	return joinSuspects(found...)
 }
 
 // noteUnplaced has the book keep bad news that is filed on nothing. Only a match or a person's word ends such a note.
@@ -126,9 +195,9 @@ func (r *planner) noteUnplaced() {
 			r.notes = append(r.notes, unplacedNote.Deletion(subject))
 		}
 	}
-	for item, numbers := range r.unplaced {
-		if !r.further && !slices.Equal(numbers, before[item.String()].Numbers) {
-			r.openNews = append(r.openNews, unplacedNote.Note(item.String(), unplaced{item, numbers}))
+	for item, lines := range r.unplaced {
+		if !r.further && !lines.equal(before[item.String()].suspects) {
+			r.openNews = append(r.openNews, unplacedNote.Note(item.String(), unplaced{item, lines}))
 		}
 	}
 }
@@ -174,7 +243,7 @@ func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 			if ours[from] == nil {
 				ours[from] = map[string][]string{}
 			}
-			theirs := words.Some(u.Numbers, unplacedMax, "or")
+			theirs := u.text()
 			ours[from][theirs] = append(ours[from][theirs], s.core.RowLabel(row))
 		}
 	}
