@@ -112,6 +112,7 @@ var topicOfNote = map[book.Kind]string{
 	book.SupplierEmail.Kind():    "suppliers' email addresses",
 	book.SupplierRequest.Kind():  "requests to suppliers",
 	book.StandingAnswer.Kind():   "suppliers' answers",
+	book.OfferedWarnings.Kind():  "warnings that came with offers",
 	book.ReceivedProposal.Kind(): "proposed corrections",
 	book.OutgoingProposal.Kind(): "proposed corrections",
 	book.SupplierSaid.Kind():     "suppliers' answers",

@@ -94,7 +94,7 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 				continue
 			}
 			tell := words.After(" ", format.NextStep(c))
-			if _, isOffer := p.body.(*custodyv1.Offer); isOffer {
+			if offer, isOffer := p.body.(*custodyv1.Offer); isOffer && offer.Mode != custodyv1.Mode_MODE_RETURN {
 				tell = cmp.Or(receiverAdvice(c), tell)
 			}
 			warnings = append(warnings, business.Warning{
@@ -111,18 +111,19 @@ func (s *Planner) expectsNoRecord(l *stock.Item) bool {
 	return s.records.HasLeft(l.Raw().Copy) || s.records.OnlyHolds(l.Raw().Copy) && l.Raw().View.Details == nil
 }
 
+const warningTravels = " This warning goes to the receiver, without your suppliers' names." +
+	" A receiver with an earlier release, or without mail, sees only the record."
+
 // receiverAdvice says what the receiver of an offer learns of a concern that only the book has. It returns sentences
 // with a leading space, or "" for other concerns.
 func receiverAdvice(c summary.Concern) string {
 	switch {
 	case c.Corrects() && unrecorded.IsFigure(c.Changes[0]):
 		return " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
-	case c.Corrects():
-		return " The receiver sees only the record: tell them."
-	case unrecorded.IsProposal(c):
-		return " The receiver sees only the record, and gets the proposal only after buying. Adopt it first, or tell them."
-	case c.IsContraryAnswer():
-		return " The receiver sees only the record, until you file that answer as a finding."
+	case c.Code == summary.SupplierListed:
+		return " " + format.NextStep(c) + warningTravels
+	case c.Corrects(), c.IsContraryAnswer():
+		return warningTravels
 	}
 	return ""
 }

@@ -149,7 +149,7 @@ func (item *Item) ItemConcerns() []ItemConcern {
 
 // NewItemConcern words a concern without a supplier's name: results are stored, and would keep one that was deleted.
 func NewItemConcern(item string, c summary.Concern) ItemConcern {
-	if c.Code == summary.SupplierListed {
+	if c.Code == summary.SupplierListed && c.Detail != format.EarlierSupplier {
 		c.Detail = ""
 	}
 	return ItemConcern{item, telling.Concern{Concern: c, Text: telling.Sentence(c)}}

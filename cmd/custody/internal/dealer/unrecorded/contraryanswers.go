@@ -72,8 +72,9 @@ func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 }
 
 // findAnswers follows each contrary answer to the goods that have material of its lot today.
+// It includes the answers that came with offers.
 func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
-	if len(p.objections) == 0 {
+	if len(p.objections)+len(p.received) == 0 {
 		return nil, nil
 	}
 	var sources []ledger.ItemID
@@ -122,7 +123,10 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 			}
 		}
 	}
-	return all, nil
+	if err := p.addReceived(all, summary.AnswerUnrecorded); err != nil {
+		return nil, err
+	}
+	return all, p.addReceivedOfRepairs(all, repairs)
 }
 
 // presentSummaries is presentSummary for those of some items that the book has.

@@ -8,6 +8,7 @@ import (
 // The kinds of notes whose values are types of this package. Package book describes each kind.
 var (
 	wordingNote       = book.Bind[stocklist.Wording](book.ListedRow) // the part of a row that this package reads
+	offeredWarnings   = book.Bind[[]OfferWarning](book.OfferedWarnings)
 	ReceivedProposals = book.Bind[Received](book.ReceivedProposal)
 	OutgoingProposals = book.Bind[Outgoing](book.OutgoingProposal)
 )

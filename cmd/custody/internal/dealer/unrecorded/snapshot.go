@@ -14,16 +14,18 @@ import (
 // snapshot has what the book says against the records, at one state of the book. Each function computes its result
 // at the first call, and callers share that result.
 type snapshot struct {
-	service      *Finder
-	setup        *records.Screening                     // a different pointer means that the book has changed
-	objections   map[records.PartPlace]summary.Concerns // see readObjections
-	hasProposals bool
-	answers      func() (map[ledger.ItemID]summary.Concerns, error)
-	unrecorded   func() (map[ledger.ItemID]summary.Concerns, error)
-	corrections  func() (corrections, error)
-	proposals    func() ([]*Traced, error)
-	repairParts  func() (RepairParts, error)
-	noted        func() (map[ledger.ItemID]summary.Concerns, error)
+	service        *Finder
+	setup          *records.Screening                     // a different pointer means that the book has changed
+	objections     map[records.PartPlace]summary.Concerns // see readObjections
+	received       []receivedWarning
+	hasProposals   bool
+	answers        func() (map[ledger.ItemID]summary.Concerns, error)
+	unrecorded     func() (map[ledger.ItemID]summary.Concerns, error)
+	corrections    func() (corrections, error)
+	proposals      func() ([]*Traced, error)
+	repairParts    func() (RepairParts, error)
+	receivedByItem func() (map[ledger.ItemID][]tracedWarning, error)
+	noted          func() (map[ledger.ItemID]summary.Concerns, error)
 }
 
 // snapshot returns the snapshot of the book as it is now.
@@ -39,9 +41,13 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	if now.objections, err = readObjections(s.Book); err != nil {
 		return nil, err
 	}
+	if now.received, err = readReceivedWarnings(s.Book); err != nil {
+		return nil, err
+	}
 	if now.hasProposals, err = s.HasProposals(); err != nil {
 		return nil, err
 	}
+	now.receivedByItem = sync.OnceValues(now.traceReceivedWarnings)
 	now.proposals = sync.OnceValues(s.traceProposals)
 	now.repairParts = sync.OnceValues(s.ReadRepairParts)
 	now.corrections = sync.OnceValues(s.findCorrections)
@@ -52,7 +58,8 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	return now, nil
 }
 
-// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals or corrections.
+// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals, corrections
+// or warnings that came with offers.
 func (s *Finder) MayHaveConcerns() (bool, error) {
 	now, err := s.snapshot()
 	if err != nil {
@@ -62,7 +69,7 @@ func (s *Finder) MayHaveConcerns() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return now.setup.Screens || now.hasProposals || len(now.objections)+len(corrected.concerns) > 0, nil
+	return now.setup.Screens || now.hasProposals || len(now.objections)+len(now.received)+len(corrected.concerns) > 0, nil
 }
 
 // NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
@@ -83,7 +90,7 @@ func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 // findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
 func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 	corrected, err := p.corrections()
-	if err != nil || len(p.setup.Suppliers)+len(p.objections) == 0 && !p.hasProposals {
+	if err != nil || len(p.setup.Suppliers)+len(p.objections)+len(p.received) == 0 && !p.hasProposals {
 		return corrected.concerns, err
 	}
 	answers, err := p.answers()
@@ -106,5 +113,5 @@ func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 			}
 		}
 	}
-	return all, nil
+	return all, p.addReceived(all, summary.SupplierListed)
 }

@@ -216,6 +216,8 @@ const (
 	Manifest FeatureNote[ShipmentKey] = "manifest" // shipping.manifest
 	// ShipmentRevision has the corrections of a shipment's goods since it was sent.
 	ShipmentRevision FeatureNote[ShipmentKey] = "revision" // shipping.revision
+	// OfferedWarnings has the warnings of the sender's book that came with an offer to the business.
+	OfferedWarnings FeatureNote[ledger.EventID] = "offered warnings" // []unrecorded.OfferWarning
 	// KeptByHolder is what the holder of a memo last said that it keeps.
 	KeptByHolder FeatureNote[ShipmentKey] = "kept" // shipping.keepNotice
 	// KeepSerial is the serial of the last notice that told a memo's owner what this business keeps.

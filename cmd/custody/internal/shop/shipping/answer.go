@@ -231,7 +231,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	switch {
 	case !sh.HasManifest && isPriced(mode):
 		p.Warnings = append(p.Warnings, business.Warning{
-			Code: NoManifest, Routine: true, Message: "No prices came with these goods. If they arrive later, they go into your book.",
+			Code: NoManifest, Routine: true, Message: "No prices came with these goods. If they arrive later, they go into your book, and so do any warnings of the sender's book.",
 		})
 	case sh.HasManifest:
 		p.warnOfPrices(lines, mode)

@@ -293,6 +293,19 @@ func (s *Service) syncShipments(ctx context.Context) error {
 	return nil
 }
 
+// fetchWaitingMail takes in the letters that wait, outside a sync. If none waits, it costs one call to the mailbox.
+func (s *Service) fetchWaitingMail(ctx context.Context) error {
+	if s.core.Mail == nil || s.book.Absent() || s.core.Mail.CheckWrite() != nil {
+		return nil
+	}
+	s.mailing.Lock()
+	defer s.mailing.Unlock()
+	if err := s.fetchMail(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
+}
+
 func (s *Service) fetchMail(ctx context.Context) error {
 	var waiting []mail.Listed
 	err := s.reach(ctx, s.book.Party, func(ctx context.Context) (err error) {
@@ -378,7 +391,7 @@ func (s *Service) mailNotices() (notices []string, err error) {
 		switch sh, err := s.Shipment(id); {
 		case err != nil:
 		case isRevision:
-			notices = append(notices, fmt.Sprintf("A changed karat or weight on %s has not gone out: %s. Call them.", sh.Title(), p.Problem))
+			notices = append(notices, fmt.Sprintf("A changed karat, weight or warning on %s has not gone out: %s. Call them.", sh.Title(), p.Problem))
 		case !isKeep:
 			notices = append(notices,
 				fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -63,6 +64,8 @@ type manifestLine struct {
 	Openings []manifestOpening `json:"openings,omitzero"` // of all commitments of the offer
 	Stock    string            `json:"stock,omitzero"`
 	lineGoods
+	// Warnings are those of the sender's book. Earlier releases ignore them.
+	Warnings []unrecorded.OfferWarning `json:"warnings,omitempty"`
 	// Rate is for the eye. The receiver computes Total from the opened price.
 	Rate  money.Price `json:"rate,omitzero"`
 	Total money.Price `json:"total,omitzero"`
@@ -190,7 +193,7 @@ func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) err
 	if err == nil {
 		manifestNote.Put(tx, m.Shipment, *m)
 		book.QueueMessage(m.Shipment).Write(tx, signedAt)
-		if m.hasFigures() {
+		if m.hasFigures() || m.hasWarnings() {
 			tx.SuggestNote(revision{Shipment: m.Shipment}.note())
 		}
 	}
@@ -276,6 +279,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 	v = manifestLine{
 		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo, First: l.First, Reverses: l.Reverses,
 		Stock: shortText(l.Stock, numberBytesMax), lineGoods: l.lineGoods.verified(), Position: l.Position,
+		Warnings: verifiedWarnings(l.Warnings),
 	}
 	row = cmp.Or(row, &book.Row{})
 	if takesDescription(row) && l.Sealed == nil && len(l.Described) <= descriptionBytesMax {

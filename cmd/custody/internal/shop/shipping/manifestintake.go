@@ -40,7 +40,7 @@ func parseLetter(data []byte) (b letterBody, err error) {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
 	if m := b.Manifest; m != nil && (len(m.Lines) > planning.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
-		b.Keep != nil && len(b.Keep.Offers) > planning.PlansMax || b.Revision != nil && len(b.Revision.Lines) > planning.PlansMax {
+		b.Keep != nil && len(b.Keep.Offers) > planning.PlansMax || b.Revision != nil && max(len(b.Revision.Lines), len(b.Revision.Warnings)) > planning.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "",
 			"the list of goods is too large: expected at most %d lines with %d documents each",
 			planning.PlansMax, lineFilesMax)
@@ -123,8 +123,15 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	if err := cmp.Or(err, keptErr); err != nil {
 		return nil, err
 	}
+	warnings, err := s.warningNotes(m, offers)
+	if err != nil {
+		return nil, err
+	}
 	m.Digest = digest
 	return m, s.book.Update(func(t *book.Tx) error {
+		for _, note := range warnings {
+			note.Write(t, s.core.Now())
+		}
 		manifestNote.Put(t, m.Shipment, *m)
 		if m.hasFigures() || hasAnyFrom(kept, from) {
 			t.SuggestNote(revision{Shipment: m.Shipment, Incoming: true}.note())

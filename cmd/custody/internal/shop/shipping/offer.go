@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -160,6 +161,10 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 			return err
 		}
 		listed.lineGoods, listed.Photo = goods, p.Goods.HasPicture
+		listed.Warnings, err = s.core.Unrecorded.WarningsForOffer(unrecorded.OfferedGoods{Item: p.Item, IsPart: o.Part != nil, To: o.To})
+		if err != nil {
+			return err
+		}
 	}
 	listed.Stock = shortText(p.Goods.Stock, numberBytesMax)
 	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Goods.State == stock.InStock {

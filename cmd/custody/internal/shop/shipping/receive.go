@@ -35,12 +35,15 @@ type Receipt struct {
 	Screened bool
 }
 
-// PlanReceipt plans the acceptance of an offer.
+// PlanReceipt plans the acceptance of an offer. It first fetches the mail, which has the warnings of the sender's book.
 func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*planning.Plan, error) {
 	if r.Disclosure != nil {
 		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.fetchWaitingMail(ctx); err != nil {
+		return nil, err
 	}
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {

@@ -24,12 +24,14 @@ const revisionSuffix = " revision"
 // revisable are the states of a line whose sender still tells the receiver of corrections.
 var revisable = []LineState{LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning}
 
-// A revision has all lines of a shipment whose figures have changed since its manifest. Both books store the
-// one with the highest serial as JSON. One without lines marks a shipment whose figures need to be followed.
+// A revision has all lines of a shipment whose figures or warnings have changed since its manifest. Both books store the
+// one with the highest serial as JSON. One without lines marks a shipment that needs to be followed.
 type revision struct {
 	Shipment string               `json:"shipment"`
 	Serial   int64                `json:"serial"`
 	Lines    map[string]lineGoods `json:"lines,omitempty"` // by offer
+	// Warnings are by offer too. They are apart from Lines, of which an earlier release would say that the record is right.
+	Warnings map[string][]unrecorded.OfferWarning `json:"warnings,omitempty"`
 	// Incoming and Received are set in the receiver's book.
 	Incoming bool      `json:"incoming,omitzero"`
 	Received time.Time `json:"received,omitzero"`
@@ -40,23 +42,22 @@ func (r revision) note() book.Note {
 }
 
 func (s *Service) revisionOf(shipment string) (revision, error) {
-	r := revision{Shipment: shipment, Lines: map[string]lineGoods{}}
+	r := revision{Shipment: shipment, Lines: map[string]lineGoods{}, Warnings: map[string][]unrecorded.OfferWarning{}}
 	_, err := revisionNote.Read(s.book, shipment, &r)
 	return r, err
 }
 
-// queueRevisions compares the book's figures with what the holders and offerees of the goods were told.
+// queueRevisions compares the book's figures and warnings with what the holders and offerees of the goods were told.
 // So it does not matter whether a fix, an undo, a merge or a supplier's own revision has changed them.
 func (s *Service) queueRevisions(ctx context.Context) error {
-	kept, keptErr := s.book.Corrections()
+	concerned, concernedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	revisions, err := revisionNote.All(s.book)
 	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
-	if err := cmp.Or(keptErr, err); err != nil || len(kept)+len(revisions) == 0 {
+	if err := cmp.Or(concernedErr, err); err != nil || len(concerned)+len(revisions) == 0 {
 		return err
 	}
-	corrected, correctedErr := s.core.Unrecorded.BookCorrections()
-	offers, err := s.book.OffersOn(slices.Collect(maps.Keys(corrected))...)
-	if err := cmp.Or(correctedErr, err); err != nil {
+	offers, err := s.book.OffersOn(slices.Collect(maps.Keys(concerned))...)
+	if err != nil {
 		return err
 	}
 	shipments := slices.Collect(maps.Keys(revisions))
@@ -90,18 +91,24 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 			changed[o.Event.ID] = true
 		}
 	}
-	if len(changed) == 0 {
-		return nil
-	}
-	sh, shipmentErr := s.Shipment(id)
 	r, err := s.revisionOf(id)
-	if err := cmp.Or(shipmentErr, err); err != nil {
+	if err != nil {
 		return err
 	}
+	warnings, err := s.changedWarnings(offers, m, r)
+	if err != nil || len(changed)+len(warnings) == 0 {
+		return err
+	}
+	sh, err := s.Shipment(id)
+	if err != nil {
+		return err
+	}
+	hasNewWarnings := false
 	var notes []book.Note
 	isSynced := false
 	for _, l := range sh.In(revisable...) {
-		if !changed[l.Offer] {
+		now, hasOtherWarnings := warnings[l.Offer]
+		if !changed[l.Offer] && !hasOtherWarnings {
 			continue
 		}
 		line, err := s.core.Stock.Item(l.now())
@@ -110,6 +117,12 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 		}
 		if line.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			continue // goods that were used up have no figures, but what was made of them does
+		}
+		if hasOtherWarnings {
+			r.Warnings[l.Offer.String()], hasNewWarnings = now, true
+		}
+		if !changed[l.Offer] {
+			continue
 		}
 		if line.Figures == nil && !isSynced { // a fix may just have put them on the record, and the copy must have that fix
 			isSynced = true
@@ -125,7 +138,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 		}
 		notes = append(notes, restatedGoods(l.offer, line))
 	}
-	if notes == nil {
+	if notes == nil && !hasNewWarnings {
 		return nil
 	}
 	r.Serial = max(r.Serial+1, s.core.Now().UnixMilli())
@@ -152,8 +165,11 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 		return err
 	}
 	r.Serial, r.Incoming, r.Received = sent.Serial, true, s.core.Now()
+	notes, err := s.takeRevisedWarnings(offers, sent, &r)
+	if err != nil {
+		return err
+	}
 	var changed []*book.Offer
-	var notes []book.Note
 	for _, o := range offers {
 		id := o.Event.ID.String()
 		goods, isRevised := sent.Lines[id]

@@ -232,7 +232,7 @@ func (b *company) runIn(a *cli.App, args ...string) int {
 		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a),
 		trade.Pay(a), trade.Trace(a), trade.Void(a), trade.Lineage(a), trade.Correct(a), trade.Undo(a), trade.Send(a),
 		trade.Ask(a), trade.Contact(a), trade.Find(a), trade.History(a), trade.Purchases(a), trade.Reconcile(a),
-		trade.Proposals(a), trade.Import(a), trade.Incident(a), trade.Reply(a), trade.Sales(a), trade.Serve(a), trade.StockTake(a))
+		trade.Receive(a), trade.Proposals(a), trade.Import(a), trade.Incident(a), trade.Reply(a), trade.Sales(a), trade.Serve(a), trade.StockTake(a))
 }
 
 // run runs a command line in this process, which saves the start of the program.

@@ -48,10 +48,16 @@ var concernSteps = map[summary.Code]string{
 	summary.OtherWarning:      "Ask your supplier for the details before you sell.",
 }
 
+// EarlierSupplier is the Detail of a summary.SupplierListed that came with an offer. It stands in place of the name.
+const EarlierSupplier = "at an earlier stage"
+
 // NextStep says what to do about a stop or warning. It returns "" for a note, and for what is only not checked.
 func NextStep(c summary.Concern) string {
 	if c.Rank < summary.Warning {
 		return ""
+	}
+	if c.Code == summary.SupplierListed && c.Detail == EarlierSupplier {
+		return "Ask the sender whether that supplier is the listed business. If it is, get legal advice before you pay or sell."
 	}
 	return concernSteps[c.Code]
 }

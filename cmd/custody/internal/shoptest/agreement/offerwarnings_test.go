@@ -1,0 +1,105 @@
+package agreement
+
+import (
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// releaseWithoutWarnings is 0.6.0, the last release that knows no warnings in offers.
+const releaseWithoutWarnings = "4746d3ee"
+
+const doubtingSupplier = "Example Agents"
+
+// offerDoubtedStones has the owner offer stones whose supplier says Russia: D-1 on the invoice I-1, and D-2 by itself.
+func (p *player) offerDoubtedStones() {
+	p.playAll("as owner",
+		`each D-1,D-2 register --stock % --carat 1.5 --nature natural --origin BW --acquired bought-from-non-member --supplier "`+doubtingSupplier+`" --yes`,
+		`answer "`+doubtingSupplier+`" --material diamond --countries RU --by-phone --yes`,
+		"shipment send D-1=900EUR --to {buyer} --number I-1 --yes",
+		"send D-2 --to {buyer} --mode sale --price 800EUR --yes")
+}
+
+func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
+	suitetest.NeedLong(t)
+	w := newWorldOn(t, ledger.RulesVersion5, true)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
+	p.playAll("as buyer", "inbox")
+	p.offerDoubtedStones()
+	p.playAll(`register --stock D-3 --carat 1.5 --nature natural --origin BW --acquired bought-from-non-member --supplier "`+listedSupplier+`" --yes`,
+		"send D-3 --to {buyer} --mode sale --price 700EUR --yes")
+	shipment := decode[struct{ ID string }](p.json("shipment", "show", "I-1")).ID
+
+	p.play("as buyer")
+	const russia, listed = "supplier declares an origin that is not on record: Russia", "at an earlier stage matches a name on a sanctions list"
+	for _, output := range []struct{ line, want string }{
+		{"receive {D-2} --dry-run", russia}, // first, so that nothing else has fetched the mail
+		{"receive {D-2} --dry-run -o json", russia},
+		{"receive {D-3} --dry-run", listed},
+		{"receive {D-3} --dry-run -o json", listed},
+		{"inbox", russia},
+		{"inbox -o json", russia},
+		{"show {D-2}", russia},
+		{"shipment show I-1", russia},
+		{"shipment show I-1 -o json", russia},
+		{"shipment accept I-1 --dry-run", russia},
+		{"page shipment/" + shipment, russia},
+		{"page item/{D-2}", russia},
+		{"api shipments/" + shipment, russia},
+		{"api items/{D-2}", russia},
+		{"api items/{D-3}", listed},
+		{"receive {D-2} --yes", russia},
+		{"receive {D-3} --yes", listed},
+		{"show {D-2}", russia},
+		{"show {D-3}", listed},
+		{"paper certificate {D-2} --html {out}.html", "Russia"},
+	} {
+		try(t, output.line, func() {
+			got := p.output(output.line)
+			isNamed := strings.Contains(got, doubtingSupplier) || strings.Contains(got, listedSupplier)
+			if isNamed || !strings.Contains(strings.Join(strings.Fields(got), " "), output.want) {
+				t.Errorf("%s: want %q, and no supplier's name:\n%s", output.line, output.want, got)
+			}
+		})
+	}
+}
+
+func TestEarlierReleaseAcceptsOffersWithWarnings(t *testing.T) {
+	suitetest.NeedLong(t)
+	program := programtest.Released(t, releaseWithoutWarnings, "custody")
+	w := newWorldOn(t, ledger.RulesVersion5, true)
+	buyer := w.admit("Example Latecomer", custodyv1.Role_ROLE_RETAILER)
+	w.equip(buyer)
+	released := func(args ...string) string {
+		t.Helper()
+		command := exec.CommandContext(t.Context(), program, append(args, "--passphrase-file", buyer.file("", passphrase))...)
+		for name, value := range buyer.environment() {
+			command.Env = append(command.Env, name+"="+value)
+		}
+		output, err := command.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", args, err, output)
+		}
+		return string(output)
+	}
+	released("login")
+	released("inbox")
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": buyer})
+	p.offerDoubtedStones()
+	p.playAll(`answer "`+doubtingSupplier+`" --material diamond --countries AO --by-phone --yes`, "inbox") // this sends revisions
+
+	if inbox := released("inbox"); regexp.MustCompile("refused|record is right").MatchString(inbox) {
+		t.Errorf("the inbox of the release:\n%s", inbox)
+	}
+	released("shipment", "accept", "I-1", "--yes")
+	released("receive", p.expand("{D-2}", ""), "--yes")
+	if purchases := released("purchases"); !strings.Contains(purchases, "900") || !strings.Contains(purchases, "800") {
+		t.Errorf("the prices have not arrived:\n%s", purchases)
+	}
+}
