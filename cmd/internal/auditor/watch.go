@@ -135,7 +135,8 @@ func (v *watching) saveAndShow(report *audit.Report) error {
 	// 3. Raise the alarms.
 	loss, lossErr := v.store.NoticeLoss(state.Recoveries(), now)
 	v.monitor.ObserveLoss(loss.Entries, loss.Noticed)
-	failure := cmp.Or(checkpointErr, v.stateErr, lossErr, v.journal.Err(), v.witness.saveErr())
+	witnessErr := v.witness.saveErr()
+	failure := cmp.Or(checkpointErr, v.stateErr, lossErr, v.journal.Err(), witnessErr)
 	v.monitor.ObserveSaving(failure)
 	if failure != nil && !v.cannotSave {
 		fmt.Fprintf(v.program.Err, "could not save; the audit goes on, but prints no checkpoint that is not saved: %v\n", failure)
