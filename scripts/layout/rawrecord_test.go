@@ -83,12 +83,12 @@ func isProver(name string) bool {
 	})
 }
 
-// loadOutputs parses the output packages, and returns an importer for all that they import.
-func loadOutputs(t *testing.T, fileSet *token.FileSet) (packages [][]*ast.File, imports types.Importer) {
+// loadGroups parses the packages in some folders below clientRoot, and returns an importer for all that they import.
+func loadGroups(t *testing.T, fileSet *token.FileSet, groups []string) (packages [][]*ast.File, imports types.Importer) {
 	t.Helper()
 	const columns = "{{.ImportPath}}\t{{.Export}}\t{{.Dir}}\t{{if not .DepOnly}}{{join .GoFiles ` `}}{{end}}"
 	list := exec.Command("go", "list", "-export", "-deps", "-f", columns)
-	for _, group := range outputGroups {
+	for _, group := range groups {
 		list.Args = append(list.Args, module+"/"+clientRoot+group+"/...")
 	}
 	list.Stderr = t.Output()
@@ -130,7 +130,7 @@ func parseInto(t *testing.T, fileSet *token.FileSet, name, source string) *ast.F
 
 func TestOutputsCannotReachTheRawRecord(t *testing.T) {
 	fileSet := token.NewFileSet()
-	packages, imports := loadOutputs(t, fileSet)
+	packages, imports := loadGroups(t, fileSet, outputGroups)
 	if len(packages) < len(outputGroups) {
 		t.Fatalf("found %d packages in %q", len(packages), outputGroups)
 	}

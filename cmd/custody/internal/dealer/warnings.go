@@ -55,7 +55,7 @@ func (s *Core) Warnings(
 			Message: "This business is suspended: it can only return goods, decline and withdraw. Call your association.",
 		})
 	}
-	if behind, _ := s.Book.AdvisoriesBehind(); behind && s.Synced() > 0 {
+	if behind, err := s.Book.AdvisoriesBehind(); (behind || err != nil) && s.Synced() > 0 {
 		warnings = append(warnings, business.Warning{
 			Code:    syncing.AdvisoriesBehind,
 			Message: "New recalls and other advisories could not be fetched just now. Look again in a few minutes.",

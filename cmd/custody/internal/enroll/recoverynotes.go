@@ -101,32 +101,32 @@ func lackText(sales []string, lack backup.Lack) string {
 }
 
 // topicOfNote has an owner's words for the kinds of notes that people enter themselves.
-var topicOfNote = map[book.Kind]string{
-	book.PartyName.Kind():        "contact details",
-	book.Address.Kind():          "contact details",
-	book.Telephone.Kind():        "contact details",
-	book.Country.Kind():          "contact details",
-	book.InvoiceText.Kind():      "your texts for papers",
-	book.FormWording.Kind():      "your texts for papers",
-	book.StatedRole.Kind():       "your texts for papers",
-	book.SupplierEmail.Kind():    "suppliers' email addresses",
-	book.SupplierRequest.Kind():  "requests to suppliers",
-	book.StandingAnswer.Kind():   "suppliers' answers",
-	book.OfferedWarnings.Kind():  "warnings that came with offers",
-	book.ReceivedProposal.Kind(): "proposed corrections",
-	book.OutgoingProposal.Kind(): "proposed corrections",
-	book.SupplierSaid.Kind():     "suppliers' answers",
-	book.ContraryAnswers.Kind():  "suppliers' answers",
-	book.SanctionsList.Kind():    "sanctions lists",
-	book.MatchDecision.Kind():    "decisions on names in sanctions lists",
-	book.Manifest.Kind():         "shipments",
+var topicOfNote = map[string]string{
+	string(book.PartyName):        "contact details",
+	string(book.Address):          "contact details",
+	string(book.Telephone):        "contact details",
+	string(book.Country):          "contact details",
+	string(book.InvoiceText):      "your texts for papers",
+	string(book.FormWording):      "your texts for papers",
+	string(book.StatedRole):       "your texts for papers",
+	string(book.SupplierEmail):    "suppliers' email addresses",
+	string(book.SupplierRequest):  "requests to suppliers",
+	string(book.StandingAnswer):   "suppliers' answers",
+	string(book.OfferedWarnings):  "warnings that came with offers",
+	string(book.ReceivedProposal): "proposed corrections",
+	string(book.OutgoingProposal): "proposed corrections",
+	string(book.SupplierSaid):     "suppliers' answers",
+	string(book.ContraryAnswers):  "suppliers' answers",
+	string(book.SanctionsList):    "sanctions lists",
+	string(book.MatchDecision):    "decisions on names in sanctions lists",
+	string(book.Manifest):         "shipments",
 }
 
 // noteTopics words the kinds of lacking notes, whose own names mean nothing to an owner.
 func noteTopics(kinds []string) (topics []string) {
 	hasOthers := false
 	for _, kind := range kinds {
-		topic, known := topicOfNote[book.Kind(kind)]
+		topic, known := topicOfNote[kind]
 		if !known {
 			hasOthers = true
 		} else if !slices.Contains(topics, topic) {

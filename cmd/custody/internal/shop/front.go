@@ -78,7 +78,7 @@ type goods interface {
 	Described(lines []*stock.Item) ([]*stock.Item, error)
 	AddRecord(l *stock.Item, r *proof.Summarized) error
 	Advisories(ctx context.Context, item ledger.ItemID, party ledger.PartyID) ([]stock.Advised, error)
-	Watch() stock.Watch
+	Watch() (stock.Watch, error)
 	LastSummaries(items []*stock.Item) (map[ledger.ItemID]*stock.Summary, error)
 	MarkWaitingSales(lines ...*stock.Item) error
 	SupplierWords(items ...*stock.Item) (map[ledger.ItemID]stock.SupplierWord, error)

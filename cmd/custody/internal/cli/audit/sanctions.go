@@ -120,8 +120,12 @@ func showSetup(_ context.Context, a *cli.App, s *shop.Service, _ []string) error
 	if err != nil {
 		return err
 	}
+	home, err := s.Screening.HomeRules()
+	if err != nil {
+		return err
+	}
 	lists, err := s.Watchlists.Lists()
-	return a.Show(screeningSetup{rules.Name, s.Screening.HomeRules(), rules.Text != "", watchlist.BuiltInRules(), lists}, err)
+	return a.Show(screeningSetup{rules.Name, home, rules.Text != "", watchlist.BuiltInRules(), lists}, err)
 }
 
 func (r screeningSetup) Text(w io.Writer) {

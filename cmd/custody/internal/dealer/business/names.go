@@ -22,26 +22,37 @@ type Namer struct {
 	*Business
 	Known map[ledger.PartyID]string
 	At    time.Time
+	// Err is the error of reading the address book or the business's country. Ids and neutral formats then stand in,
+	// which will do for a message but not for an item.
+	Err error
 
 	locale format.Locale
 }
 
 // Namer returns a Namer with the current address book and time.
 func (s *Business) Namer() Namer {
-	n := Namer{Business: s, Known: s.Contacts(), At: s.Now()}
-	if !s.ForPrograms {
-		n.locale = s.Locale()
+	n := Namer{Business: s, At: s.Now()}
+	n.Known, n.Err = s.readContacts()
+	if !s.ForPrograms && n.Err == nil {
+		var country string
+		country, n.Err = book.Country.Get(s.Book, s.Book.Party)
+		n.locale = format.Locale(country)
 	}
 	return n
 }
 
 // Contacts is the address book with the ledger's associations. A partner without a name has "".
 func (s *Business) Contacts() map[ledger.PartyID]string {
-	names, _ := s.Book.Contacts() // ids stand in for names that cannot be read
+	names, _ := s.readContacts() // ids stand in for names that cannot be read
+	return names
+}
+
+func (s *Business) readContacts() (map[ledger.PartyID]string, error) {
+	names, err := s.Book.Contacts()
 	for _, association := range s.Client.Members().Associations {
 		names[association.ID] = association.Name
 	}
-	return names
+	return names, err
 }
 
 // PartyName returns a party's name or, if it has none, as much of its id as has to be typed.

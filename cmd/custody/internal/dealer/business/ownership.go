@@ -19,14 +19,14 @@ func (s *Business) SellsToMe(o *custodyv1.OpenOffer) bool {
 }
 
 // CustomerOf names who bought an item and has not brought it back.
-func (s *Business) CustomerOf(item ledger.ItemID) string {
-	sales, _ := s.Book.TradesOf(item, book.CustomerSales) // on an error, "a customer" is still true
+func (s *Business) CustomerOf(item ledger.ItemID) (string, error) {
+	sales, err := s.Book.TradesOf(item, book.CustomerSales)
 	for _, sale := range sales {
 		if sale.TakenBack.IsZero() && sale.Name != "" {
-			return words.OneLine(sale.Name)
+			return words.OneLine(sale.Name), err
 		}
 	}
-	return "a customer"
+	return "a customer", err
 }
 
 // SoldToCustomer reports whether an item belongs to a non-member who bought it from the business.

@@ -68,7 +68,9 @@ func (s *Planner) CheckGoods(ctx context.Context, p *Plan, others ...*stock.Item
 // CheckTrade is CheckInputs for goods that change hands. It also warns of listed countries and names.
 func (s *Planner) CheckTrade(ctx context.Context, p *Plan, others ...ledger.ItemID) error {
 	if p.item != nil && p.Obstacle == nil {
-		s.warnOfLostSale(ctx, p)
+		if err := s.warnOfLostSale(ctx, p); err != nil {
+			return err
+		}
 	}
 	lines, err := s.stock.FetchItems(ctx, others)
 	if err != nil {
@@ -77,7 +79,9 @@ func (s *Planner) CheckTrade(ctx context.Context, p *Plan, others ...ledger.Item
 	err = s.CheckGoods(ctx, p, lines...)
 	if p.item != nil && p.Obstacle == nil {
 		s.LearnOwnRecord(ctx)
-		s.WarnOfListed(p, append(lines, p.Goods)...)
+		if err := s.WarnOfListed(p, append(lines, p.Goods)...); err != nil {
+			return err
+		}
 	}
 	return err
 }
@@ -160,12 +164,16 @@ func (s *Planner) CheckInputs(ctx context.Context, p *Plan, others []ledger.Item
 
 // WarnOfListed warns of listed countries and names in goods that change hands, unless a flag or the screening of
 // a receipt already does.
-func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) {
-	w := s.stock.Watch()
+func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
+	w, err := s.stock.Watch()
+	if err != nil {
+		return err
+	}
 	for _, l := range lines {
 		isScreenedOnReceipt := w.Chosen && l.State == stock.Waiting
 		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !isScreenedOnReceipt {
 			p.WarnListed(l, w.Summary(l.Summary))
 		}
 	}
+	return nil
 }

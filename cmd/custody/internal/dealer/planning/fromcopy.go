@@ -36,8 +36,12 @@ func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 		if err != nil {
 			return nil, err
 		}
+		whole, err := s.records.WithParts(row.Copy, 0)
+		if err != nil {
+			return nil, err
+		}
 		p := &Plan{
-			item: s.records.WithParts(row.Copy, 0), Goods: goods,
+			item: whole, Goods: goods,
 			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
 		}
 		p.Item = item
@@ -60,9 +64,13 @@ func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 // WarnFromCopy warns of the concerns that the last sync found, and of numbers that other goods have too.
 func (s *Planner) WarnFromCopy(ctx context.Context, p *Plan) error {
 	s.WarnOfConcerns(p, p.Goods)
-	s.WarnOfListed(p, p.Goods)
+	if err := s.WarnOfListed(p, p.Goods); err != nil {
+		return err
+	}
 	if s.WasRestored() {
-		s.warnOfLostSale(ctx, p)
+		if err := s.warnOfLostSale(ctx, p); err != nil {
+			return err
+		}
 	}
 	_, err := s.FindDuplicates(ctx, p)
 	return err

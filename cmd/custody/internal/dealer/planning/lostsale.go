@@ -53,15 +53,21 @@ func (s *Planner) noticeLostSales(ctx context.Context, items []ledger.ItemID) er
 // warnOfLostSale warns if the book has a sale of the plan's goods that the ledger does not show. A sale that the business
 // can record again is refused by CheckNoLostSale before anybody sees this warning. The warning remains for a sale whose
 // acceptance is lost, which only the buyer can record again.
-func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
+func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) error {
 	if p.item == nil || p.Obstacle != nil {
-		return
+		return nil
 	}
 	if !s.Owns(p.item.View) && !p.Goods.OnMemo() {
-		return
+		return nil
 	}
-	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
-	losses, _ := s.Book.Losses()
+	sales, err := s.Book.TradesOf(p.Item, book.Sales)
+	if err != nil {
+		return err
+	}
+	losses, err := s.Book.Losses()
+	if err != nil {
+		return err
+	}
 	for _, sale := range sales {
 		recorded := slices.ContainsFunc(p.item.History, func(e client.Entry) bool {
 			accept, _ := e.Event.Body.(*custodyv1.Accept)
@@ -85,4 +91,5 @@ func (s *Planner) warnOfLostSale(ctx context.Context, p *Plan) {
 			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale. Record the lost sale again before you do anything else with these goods.", p.Goods.Title(), to,
 			format.ISODay(sale.At))})
 	}
+	return nil
 }

@@ -227,22 +227,30 @@ func (f *Record) NameWith(tag telling.Tag, rename func(line rules.Matter) string
 	return withParts(format.NameIn(f.Goods, tag), parts)
 }
 
-// WithParts returns the record of an item with the parts that the book has. It asks no node.
-func (s *Reader) WithParts(item book.Copy, depth int) *Record {
+// WithParts returns the record of an item with the parts that the book has. It asks no node. With an error, the
+// record lacks some parts.
+func (s *Reader) WithParts(item book.Copy, depth int) (*Record, error) {
 	f := &Record{Copy: item}
 	var ids []ledger.ItemID
 	for _, child := range item.View.GetMatter().GetChildren() {
 		ids = append(ids, wire.ItemID(child))
 	}
 	if len(ids) == 0 || depth == wire.NestingMax {
-		return f
+		return f, nil
 	}
-	rows, _ := s.Book.Rows(book.WithID(ids...)) // on an error the parts are omitted; a plan fetches them again
+	rows, err := s.Book.Rows(book.WithID(ids...))
+	if err != nil {
+		return f, err
+	}
 	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(ids, a.ID) - slices.Index(ids, b.ID) })
 	for _, row := range rows {
-		f.Parts = append(f.Parts, s.WithParts(row.Copy, depth+1))
+		part, err := s.WithParts(row.Copy, depth+1)
+		if err != nil {
+			return f, err
+		}
+		f.Parts = append(f.Parts, part)
 	}
-	return f
+	return f, nil
 }
 
 // Unregistered describes goods that the ledger does not have yet.

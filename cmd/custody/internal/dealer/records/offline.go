@@ -12,7 +12,11 @@ import (
 // SummarizeOffline replaces the stale summaries that need no request to a node, and returns the remaining stale rows.
 func (s *Reader) SummarizeOffline(setup *Screening) (rest []*book.Row, err error) {
 	// A change of the program, the screening rules or the lists invalidates all summaries.
-	if under, _ := s.Book.Setting(book.SummarizedUnder); under != setup.Key {
+	under, err := s.Book.Setting(book.SummarizedUnder)
+	if err != nil {
+		return nil, err
+	}
+	if under != setup.Key {
 		err = s.Book.UpdateCopy(func(t *book.Tx) error {
 			t.ResetSummaries(setup.Key)
 			return nil
@@ -49,7 +53,10 @@ func (s *Reader) EncodeView(setup *Screening, row *book.Row) (stored book.Summar
 		stored.Keep = row.View.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(row.View.Within) == 0
 		return stored, nil
 	}
-	whole := s.WithParts(row.Copy, 0)
+	whole, err := s.WithParts(row.Copy, 0)
+	if err != nil {
+		return stored, err
+	}
 	if StatesRoute(row.View) || len(whole.Parts) > 0 {
 		found, err := s.SummarizeView(whole, setup.me)
 		if err != nil {

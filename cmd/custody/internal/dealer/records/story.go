@@ -62,12 +62,14 @@ func ownStep(n business.Namer, f *Record, entry client.Entry, offers map[string]
 		return "you took it back"
 	case *custodyv1.Repair:
 		if body.HandBack {
-			return "you handed it back to " + n.CustomerOf(f.ID)
+			customer, _ := n.CustomerOf(f.ID) // the story explains another error
+			return "you handed it back to " + customer
 		}
 		return "you took it in for repair"
 	case *custodyv1.Release:
 		if wire.IsSale(body.Reason) {
-			return "you sold it to " + n.CustomerOf(f.ID)
+			customer, _ := n.CustomerOf(f.ID) // the story explains another error
+			return "you sold it to " + customer
 		}
 		return "you gave it to somebody outside the ledger (" + words.Of(body.Reason) + ")"
 	case *custodyv1.Transform:

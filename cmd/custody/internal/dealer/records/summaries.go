@@ -70,7 +70,11 @@ func (s *Reader) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*Summary, erro
 		if found != nil {
 			found.At = time.UnixMilli(row.Cached.At)
 		} else {
-			found, err = s.SummarizeView(s.WithParts(row.Copy, 0), me)
+			whole, err := s.WithParts(row.Copy, 0)
+			if err != nil {
+				return nil, err
+			}
+			found, err = s.SummarizeView(whole, me)
 			if err != nil {
 				return nil, err
 			}

@@ -55,7 +55,11 @@ func (s *Service) Advisories(ctx context.Context, id ledger.ItemID, party ledger
 	for _, n := range notices {
 		entry := Advised{Item: n.Item.String(), Title: n.Item.String(), Advisories: []AdvisoryOnGoods{}, Late: s.records.LateStatements(n)}
 		var known summary.Concerns
-		if item, err := s.Item(n.Item); err == nil {
+		item, err := s.ItemOrNil(n.Item)
+		if err != nil {
+			return nil, err
+		}
+		if item != nil {
 			entry.Title = item.Title()
 			known = item.Concerns
 		}
@@ -113,7 +117,11 @@ func (s *Service) summariesToRank(ctx context.Context, notices []client.Notice, 
 		if n.Item != named && !hasFinding && !slices.ContainsFunc(n.Advisories, mayDiffer) {
 			continue
 		}
-		if _, err := s.Item(n.Item); err != nil || n.Item == named || hasFinding {
+		item, err := s.ItemOrNil(n.Item)
+		if err != nil {
+			return nil, err
+		}
+		if item == nil || n.Item == named || hasFinding {
 			items = append(items, n.Item)
 		}
 	}

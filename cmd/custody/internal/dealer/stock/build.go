@@ -60,6 +60,9 @@ func (b *Builder) build(row *book.Row, fetched *records.Record) (*Item, error) {
 	item := Sketch("", row)
 	item.builder = b
 	item.fetched = fetched
+	if b.Namer.Err != nil {
+		return item, b.Namer.Err
+	}
 	for _, step := range []func(*Item) error{b.locate, b.applyBook, b.subtractQueuedSales, b.markLostSale} {
 		if err := step(item); err != nil {
 			return item, err
@@ -117,36 +120,43 @@ func (b *Builder) applyBook(item *Item) error {
 		}
 	}
 	if slices.ContainsFunc(item.Concerns, summary.Concern.Corrects) {
-		b.correctGoods(item)
+		return b.correctGoods(item)
 	}
 	return nil
 }
 
 // correctGoods puts the book's corrections into Goods and Description. Item.setSummary does that for the Summary.
-func (b *Builder) correctGoods(item *Item) {
-	item.Figures = b.stock.unrecorded.Figures(item.ID)
-	if !item.loadGoods() { // the concerns still give the corrections
-		return
+func (b *Builder) correctGoods(item *Item) (err error) {
+	if item.Figures, err = b.stock.unrecorded.Figures(item.ID); err != nil {
+		return err
 	}
-	whole := item.correctedParts()
+	if hasGoods, err := item.loadGoods(); !hasGoods { // the concerns still give the corrections
+		return err
+	}
+	recorded, err := item.readParts()
+	if err != nil {
+		return err
+	}
+	whole := item.corrected(recorded)
 	item.Goods = Goods{whole.Goods}
 	if item.Figures != nil {
 		item.Description = whole.NameIn(telling.Tag{})
 	}
+	return nil
 }
 
 // loadGoods reads the goods of a brief item, and reports whether the item has them now.
-func (item *Item) loadGoods() bool {
+func (item *Item) loadGoods() (bool, error) {
 	if item.row.Goods != nil || item.builder == nil {
-		return item.row.Goods != nil
+		return item.row.Goods != nil, nil
 	}
 	rows, err := item.builder.Book.Rows(book.WithID(item.ID))
 	if err != nil || len(rows) != 1 {
-		return false
+		return false, err
 	}
 	item.row.Copy = rows[0].Copy
 	item.Goods = Goods{item.row.Goods}
-	return true
+	return true, nil
 }
 
 // WithGoods returns the item, or for a brief item a copy that has its Goods if the book can be read.
@@ -155,24 +165,34 @@ func (item *Item) WithGoods() *Item {
 		return item
 	}
 	whole := *item
-	whole.loadGoods() // an item with corrections is never brief
+	_, _ = whole.loadGoods() // an item with corrections is never brief
 	return &whole
 }
 
-// recordedParts returns the item's record with the records of all that is set in it. The caller must not change them.
+// recordedParts is readParts for the methods that word an item. After a failed read, they name the piece without
+// the goods that are set in it. The item's concerns and summary do not depend on this read.
 func (item *Item) recordedParts() *records.Record {
+	whole, _ := item.readParts()
+	return whole
+}
+
+// readParts returns the item's record with the records of all that is set in it. The caller must not change them.
+func (item *Item) readParts() (*records.Record, error) {
 	switch {
 	case item.fetched != nil:
-		return item.fetched
+		return item.fetched, nil
 	case item.builder == nil:
-		return &records.Record{Copy: item.row.Copy}
+		return &records.Record{Copy: item.row.Copy}, nil
 	}
 	return item.builder.stock.records.WithParts(item.row.Copy, 0)
 }
 
 // correctedParts returns a copy of recordedParts in which all Goods have the book's corrections.
-func (item *Item) correctedParts() *records.Record {
-	return correctRecord(item.recordedParts(), item.Figures, item.Concerns.Filter(summary.Concern.Corrects))
+func (item *Item) correctedParts() *records.Record { return item.corrected(item.recordedParts()) }
+
+// corrected returns a copy of the item's record in which all Goods have the book's corrections.
+func (item *Item) corrected(recorded *records.Record) *records.Record {
+	return correctRecord(recorded, item.Figures, item.Concerns.Filter(summary.Concern.Corrects))
 }
 
 func correctRecord(record *records.Record, figures []book.Figure, corrections summary.Concerns) *records.Record {

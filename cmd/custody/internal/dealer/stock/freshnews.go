@@ -95,7 +95,7 @@ func (s *Service) flagViews(items []*Item) error {
 
 // isUpToDate reports whether the ledger has no entry that the last sync lacks.
 func (s *Service) isUpToDate(ctx context.Context) bool {
-	if behind, _ := s.Book.AdvisoriesBehind(); behind || s.Synced() == 0 {
+	if behind, err := s.Book.AdvisoriesBehind(); err != nil || behind || s.Synced() == 0 {
 		return false
 	}
 	head, err := s.Client.TreeHead(ctx, 0, client.Linearizable)

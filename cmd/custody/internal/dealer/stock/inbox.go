@@ -127,7 +127,11 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 	}
 	if number > len(shown) || shown[number-1].Item == (ledger.ItemID{}) {
 		if len(stocked) == 0 && (onlyLine || len(digits) < business.PrefixMin) {
-			if rows, _ := s.byReference(text); len(rows) == 0 {
+			rows, err := s.byReference(text)
+			if err != nil {
+				return t, err
+			}
+			if len(rows) == 0 {
 				return t, fault.New(business.UnknownLine, "", "%w: %s is neither a stock number nor a line of the inbox as you last saw it", business.ErrUnknown, digits)
 			}
 		}

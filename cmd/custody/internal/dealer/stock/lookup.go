@@ -27,6 +27,15 @@ func (s *Service) Item(id ledger.ItemID) (*Item, error) {
 	return items[0], nil
 }
 
+// ItemOrNil is like Item, but returns nil without an error for an item that the book does not have.
+func (s *Service) ItemOrNil(id ledger.ItemID) (*Item, error) {
+	items, err := s.Items(book.WithID(id))
+	if err != nil || len(items) == 0 {
+		return nil, err
+	}
+	return items[0], nil
+}
+
 // Items returns the selected items of the book's copy.
 func (s *Service) Items(selection book.Selection) ([]*Item, error) {
 	rows, err := s.Book.Rows(selection)

@@ -27,7 +27,11 @@ func (s *Service) BuildModel(m book.Model, under any, build RowBuilder) (unbuilt
 	s.building.Lock()
 	defer s.building.Unlock()
 	key := business.Digest(business.ProgramID(), under, business.OwnRecord(s.Book).Country)
-	if was, _ := s.Book.Setting(m.BuiltUnder()); was != key {
+	was, err := s.Book.Setting(m.BuiltUnder())
+	if err != nil {
+		return nil, err
+	}
+	if was != key {
 		if s.Book.UpdateCopy(func(t *book.Tx) error { t.ResetModel(m, key); return nil }) != nil {
 			return s.Book.AllItems()
 		}

@@ -33,31 +33,41 @@ type Watch struct {
 }
 
 // HomeRules returns the name of the built-in rules that warn a business that has chosen none, or "".
-func (s *Service) HomeRules() string {
-	if chosen, _ := s.Watchlists.Chosen(); chosen.Name != "" {
-		return ""
+func (s *Service) HomeRules() (string, error) {
+	if chosen, err := s.Watchlists.Chosen(); chosen.Name != "" || err != nil {
+		return "", err
 	}
 	return s.rulesOfCountry()
 }
 
-func (s *Service) rulesOfCountry() string {
+func (s *Service) rulesOfCountry() (string, error) {
 	country := business.OwnRecord(s.Book).Country
 	if country == "" {
-		own, _ := s.Book.Business()
+		own, err := s.Book.Business()
+		if err != nil {
+			return "", err
+		}
 		country = own.Country
 	}
-	return policies.Of(country)
+	return policies.Of(country), nil
 }
 
 // watches has a *Watch without its service for each watchlist.Rules.
 var watches sync.Map
 
 // Watch returns the business's watch. It asks no node.
-func (s *Service) Watch() Watch {
-	chosen, _ := s.Watchlists.Chosen()
+func (s *Service) Watch() (Watch, error) {
+	chosen, err := s.Watchlists.Chosen()
+	if err != nil {
+		return Watch{}, err
+	}
 	r := chosen
 	if r.Name == "" {
-		r.Name = cmp.Or(s.rulesOfCountry(), watchlist.NoRules)
+		home, err := s.rulesOfCountry()
+		if err != nil {
+			return Watch{}, err
+		}
+		r.Name = cmp.Or(home, watchlist.NoRules)
 	}
 	known, ok := watches.Load(r)
 	if !ok {
@@ -69,11 +79,11 @@ func (s *Service) Watch() Watch {
 	}
 	w := *known.(*Watch)
 	w.service, w.Chosen = s, chosen.Name != ""
-	return w
+	return w, nil
 }
 
 // WatchOnline is like Watch, but asks for the business's country if no sync has copied it yet.
-func (s *Service) WatchOnline(ctx context.Context) Watch {
+func (s *Service) WatchOnline(ctx context.Context) (Watch, error) {
 	s.LearnOwnRecord(ctx)
 	return s.Watch()
 }

@@ -108,7 +108,11 @@ func (b *Builder) locateBusy(item *Item) error {
 	case item.Repair && b.Holds(view):
 		item.State = InRepair
 		where.place = hereForRepair
-		where.name = b.CustomerOf(item.ID)
+		customer, err := b.CustomerOf(item.ID)
+		if err != nil {
+			return err
+		}
+		where.name = customer
 	case view.Custody.GetOutside() != nil:
 		item.State = Out
 		where.place = withNonMember
@@ -186,10 +190,18 @@ func (b *Builder) locateReleased(item *Item) error {
 	case isRepairPart:
 		where.place = usedInRepair
 		where.piece = b.ItemName(repair.Piece)
-		where.name = b.CustomerOf(repair.Piece)
+		customer, err := b.CustomerOf(repair.Piece)
+		if err != nil {
+			return err
+		}
+		where.name = customer
 	default:
 		where.place = soldToCustomer
-		where.name = b.CustomerOf(item.ID)
+		customer, err := b.CustomerOf(item.ID)
+		if err != nil {
+			return err
+		}
+		where.name = customer
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package syncing
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,14 +32,13 @@ func (s *LossCheck) shareMisuses() error {
 
 // recentMisuses returns one recent finding for each misused key. It prefers this computer's own finding, and then the
 // finding in the book that lists the most acts.
-func (s *LossCheck) recentMisuses() (recent []keylog.Misuse) {
+func (s *LossCheck) recentMisuses() (recent []keylog.Misuse, err error) {
 	var shared []keylog.Misuse
-	notes, _ := keyMisuse.Texts(s.core.Book) // on an error, the key log's own findings are still returned
-	for subject, text := range notes {
+	notes, err := keyMisuse.All(s.core.Book) // on an error, the key log's own findings are still returned
+	for subject, m := range notes {
 		keyText, _, _ := strings.Cut(subject, " ")
-		key, err := ledger.ParseKeyID(keyText)
-		m := keylog.Misuse{Key: key}
-		if err == nil && json.Unmarshal([]byte(text), &m) == nil {
+		if key, err := ledger.ParseKeyID(keyText); err == nil {
+			m.Key = key
 			shared = append(shared, m)
 		}
 	}
@@ -53,5 +51,5 @@ func (s *LossCheck) recentMisuses() (recent []keylog.Misuse) {
 			recent = append(recent, m)
 		}
 	}
-	return recent
+	return recent, err
 }

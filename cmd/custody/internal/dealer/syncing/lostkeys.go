@@ -94,7 +94,11 @@ var actVerbs = map[string]string{
 // SignedAfterRemoval returns a notice for each computer that signed entries while the ledger lacked its removal.
 // It names up to namesMax goods for each day and kind of entry. It asks no node.
 func (s *LossCheck) SignedAfterRemoval(namesMax int) (notices []string) {
-	for _, m := range s.recentMisuses() {
+	misuses, err := s.recentMisuses()
+	if err != nil {
+		notices = append(notices, "What your other computers have found about removed keys could not be read: "+err.Error()+".")
+	}
+	for _, m := range misuses {
 		// Group the acts by day and verb. Each group becomes one sentence.
 		var deeds []string
 		names := map[string][]string{}

@@ -47,8 +47,8 @@ func (s *Syncer) UpdateSummaries(ctx context.Context, recheck ...ledger.ItemID) 
 	if err != nil {
 		return err
 	}
-	if behind, _ := s.Book.AdvisoriesBehind(); behind {
-		return nil
+	if behind, err := s.Book.AdvisoriesBehind(); behind || err != nil {
+		return err
 	}
 
 	// 3. Fetch the remaining summaries in the order of registration. Goods that were made together have the same
@@ -125,7 +125,10 @@ func (s *Syncer) unchecked(known book.Summary) book.Summary {
 
 // encodeSummary screens a fetched summary, sets its expiry, and notes what is new since the cached summary.
 func (s *Syncer) encodeSummary(setup *records.Screening, row *book.Row, r *proof.Summarized) (book.Summary, error) {
-	whole := s.records.WithParts(row.Copy, 0)
+	whole, err := s.records.WithParts(row.Copy, 0)
+	if err != nil {
+		return book.Summary{}, err
+	}
 	found := records.PlaceSummary(r, whole, row.Cached)
 	flags, err := setup.Flag(r, row.View)
 	if err != nil {

@@ -40,7 +40,11 @@ func (s *Syncer) describeTotalWeights() error {
 		}
 		open = nil
 		for _, row := range rows {
-			if whole := s.records.WithParts(row.Copy, 0); len(whole.Parts) == len(row.View.GetMatter().GetChildren()) {
+			whole, err := s.records.WithParts(row.Copy, 0)
+			if err != nil {
+				return err
+			}
+			if len(whole.Parts) == len(row.View.GetMatter().GetChildren()) {
 				descriptions[row.ID] = whole.NameIn(telling.Tag{})
 			}
 			if piece := row.View.GetWithin(); len(piece) > 0 {

@@ -154,7 +154,11 @@ func (s *Finder) presentSummary(row *book.Row, stored *records.Summary) (*record
 	if !isStale {
 		return stored, nil
 	}
-	described, err := s.records.SummarizeView(s.records.WithParts(row.Copy, 0), rules.Party{})
+	whole, err := s.records.WithParts(row.Copy, 0)
+	if err != nil {
+		return nil, err
+	}
+	described, err := s.records.SummarizeView(whole, rules.Party{})
 	if err != nil {
 		return nil, err
 	}

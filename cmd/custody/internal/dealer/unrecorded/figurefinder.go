@@ -22,9 +22,9 @@ type figureFinder struct {
 }
 
 // Figures returns the book's corrections of the finenesses and weights in an item. The result is shared.
-func (s *Finder) Figures(item ledger.ItemID) []book.Figure {
-	found, _ := s.Corrections() // lists and plans report the error
-	return found.Figures[item]
+func (s *Finder) Figures(item ledger.ItemID) ([]book.Figure, error) {
+	found, err := s.Corrections()
+	return found.Figures[item], err
 }
 
 // addFigures adds the figures of the items in summaries. It fills in f.splits, f.numbers and f.fixes itself.

@@ -47,10 +47,10 @@ func (s *Finder) ReadRepairParts() (RepairParts, error) {
 }
 
 // RepairedWith returns the customer's piece that an item went into during a repair.
-func (s *Finder) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found bool) {
-	repairs, _ := s.RepairParts() // lists and plans report the error
+func (s *Finder) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found bool, err error) {
+	repairs, err := s.RepairParts()
 	p, found := repairs.ByPart[item]
-	return p.Piece, found
+	return p.Piece, found, err
 }
 
 // repairMaterial names a part that a repair has set. The name differs from that of the piece's own parts, so that a

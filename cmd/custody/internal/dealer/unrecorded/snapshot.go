@@ -79,7 +79,11 @@ func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 	if err != nil {
 		return nil, err
 	}
-	if under, _ := s.Book.Setting(book.SummarizedUnder); under != now.setup.Key {
+	under, err := s.Book.Setting(book.SummarizedUnder)
+	if err != nil {
+		return nil, err
+	}
+	if under != now.setup.Key {
 		if _, err := s.records.SummarizeOffline(now.setup); err != nil && !book.IsFull(err) {
 			return nil, err
 		}

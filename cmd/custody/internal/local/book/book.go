@@ -256,8 +256,23 @@ func (t *Tx) exec(query string, args ...any) {
 	}
 }
 
+// readCheck is set only by tests; see InterceptReads.
+var readCheck atomic.Pointer[func(query string, args []any) error]
+
+// InterceptReads lets a test make reads fail. Until the test calls stop, every book of the process passes each query
+// outside of a change to check, and the query fails if check returns an error.
+func InterceptReads(check func(query string, args []any) error) (stop func()) {
+	readCheck.Store(&check)
+	return func() { readCheck.Store(nil) }
+}
+
 // each scans every row of a query into the targets, and calls found.
 func (b *Book) each(query string, targets []any, found func() error, args ...any) error {
+	if check := readCheck.Load(); check != nil {
+		if err := (*check)(query, args); err != nil {
+			return b.failed(err)
+		}
+	}
 	rows, err := b.db.Query(query, args...)
 	if err != nil {
 		return b.failed(err)

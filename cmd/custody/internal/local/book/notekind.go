@@ -47,7 +47,7 @@ func (k NoteKind[K, V]) Get(b *Book, key K) (value V, err error) {
 	if text == "" || err != nil {
 		return value, err
 	}
-	return k.Decode(b, text)
+	return k.decode(b, text)
 }
 
 // Read decodes the JSON value for a key into a target, which keeps the fields that the note lacks.
@@ -76,7 +76,7 @@ func (k NoteKind[K, V]) All(b *Book) (Notes[K, V], error) {
 		if text == "" {
 			continue
 		}
-		if all[subject], err = k.Decode(b, text); err != nil {
+		if all[subject], err = k.decode(b, text); err != nil {
 			return nil, err
 		}
 	}
@@ -103,8 +103,8 @@ func (k NoteKind[K, V]) Text(b *Book, key K) (string, error) { return b.note(k.K
 // Texts is like Text for all notes of the kind, including the deleted ones.
 func (k NoteKind[K, V]) Texts(b *Book) (Notes[K, string], error) { return b.notes(k.Kind()) }
 
-// Decode returns the value that a text from Text or Texts stands for. The text must not be empty.
-func (k NoteKind[K, V]) Decode(b *Book, text string) (value V, err error) {
+// decode returns the value that a stored text stands for. The text must not be empty.
+func (k NoteKind[K, V]) decode(b *Book, text string) (value V, err error) {
 	switch target := any(&value).(type) {
 	case *string:
 		*target = text
@@ -120,7 +120,7 @@ func (k NoteKind[K, V]) Decode(b *Book, text string) (value V, err error) {
 	return value, b.damagedNote(k.Kind(), err)
 }
 
-// decodeJSON is apart from Decode, so that only JSON values are moved to the heap.
+// decodeJSON is apart from decode, so that only JSON values are moved to the heap.
 func decodeJSON[V any](text string) (value V, err error) {
 	err = json.Unmarshal([]byte(text), &value)
 	return value, err

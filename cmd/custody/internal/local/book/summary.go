@@ -42,7 +42,7 @@ type Summary struct {
 	Body    []byte
 	// Origins are those of Body that are late or unknown. Arrived are those of them that late news has just changed.
 	Origins, Arrived []MaterialOrigin
-	// Suggested are written as by SuggestNote, and Notes as by SetNote.
+	// Suggested are written as by SuggestNote, and Notes as by WriteNote.
 	Suggested, Notes []Note
 	// Keep leaves the stored summary as the last that is known.
 	Keep bool

@@ -75,7 +75,11 @@ func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Que
 	behind, sources := make([][]*source, len(questions)), map[ledger.EventID]*source{}
 	daily := map[*source]bool{}
 	for i, q := range questions {
-		for _, p := range t.purchasesBehind(ctx, q.Sale) {
+		purchases, err := t.purchasesBehind(ctx, q.Sale)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range purchases {
 			if sources[p.Event] == nil {
 				sources[p.Event] = &source{Item: p.Item, Purchase: p.Event}
 			}
@@ -188,11 +192,19 @@ func (s *Suppliers) askedMaterials() (map[askedKey]bool, error) {
 }
 
 // purchasesBehind returns the purchases that the goods of a sale came of.
-func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []book.Trade) {
+func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []book.Trade, _ error) {
 	if _, known := t.madeOf[sale.Item]; !known { // the goods are as they were bought, or another computer sold them
 		t.madeOf[sale.Item] = []ledger.ItemID{sale.Item}
-		if rows, _ := t.book.Rows(book.WithID(sale.Item)); len(rows) > 0 && (len(t.purchases[sale.Item]) == 0 || len(rows[0].View.GetMatter().GetChildren()) > 0) {
-			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], t.core.Lineage.SourcesOf(ctx, t.core.Records.WithParts(rows[0].Copy, 0))...)
+		rows, err := t.book.Rows(book.WithID(sale.Item))
+		if err != nil {
+			return nil, err
+		}
+		if len(rows) > 0 && (len(t.purchases[sale.Item]) == 0 || len(rows[0].View.GetMatter().GetChildren()) > 0) {
+			whole, err := t.core.Records.WithParts(rows[0].Copy, 0)
+			if err != nil {
+				return nil, err
+			}
+			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], t.core.Lineage.SourcesOf(ctx, whole)...)
 		}
 	}
 	for _, item := range append(t.madeOf[sale.Item], sale.Item) {
@@ -205,7 +217,7 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 			found = append(found, first)
 		}
 	}
-	return found
+	return found, nil
 }
 
 // purchaseOf returns the last purchase before an entry of an item, or of what it came out of. Goods that came back from
@@ -248,7 +260,9 @@ func (t *tracer) check(ctx context.Context, all []*source, daily map[*source]boo
 		}
 		for _, from := range batch {
 			if row, found := rows[from.Item], today[from.Item]; found != nil && !isTradeIn(row) {
-				from.Parts = t.deliveredParts(row, found.Summary, t.byEvent[from.Purchase])
+				if from.Parts, err = t.deliveredParts(row, found.Summary, t.byEvent[from.Purchase]); err != nil {
+					return err
+				}
 			}
 			from.Stamp = t.stamp(from, daily[from])
 		}
@@ -257,8 +271,12 @@ func (t *tracer) check(ctx context.Context, all []*source, daily map[*source]boo
 }
 
 // deliveredParts leaves out what the business has added to a purchased item.
-func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade) (parts []sourcePart) {
-	places := t.core.Records.WithParts(row.Copy, 0).Places()
+func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade) (parts []sourcePart, _ error) {
+	whole, err := t.core.Records.WithParts(row.Copy, 0)
+	if err != nil {
+		return nil, err
+	}
+	places := whole.Places()
 	placed := slices.EqualFunc(places, s.Parts, func(at records.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
 	for i, part := range s.Parts {
 		const beyondBill = 1 << 16 // gives each part a place of its own
@@ -275,7 +293,7 @@ func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade)
 			parts = append(parts, sourcePart{at, AskedName(part.Matter), LacksOrigin(part)})
 		}
 	}
-	return parts
+	return parts, nil
 }
 
 // stateOf returns "" if a source has no such material.

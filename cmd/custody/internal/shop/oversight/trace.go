@@ -76,14 +76,18 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	waiting, waitingErr := s.retail.WaitingSales()
 	n, all := s.core.Namer(), make([]Traced, len(found))
 	for i, t := range found {
-		all[i] = s.traced(n, t, own, waiting)
+		traced, err := s.traced(n, t, own, waiting)
+		if err != nil {
+			return nil, err
+		}
+		all[i] = traced
 	}
 	return all, cmp.Or(err, waitingErr)
 }
 
 func (s *Service) traced(
 	n business.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*stock.Item, waiting retail.WaitingSales,
-) Traced {
+) (Traced, error) {
 	id := wire.ItemID(t.Item.Item)
 	r := Traced{
 		Item: id.String(), State: words.Of(t.State), BehindMelt: t.BehindMelt,
@@ -101,17 +105,23 @@ func (s *Service) traced(
 		r.Where = "set in " + s.core.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
 		whole = own[wire.ItemID(t.Piece)]
 	}
-	if piece, found := s.core.Unrecorded.RepairedWith(id); found && whole != nil && whole.State == stock.Gone {
+	piece, found, err := s.core.Unrecorded.RepairedWith(id)
+	if err != nil {
+		return r, err
+	}
+	if found && whole != nil && whole.State == stock.Gone {
 		r.Where = whole.Status()
-		whole, _ = s.core.Stock.Item(piece) // the trace holds without the name
+		if whole, err = s.core.Stock.ItemOrNil(piece); err != nil {
+			return r, err
+		}
 	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
 	}
 	if whole != nil {
-		r.Buyer = s.buyerOf(whole, waiting)
+		r.Buyer, err = s.buyerOf(whole, waiting)
 	}
-	return r
+	return r, err
 }
 
 // GoodsText describes an item that the book does not have: "polished natural diamond, 1.05 ct".
@@ -160,13 +170,16 @@ func (s *Service) whereTraced(n business.Namer, t *custodyv1.TracedItem) string 
 }
 
 // buyerOf returns the last sale of a whole item, or nil if the book has none that still holds.
-func (s *Service) buyerOf(l *stock.Item, waiting retail.WaitingSales) *Buyer {
+func (s *Service) buyerOf(l *stock.Item, waiting retail.WaitingSales) (*Buyer, error) {
 	var sales []book.Trade
 	for _, sale := range waiting.Of(l.ID) {
 		sales = append(sales, sale.Trade)
 	}
 	if l.State == stock.Gone || l.Repair {
-		recorded, _ := s.core.Lineage.TradesOf(l.ID, book.Sales) // the trace holds without the name
+		recorded, err := s.core.Lineage.TradesOf(l.ID, book.Sales)
+		if err != nil {
+			return nil, err
+		}
 		sales = append(sales, recorded...)
 	}
 	for _, sale := range slices.Backward(sales) {
@@ -174,8 +187,8 @@ func (s *Service) buyerOf(l *stock.Item, waiting retail.WaitingSales) *Buyer {
 			return &Buyer{
 				Name: words.OneLine(sale.Name), Member: sale.WithMember(), Address: words.OneLine(sale.Address),
 				Day: format.ISODay(sale.At), Invoice: words.OneLine(sale.Invoice), Goods: l.Title(),
-			}
+			}, nil
 		}
 	}
-	return nil
+	return nil, nil
 }

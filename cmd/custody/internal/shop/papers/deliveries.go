@@ -1,6 +1,7 @@
 package papers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -67,23 +68,11 @@ func (s *Service) claimOf(
 	c.caveats = append(c.caveats, correctionTexts(known[item])...)
 	c.corrected = len(known[item].Corrections) > 0
 	if slices.ContainsFunc(c.Parts, func(p summary.Part) bool { return p.Matter.Species == "other" }) {
-		c.gems, c.gemsDiffer = s.commonGems(item, candidates)
+		var gemsErr error
+		c.gems, c.gemsDiffer, gemsErr = s.commonGems(item, candidates)
+		err = cmp.Or(err, gemsErr)
 	}
 	return c, err
-}
-
-func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (names format.GemNames, differ bool) {
-	of := func(id ledger.ItemID) format.GemNames {
-		if l, err := s.core.Stock.Item(id); err == nil {
-			return l.GemNames()
-		}
-		return nil
-	}
-	names = of(item)
-	if names != nil && slices.ContainsFunc(candidates, func(id ledger.ItemID) bool { return !slices.Equal(of(id), names) }) {
-		return nil, true
-	}
-	return names, false
 }
 
 func (s *Service) commonClaim(
@@ -246,4 +235,24 @@ func correctionTexts(goods *stock.Summary) (texts []string) {
 		texts = append(texts, declaration.CorrectionText("seller", goods.Summary, c))
 	}
 	return texts
+}
+
+// commonGems returns the shop's names of an item's gems, unless one of the candidates has other names.
+func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (names format.GemNames, differ bool, err error) {
+	of := func(id ledger.ItemID) (format.GemNames, error) {
+		goods, err := s.core.Stock.ItemOrNil(id)
+		if goods == nil {
+			return nil, err
+		}
+		return goods.GemNames(), nil
+	}
+	if names, err = of(item); names == nil {
+		return nil, false, err
+	}
+	for _, id := range candidates {
+		if other, err := of(id); err != nil || !slices.Equal(other, names) {
+			return nil, true, err
+		}
+	}
+	return names, false, nil
 }

@@ -108,7 +108,11 @@ func (s *Service) findOwnCorrections(page *shipmentPage) error {
 		}
 		goods := []ledger.ItemID{line.Subject}
 		if line.item != nil {
-			goods = s.core.Records.WithParts(line.item.Raw().Copy, 0).Items()
+			whole, err := s.core.Records.WithParts(line.item.Raw().Copy, 0)
+			if err != nil {
+				return err
+			}
+			goods = whole.Items()
 		}
 		for _, id := range goods {
 			for _, c := range kept[id] {

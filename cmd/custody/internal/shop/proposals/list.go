@@ -266,7 +266,11 @@ func (s *Service) About(item ledger.ItemID) ([]*Proposal, error) {
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
-	items := s.core.Records.WithParts(rows[0].Copy, 0).Items()
+	whole, err := s.core.Records.WithParts(rows[0].Copy, 0)
+	if err != nil {
+		return nil, err
+	}
+	items := whole.Items()
 	return slices.DeleteFunc(all, func(p *Proposal) bool {
 		isOnItem := func(c proposal.Change) bool { return slices.Contains(items, cmp.Or(c.Item, p.Item)) }
 		return p.State == Settled || !slices.ContainsFunc(p.Changes, isOnItem)

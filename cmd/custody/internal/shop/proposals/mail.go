@@ -87,7 +87,11 @@ func (s *Service) checkCameWith(item ledger.ItemID, purchase book.Trade) error {
 	if err != nil {
 		return err
 	}
-	isSetInIt := slices.Contains(s.core.Records.WithParts(rows[purchase.Item].Copy, 0).Items(), item)
+	whole, err := s.core.Records.WithParts(rows[purchase.Item].Copy, 0)
+	if err != nil {
+		return err
+	}
+	isSetInIt := slices.Contains(whole.Items(), item)
 	if !isSetInIt && !slices.Contains(sources[item], purchase.Item) {
 		return errNotSold
 	}

@@ -64,7 +64,11 @@ func (s *Service) readSubject(ctx context.Context, item ledger.ItemID) (*subject
 		if row.ID != item {
 			continue
 		}
-		for _, part := range s.core.Records.WithParts(row.Copy, 0).Parts {
+		whole, err := s.core.Records.WithParts(row.Copy, 0)
+		if err != nil {
+			return nil, err
+		}
+		for _, part := range whole.Parts {
 			mass := part.Goods.GetMass()
 			if mass.GetMicrograms() == 0 {
 				mass = nil

@@ -88,7 +88,11 @@ func (s *Service) fixBatch(ctx context.Context, fixed []*record, warnings []busi
 	var kept []business.Warning
 	for _, r := range fixed {
 		plans, notes, kept = append(plans, r.plans...), append(notes, r.kept...), append(kept, r.keptWarnings...)
-		warnings = append(warnings, s.tellHolders(r.Goods)...)
+		toHolders, err := s.tellHolders(r.Goods)
+		if err != nil {
+			return nil, err
+		}
+		warnings = append(warnings, toHolders...)
 	}
 	b, err := planning.Several(plans, nil)
 	if err != nil {

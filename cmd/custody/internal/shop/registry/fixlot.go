@@ -113,7 +113,11 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 	for _, sale := range lot.Sold {
 		what := s.core.ItemName(sale.Item)
 		advice := ""
-		switch sold, _ := s.core.Stock.Item(sale.Item); {
+		sold, err := s.core.Stock.ItemOrNil(sale.Item)
+		if err != nil {
+			return nil, err
+		}
+		switch {
 		case slices.Contains(f.Proposed, sale.Event):
 			continue
 		case sale.Part > 0:
@@ -148,14 +152,18 @@ func (s *Service) tellBuyer(sale book.Trade, what, advice string) business.Warni
 }
 
 // tellHolders names those who hold or are offered goods, or the piece that they are set in.
-func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning) {
+func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning, _ error) {
 	if len(l.Raw().View.GetWithin()) > 0 {
-		if piece, err := s.core.Stock.Item(wire.ItemID(l.Raw().View.Within)); err == nil {
+		piece, err := s.core.Stock.ItemOrNil(wire.ItemID(l.Raw().View.Within))
+		if err != nil {
+			return nil, err
+		}
+		if piece != nil {
 			return s.tellHolders(piece)
 		}
 	}
 	if !s.core.Owns(l.Raw().View) {
-		return nil
+		return nil, nil
 	}
 	var whom []string
 	add := func(party []byte, clause string) {
@@ -176,7 +184,7 @@ func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning) {
 		warnings = append(warnings, business.Warning{Code: TellBuyer, Routine: true,
 			Message: "Tell " + who + ". Their lists and papers may keep the wrong values."})
 	}
-	return warnings
+	return warnings, nil
 }
 
 // hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value

@@ -139,7 +139,10 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		})
 	}
 	if p.Obstacle == nil {
-		watch := s.core.Stock.WatchOnline(ctx)
+		watch, err := s.core.Stock.WatchOnline(ctx)
+		if err != nil {
+			return nil, err
+		}
 		listed, err := watch.Registration(r.Goods)
 		if err != nil {
 			return nil, err

@@ -32,7 +32,11 @@ const reportBytesMax = 32
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
 func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
 	if id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone); err == nil {
-		if l, _ := s.core.Stock.Item(id); l != nil && len(l.Raw().View.GetWithin()) > 0 {
+		l, err := s.core.Stock.ItemOrNil(id)
+		if err != nil {
+			return nil, err
+		}
+		if l != nil && len(l.Raw().View.GetWithin()) > 0 {
 			return l.Raw().View.Within, nil
 		}
 		return id[:], nil
@@ -57,7 +61,11 @@ func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registra
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.core.Stock.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.Raw().View.GetCustody().GetOutside().GetReleasedBy()) {
+	l, err := s.core.Stock.ItemOrNil(wire.ItemID(r.Goods.EarlierItem))
+	if err != nil {
+		return err
+	}
+	if l != nil && s.core.IsMe(l.Raw().View.GetCustody().GetOutside().GetReleasedBy()) {
 		checked, stolen, lost = true, l.Raw().View.Stolen, l.Raw().View.Lost
 		p.Warn(business.Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},

@@ -72,7 +72,10 @@ func (s *Service) compareEarlier(ctx context.Context, p *planning.Plan, goods *c
 
 // warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
 func (s *Service) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledger.ItemID, record *summary.Summary) error {
-	l, _ := s.core.Stock.Item(item)
+	l, err := s.core.Stock.ItemOrNil(item)
+	if err != nil {
+		return err
+	}
 	switch {
 	case l != nil:
 		if err := s.core.Stock.CheckCopy(ctx, l); err != nil {

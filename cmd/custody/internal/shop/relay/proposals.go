@@ -26,7 +26,11 @@ func (s *Service) addProposals(r *Reply, z *zip.Writer, sales []sold, declared m
 			continue
 		}
 		r.notes = append(r.notes, unrecorded.ToldProposalNote(sale.Event, outgoing.Changes))
-		places := s.core.Records.WithParts(sale.row.Copy, 0).Places()
+		whole, err := s.core.Records.WithParts(sale.row.Copy, 0)
+		if err != nil {
+			return err
+		}
+		places := whole.Places()
 		changes := []proposal.Change{} // an empty list withdraws an earlier one
 		for _, c := range outgoing.Changes {
 			if c.Item != (ledger.ItemID{}) { // on another ledger, a set item is a line of its piece

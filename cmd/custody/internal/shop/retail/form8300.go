@@ -96,8 +96,13 @@ func (s *Service) CashReminder(sale book.Trade) string {
 	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.OwnCountry()) {
 		return ""
 	}
-	all, _ := s.core.Lineage.Trades(book.Sales) // a book that cannot be read fails the commit
-	all, _ = s.WithWaitingSales(all)
+	all, err := s.core.Lineage.Trades(book.Sales)
+	if err == nil {
+		all, err = s.WithWaitingSales(all)
+	}
+	if err != nil {
+		return "Check yourself whether this cash needs Form 8300, because your earlier sales could not be read: " + err.Error() + "."
+	}
 	isSale := func(t book.Trade) bool { return t.Event == sale.Event }
 	with := append(slices.DeleteFunc(slices.Clone(all), isSale), sale)
 	groups := link(with)

@@ -83,7 +83,10 @@ func (s *Service) planQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch
 	if sale.Cut != nil {
 		return nil, fault.New(fault.Invalid, "part", "the ledger cannot be reached, and cutting a length needs it; enter the sale later, with today's date")
 	}
-	letterhead, _ := s.book.Business() // a book that cannot be read fails below
+	letterhead, err := s.book.Business()
+	if err != nil {
+		return nil, err
+	}
 	if sale.Country = cmp.Or(sale.Country, s.core.Home(), letterhead.Country); sale.Country == "" {
 		return nil, fault.New(fault.Missing, "country", "the ledger cannot be reached, and your book lacks your country; say where the goods go")
 	}
@@ -181,7 +184,9 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 	}
 	l.MarkUnchecked()
 	s.core.Planner.WarnOfConcerns(p, lines...)
-	s.core.Planner.WarnOfListed(p, lines...)
+	if err := s.core.Planner.WarnOfListed(p, lines...); err != nil {
+		return nil, nil, err
+	}
 	for i, w := range p.Warnings {
 		if w.Concern != nil {
 			q.Accepted = append(q.Accepted, concernMark(*w.Concern))

@@ -265,7 +265,11 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 	if len(in.With)+len(in.Add) > 0 {
 		return s.planMadeOutside(ctx, t, in)
 	}
-	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.Raw().View.GetWithin()) > 0 && !in.Exactly {
+	line, err := s.core.Stock.ItemOrNil(t.Item)
+	if err != nil {
+		return nil, err
+	}
+	if line != nil && len(line.Raw().View.GetWithin()) > 0 && !in.Exactly {
 		t.Item = wire.ItemID(line.Raw().View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)

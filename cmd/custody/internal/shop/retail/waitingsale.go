@@ -202,7 +202,7 @@ func (s *Service) CancelWaitingSale(
 	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
 	notes := []book.Note{sale.Note()}
 	if sale.id == sale.Offer && sale.Queue == nil { // the release that wrote it takes any value for a sale
-		notes[0].Value = ""
+		notes[0] = sale.noteKind().Deletion(sale.id)
 	}
 	if len(sales) == 1 && sale.offer != nil {
 		notes = append(notes, restore(sale.offer, sale.Kept)...)

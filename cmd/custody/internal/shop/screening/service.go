@@ -18,4 +18,4 @@ func New(core *dealer.Core) *Service {
 }
 
 // HomeRules is stock.Service.HomeRules.
-func (s *Service) HomeRules() string { return s.core.Stock.HomeRules() }
+func (s *Service) HomeRules() (string, error) { return s.core.Stock.HomeRules() }

@@ -49,7 +49,13 @@ func (s *Service) ListedGoods(sh *Shipment) ([]business.Warning, error) {
 		items = append(items, l.now(), l.Item)
 	}
 	known, err := s.core.Records.Summaries(items...)
-	watch := s.core.Stock.Watch()
+	if err != nil {
+		return nil, err
+	}
+	watch, err := s.core.Stock.Watch()
+	if err != nil {
+		return nil, err
+	}
 	var warnings []business.Warning
 	for _, l := range lines {
 		if goods := cmp.Or(known[l.now()], known[l.Item]); goods != nil {

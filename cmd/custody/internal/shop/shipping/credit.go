@@ -185,8 +185,11 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 		fits := sold != nil && offers[i].Mode == custodyv1.Mode_MODE_SALE && wire.MovesTitle(sold.Mode) &&
 			wire.PartyID(sold.To) == m.From && sold.Received != (ledger.ItemID{})
 		if fits && l.Item != sold.Received { // the seller cannot see the buyer's splits
-			was, err := s.core.Stock.Item(wire.ItemID(sold.Item.Item))
-			fits = err == nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.Raw().View.Matter)) &&
+			was, err := s.core.Stock.ItemOrNil(wire.ItemID(sold.Item.Item))
+			if err != nil {
+				return err
+			}
+			fits = was != nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.Raw().View.Matter)) &&
 				was.Raw().Goods.GetMaterial() == rows[l.Item].Goods.GetMaterial()
 		}
 		if !fits {

@@ -131,7 +131,11 @@ func (s *Service) adoptFigures(kept corrections, o *book.Offer, figures []book.F
 	}
 	goods := []ledger.ItemID{item}
 	if len(rows) > 0 && item == offered {
-		goods = s.core.Records.WithParts(rows[0].Copy, 0).Items()
+		whole, err := s.core.Records.WithParts(rows[0].Copy, 0)
+		if err != nil {
+			return nil, err
+		}
+		goods = whole.Items()
 	}
 	for _, id := range goods {
 		earlier := kept[id]

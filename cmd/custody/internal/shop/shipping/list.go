@@ -225,7 +225,11 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 		return nil, err
 	}
 	for _, row := range rows {
-		items = append(items, s.core.Records.WithParts(row.Copy, 0).Items()[1:]...)
+		whole, err := s.core.Records.WithParts(row.Copy, 0)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, whole.Items()[1:]...)
 	}
 	byItem, err := s.book.FilesByItem(items)
 	for _, kept := range byItem {

@@ -373,23 +373,23 @@ func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 func (s *Service) mailNotices() (notices []string, err error) {
 	n := s.core.Namer()
 	notices, revisionsErr := s.revisionNotices()
-	refused, refusedErr := refusedMailNote.Texts(s.book)
-	for subject, text := range refused {
-		var r refusal
-		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
+	refused, refusedErr := refusedMailNote.All(s.book)
+	for subject, r := range refused {
+		if from, err := ledger.ParsePartyID(subject); err == nil && n.At.Sub(r.At) < noticeDays {
 			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
 		}
 	}
-	queued, err := unpostedNote.Texts(s.book)
-	for name, text := range queued {
-		var p posting
+	queued, err := unpostedNote.All(s.book)
+	for name, p := range queued {
 		id, isKeep := strings.CutSuffix(name, keepSuffix)
 		id, isRevision := strings.CutSuffix(id, revisionSuffix)
-		if json.Unmarshal([]byte(text), &p) != nil || p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
+		if p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
 			continue // without mailboxes, trade goes on quietly
 		}
-		switch sh, err := s.Shipment(id); {
+		switch sh, err := s.shipmentOrNil(id); {
 		case err != nil:
+			return nil, err
+		case sh == nil:
 		case isRevision:
 			notices = append(notices, fmt.Sprintf("A changed karat, weight or warning on %s has not gone out: %s. Call them.", sh.Title(), p.Problem))
 		case !isKeep:

@@ -3,7 +3,6 @@ package shipping
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -391,13 +390,16 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 	for partner, labels := range byPartner {
 		notices = append(notices, n.PartyName(partner)+" declined "+words.Some(labels, 12, "and")+".")
 	}
-	told, toldErr := keptByHolderNote.Texts(s.book)
-	for id, text := range told {
-		var notice keepNotice
-		if json.Unmarshal([]byte(text), &notice) != nil || !s.book.AnyStillLent(notice.Offers) {
+	told, toldErr := keptByHolderNote.All(s.book)
+	for id, notice := range told {
+		if !s.book.AnyStillLent(notice.Offers) {
 			continue
 		}
-		if sh, err := s.Shipment(id); err == nil && len(sh.In(LineKept)) > 0 {
+		sh, err := s.shipmentOrNil(id)
+		if err != nil {
+			return nil, err
+		}
+		if sh != nil && len(sh.In(LineKept)) > 0 {
 			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
 		}
 	}

@@ -182,9 +182,16 @@ func (s *Service) numberNotices() (notices []string, err error) {
 		recent := false
 		allAgain := true // the lines of a lost shipment may be recorded again in several steps
 		for _, id := range ids {
-			if sh, err := s.Shipment(id); err == nil && !sh.withdrawn() {
+			sh, err := s.shipmentOrNil(id)
+			if err != nil {
+				return nil, err
+			}
+			if sh != nil && !sh.withdrawn() {
 				titles = append(titles, fmt.Sprintf("%s (%.8s)", sh.Title(), id))
-				m, _ := s.manifestOf(id)
+				m, err := s.manifestOf(id)
+				if err != nil {
+					return nil, err
+				}
 				allAgain = allAgain && m != nil && len(m.Lines) > 0 && m.Lines[0].First != ledger.EventID{}
 				recent = recent || s.core.Now().Sub(sh.At) < clashShown
 			}

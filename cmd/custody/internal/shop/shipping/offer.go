@@ -76,7 +76,10 @@ func (s *Service) PlanOffer(ctx context.Context, t stock.Target, o Sending) (*pl
 		if _, err := s.listContents(ctx, []*planning.Plan{p}, nil); err != nil {
 			return nil, err
 		}
-		photo, _, _ := s.book.Picture(t.Item) // the goods can go without it
+		photo, _, err := s.book.Picture(t.Item)
+		if err != nil {
+			return nil, err
+		}
 		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {

@@ -87,7 +87,12 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 	told := m.byOffer()
 	changed := map[ledger.EventID]bool{}
 	for _, o := range offers {
-		if l := told[o.Event.ID]; !sameFigures(l.Figures, s.core.Unrecorded.Figures(cmp.Or(o.Received, l.Item))) {
+		l := told[o.Event.ID]
+		figures, err := s.core.Unrecorded.Figures(cmp.Or(o.Received, l.Item))
+		if err != nil {
+			return err
+		}
+		if !sameFigures(l.Figures, figures) {
 			changed[o.Event.ID] = true
 		}
 	}
@@ -189,7 +194,11 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 	}
 	var texts []book.Note
 	for _, o := range changed {
-		if line, err := s.core.Stock.Item(cmp.Or(o.Received, wire.ItemID(o.Item.Item))); err == nil && o.Goods != "" { // else fixGoods follows
+		line, err := s.core.Stock.ItemOrNil(cmp.Or(o.Received, wire.ItemID(o.Item.Item)))
+		if err != nil {
+			return err
+		}
+		if line != nil && o.Goods != "" { // else fixGoods follows
 			texts = append(texts, restatedGoods(o, line))
 		}
 	}
@@ -205,8 +214,11 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 		if s.core.Now().Sub(r.Received) > noticeDays {
 			continue
 		}
-		sh, err := s.Shipment(id)
-		if err != nil { // the ledger has lost it
+		sh, err := s.shipmentOrNil(id)
+		if err != nil {
+			return nil, err
+		}
+		if sh == nil {
 			continue
 		}
 		for _, l := range append(sh.In(revisable...), sh.In(LineAccepted)...) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -258,6 +259,15 @@ func (s *Service) Shipment(id string) (*Shipment, error) {
 	return r.read(id)
 }
 
+// shipmentOrNil is like Shipment, but returns nil without an error for a shipment that the ledger has lost.
+func (s *Service) shipmentOrNil(id string) (*Shipment, error) {
+	sh, err := s.Shipment(id)
+	if errors.Is(err, business.ErrUnknown) {
+		return nil, nil
+	}
+	return sh, err
+}
+
 // FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
 // several it takes the only one that prefer accepts. prefer may be nil.
 func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
@@ -454,7 +464,9 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	}
 	var cached map[ledger.ItemID]*records.Summary
 	if len(listed.Files) > 0 {
-		cached, _ = r.core.Records.Summaries(l.now()) // without it, the files are shown as not checked
+		if cached, err = r.core.Records.Summaries(l.now()); err != nil {
+			return nil, err
+		}
 	}
 	for _, f := range listed.Files {
 		kind := kindOf(f.SHA256, r.kinds[f.SHA256], l.now(), cached[l.now()])

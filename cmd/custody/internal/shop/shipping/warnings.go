@@ -53,7 +53,11 @@ func (s *Service) warningsNote(o *book.Offer, warnings []unrecorded.OfferWarning
 	}
 	var inside []ledger.ItemID
 	if len(rows) > 0 {
-		inside = s.core.Records.WithParts(rows[0].Copy, 0).Items()
+		whole, err := s.core.Records.WithParts(rows[0].Copy, 0)
+		if err != nil {
+			return book.Note{}, err
+		}
+		inside = whole.Items()
 	}
 	warnings = slices.Clone(warnings)
 	for i := range warnings {

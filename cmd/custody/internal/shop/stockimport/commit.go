@@ -101,7 +101,11 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 	if err := s.warnOfVoided(i); err != nil {
 		return err
 	}
-	return s.warnOfBadNews(i, s.core.Stock.WatchOnline(ctx))
+	watch, err := s.core.Stock.WatchOnline(ctx)
+	if err != nil {
+		return err
+	}
+	return s.warnOfBadNews(i, watch)
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.

@@ -13,7 +13,13 @@ import (
 )
 
 // WarnOfListed gives the preview of a compared list the warnings that PlanImport would. It asks no node.
-func (s *Service) WarnOfListed(i *Import) error { return s.warnOfBadNews(i, s.core.Stock.Watch()) }
+func (s *Service) WarnOfListed(i *Import) error {
+	watch, err := s.core.Stock.Watch()
+	if err != nil {
+		return err
+	}
+	return s.warnOfBadNews(i, watch)
+}
 
 // warnOfBadNews puts two kinds of new rows first among the preview's warnings: those with a listed country or name, and
 // those that may be goods which left with bad news. Each check reads the list again, so it runs only if it can apply.

@@ -423,7 +423,11 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		})
 		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) &&
 			e.Event.Party == s.book.Party && on >= from.Day && !explained {
-			if _, voided, _ := s.book.Sale(e.Event.ID); voided {
+			_, voided, err := s.book.Sale(e.Event.ID)
+			if err != nil {
+				return nil, err
+			}
+			if voided {
 				continue
 			}
 			return nil, fault.New(business.SoldBefore, "",

@@ -91,7 +91,11 @@ func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*planning.Pla
 	if len(goods.Omitted) > 0 {
 		m.remarks = append(m.remarks, m.remark(row, "Only your old records keep "+telling.List(goods.Omitted, "and")+"."))
 	}
-	if corrected := unrecorded.FigureConcern(m.from.Unrecorded.Figures(row.ID)); corrected.Changes != nil { // the new record numbers its lines anew
+	figures, err := m.from.Unrecorded.Figures(row.ID)
+	if err != nil {
+		return nil, err
+	}
+	if corrected := unrecorded.FigureConcern(figures); corrected.Changes != nil { // the new record numbers its lines anew
 		m.remarks = append(m.remarks, m.remark(row, "It moves as recorded, and your correction may not follow: "+telling.Correction(corrected)+
 			". Look at it after the move, and fix it again if needed."))
 	}

@@ -169,7 +169,9 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	}
 	d := p.declaration
 	r.secret = secret
-	r.watch = s.core.Stock.WatchOnline(ctx)
+	if r.watch, err = s.core.Stock.WatchOnline(ctx); err != nil {
+		return err
+	}
 	r.filer.IsPrivate = func(name string) bool {
 		return origin.Names(name, p.Supplier) || d.Declarant.Name != "" && origin.Names(name, d.Declarant.Name)
 	}

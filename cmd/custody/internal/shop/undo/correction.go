@@ -113,7 +113,11 @@ func (s *Service) LastFix(item ledger.ItemID) (*Action, error) {
 	}
 	items := []ledger.ItemID{item}
 	if len(rows) > 0 {
-		items = s.core.Records.WithParts(rows[0].Copy, 0).Items()
+		whole, err := s.core.Records.WithParts(rows[0].Copy, 0)
+		if err != nil {
+			return nil, err
+		}
+		items = whole.Items()
 	}
 	var last *Action
 	var lastEntry uint64

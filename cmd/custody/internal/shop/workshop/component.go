@@ -75,7 +75,8 @@ func (j *job) component(field, key string, fits func(custodyv1.Material) bool) (
 
 // ComponentsOf is Components for a form that asks which part of a piece to work on.
 func (s *Service) ComponentsOf(piece *stock.Item, fits func(custodyv1.Material) bool) []Component {
-	return s.Components(s.core.Records.WithParts(piece.Raw().Copy, 0), fits)
+	whole, _ := s.core.Records.WithParts(piece.Raw().Copy, 0) // the plan reads the parts again, and reports the error
+	return s.Components(whole, fits)
 }
 
 // RecordedBill returns BillOfOne for a form. Its lines have the record's numbers and values, since an event names them.

@@ -19,7 +19,11 @@ func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*pl
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a repair"); err != nil {
 		return nil, err
 	}
-	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.Raw().View.GetWithin()) > 0 {
+	line, err := s.core.Stock.ItemOrNil(t.Item)
+	if err != nil {
+		return nil, err
+	}
+	if line != nil && len(line.Raw().View.GetWithin()) > 0 {
 		t.Item = wire.ItemID(line.Raw().View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)
@@ -27,10 +31,14 @@ func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*pl
 		return nil, err
 	}
 	p.SetBody(&custodyv1.Repair{Item: p.Ref(), HandBack: r.HandBack})
+	customer, err := s.core.CustomerOf(t.Item)
+	if err != nil {
+		return nil, err
+	}
 	if r.HandBack {
-		p.Say("Hand", "Handed", "back to", s.core.CustomerOf(t.Item))
+		p.Say("Hand", "Handed", "back to", customer)
 	} else {
-		p.Say("Take in", "Took in", "for repair from", s.core.CustomerOf(t.Item))
+		p.Say("Take in", "Took in", "for repair from", customer)
 	}
 	switch l := p.Goods; {
 	case p.Record() == nil:

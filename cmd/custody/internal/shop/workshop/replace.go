@@ -63,7 +63,11 @@ func (s *Service) PlanReplacement(ctx context.Context, t stock.Target, r Replace
 		return nil, err
 	}
 	if len(r.Picks) == 1 && r.Picks[0].Take == nil && r.Count != AllStones { // as many go in as come out
-		if lot, _ := s.core.Stock.Item(r.Picks[0].Item); lot != nil && lot.Raw().Goods.GetCount() > 1 {
+		lot, err := s.core.Stock.ItemOrNil(r.Picks[0].Item)
+		if err != nil {
+			return nil, err
+		}
+		if lot != nil && lot.Raw().Goods.GetCount() > 1 {
 			r.Picks = []Pick{{lot.ID, &custodyv1.Portion{Count: r.Count}}}
 		}
 	}

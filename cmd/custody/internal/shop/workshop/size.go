@@ -97,7 +97,8 @@ func (s *Service) PlanSizing(ctx context.Context, t stock.Target, r Sizing) (*pl
 	}
 	if size != "" {
 		j.steps[len(j.steps)-1].Change().Label.Details = map[string]string{key: size}
-		j.edits = []book.Edit{{Slot: book.Slot{Kind: book.DetailNote(key).Kind()}, Was: piece.label.Details[key], Now: size}}
+		// The log of the work fills in the item, whose id may not be known yet.
+		j.edits = []book.Edit{{Slot: book.DetailNote(key).Slot(ledger.ItemID{}), Was: piece.label.Details[key], Now: size}}
 	}
 	return j.finishTask(ctx, "Size", "Sized", words.Join(", ", piece.name()+words.After(" to ", words.OneLine(r.Size)), change), piece, piece)
 }

@@ -130,7 +130,10 @@ func listItems(c *call, in *itemQuery) (list ItemList, err error) {
 	if err := c.shop.Describe(lines...); err != nil {
 		return list, err
 	}
-	watch := c.shop.Watch()
+	watch, err := c.shop.Watch()
+	if err != nil {
+		return list, err
+	}
 	list.Items = mapped(lines, func(l *stock.Item) Item { return c.newItem(l, watch) })
 	return list, nil
 }
@@ -151,7 +154,11 @@ func getItem(c *call, in *itemPath) (Item, error) {
 	if err != nil {
 		return Item{}, err
 	}
-	return c.newItem(l, c.shop.Watch()), nil
+	watch, err := c.shop.Watch()
+	if err != nil {
+		return Item{}, err
+	}
+	return c.newItem(l, watch), nil
 }
 
 // item takes an id or a stock number, and none of the other names that a person may type.

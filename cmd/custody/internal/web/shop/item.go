@@ -126,7 +126,9 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		if err := v.Dealer.AddRecord(l, r); err != nil {
 			return nil, err
 		}
-		p.addSummary(v, r)
+		if err := p.addSummary(v, r); err != nil {
+			return nil, err
+		}
 		item := r.Entries
 		if item == nil {
 			break
@@ -178,13 +180,20 @@ func notes(l *stock.Item) (facts look.Facts) {
 	return facts
 }
 
-func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
+func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	known := p.VerifiedSummary(r)
 	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
-		p.Listed = v.Dealer.Watch().Summary(known)
+		watch, err := v.Dealer.Watch()
+		if err != nil {
+			return err
+		}
+		p.Listed = watch.Summary(known)
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
-		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
+		var err error
+		if p.Contradictor, err = v.Dealer.Supplier.WhoContradicts(p.ID); err != nil {
+			return err
+		}
 		p.MayAmend = v.Dealer.Proposals.CanAdoptAnswers(v.R.Context(), p.Contradictor, p.ID)
 	}
 	s := p.NamedSummary(known)
@@ -207,7 +216,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 		p.Checked += " " + telling.LacksLateNews
 	}
 	if r.Entries != nil {
-		return
+		return nil
 	}
 	p.Confidential = p.Custody().IsConfidential
 	for _, part := range s.Parts {
@@ -215,6 +224,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 			p.Documents.Add(telling.Capital(telling.QualifiedNoun(part.Matter)), telling.Capital(telling.DocumentNameOf(d)))
 		}
 	}
+	return nil
 }
 
 func (p *itemPage) addEntries(item *provenance.Item, names telling.Names, locale format.Locale) {

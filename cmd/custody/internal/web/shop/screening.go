@@ -64,7 +64,9 @@ func (v *visit) showScreening() error {
 		return err
 	}
 	p := screeningPage{Rules: screen.Title(with.Policy.Name, with.Policy.Reviewed), IsSetUp: with.IsSetUp(), Note: with.Note()}
-	p.Home = v.Dealer.Screening.HomeRules()
+	if p.Home, err = v.Dealer.Screening.HomeRules(); err != nil {
+		return err
+	}
 	if p.Lists, err = v.Dealer.Watchlists.Lists(); err != nil {
 		return err
 	}
