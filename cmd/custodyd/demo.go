@@ -17,12 +17,13 @@ func demoCommand() *cobra.Command {
 		Long: `Starts a ledger of three made-up associations on this machine, and follows a
 jeweler: a stock list, a supplier's answer, a correction, an invoice, its
 declaration of origin, and a customer's check. Each step shows its custody commands.
-The ledger then faces heavy trade, a crashed node, cheats and forgery. index.html
-has every act in detail.
+The ledger then faces heavy trade, a crashed node, cheats and forgery. An auditor
+witnesses it all, refuses a second history, and writes a report. index.html has
+every act in detail.
 
 At the end, two dealers' pages are open to click through.
 They and the nodes go on serving until Ctrl-C; with --exit they stop at the end. The
-program custody must lie beside this one. The exit status is 0 if every act held.`,
+programs custody and custody-audit must lie beside this one. The exit status is 0 if every act held.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			self, err := os.Executable()
@@ -31,6 +32,7 @@ program custody must lie beside this one. The exit status is 0 if every act held
 			}
 			options.Custodyd = self
 			options.Custody = filepath.Join(filepath.Dir(self), "custody"+filepath.Ext(self))
+			options.CustodyAudit = filepath.Join(filepath.Dir(self), "custody-audit"+filepath.Ext(self))
 			options.Out = command.OutOrStdout()
 			return demo.Run(command.Context(), options)
 		},

@@ -35,6 +35,7 @@ var (
 		"docs/auditor/verify.md",
 		"docs/dealer/sell.md",
 		"docs/auditor/audit.md",
+		"docs/auditor/report.md",
 		"docs/dealer/private-book.md",
 		"docs/dealer/import.md#enter-finished-jewelry",
 		"docs/dealer/mistakes.md",

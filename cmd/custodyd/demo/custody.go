@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -21,8 +22,12 @@ func (p *play) custody(ctx context.Context, status int, arguments ...string) *st
 
 // run runs the program custody in a folder of the demo, with an environment.
 func (p *play) run(ctx context.Context, folder string, environment []string, status int, arguments ...string) *story.Output {
+	return p.runProgram(ctx, p.options.Custody, folder, environment, status, arguments...)
+}
+
+func (p *play) runProgram(ctx context.Context, program, folder string, environment []string, status int, arguments ...string) *story.Output {
 	var printed, warned bytes.Buffer
-	command := exec.CommandContext(ctx, p.options.Custody, arguments...)
+	command := exec.CommandContext(ctx, program, arguments...)
 	command.Dir = p.path(folder)
 	command.Env = append(inherited(), environment...)
 	command.Stdout, command.Stderr = &printed, &printed
@@ -31,7 +36,7 @@ func (p *play) run(ctx context.Context, folder string, environment []string, sta
 	}
 	err := command.Run()
 	output := &story.Output{
-		Command: "custody " + commandLine(arguments...),
+		Command: strings.TrimSuffix(filepath.Base(program), ".exe") + " " + commandLine(arguments...),
 		Text:    strings.TrimSpace(printed.String()),
 		Status:  command.ProcessState.ExitCode(),
 	}

@@ -29,10 +29,11 @@ type Options struct {
 	// Exit ends the demo after the last act. Otherwise the nodes serve until the
 	// context ends.
 	Exit bool
-	// Custodyd is the node program; Custody the program that dealers and auditors
-	// type into.
+	// Custodyd is the node program, and Custody the program that dealers type into.
 	Custodyd, Custody string
-	Out               io.Writer
+	// CustodyAudit is the auditor's program. If it is missing, the demo has no witness, and says so.
+	CustodyAudit string
+	Out          io.Writer
 }
 
 // ErrNoCustody says that the program custody is not there.
@@ -54,7 +55,8 @@ type play struct {
 
 	first        firstStone
 	ring         ring
-	pages        []*exec.Cmd // of custody open
+	pages        []*exec.Cmd     // of custody open
+	witness      *auditorWitness // nil without the program custody-audit
 	trading      *trading
 	killed       *localnet.Node
 	seller       trade.Dealer                      // of the sale that becomes final
@@ -69,7 +71,7 @@ type play struct {
 // process it started has ended by then.
 func Run(ctx context.Context, options Options) error {
 	if info, err := os.Stat(options.Custody); err != nil || info.IsDir() {
-		return fmt.Errorf("%w: %s; build both programs with 'make build', they belong side by side", ErrNoCustody, options.Custody)
+		return fmt.Errorf("%w: %s; build the programs with 'make build', they belong side by side", ErrNoCustody, options.Custody)
 	}
 	dir, err := emptyDir(options.Dir)
 	if err != nil {
@@ -124,6 +126,9 @@ func (p *play) close() {
 	for _, page := range p.pages {
 		_ = errors.Join(page.Process.Kill(), page.Wait()) // Ctrl-C may have ended it already
 	}
+	if p.witness != nil && p.witness.process != nil {
+		_ = errors.Join(p.witness.process.Process.Kill(), p.witness.process.Wait()) // it has saved every checkpoint
+	}
 	if p.client != nil {
 		p.client.Close()
 	}
@@ -136,6 +141,22 @@ func (p *play) close() {
 type scene struct {
 	title string
 	play  func(context.Context, *story.Act)
+}
+
+// group is some scenes that the terminal tells in one line.
+type group struct {
+	outcome string
+	scenes  []scene
+}
+
+func (p *play) witnessGroup() group {
+	if p.witness == nil {
+		return group{outcome: "The acts with an auditor's witness are left out, because the program custody-audit is not beside custodyd."}
+	}
+	return group{"The auditor's witness refuses to cosign a dishonest leader's second history.", []scene{
+		{"A witness refuses a second history", p.secondHistory},
+		{"The auditor reports to the boards", p.boardReport},
+	}}
 }
 
 // acts plays the scenes in order; each depends on those before it. The terminal tells the opening and
@@ -163,10 +184,7 @@ func (p *play) acts(ctx context.Context) error {
 		p.told.End(act)
 	}
 	p.told.Heading("Then the ledger is tested under load:")
-	for _, group := range []struct {
-		outcome string
-		scenes  []scene
-	}{
+	groups := []group{
 		{"One association's server crashes during thousands of sales and memos. Nothing is lost.", []scene{
 			{"A spreadsheet of 1,000 stones becomes signed stock", p.stock},
 			{"Stones change hands at full speed", p.trade},
@@ -191,7 +209,9 @@ func (p *play) acts(ctx context.Context) error {
 			{"The whole ledger as files, audited without any node", p.export},
 			{"Two associations sign a rewritten ledger, and a file convicts them", p.convict},
 		}},
-	} {
+		p.witnessGroup(),
+	}
+	for _, group := range groups {
 		for _, s := range group.scenes {
 			if _, err := p.act(ctx, s); err != nil {
 				return err
@@ -254,8 +274,12 @@ func (p *play) tellFiles() {
 		{"The invoice", invoiceFile},
 		{"Its declaration", customsDocument},
 		{"The customer's certificate", customerCertificate},
+		{"The auditor's report", auditorReport},
 		{"The whole story, in detail", storyPage},
 	} {
+		if file.name == auditorReport && p.witness == nil {
+			continue
+		}
 		fmt.Fprintf(p.options.Out, "    %-28s %s\n", file.what, p.path(file.name))
 	}
 	p.told.Line(fmt.Sprintf("The certificate's link works on this computer while the demo runs. Afterward, open %s and drop %s on it.",

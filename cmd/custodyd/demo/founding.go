@@ -45,9 +45,13 @@ const demoWorkFactor = 10
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context) []story.Detail {
 	net := must(localnet.Run(ctx, localnet.Options{
-		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest, Settings: "old_metric_names: false\n",
+		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest,
+		Settings: "old_metric_names: false\n" + p.prepareWitness(),
 	}))
 	p.net = net
+	if p.witness != nil {
+		p.startWitness()
+	}
 	p.client = must(net.NewClient(0))
 	must(net.Leader(ctx))
 	table := &story.Table{Columns: []string{"node", "association (made up)", "process", "clients' address"}, Numbers: []bool{false, false, true, false}}
