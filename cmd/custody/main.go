@@ -62,6 +62,7 @@ func commands(a *cli.App) []*cobra.Command {
 		cli.KeepsIDs(admin.Key(a)),
 		admin.Recover(a),
 		admin.Computer(a),
+		cli.KeepsIDs(admin.Witness(a)),
 		admin.Lock(a),
 		admin.Unlock(a),
 		admin.Agent(a),

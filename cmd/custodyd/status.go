@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/witnessed"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -209,6 +210,7 @@ type answer struct {
 		ServerID string `json:"server_id"`
 		Voter    bool   `json:"voter"`
 	} `json:"members,omitempty"`
+	Witnesses witnessed.List `json:"witnesses,omitempty"`
 }
 
 // errSlow ends a question that others have answered.
@@ -274,6 +276,7 @@ func (a *answer) fill(s *custodyv1.GetStatusResponse) {
 	a.Leader, a.Term, a.Commit, a.Applied = s.LeaderNodeId, s.RaftTerm, s.RaftCommitIndex, s.RaftAppliedIndex
 	a.CatchUpSize, a.OpenReads, a.Version, a.ServerID = s.CatchUpTargetSize, s.OpenReads, s.SoftwareVersion, s.ServerId
 	a.LocalReads, a.FinalSize, a.Alarms = s.LocalReads, s.FinalSize, s.Alarms
+	a.Witnesses = witnessed.Of(s)
 	for _, m := range s.Members {
 		a.Members = append(a.Members, struct {
 			Node     string `json:"node"`
@@ -323,6 +326,9 @@ func inRows(w io.Writer, questions []question) (show func(int, answer) error, en
 			return err
 		}
 		err := row(a.Node, a.Address, a.State, entriesText(a), fmt.Sprintf("%.12s…", a.Root), orNone(a.Leader), fmt.Sprint(a.Term), fmt.Sprint(a.voters()), a.reads(), a.Version)
+		if len(a.Witnesses) > 0 {
+			fmt.Fprintf(w, "  the last checkpoint is %s\n", a.Witnesses)
+		}
 		for _, alarm := range a.Alarms {
 			fmt.Fprintf(w, "  alarm: %q\n", alarm)
 		}

@@ -232,10 +232,28 @@ func TestWitnessReturns(t *testing.T) {
 	n, w := witnessed(t)
 	nodes := n.Nodes()
 	dealer := n.demanding(w, nodes[0])
+	atDesk := func(command string) string {
+		return n.shell(fmt.Sprintf("custody %s --genesis %s --node %s -o json", command, n.GenesisPath(), nodes[0].ClientAddress), "CUSTODY_HOME="+w.dir+"/dealer")
+	}
+	wantCosigned := func(want bool, event ledger.SignedEvent) {
+		t.Helper()
+		status := n.shell(fmt.Sprintf("custodyd status --config %s -o json", nodes[0].ConfigPath()))
+		for _, output := range []string{status, atDesk("status"), atDesk("witness list")} {
+			if !strings.Contains(output, fmt.Sprintf(`"cosigned": %t`, want)) {
+				t.Errorf("want cosigned to be %t in\n%s", want, output)
+			}
+		}
+		if receipt := atDesk("receipt " + event.ID().String()); strings.Contains(receipt, `"state": "final"`) != want {
+			t.Errorf("want final to be %t in\n%s", want, receipt)
+		}
+	}
+	atDesk("witness demand " + w.key.String())
 	w.kill()
 	waiting := n.wantFinal(dealer, false)
+	wantCosigned(false, waiting)
 	w.start()
 	w.awaitWitnessed(nodes[0], "its return")
+	wantCosigned(true, waiting)
 	if state, err := dealer.ReceiptState(n.ctx, client.ReceiptQuery{Event: waiting.ID(), WaitFinal: true}); err != nil || state.Proof == nil {
 		t.Fatalf("the receipt that waited: %+v, %v", state, err)
 	}

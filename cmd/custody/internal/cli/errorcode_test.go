@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -16,7 +15,7 @@ import (
 func TestOutcomeDecidesTheCode(t *testing.T) {
 	for want, err := range map[fault.Code]error{
 		"outcome-unknown": errors.Join(context.Canceled, &client.OutcomeUnknown{}),
-		"not-final":       NotFinal(ledger.EventID{}, time.Second),
+		"not-final":       new(App).NotFinal(ledger.EventID{}),
 		"not-verified":    &ExitError{Code: ExitTampered, Err: fs.ErrNotExist},
 		"refused":         &client.Refused{Reason: ledger.StalePrev},
 		"interrupted":     context.Canceled,

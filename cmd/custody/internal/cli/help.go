@@ -75,7 +75,7 @@ var topics = []topic{
 	{newcomer | shops, "workshop", "Make, change and correct goods:", "transform label void correct proposals fill-in reweigh attest border share release reenter item"},
 	{everybody, "account", "Your business, its keys and computers:", "business lock unlock recover computer book profile login key"},
 	{everybody, "problems", "When something goes wrong:", "status advisories trace incident dispute reclaim countersign"},
-	{everybody, "proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy"},
+	{everybody, "proofs", "Prove and check:", "declare report lineage bundle verify check-page disclose receipt absence two-recoveries screen sanctions reconcile epcis policy witness"},
 	{newcomer | clerk | appointedAuditor, "associations", "For associations and auditors:", "party accredit gov health reads rule hold recall dismiss audit export stats bench"},
 	{everybody &^ alone, "programming", "For programmers:", "serve id certificate"},
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
@@ -156,7 +155,7 @@ func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) 
 		w.State = "final"
 		w.Final = format.NewFinalAt(proof.Final)
 	} else if a.WaitFinal {
-		a.AfterOutput = NotFinal(receipt.Event, a.Timeout)
+		a.AfterOutput = a.NotFinal(receipt.Event)
 	}
 	return w
 }
@@ -174,11 +173,12 @@ func (a *App) Executed(r *outbox.Result, done string) *Written {
 
 // NotFinal is the end of a command that waited for final in vain: what it wrote
 // is recorded, and whoever asked for final must not go on as if it were.
-func NotFinal(event ledger.EventID, waited time.Duration) error {
-	return &ExitError{
-		Code: ExitUnknown, Err: fault.New(codeNotFinal, "", "event %s is recorded, and was not final within %v", event, waited),
-		Hint: fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event),
+func (a *App) NotFinal(event ledger.EventID) error {
+	hint := fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event)
+	if demanded, _ := a.Witnesses(); len(demanded) > 0 { // the client was made from the same list
+		hint += " You also demand a witness; 'custody witness list' shows whether it signs."
 	}
+	return &ExitError{Code: ExitUnknown, Err: fault.New(codeNotFinal, "", "event %s is recorded, and was not final within %v", event, a.Timeout), Hint: hint}
 }
 
 // Append sends an event and prints what was done.

@@ -55,7 +55,7 @@ func (a *App) SelfKeptTrust(file []byte) (t anchor.Trust, ok bool) {
 }
 
 // needOthers are the commands that take a second party on the ledger.
-var needOthers = []string{"card", "dispute", "rule", "hold", "recall", "reclaim", "accredit", "countersign", "notices"}
+var needOthers = []string{"card", "dispute", "rule", "hold", "recall", "reclaim", "accredit", "countersign", "notices", "witness"}
 
 // checkNeedsOthers refuses those to a shop on its own.
 func (a *App) checkNeedsOthers(path string) error {

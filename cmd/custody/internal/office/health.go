@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/witnessed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -67,7 +68,20 @@ func (s *Service) Health(ctx context.Context) []HealthCheck {
 	}
 	operations, err := s.askOperations(ctx)
 	nodes := checkNodes(status, progress, cmp.Or(clockProblem, loginProblem(err)))
-	return append([]HealthCheck{nodes, checkFinality(status)}, operationChecks(operations, err)...)
+	return slices.Concat([]HealthCheck{nodes, checkFinality(status)}, operationChecks(operations, err), checkWitnesses(status))
+}
+
+// checkWitnesses returns no check for a node that names no witness, as a node of an earlier release never does.
+func checkWitnesses(status *custodyv1.GetStatusResponse) []HealthCheck {
+	witnesses := witnessed.Of(status)
+	if len(witnesses) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("The last checkpoint is %s.", witnesses)
+	if !witnesses.Complete() {
+		return []HealthCheck{{"Witness", HealthProblem, text + " Dealers who demand a missing witness get no final receipts. Call whoever runs it."}}
+	}
+	return []HealthCheck{{"Witness", HealthGood, text}}
 }
 
 // compareClocks returns a problem if the clock of the node that has just answered is far from this computer's, or else "".

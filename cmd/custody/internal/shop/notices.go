@@ -2,11 +2,14 @@ package shop
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Unsettled describes the requests that are pending or were refused late, the disputes that have ended lately, and
@@ -29,7 +32,7 @@ func (s *Service) Warnings(ctx context.Context) ([]business.Warning, error) {
 	}
 	ofFeatures, featuresErr := collect(s.Recovery.LossWarnings, s.Retail.QueueWarnings, s.Received.Warnings,
 		s.Registry.KeptWarnings, func() ([]business.Warning, error) { return s.Supplier.LeftWarnings(ctx) })
-	all, err := s.core.Warnings(ctx, members, append(ofFeatures, s.noticeWarnings(ctx)...))
+	all, err := s.core.Warnings(ctx, members, slices.Concat(ofFeatures, s.witnessWarnings(ctx), s.noticeWarnings(ctx)))
 	if err != nil {
 		return all, err
 	}
@@ -51,6 +54,28 @@ func (s *Service) noticeWarnings(ctx context.Context) []business.Warning {
 		return nil
 	}
 	return []business.Warning{{Code: mail.NoticesLeftBehind, Message: strings.Join(notices.Remarks(), " ")}}
+}
+
+// witnessWarnings warns if the newest final checkpoint is not shown to have a witness that this computer demands.
+func (s *Service) witnessWarnings(ctx context.Context) []business.Warning {
+	if s.core.Witnesses == nil {
+		return nil
+	}
+	demanded, err := s.core.Witnesses()
+	if err != nil {
+		return []business.Warning{{Code: account.BadWitness, Message: telling.Capital(err.Error()) + "."}}
+	}
+	ctx, cancel := context.WithTimeout(ctx, noticesTimeout)
+	defer cancel()
+	missing, err := demanded.Missing(ctx, s.Client)
+	if len(missing) == 0 {
+		return nil
+	}
+	message := missing.NotWitnessedText()
+	if err != nil {
+		message = "No node has shown the signature of " + telling.List(missing.Names(), "and") + ", which you demand. Look again before you pay or hand over goods."
+	}
+	return []business.Warning{{Code: account.NotWitnessed, Message: message}}
 }
 
 // collect joins the results of all sources, so that a source that fails hides no other. It returns the first error.

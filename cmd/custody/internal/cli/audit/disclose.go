@@ -89,7 +89,7 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	case state.Receipt == nil:
 		return notRecorded(id, state, c.Members().Recoveries)
 	case state.Proof == nil:
-		return cli.NotFinal(id, a.Timeout)
+		return a.NotFinal(id)
 	case signed == nil:
 		return errors.New("the node shows contents to its own machine only, and the file needs the event: ask a node of this machine")
 	}

@@ -64,6 +64,8 @@ type receiptResult struct {
 	// State is committed or final; with final the proof was verified.
 	State string          `json:"state"`
 	Final *format.FinalAt `json:"final,omitempty"`
+	// AwaitsWitness tells that the associations have signed, and that only a witness that this computer demands has not.
+	AwaitsWitness bool `json:"awaits_witness,omitempty"`
 	// Proven tells that the entry was fetched and an inclusion proof to the root
 	// below verified; false where the node does not show the event to the caller.
 	Proven   bool   `json:"proven"`
@@ -85,6 +87,9 @@ func (r *receiptResult) Text(w io.Writer) {
 	}
 	if r.Final != nil {
 		fmt.Fprintf(w, "  final     %s\n", r.Final)
+	}
+	if r.AwaitsWitness {
+		fmt.Fprintln(w, "  not final yet: the associations have signed, but a witness that you demand has not")
 	}
 	if r.ProofFile != "" {
 		fmt.Fprintf(w, "  proof     %s\n", r.ProofFile)
@@ -109,6 +114,7 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 	r := &receiptResult{
 		Event: query.Event.String(), Recorded: true, Index: state.Receipt.Index, RecordedAt: state.Receipt.RecordedAt,
 		LeafHash: state.Receipt.Leaf.String(), State: "committed", TreeSize: state.At.Size, Recoveries: c.Members().Recoveries,
+		AwaitsWitness: state.AwaitsWitness,
 	}
 	if signed != nil {
 		r.Proven, r.TreeSize, r.TreeRoot = true, tree.Size, tree.Root.String()
@@ -117,7 +123,7 @@ func showReceipt(ctx context.Context, a *cli.App, c *client.Client, query client
 	case state.Proof != nil:
 		r.State, r.Final = "final", format.NewFinalAt(state.Proof.Final)
 	case query.WaitFinal:
-		a.AfterOutput = cli.NotFinal(query.Event, a.Timeout)
+		a.AfterOutput = a.NotFinal(query.Event)
 	}
 	if flags.proof != "" {
 		if state.Proof == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/witnessed"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -64,11 +65,12 @@ type nodeResult struct {
 	Version    string `json:"software_version,omitempty"`
 	Problem    string `json:"problem,omitempty"`
 
-	FinalSize     uint64   `json:"final_size,omitempty"`
-	FinalRoot     string   `json:"final_root,omitempty"`
-	FinalReceived uint64   `json:"final_received_ms,omitempty"`
-	Cosigners     []string `json:"final_cosigners,omitempty"`
-	Alarms        []string `json:"alarms,omitempty"`
+	FinalSize     uint64         `json:"final_size,omitempty"`
+	FinalRoot     string         `json:"final_root,omitempty"`
+	FinalReceived uint64         `json:"final_received_ms,omitempty"`
+	Cosigners     []string       `json:"final_cosigners,omitempty"`
+	Alarms        []string       `json:"alarms,omitempty"`
+	Witnesses     witnessed.List `json:"witnesses,omitempty"`
 
 	err error
 }
@@ -92,6 +94,9 @@ func (n nodeResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "  final up to %d entries, cosigned by %s\n", n.FinalSize, strings.Join(n.Cosigners, ", "))
 	} else {
 		fmt.Fprintln(w, "  nothing is final yet")
+	}
+	if len(n.Witnesses) > 0 {
+		fmt.Fprintf(w, "  the last checkpoint is %s\n", n.Witnesses)
 	}
 	for _, alarm := range n.Alarms {
 		fmt.Fprintf(w, "  ALARM  %s\n", alarm)
@@ -232,6 +237,7 @@ func ask(ctx context.Context, c *client.Client, err error, address string) nodeR
 	n.LocalReads = s.LocalReads
 	n.Target, n.Version = s.CatchUpTargetSize, s.SoftwareVersion
 	n.FinalSize, n.FinalReceived, n.Cosigners, n.Alarms = s.FinalSize, s.FinalReceivedMs, s.FinalCosigners, s.Alarms
+	n.Witnesses = witnessed.Of(s)
 	if n.FinalSize > 0 {
 		n.FinalRoot = fmt.Sprintf("%x", s.FinalRoot)
 	}

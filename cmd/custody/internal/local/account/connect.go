@@ -48,6 +48,9 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 	config := client.Config{Genesis: file, Members: members.Proof, Addresses: nodes, Patience: a.Timeout, Login: a.loginOf(id, &c), UserAgent: userAgent}
 	config.ToLeader = a.ToLeader
 	config.Warn = a.Warn
+	if config.Witnesses, err = a.witnessesOf(id); err != nil {
+		return nil, err
+	}
 	if folder, err := a.Home(); err == nil {
 		last := LoadNodes(folder, id)
 		config.MembersAsked = last.MembersAsked

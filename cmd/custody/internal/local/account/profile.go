@@ -27,6 +27,7 @@ import (
 //	chosen                       name of the profile that counts where none is named
 //	logins/LEDGER-KEY.pem        logins, so that reading asks for no passphrase
 //	nodes/LEDGER.json            where nodes were reached last
+//	witnesses/LEDGER.txt         the keys of the witnesses that receipts need
 //
 // A profile is one business. Several on one computer have no key in common. Everything
 // can be read by its owner only.

@@ -50,7 +50,7 @@ func checkForm(has ledger.Scopes, name string) error {
 func forReaders(name string) bool {
 	f := formNamed(name)
 	return f == nil || f.paper || f.effect == reads ||
-		slices.Contains([]string{"share", "origins", "lock", "unlock", "record-again", "dismiss-loss"}, name)
+		slices.Contains([]string{"share", "origins", "lock", "unlock", "record-again", "dismiss-loss", "witness"}, name)
 }
 
 // offer decides which forms a page has.
@@ -61,7 +61,7 @@ type offer struct {
 }
 
 // formsWithOthers take somebody else on the ledger.
-const formsWithOthers = "share contact notices countersign close-draft open-shipment answer-shipment receive decline " +
+const formsWithOthers = "share contact notices witness countersign close-draft open-shipment answer-shipment receive decline " +
 	"invite-computer admit-computer remove-computer"
 
 func (s *server) offer() offer {

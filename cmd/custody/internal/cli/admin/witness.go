@@ -1,0 +1,125 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Witness is 'custody witness'.
+func Witness(a *cli.App) *cobra.Command {
+	return cli.Group("witness", "Demand an auditor's signature before anything counts as final",
+		&cobra.Command{
+			Use:   "demand KEY",
+			Short: "Count a receipt as final only if this witness has signed it too",
+			Long: `Count a receipt as final only if this witness has signed it too. A dishonest association
+can then no longer show you one history, and another dealer who demands it a different one.
+
+KEY is the line that the auditor publishes. Take it from the auditor, and not from an
+association or an invitation. The demand holds for this ledger on this computer, until you
+remove it. While the witness is down, trade goes on, but --wait final does not succeed.`,
+			RunE: cli.With(a.Witnesses, func(cmd *cobra.Command, all account.Witnesses, args []string) error {
+				given, err := account.ParseWitnesses(args[0])
+				if err != nil {
+					return err
+				}
+				if len(given) != 1 {
+					return cli.Usage(cmd, "KEY: expected the key of one witness")
+				}
+				if all, err = all.With(given[0]); err != nil {
+					return err
+				}
+				return changeWitnesses(cmd.Context(), a, all)
+			}),
+		},
+		&cobra.Command{
+			Use:   "list",
+			Short: "List the witnesses that you demand, and whether they sign",
+			RunE: cli.With(a.Witnesses, func(cmd *cobra.Command, all account.Witnesses, _ []string) error {
+				return showWitnesses(cmd.Context(), a, all)
+			}),
+		},
+		&cobra.Command{
+			Use:   "remove NAME",
+			Short: "Stop demanding a witness",
+			RunE: cli.With(a.Witnesses, func(cmd *cobra.Command, all account.Witnesses, args []string) error {
+				at := slices.IndexFunc(all, func(key checkpoint.Key) bool { return key.Name == args[0] || key.String() == args[0] })
+				if at < 0 {
+					return fault.New(account.BadWitness, "", "you demand no witness named %.60q; 'custody witness list' shows the names", args[0])
+				}
+				return changeWitnesses(cmd.Context(), a, slices.Delete(all, at, at+1))
+			}),
+		},
+	)
+}
+
+func changeWitnesses(ctx context.Context, a *cli.App, all account.Witnesses) error {
+	if err := a.DemandWitnesses(all); err != nil {
+		return err
+	}
+	return showWitnesses(ctx, a, all)
+}
+
+type witnessesResult struct {
+	Witnesses []demandedWitness `json:"witnesses"`
+	missing   account.Witnesses
+}
+
+type demandedWitness struct {
+	Name string `json:"name"`
+	Key  string `json:"key"`
+	// Cosigned reports whether a node's newest final checkpoint has the witness's signature. It is left out if no node answered.
+	Cosigned *bool `json:"cosigned,omitempty"`
+}
+
+// showWitnesses also works while no node answers, because the demand is a setting of this computer.
+func showWitnesses(ctx context.Context, a *cli.App, all account.Witnesses) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	missing, err := all.Missing(ctx, c)
+	if errors.Is(err, client.ErrTampered) {
+		return err
+	}
+	result := witnessesResult{Witnesses: []demandedWitness{}}
+	for _, key := range all {
+		w := demandedWitness{Name: key.Name, Key: key.String()}
+		if err == nil {
+			w.Cosigned = new(!slices.Contains(missing, key))
+		}
+		result.Witnesses = append(result.Witnesses, w)
+	}
+	if err == nil {
+		result.missing = missing
+	}
+	return a.Print(result)
+}
+
+func (r witnessesResult) Text(w io.Writer) {
+	if len(r.Witnesses) == 0 {
+		fmt.Fprintln(w, "You demand no witness. A receipt is final once enough associations have signed it.")
+	}
+	for _, witness := range r.Witnesses {
+		fmt.Fprintf(w, "You demand the witness %s.\n  key  %s\n", witness.Name, witness.Key)
+		switch {
+		case witness.Cosigned == nil:
+			fmt.Fprintln(w, "  No node answers, so it is not known whether this witness signs.")
+		case *witness.Cosigned:
+			fmt.Fprintln(w, "  It has signed the ledger's newest checkpoint.")
+		}
+	}
+	if len(r.missing) > 0 {
+		fmt.Fprintln(w, "Attention:", r.missing.NotWitnessedText())
+	}
+}

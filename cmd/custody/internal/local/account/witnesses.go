@@ -1,0 +1,173 @@
+package account
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Codes about the witnesses that a dealer demands.
+const (
+	BadWitness   fault.Code = "bad-witness"
+	NotWitnessed fault.Code = "not-witnessed"
+)
+
+const (
+	// witnessesMax is as many as a node can ask.
+	witnessesMax = 16
+	// witnessesBytesMax has room for that many of the long ML-DSA keys.
+	witnessesBytesMax = 64 << 10
+)
+
+// Witnesses are the outside witnesses whose signatures this computer demands of every receipt of one ledger.
+type Witnesses []checkpoint.Key
+
+// ParseWitnesses reads keys as their witnesses publish them, separated by spaces or line breaks.
+func ParseWitnesses(text string) (Witnesses, error) {
+	var all Witnesses
+	for word := range strings.FieldsSeq(text) {
+		key, err := checkpoint.ParseKey(word)
+		if err != nil || !key.Type.Cosigns() {
+			return nil, fault.New(BadWitness, "", "%.60q is not the key of a witness, or a part of it is missing; "+
+				"copy the whole line that the auditor publishes, which begins with a name and a plus sign", word)
+		}
+		if all, err = all.With(key); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// With adds a key. It refuses a second key of one name, because no message should talk a dealer into replacing a key unawares.
+func (w Witnesses) With(key checkpoint.Key) (Witnesses, error) {
+	switch {
+	case slices.Contains(w, key):
+		return w, nil
+	case slices.Contains(w.Names(), key.Name):
+		return nil, fault.New(BadWitness, "", "you already demand a witness named %s, with another key; "+
+			"if its auditor has published a new key, remove the old one first", key.Name)
+	case len(w) == witnessesMax:
+		return nil, fault.New(BadWitness, "", "a ledger has at most %d witnesses; remove one first", witnessesMax)
+	}
+	return append(slices.Clip(w), key), nil
+}
+
+// Names returns the name of each witness.
+func (w Witnesses) Names() (names []string) {
+	for _, key := range w {
+		names = append(names, key.Name)
+	}
+	return names
+}
+
+// String has one key on each line.
+func (w Witnesses) String() (text string) {
+	for _, key := range w {
+		text += key.String() + "\n"
+	}
+	return text
+}
+
+// Missing asks a node for its newest final checkpoint, and returns the witnesses whose signatures that lacks.
+func (w Witnesses) Missing(ctx context.Context, c *client.Client) (Witnesses, error) {
+	if len(w) == 0 {
+		return nil, nil
+	}
+	_, signed, err := c.Final(ctx)
+	if err != nil || signed == nil {
+		return w, err
+	}
+	note, err := checkpoint.ParseNote(signed)
+	if err != nil {
+		return w, err
+	}
+	return slices.DeleteFunc(slices.Clone(w), func(key checkpoint.Key) bool {
+		_, err := key.Verify(note)
+		return err == nil
+	}), nil
+}
+
+// NotWitnessedText tells a dealer what it means that these witnesses are missing.
+func (w Witnesses) NotWitnessedText() string {
+	return fmt.Sprintf("The ledger's newest checkpoint lacks the signature of %s, which you demand. Trade goes on, but nothing is final for you until then. "+
+		"If this lasts, ask your association before you pay or hand over goods.", telling.List(w.Names(), "and"))
+}
+
+func (a *Account) witnessesPath() (string, error) {
+	genesis, _, err := a.Genesis()
+	if err != nil {
+		return "", err
+	}
+	folder, err := a.Home()
+	return witnessesPath(folder, ledger.GenesisID(genesis)), err
+}
+
+func witnessesPath(folder string, id ledger.LedgerID) string {
+	return filepath.Join(folder, "witnesses", hex.EncodeToString(id[:8])+".txt")
+}
+
+// Witnesses returns the witnesses that this computer demands on the chosen ledger.
+func (a *Account) Witnesses() (Witnesses, error) {
+	genesis, _, err := a.Genesis()
+	if err != nil {
+		return nil, err
+	}
+	return a.witnessesOf(ledger.GenesisID(genesis))
+}
+
+// witnessesOf fails for a file that cannot be read, because only the dealer may end a demand.
+func (a *Account) witnessesOf(id ledger.LedgerID) (Witnesses, error) {
+	folder, err := a.Home()
+	if err != nil {
+		return nil, nil // there is no place for a demand
+	}
+	path := witnessesPath(folder, id)
+	if !isDir(filepath.Dir(path)) { // also where the settings folder cannot be used at all
+		return nil, nil
+	}
+	text, err := keyfile.ReadText(path, witnessesBytesMax)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	var all Witnesses
+	if err == nil {
+		all, err = ParseWitnesses(string(text))
+	}
+	if err != nil || len(all) == 0 {
+		return nil, fault.New(BadWitness, "", "the list of the witnesses that you demand is damaged or cannot be read; delete %s, and demand them again", path)
+	}
+	return all, nil
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// DemandWitnesses replaces the witnesses that this computer demands on the chosen ledger. Clients that exist keep theirs.
+func (a *Account) DemandWitnesses(all Witnesses) error {
+	path, err := a.witnessesPath()
+	if err != nil {
+		return err
+	}
+	if len(all) > 0 {
+		return SaveFile(path, []byte(all.String()))
+	}
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package account
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+)
+
+func madeUpWitness(t testing.TB, name string, seed byte) checkpoint.Key {
+	private, err := sign.NewPrivateKey(bytes.Repeat([]byte{seed}, sign.SeedSize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := checkpoint.NewKey(name, checkpoint.CosignerKey, private.Public())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
+
+// A list that cannot be read must not end the demand unseen.
+func TestDamagedDemandIsNotForgotten(t *testing.T) {
+	home := t.TempDir()
+	a := &Account{Env: func(string) string { return home }}
+	path := witnessesPath(home, ledger.LedgerID{})
+	whole := Witnesses{madeUpWitness(t, "audit.example.org", 1)}.String()
+	for content, isWhole := range map[string]bool{whole: true, "\ufeff" + strings.ReplaceAll(whole, "\n", "\r\n"): true, whole[:40]: false, "": false} {
+		if err := SaveFile(path, []byte(content)); err != nil {
+			t.Fatal(err)
+		}
+		got, err := a.witnessesOf(ledger.LedgerID{})
+		if isWhole && got.String() != whole || !isWhole && fault.CodeOf(err) != BadWitness {
+			t.Errorf("%q gives %v, %v", content, got, err)
+		}
+	}
+}
+
+// FuzzParseWitnesses: what is read has one cosigner's key for each name, and is written back as it was read.
+func FuzzParseWitnesses(f *testing.F) {
+	one, sameName := madeUpWitness(f, "audit.example.org", 1), madeUpWitness(f, "audit.example.org", 2)
+	f.Add(one.String() + " \n" + one.String())
+	f.Add(Witnesses{one, sameName}.String())
+	f.Add(checkpoint.Key{Name: one.Name, Type: checkpoint.LogKey, Public: one.Public}.String())
+	f.Fuzz(func(t *testing.T, text string) {
+		all, err := ParseWitnesses(text)
+		if err != nil {
+			return
+		}
+		again, err := ParseWitnesses(all.String())
+		names := slices.Compact(slices.Sorted(slices.Values(all.Names())))
+		if err != nil || !slices.Equal(again, all) || len(names) != len(all) || slices.ContainsFunc(all, func(k checkpoint.Key) bool { return !k.Type.Cosigns() }) {
+			t.Errorf("%v, then %v, %v", all, again, err)
+		}
+	})
+}
