@@ -21,7 +21,8 @@ type form struct {
 	run  func(*task) error // of any other
 	// fit sets the fields and first values of a form that depends on its item. It may be nil.
 	fit func(*visit, *filled) error
-	// complete adds what the form shows beside its fields. It may be nil.
+	// complete adds what the form shows beside its fields. It also runs on a form that was sent, whose values it must keep.
+	// It may be nil.
 	complete func(*visit, *filled) error
 	// fromShipment marks a form that is part of a shipment's page, and has no page of its own.
 	fromShipment bool
