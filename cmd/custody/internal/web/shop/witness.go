@@ -10,20 +10,17 @@ import (
 )
 
 var witnessForm = &form{
-	Name: "witness", Title: "Witness", Button: "Save", run: saveWitnesses, complete: fillWitnesses,
+	Name: "witness", Title: "Witness", Button: "Save", run: saveWitnesses, fit: fitWitnesses,
 	Note: "A witness is an auditor who signs only one history of the ledger, so that no association can show you a false one. " +
 		"Paste the key that the auditor itself publishes. This computer then warns you whenever the ledger lacks that signature. " +
 		"Leave the field empty to demand no witness.",
 	Fields: []site.Field{{Name: "keys", Label: "The key of each witness that you demand", Type: "paragraphs", Wide: true}},
 }
 
-func fillWitnesses(v *visit, f *filled) error {
+func fitWitnesses(v *visit, f *filled) error {
 	all, err := v.Account.Witnesses()
-	if err != nil { // saving the form replaces a damaged list
-		f.Problem.Text = "The list of the witnesses that you demand is damaged. Paste their keys again."
-	}
 	f.Values["keys"] = all.String()
-	return nil
+	return err
 }
 
 func saveWitnesses(t *task) error {
