@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -22,6 +23,7 @@ var allAdvice = []advice{
 	standingAdvice,
 	goodsAdvice,
 	accountAdvice,
+	sshAgentAdvice,
 	bookAdvice,
 	aloneAdvice,
 	backupAdvice,
@@ -45,6 +47,18 @@ func nextStep(code fault.Code, values map[string]string) string {
 		}
 	}
 	return ""
+}
+
+var sshAgentAdvice = advice{
+	sshagent.Absent:       "Start the agent, and set " + sshagent.SocketVariable + " to its socket. 'ssh-add -L' must list your key.",
+	sshagent.Locked:       "Unlock it with 'ssh-add -X', add your key with 'ssh-add FILE', or plug in your card. Then try again.",
+	sshagent.LacksKey:     "Add the key with 'ssh-add FILE', or plug in your card. 'ssh-add -l' lists what the agent has.",
+	sshagent.Silent:       "Look for a window or a card that waits for you. If there is none, restart the agent. Then try again.",
+	sshagent.Refused:      "Try again, and confirm each signature or enter the PIN when the agent asks.",
+	sshagent.BadSignature: "The signature was not used. Check that the right card is plugged in, and restart the agent.",
+	account.NeedsKeyFile:  "The agent never gives its key away. Commands that sign with a governance key use the agent by themselves.",
+	account.NotGovernanceKey: "A dealer's or reader's key stays in its key file. An association adds this key with 'custody gov keys --add'. " +
+		"If it has done so, wait until that is final and a node answers, or run 'custody gov import'.",
 }
 
 var accountAdvice = advice{

@@ -65,7 +65,7 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	if a.Launched && len(args) == 0 {
 		args = []string{"open"}
 	}
-	a.ctx = ctx
+	a.ctx, a.Lifetime = ctx, ctx
 	a.args = args
 	a.OnWarning = a.Warn
 	a.OnUnlock = func(until time.Time) {
@@ -78,6 +78,9 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	err := root.ExecuteContext(ctx)
+	if ExitCode(err) == ExitLocal {
+		err = a.WithAgentError(err)
+	}
 	a.Remember(ctx)
 	if err == nil {
 		err = a.AfterOutput

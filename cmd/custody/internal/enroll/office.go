@@ -43,7 +43,7 @@ func OpenOffice(ctx context.Context, a *account.Account) (*Office, error) {
 	if o.reader {
 		party = ledger.PartyID{}
 	}
-	certificate, err := login.New(s.LedgerID(), party, s.Key.Private, a.Now().Add(login.Lifetime), a.Random)
+	certificate, err := a.NewLogin(s.LedgerID(), party, s.Key.Private, a.Now().Add(login.Lifetime))
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -40,6 +41,8 @@ type act struct {
 	client *client.Client
 	own    client.Association
 	key    sign.PrivateKey
+	// unsignedSheet is the file of a new recovery key that no signed event names yet.
+	unsignedSheet string
 }
 
 // signs gives a command --yes, and has it run as an act.
@@ -105,9 +108,20 @@ func (t *act) agree(lines ...string) error {
 	return t.app.Confirm("Sign this?")
 }
 
+// compose is cli.Compose. If the event is not signed, the sheet of its new recovery key can never come into
+// force, so compose deletes the sheet.
+func (t *act) compose(party ledger.PartyID, body proto.Message, keys []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	d, err := cli.Compose(t.app, party, body, keys, awaited...)
+	if err != nil && t.unsignedSheet != "" && os.Remove(t.unsignedSheet) == nil {
+		fmt.Fprintf(t.app.Err, "Nothing was signed, so the new sheet %s is of no use and was deleted.\n", t.unsignedSheet)
+	}
+	t.unsignedSheet = ""
+	return d, err
+}
+
 // sign signs an event with the act's key and those that the event introduces.
 func (t *act) sign(body proto.Message, introduced ...sign.PrivateKey) (ledger.SignedEvent, error) {
-	d, err := cli.Compose(t.app, t.own.ID, body, append(introduced, t.key))
+	d, err := t.compose(t.own.ID, body, append(introduced, t.key))
 	if err != nil {
 		return ledger.SignedEvent{}, err
 	}

@@ -60,7 +60,7 @@ func (t *act) apply(path string, m *machine, sponsor client.Association, with []
 	if err := t.agreeToBody(m.body); err != nil {
 		return err
 	}
-	d, err := cli.Compose(t.app, sponsor.ID, m.body, m.keys, cli.GovernanceKey(sponsor, with))
+	d, err := t.compose(sponsor.ID, m.body, m.keys, cli.GovernanceKey(sponsor, with))
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (t *act) readMachine(dir string) (*machine, error) {
 }
 
 func (t *act) addAssociation(m *machine, sheet string) error {
-	key, err := t.app.OpenKey()
+	key, err := t.app.OpenApplicantKey()
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -30,7 +34,7 @@ func keysCommand(a *cli.App) *cobra.Command {
 		Args:    cli.Arguments(),
 	}
 	cmd.Flags().StringVar(&f.sheet, "sheet", "", "`file` with the recovery key; default: ask, or read standard input")
-	cmd.Flags().StringVar(&f.add, "add", "", "new `file` for a further governance key")
+	cmd.Flags().StringVar(&f.add, "add", "", "new `file` for a further governance key, or the .pub file of a key in your SSH agent")
 	cmd.Flags().StringSliceVar(&f.revoke, "revoke", nil, "`id` of a key as 'custody gov show' lists it, or all")
 	cmd.Flags().StringVar(&f.newSheet, "new-sheet", "", "new `file` for a recovery key that replaces this one")
 	cmd.MarkFlagsOneRequired("add", "revoke", "new-sheet")
@@ -66,12 +70,12 @@ func (t *act) changeKeys(f keysFlags) error {
 	var introduced []sign.PrivateKey
 	done := "The keys are changed."
 	if f.add != "" {
-		key, err := cli.NewKeyFile(t.app, f.add, keyfile.Key{Party: t.own.ID}, f.workFactor)
+		key, place, err := t.keyToAdd(f)
 		if err != nil {
 			return err
 		}
 		body.Add, introduced = key.Public().Bytes(), append(introduced, key)
-		done += " The new governance key is in " + f.add + "."
+		done += " The new governance key is in " + place + "."
 	}
 	if f.newSheet != "" {
 		key, err := t.newRecoveryKey(f.newSheet)
@@ -85,6 +89,20 @@ func (t *act) changeKeys(f keysFlags) error {
 		done += " The old sheet no longer works."
 	}
 	return t.recordWithProof(done, body, introduced...)
+}
+
+// keyToAdd returns the key in the SSH agent that --add names, or else makes a key file. It also says where the key is.
+func (t *act) keyToAdd(f keysFlags) (key sign.PrivateKey, place string, err error) {
+	file, inSSHAgent, err := account.ReadAnyKey(f.add)
+	switch {
+	case fault.CodeOf(err) == sshagent.Unusable:
+		return key, "", err
+	case inSSHAgent:
+		key, err = t.app.SSHAgentKey(file.Public)
+		return key, "your SSH agent; name it with --key " + words.Quote(f.add), err
+	}
+	key, err = cli.NewKeyFile(t.app, f.add, keyfile.Key{Party: t.own.ID}, f.workFactor)
+	return key, f.add, err
 }
 
 func (t *act) keysNamed(texts []string) (ids []sign.KeyID, _ error) {

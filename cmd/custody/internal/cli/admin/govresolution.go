@@ -128,9 +128,15 @@ func (t *act) vote(b *ballot, sheet string) error {
 func (t *act) signVote(b *ballot, sheet string) (ledger.SignedEvent, error) {
 	id := b.MotionID()
 	if b.motion.GetRecover() != nil {
-		if err := t.noteRecovery(b); err != nil {
+		// The note follows the signature, which an agent may refuse, and comes before the vote is written anywhere.
+		vote, err := t.sign(&custodyv1.Vote{Motion: id[:]})
+		if err == nil {
+			err = t.noteRecovery(b)
+		}
+		if err != nil {
 			return ledger.SignedEvent{}, err
 		}
+		return vote, nil
 	}
 	if b.motion.GetActivate() == nil {
 		return t.sign(&custodyv1.Vote{Motion: id[:]})

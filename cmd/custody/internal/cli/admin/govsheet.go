@@ -42,6 +42,7 @@ func (t *act) newRecoveryKey(path string) (sign.PrivateKey, error) {
 	if err := keyfile.WriteNew(path, paperkey.AssociationSheet(t.own.Name, key, t.app.Now()), 0o600); err != nil {
 		return key, err
 	}
+	t.unsignedSheet = path
 	fmt.Fprintln(t.app.Err, paperkey.SheetAdvice(path))
 	return key, nil
 }

@@ -48,7 +48,11 @@ func Lock(a *cli.App) *cobra.Command {
 		Use:   "lock",
 		Short: "Lock your keys: the next signature asks for the passphrase",
 		RunE: func(*cobra.Command, []string) error {
-			if a.Agents().Lock() == 0 {
+			locked := a.Agents().Lock()
+			if a.InSSHAgent() {
+				return a.Say("Your key files are locked, but %s stands for a key in an SSH agent. Lock that agent with 'ssh-add -x', or take out the card.", a.KeyPath)
+			}
+			if locked == 0 {
 				return a.Say("No key was unlocked.")
 			}
 			return a.Say("Locked. The next signature asks for the passphrase.")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -61,7 +62,11 @@ func (s *Drafts) draftBy(
 	if err := s.core.checkUnlocked(ctx, []*planning.Plan{p}); err != nil {
 		return nil, err
 	}
-	return signer.Author.Draft(ledger.EventOf(p.Body()), nil, keys...)
+	d, err := signer.Author.Draft(ledger.EventOf(p.Body()), nil, keys...)
+	if err != nil {
+		return nil, err
+	}
+	return d, account.CheckSigned(d, keys)
 }
 
 // Countersigners returns one key of each party. chosen lists the ids of the keys to use. If chosen is empty, it takes
@@ -128,6 +133,9 @@ func (s *Drafts) Countersign(d *planning.ReceivedDraft) (*planning.Plan, error) 
 	}
 	if err := d.Draft.Sign(signer.Key); err != nil {
 		return nil, fault.New(fault.Invalid, "", "%w; it names %d others", err, len(d.Draft.Signers))
+	}
+	if slices.Contains(d.Draft.Missing(), signer.Key.Public()) {
+		return nil, account.ErrNotSigned
 	}
 	if len(d.Draft.Missing()) > 0 {
 		return nil, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -184,9 +185,11 @@ func (s *Drafts) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, e
 		return nil, err
 	}
 	now := uint64(s.core.Now().UnixMilli())
-	d.posted.Closing = &custodyv1.DraftClosing{
-		Signer: uint32(at), ClosedMs: now, Signature: signer.Key.Sign(contract.DraftClosingBytes(id, now)),
+	signature := signer.Key.Sign(contract.DraftClosingBytes(id, now))
+	if signature == nil {
+		return nil, account.ErrNotSigned
 	}
+	d.posted.Closing = &custodyv1.DraftClosing{Signer: uint32(at), ClosedMs: now, Signature: signature}
 	return s.deliver(ctx, d.posted)
 }
 

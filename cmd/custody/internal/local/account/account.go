@@ -2,11 +2,14 @@ package account
 
 import (
 	"cmp"
+	"context"
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -23,6 +26,9 @@ const (
 	SeveralProfiles fault.Code = "several-profiles"
 	NoAssociation   fault.Code = "no-association"
 	ForeignLogin    fault.Code = "foreign-login"
+
+	NotGovernanceKey fault.Code = "not-governance-key"
+	NeedsKeyFile     fault.Code = "needs-key-file"
 )
 
 // genesisHere is the genesis file that is found without being named, where no profile is.
@@ -37,6 +43,8 @@ type Account struct {
 	Now    func() time.Time
 	Random io.Reader
 	Env    func(string) string
+	// Lifetime, if set, ends the waits for an SSH agent when it is done.
+	Lifetime context.Context
 	// Prompt asks for a passphrase. Where nobody can be asked it is NoPrompt.
 	Prompt keyfile.Prompt
 	// AgentCommand runs ServeAgent. Without it no agent is started.
@@ -67,11 +75,15 @@ type Account struct {
 	opening sync.Mutex // held while the key is opened; taken before mu
 	key     openKey    // guarded by opening
 
-	mu       sync.Mutex
-	file     *keyfile.File  // guarded by mu
-	filePath string         // guarded by mu: of file
-	clients  []madeClient   // guarded by mu
-	stored   client.Members // guarded by mu: as last read from disk
+	askedForKey atomic.Bool // the nodes were asked whose key the SSH agent holds
+
+	mu        sync.Mutex
+	file      *keyfile.File    // guarded by mu
+	filePath  string           // guarded by mu: of file
+	fileIsSSH bool             // guarded by mu: file stands for an OpenSSH public key file
+	sshAgent  *sshagent.Signer // guarded by mu; nil until it is needed
+	clients   []madeClient     // guarded by mu
+	stored    client.Members   // guarded by mu: as last read from disk
 }
 
 // NoPrompt is the Prompt of a caller that cannot ask. A locked key then gives keyfile.ErrNoTerminal.
@@ -131,6 +143,9 @@ func (a *Account) OwnParty() (ledger.PartyID, error) {
 		return ledger.PartyID{}, err
 	}
 	if file.Party == (ledger.PartyID{}) {
+		if a.InSSHAgent() {
+			return ledger.PartyID{}, a.errNotGovernanceKey()
+		}
 		return ledger.PartyID{}, fault.New(KeyWithoutParty, "", "key %s names no party", a.KeyPath)
 	}
 	return file.Party, nil

@@ -86,6 +86,9 @@ func (as Agents) checkDir() error {
 // Start runs a command that calls Serve, and hands it a key that was read from its file. It
 // replaces the key's agent, if there is one.
 func (as Agents) Start(command []string, key keyfile.Key, keyPath string, until time.Time) (err error) {
+	if !key.Private.HasSeed() {
+		return errNeedsKeyFile(keyPath)
+	}
 	if err := errors.Join(os.MkdirAll(as.dir, 0o700), as.checkDir()); err != nil {
 		return err
 	}

@@ -85,7 +85,7 @@ func (a *Account) clerksAssociation(members client.Members) string {
 	if info, err := os.Stat(a.KeyPath); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return ""
 	}
-	file, err := ReadKeyFile(a.KeyPath) // KeyFile would keep a file that the command may still rewrite
+	file, _, err := ReadAnyKey(a.KeyPath) // KeyFile would keep a file that the command may still rewrite
 	if err != nil {
 		return ""
 	}
@@ -167,6 +167,9 @@ func (a *Account) SessionWith(c *client.Client) (*Session, error) {
 		return nil, err
 	}
 	a.keepLogin(c.LedgerID(), key)
+	if err := a.sshAgentFailure(); err != nil {
+		return nil, err
+	}
 	author, err := client.NewAuthor(client.AuthorConfig{
 		Ledger: c.LedgerID(), Party: party, Key: key.Private, Now: a.Now, Random: a.Random, NotAfter: NotAfter(c),
 	})
@@ -242,14 +245,18 @@ func (s *Session) Sign(body proto.Message, others ...sign.PrivateKey) (ledger.Si
 
 // Draft has an author and the keys at hand sign an event. Awaited keys sign later.
 func Draft(author *client.Author, body proto.Message, atHand []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
+	others := slices.Clone(awaited)
 	for _, key := range atHand {
-		awaited = append(slices.Clip(awaited), key.Public())
+		others = append(others, key.Public())
 	}
-	d, err := author.Draft(ledger.EventOf(body), nil, awaited...)
+	d, err := author.Draft(ledger.EventOf(body), nil, others...)
 	for _, key := range atHand {
 		if err == nil {
 			err = d.Sign(key)
 		}
 	}
-	return d, err
+	if err != nil {
+		return nil, err
+	}
+	return d, CheckSigned(d, awaited)
 }

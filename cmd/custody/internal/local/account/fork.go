@@ -12,6 +12,6 @@ func (a *Account) Fork(prompt keyfile.Prompt) *Account {
 		Profile: a.Profile, ProfileName: a.ProfileName, GenesisPath: a.GenesisPath, Nodes: a.Nodes,
 		KeyPath: a.KeyPath, PassphrasePath: a.PassphrasePath, PartyText: a.PartyText,
 		Timeout: a.Timeout, Discreet: a.Discreet, ToLeader: a.ToLeader, Holder: a.Holder,
-		file: a.file, filePath: a.filePath, stored: a.stored,
+		file: a.file, filePath: a.filePath, fileIsSSH: a.fileIsSSH, Lifetime: a.Lifetime, stored: a.stored,
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -20,34 +21,64 @@ type openKey struct {
 	agent *AgentConn   // nil unless an agent signs
 }
 
-// KeyFile returns the key file. It is read once, since it may be a pipe.
+// KeyFile returns the key file. For a key in an SSH agent, the file has only the public key and its association.
 func (a *Account) KeyFile() (*keyfile.File, error) {
+	file, inSSHAgent, err := a.readChosenKey()
+	if inSSHAgent && file.Party == (ledger.PartyID{}) {
+		file = a.withAssociation(file)
+	}
+	return file, err
+}
+
+// readChosenKey reads the file only once, since it may be a pipe.
+func (a *Account) readChosenKey() (_ *keyfile.File, inSSHAgent bool, _ error) {
 	if a.KeyPath == "" {
-		return nil, fault.New(NoKey, "", "no key")
+		return nil, false, fault.New(NoKey, "", "no key")
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.filePath != a.KeyPath {
-		file, err := ReadKeyFile(a.KeyPath)
+		file, inSSHAgent, err := ReadAnyKey(a.KeyPath)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
-		a.file = file
+		a.file, a.fileIsSSH = file, inSSHAgent
 		a.filePath = a.KeyPath
 	}
-	return a.file, nil
+	return a.file, a.fileIsSSH, nil
 }
 
-// ReadKeyFile is keyfile.Read with errors for people who do not know what a key file is.
+// ReadKeyFile is ReadAnyKey for a caller that will open the file with a passphrase.
 func ReadKeyFile(path string) (*keyfile.File, error) {
-	file, err := keyfile.Read(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil, fault.New(BadKeyFile, "", "there is no key file at %s", path)
-	case errors.Is(err, keyfile.ErrNotKeyFile):
-		return nil, fault.New(BadKeyFile, "", "%s: this is not a key file, or it is damaged", path)
+	file, inSSHAgent, err := ReadAnyKey(path)
+	if inSSHAgent {
+		return nil, errNeedsKeyFile(path)
 	}
 	return file, err
+}
+
+// ReadAnyKey is keyfile.Read with errors for people who do not know what a key file is. It also reads an OpenSSH
+// public key file, which stands for a key in an SSH agent. The result then has only Public, and cannot be opened.
+func ReadAnyKey(path string) (_ *keyfile.File, inSSHAgent bool, _ error) {
+	file, err := keyfile.Read(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, false, fault.New(BadKeyFile, "", "there is no key file at %s", path)
+	}
+	if !errors.Is(err, keyfile.ErrNotKeyFile) {
+		return file, false, err
+	}
+	var content []byte
+	if isFile(path) { // a pipe cannot be read again
+		content, _ = keyfile.ReadText(path, keyfile.FileBytesMax) // a longer file is neither kind
+	}
+	public, err := sshagent.ParsePublicKey(content)
+	switch {
+	case errors.Is(err, sshagent.ErrNotOpenSSH):
+		return nil, false, fault.New(BadKeyFile, "", "%s: this is not a key file, or it is damaged", path)
+	case err != nil:
+		return nil, false, fmt.Errorf("%s: %w", path, err)
+	}
+	return &keyfile.File{Public: public}, true, nil
 }
 
 // Agents are those that hold this user's keys.
@@ -56,7 +87,7 @@ func (a *Account) Agents() Agents {
 	return AgentsOf(a.Env, folder)
 }
 
-// OpenKey returns the key: from its agent, else by its passphrase. A key from an agent has no Seed.
+// OpenKey returns the key: from an SSH agent or its own agent, else by its passphrase. A key from an agent has no Seed.
 func (a *Account) OpenKey() (keyfile.Key, error) { return a.OpenKeyWith(a.Prompt) }
 
 // OpenKeyWith is like OpenKey with another prompt.
@@ -67,6 +98,9 @@ func (a *Account) OpenKeyWith(prompt keyfile.Prompt) (keyfile.Key, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return keyfile.Key{}, err
+	}
+	if a.InSSHAgent() {
+		return a.openInSSHAgent(file)
 	}
 	a.opening.Lock()
 	defer a.opening.Unlock()
@@ -101,11 +135,14 @@ func (a *Account) useAgent(file *keyfile.File) bool {
 	return a.key.agent != nil
 }
 
-// CloseKey forgets the open key. An agent keeps its own copy.
+// CloseKey forgets the open key, and any failure of an SSH agent. An agent keeps its own copy.
 func (a *Account) CloseKey() {
 	a.opening.Lock()
 	defer a.opening.Unlock()
 	a.closeKey()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.sshAgent = nil
 }
 
 // AgentLost reports whether the agent that held the key has ended.
@@ -126,7 +163,7 @@ func (a *Account) closeKey() {
 func (a *Account) DecryptKey() (keyfile.Key, error) { return a.decrypt(a.Prompt) }
 
 func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
-	if _, err := a.KeyFile(); err != nil { // before anybody is asked
+	if _, err := a.encryptedKey(); err != nil { // before anybody is asked
 		return keyfile.Key{}, err
 	}
 	passphrase, err := keyfile.Passphrase(a.PassphrasePath, prompt)
@@ -136,9 +173,18 @@ func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
 	return a.DecryptKeyWith(passphrase)
 }
 
+// encryptedKey returns the chosen key file, unless an SSH agent has the key.
+func (a *Account) encryptedKey() (*keyfile.File, error) {
+	file, inSSHAgent, err := a.readChosenKey()
+	if inSSHAgent {
+		return nil, errNeedsKeyFile(a.KeyPath)
+	}
+	return file, err
+}
+
 // DecryptKeyWith opens the key file with a passphrase that a person has typed. It ignores any passphrase file.
 func (a *Account) DecryptKeyWith(passphrase []byte) (keyfile.Key, error) {
-	file, err := a.KeyFile()
+	file, err := a.encryptedKey()
 	if err != nil {
 		return keyfile.Key{}, err
 	}

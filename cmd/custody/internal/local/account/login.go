@@ -29,7 +29,7 @@ func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, 
 	}
 	a.certifyMail(id, key.Private)
 	end := a.Now().Add(login.Lifetime)
-	made, err := login.New(id, party, key.Private, end, a.Random)
+	made, err := a.NewLogin(id, party, key.Private, end)
 	if err != nil {
 		return nil, end, err
 	}
@@ -38,6 +38,21 @@ func (a *Account) Login(id ledger.LedgerID, key keyfile.Key) (*tls.Certificate, 
 		err = SaveLogin(folder, id, key.Private.Public().ID(), made)
 	}
 	return &made, end, err
+}
+
+// NewLogin is login.New, but fails if an agent did not sign. It stores nothing.
+func (a *Account) NewLogin(id ledger.LedgerID, party ledger.PartyID, key sign.PrivateKey, end time.Time) (tls.Certificate, error) {
+	signed := false
+	watched := sign.Delegate(key.Public(), func(message []byte) sign.Signature {
+		signature := key.Sign(message)
+		signed = signature != nil
+		return signature
+	})
+	made, err := login.New(id, party, watched, end, a.Random)
+	if err == nil && !signed {
+		return tls.Certificate{}, a.WithAgentError(ErrNotSigned)
+	}
+	return made, err
 }
 
 // CurrentLogin returns the stored login of the chosen key. If there is none, it opens the key and makes one.

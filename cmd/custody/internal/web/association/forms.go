@@ -30,6 +30,9 @@ func allForms() []*form {
 
 // blank returns the form that the address names.
 func (v *visit) blank() (*form, site.Filled, error) {
+	if v.R.PathValue("form") == "lock" && v.InSSHAgent() {
+		return nil, site.Filled{}, errLockTheAgent
+	}
 	for _, f := range allForms() {
 		if f.Name == v.R.PathValue("form") {
 			return f, v.Blank(site.Form{Name: f.Name, Title: f.Title, Note: f.Note, Button: f.Button, Fields: f.Fields}), nil

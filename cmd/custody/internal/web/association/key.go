@@ -13,6 +13,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/nodekey"
 )
 
+var errLockTheAgent = errors.New("your key is in an SSH agent, which this page cannot lock; lock the agent, or take out the card")
+
 var errReadOnly = errors.New("this page was opened with a key that cannot sign for the association; open it with a governance key")
 
 // ActsForOne reports whether the account has an association's key or a reader's. It completes
@@ -61,6 +63,9 @@ func CheckJoined(ctx context.Context, a *account.Account) error {
 	}
 	return nil
 }
+
+// InSSHAgent reports whether an SSH agent has the key, so that the page cannot lock it.
+func (v *visit) InSSHAgent() bool { return v.desk.Account.InSSHAgent() }
 
 // CanSign reports whether an association's page was opened with a governance key.
 func (v *visit) CanSign() bool { return v.desk.signs }

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -34,6 +35,14 @@ var NextSteps = map[fault.Code]string{
 	book.BadBook:       "If the file is damaged, restore it from your backup.",
 	account.BadKeyFile: "If it is lost or damaged, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
+
+	sshagent.Absent:          "Start the agent. If it has a new socket, quit this program and open it again from where the agent is set up.",
+	sshagent.Locked:          "Unlock the agent, add your key to it, or plug in your card. Then try again.",
+	sshagent.LacksKey:        "Add the key to the agent, or plug in your card. Then try again.",
+	sshagent.Silent:          "Look for a window or a card that waits for you. If there is none, restart the agent. Then try again.",
+	sshagent.Refused:         "Try again, and confirm each signature or enter the PIN when the agent asks.",
+	sshagent.BadSignature:    "The signature was not used. Check that the right card is plugged in, and restart the agent.",
+	account.NotGovernanceKey: "Open this program with your key file.",
 
 	business.MoveUpFirst: "Choose Fix a mistake on the page of the goods, and move up to the newer rules there.",
 

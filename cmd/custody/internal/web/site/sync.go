@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -36,6 +37,7 @@ type CopyState struct {
 	At          time.Time          // of the last sync that worked
 	Problem     string             // of the last sync
 	LoggedOut   bool               // the last sync failed for lack of a login
+	AgentFailed bool               // the login is lacking because an SSH agent did not sign, as Problem says
 	ClockJumped bool               // it failed because the date must be confirmed
 	Behind      bool               // a sync is taking long
 	Warnings    []business.Warning // about the business itself, as in the inbox
@@ -85,7 +87,7 @@ func (s *Server) Sync(patience time.Duration) {
 		defer s.copy.endTurn()
 		state := s.CopyState()
 		err := s.Page.ReadLedger(&state)
-		state.LoggedOut = IsLoggedOut(err)
+		state.LoggedOut, state.AgentFailed = IsLoggedOut(err), sshagent.IsAgentError(err)
 		_, state.ClockJumped = errors.AsType[*ownnode.ClockJump](err)
 		if err != nil {
 			state.Problem = s.Explain(err).String()
@@ -103,5 +105,5 @@ func (s *Server) Sync(patience time.Duration) {
 // IsLoggedOut reports whether a read failed for lack of a login.
 func IsLoggedOut(err error) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
-	return ok && refused.Reason == client.ReasonReadsClosed || errors.Is(err, keyfile.ErrNoTerminal)
+	return ok && refused.Reason == client.ReasonReadsClosed || errors.Is(err, keyfile.ErrNoTerminal) || sshagent.IsAgentError(err)
 }

@@ -45,6 +45,7 @@ func (t *Task) Execute(run func() error) (err error) {
 		}
 	}
 	t.Account = t.server.Account.Fork(t.askPassphrase)
+	t.Account.Lifetime = t.Ctx
 	defer t.Account.Close()
 	if t.Dealer, err = shop.Open(t.Account); err != nil {
 		return err
@@ -52,7 +53,7 @@ func (t *Task) Execute(run func() error) (err error) {
 	defer t.Dealer.Close()
 	t.Dealer.WithSigns = true
 	t.Dealer.Signer = t.RetryPassphrase(t.Dealer.Signer)
-	err = run()
+	err = t.Account.WithAgentError(run())
 	t.Account.KeepPromises(err)
 	t.Account.Remember(t.Ctx)
 	if err != nil && t.Account.AgentLost() && !errors.Is(err, client.ErrOutcomeUnknown) {
