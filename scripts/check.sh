@@ -38,6 +38,11 @@ module() {
 		"$go" mod verify && tidy)
 }
 
+# pins checks a module that has no code of its own.
+pins() {
+	(cd "$1" && "$go" mod verify && tidy)
+}
+
 step 'gofmt' formatted
 step 'no conflict markers' merged
 step 'go vet' "$go" vet ./...
@@ -49,6 +54,7 @@ step 'go mod verify' "$go" mod verify
 step 'go mod tidy' tidy
 step 'the module of the tools' module scripts/tools
 step 'the module that runs etcd' module scripts/etcd
+step 'the module that pins litewitness' pins scripts/litewitness
 
 if [ ${#failed[@]} -gt 0 ]; then
 	printf 'check: failed: %s\n' "${failed[@]}"
