@@ -38,6 +38,7 @@ type Details struct {
 	Name        string            // of a piece, such as "ring"
 	Layer       telling.Layer     // stands in for Notes.Gold
 	Notes       telling.ShopNotes // platings, and what else the ledger cannot record
+	Words       MetalWords        // nil for those of Notes
 	StockNumber string
 	Photo       look.Picture
 	Buyer       string
@@ -111,7 +112,10 @@ func New(item *provenance.Item, d Details) *Certificate {
 // was recorded, in Unix milliseconds, or 0.
 func OfSummary(d Details, soldAt uint64) *Certificate {
 	d.Notes.Gold = cmp.Or(d.Notes.Gold, d.Layer)
-	p := d.Notes.PieceOf(d.Summary, d.Name, d.Country)
+	if d.Words == nil {
+		d.Words = d.Notes
+	}
+	p := d.Words.PieceOf(d.Summary, d.Name, d.Country)
 	s, concerns := p.Summary, p.Concerns
 	c := &Certificate{
 		Title: p.Name, Sale: sale(d, soldAt), Origin: p.Origin, Origins: p.Origins, Link: d.Link,

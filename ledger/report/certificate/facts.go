@@ -22,11 +22,11 @@ func FactsOf(s *summary.Summary) (facts look.Facts) { return FactsIn(s, telling.
 
 // FactsIn is FactsOf with a tag's weights of metal, and its notes.
 func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
-	return factsWith(s, tag, look.Facts{{Term: "Treatment", Value: telling.Capital(telling.Treatments(s))}})
+	return factsWith(s, tag, tag.ShopNotes(), look.Facts{{Term: "Treatment", Value: telling.Capital(telling.Treatments(s))}})
 }
 
 // factsWith is FactsIn with the given facts on treatments, of which it leaves out the empty ones.
-func factsWith(s *summary.Summary, tag telling.Tag, treatments look.Facts) (facts look.Facts) {
+func factsWith(s *summary.Summary, tag telling.Tag, words MetalWords, treatments look.Facts) (facts look.Facts) {
 	stones := telling.StonesOf(s)
 	if len(stones) > 0 {
 		facts = stoneFacts(stones[0])
@@ -38,7 +38,7 @@ func factsWith(s *summary.Summary, tag telling.Tag, treatments look.Facts) (fact
 	for _, fact := range treatments {
 		facts.Add(fact.Term, fact.Value)
 	}
-	facts.Add("Metal", metals(s, tag))
+	facts.Add("Metal", metals(s, tag, words))
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
 		facts.Add("Total weight", weightFact(tag, rules.Matter{Mass: s.Matter.Mass}))
 	}
@@ -91,7 +91,7 @@ func numbers(s *summary.Summary) []string {
 }
 
 // metals adds up the parts of each alloy. However many alloys there are, it names every plating.
-func metals(s *summary.Summary, tag telling.Tag) string {
+func metals(s *summary.Summary, tag telling.Tag, words MetalWords) string {
 	notes := tag.ShopNotes()
 	var alloys []string
 	masses, unweighed := map[string]uint64{}, map[string]bool{}
@@ -99,7 +99,7 @@ func metals(s *summary.Summary, tag telling.Tag) string {
 		if notes.IsPlating(s, part) {
 			continue
 		}
-		name := notes.MetalName(s, part)
+		name := words.MetalName(s, part)
 		if !slices.Contains(alloys, name) {
 			alloys = append(alloys, name)
 		}

@@ -25,6 +25,13 @@ type Material struct {
 	rank int // among the metals, of which the main one is first
 }
 
+// MetalWords names the metals of goods. A seller whose law asks for other names than those of telling.ShopNotes brings its own.
+type MetalWords interface {
+	MetalName(s *summary.Summary, part summary.Part) string
+	Metals(s *summary.Summary) (text string, isPlain bool)
+	PieceOf(s *summary.Summary, own, home string) telling.Piece
+}
+
 // MaterialsOf returns one Material for each part of some goods: the stones, the heaviest first, and then the rest.
 func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
 	return MaterialsWith(s, telling.ShopNotes{Gold: layer})
@@ -32,14 +39,19 @@ func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
 
 // MaterialsWith is like MaterialsOf with all of a shop's notes. It ends with the platings that the record has no part for.
 func MaterialsWith(s *summary.Summary, notes telling.ShopNotes) []Material {
-	materials := recordedMaterials(s, notes)
+	return MaterialsIn(s, notes, notes)
+}
+
+// MaterialsIn is like MaterialsWith, with the given names of metals.
+func MaterialsIn(s *summary.Summary, notes telling.ShopNotes, words MetalWords) []Material {
+	materials := recordedMaterials(s, notes, words)
 	for _, metal := range notes.UnlistedPlatings(s) {
 		materials = append(materials, Material{Name: notes.PlatingName(metal)})
 	}
 	return materials
 }
 
-func recordedMaterials(s *summary.Summary, notes telling.ShopNotes) []Material {
+func recordedMaterials(s *summary.Summary, notes telling.ShopNotes, words MetalWords) []Material {
 	tag := telling.Tag{Scale: true}
 	materials := make([]Material, len(s.Parts))
 	for i, part := range s.Parts {
@@ -53,7 +65,7 @@ func recordedMaterials(s *summary.Summary, notes telling.ShopNotes) []Material {
 			Origin: tag.OriginRows(alone)[0], part: part,
 		}
 		if part.Matter.Material == custodyv1.Material_MATERIAL_METAL && !part.Unlisted {
-			m.Name = notes.MetalName(s, part)
+			m.Name = words.MetalName(s, part)
 		}
 		if part.Matter.Mass > 0 && !part.Unlisted {
 			m.Weight = tag.WeightOf(part.Matter)
@@ -62,7 +74,7 @@ func recordedMaterials(s *summary.Summary, notes telling.ShopNotes) []Material {
 	}
 	metals := notes.MetalsInOrder(s)
 	rankOfMetal := func(m Material) int {
-		if at := slices.IndexFunc(metals, func(p summary.Part) bool { return notes.MetalName(s, p) == m.Name }); at >= 0 {
+		if at := slices.IndexFunc(metals, func(p summary.Part) bool { return words.MetalName(s, p) == m.Name }); at >= 0 {
 			return at
 		}
 		return len(metals)

@@ -39,7 +39,7 @@ func (c *Certificate) HTML(w io.Writer) error {
 	p := page{C: c, D: c.details, Headline: c.Title, Sources: c.sources(), Facts: c.particulars()}
 	if isDescriptive := strings.Contains(c.details.Name, " "); isDescriptive {
 		p.Headline = c.details.Name
-		if metals, isPlain := c.details.Notes.Metals(c.piece.Summary); !isPlain {
+		if metals, isPlain := c.details.Words.Metals(c.piece.Summary); !isPlain {
 			p.Metals = metals
 		}
 	}
@@ -70,7 +70,7 @@ func isSettled(c summary.Concern) bool {
 
 // sources lists the materials. If they are many, those of one kind and origin share a row.
 func (c *Certificate) sources() (rows []source) {
-	materials := recordedMaterials(c.piece.Summary, c.details.Notes)
+	materials := recordedMaterials(c.piece.Summary, c.details.Notes, c.details.Words)
 	for _, m := range materials {
 		row := source{Material: m, WhoSays: m.whoSays(), Amounts: []string{strings.TrimSpace(m.Name + " " + m.Weight)}}
 		at := slices.IndexFunc(rows, row.isLike)
@@ -101,7 +101,7 @@ func (s source) isLike(other source) bool {
 
 func (c *Certificate) particulars() look.Facts {
 	s := c.piece.Summary
-	facts := factsWith(s, telling.Tag{Scale: true, Notes: c.details.Notes}, look.Facts{
+	facts := factsWith(s, telling.Tag{Scale: true, Notes: c.details.Notes}, c.details.Words, look.Facts{
 		{Term: "Treatment", Value: telling.Capital(c.details.Notes.Treatments(s))},
 		{Term: "Care", Value: strings.Join(c.Care, " ")},
 	})

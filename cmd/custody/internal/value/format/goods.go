@@ -212,6 +212,8 @@ func Name(g telling.Described) string { return NameIn(g, telling.Tag{}) }
 func NameIn(g telling.Described, tag telling.Tag) string {
 	m := telling.MatterOf(g)
 	switch {
+	case tag.Scale && alloyOf(m).name() != "": // it is for a paper
+		return PaperAlloyName(m, tag)
 	case m.Form != custodyv1.Form_FORM_PIECE:
 		return tag.PartName(summary.Part{Matter: m, Description: g.GetDescription()})
 	case m.Mass == 0:

@@ -50,6 +50,9 @@ func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string
 		}
 		part, metals = metals[0], metals[1:]
 		alloy := shopNotes.MetalName(one, part)
+		if tag.Scale { // it is for a paper
+			alloy = PaperWords{shopNotes}.MetalName(one, part)
+		}
 		if karat, found := strings.CutSuffix(alloy, "K gold"); found {
 			alloy = karat + "K " + colorOfGold(notes)
 		}
@@ -108,7 +111,7 @@ func PaperName(name string, goods *summary.Summary) string {
 	name = words.OneLine(name)
 	parts := goods.Parts
 	claims := diamondCut.ReplaceAllString(name, "")
-	if metals := parse.Metals(claims); stonesHold(claims, parts) && metalsHold(metals, parts) &&
+	if metals := parse.Metals(claims); stonesHold(claims, parts) && metalsHold(metals, parts) && alloyWordsHold(claims, parts) &&
 		bareMetalsHold(metals, goods) && placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
 		return name
 	}
