@@ -202,8 +202,8 @@ func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 	sent := Must(book.Bind[json.RawMessage](book.Manifest).Text(wholesaler.Book, id))
 	WantEqual(t, "forwards an event", strings.Contains(sent, `"event"`), false)
 	got := bytes.NewBufferString(sent + book.JSONText(Must(shop.Book.Files())) + fmt.Sprint(shop.Namer().Known))
-	Must(0, wholesaler.Fresh().Papers.PrintShipment(t.Context(), got, id, false))
-	Must(0, shop.Papers.PrintShipment(t.Context(), got, id, true))
+	Must(wholesaler.Fresh().Papers.PrintShipment(t.Context(), got, id, false))
+	Must(shop.Papers.PrintShipment(t.Context(), got, id, true))
 	for _, o := range Must(shop.Book.OffersOf(id)) {
 		WantEqual(t, "discreet color", Must(shop.Fresh().Stock.Item(o.Received)).Raw().Goods.Description.GetColour(), "G")
 		Must(0, Must(certify(t, shop, o.Received)).HTML(got))

@@ -98,7 +98,10 @@ func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Servic
 	}
 	defer earlier.Close()
 	_ = earlier.SyncLedger(ctx)
-	sales := earlierSales(earlier, restored)
+	sales, err := earlierSales(earlier, restored)
+	if err != nil {
+		return err
+	}
 	result.EarlierSales = sales.Missing
 	result.EarlierEnteredAgain = sales.EnteredAgain
 	inventory, _ := earlier.Lookups.Inventory()
@@ -107,9 +110,12 @@ func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Servic
 }
 
 // earlierSales names the sales that only the earlier profile has, in its book or its ledger.
-func earlierSales(earlier, restored *shop.Service) backup.SalesLack {
+func earlierSales(earlier, restored *shop.Service) (backup.SalesLack, error) {
 	sales, _ := earlier.Lookups.Sales()
-	lack, _ := restored.Lookups.Lacks(sales)
+	lack, err := restored.Lookups.Lacks(sales)
+	if err != nil {
+		return backup.SalesLack{}, err
+	}
 	unbooked, _ := earlier.MissingSales()
 	for _, sold := range unbooked {
 		if now, err := restored.Item(sold.ID); err != nil {
@@ -119,5 +125,5 @@ func earlierSales(earlier, restored *shop.Service) backup.SalesLack {
 		}
 	}
 	slices.Sort(lack.Missing)
-	return lack
+	return lack, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -24,7 +25,11 @@ func (f *screenFlags) namedDeclaration(a *cli.App, args []string) (*declarationF
 	}
 	files, err := findDeclaration(args[0])
 	if files != nil || err != nil {
-		if _, unknown := a.Item(args[0]); unknown == nil {
+		_, unknown := a.Item(args[0])
+		if book.IsFailedRead(unknown) {
+			return nil, unknown
+		}
+		if unknown == nil {
 			return nil, nil
 		}
 	}

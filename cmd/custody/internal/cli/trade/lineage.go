@@ -33,7 +33,10 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			if !cmd.Flags().Changed("bundle") {
 				a.WarnOfHistory()
 			}
-			p, _ := printoutOf(a, cmd, nil, g)
+			p, _, err := printoutOf(a, cmd, nil, g)
+			if err != nil {
+				return err
+			}
 			if svg != "" {
 				if err := keyfile.StreamNew(svg, 0o644, drawingOf(p, g.Subjects[0]).SVG); err != nil {
 					return err

@@ -63,7 +63,10 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 				return err
 			}
 			proof.DropMaterials(g)
-			p, private := printoutOf(a, cmd, nil, g)
+			p, private, err := printoutOf(a, cmd, nil, g)
+			if err != nil {
+				return err
+			}
 			return printForm(a, p, private, form, html)
 		},
 		ValidArgs: []string{"transfer", "warranty", "us-loose", "us-jewelry", "us-grandfathered", "eu-origin", "uk-origin", "uk-grown"},

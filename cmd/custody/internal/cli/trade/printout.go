@@ -6,21 +6,22 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // printoutOf adds the private book if there is one: an auditor prints from a bundle alone. Unless the goods are
-// from a file, it adds a node's news. It warns of private concerns, and returns them.
-func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*papers.Printout, []papers.Unprinted) {
+// from a file, it adds a node's news. It warns of private concerns, and returns them. It fails if a read of the book does.
+func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*papers.Printout, []papers.Unprinted, error) {
 	p := papers.NewPrintout(bundle, g)
 	offline := cmd.Flags().Changed("bundle")
 	if !offline {
 		a.AddNews(cmd.Context(), p)
 	}
 	if a.BookPath() == "" {
-		return p, nil
+		return p, nil, nil
 	}
 	s, err := a.Shop()
 	if err == nil {
@@ -30,23 +31,29 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 		p.Names = a.Names()
 		err = p.AddBook(s.Papers)
 	}
+	if book.IsFailedRead(err) {
+		return nil, nil, err
+	}
 	if p.Unfit != nil {
 		a.Warn(p.Unfit)
 	}
 	if err != nil {
 		a.Warn(fmt.Errorf("going on without your own numbers and names, and without your screening: %w", err))
-		return p, nil
+		return p, nil, nil
 	}
 	ids := make([]ledger.ItemID, len(g.Subjects))
 	for i, item := range g.Subjects {
 		ids[i] = item.ID
 	}
 	private, err := s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{Items: ids, Offline: offline})
+	if book.IsFailedRead(err) {
+		return nil, nil, err
+	}
 	if err != nil {
 		a.Warn(fmt.Errorf("your screening and your suppliers could not be checked: %w", err))
 	}
 	warnOf(a, private)
-	return p, private
+	return p, private, nil
 }
 
 func warnOf(a *cli.App, concerns []papers.Unprinted) {

@@ -39,7 +39,10 @@ each substance stands by itself, and the headline is the weakest component.`,
 			if !cmd.Flags().Changed("bundle") {
 				a.WarnOfHistory()
 			}
-			p, _ := printoutOf(a, cmd, file, g)
+			p, _, err := printoutOf(a, cmd, file, g)
+			if err != nil {
+				return err
+			}
 			if p.Unfit != nil {
 				return p.Unfit
 			}

@@ -22,7 +22,11 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 		if packingList {
 			what = "the packing list of " + what
 		}
-		return what, s.Papers.PrintShipment(a.Context(), w, sh.ID, packingList)
+		warnings, err := s.Papers.PrintShipment(a.Context(), w, sh.ID, packingList)
+		for _, warning := range warnings {
+			a.Warn(errors.New(warning.Message))
+		}
+		return what, err
 	})
 	cmd.Use = "print SHIPMENT"
 	cmd.Short = "Write a shipment's invoice, memo or packing list, to print from a browser"

@@ -29,7 +29,11 @@ func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
 	if parse.Key(name) == "" || len(name) > nameBytesMax {
 		return fmt.Errorf("%.40q cannot be a name: expected letters or digits, at most %d", name, nameBytesMax)
 	}
-	for other, taken := range s.core.Contacts() {
+	contacts, err := s.core.readContacts()
+	if err != nil {
+		return err
+	}
+	for other, taken := range contacts {
 		if other != party && parse.Key(taken) == parse.Key(name) {
 			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); "+
 				"call them to find out which is right", taken, other, party)
@@ -181,9 +185,15 @@ func (s *AddressBook) RemoveContact(party ledger.PartyID) error {
 	return s.core.Book.ForgetContact(party)
 }
 
-// Names returns the names in the address book, the business's own included. If the book cannot be read it is empty.
+// Names is ReadNames for a text in which ids may stand in for names. If the book cannot be read, it is empty.
 func (s *Business) Names() map[ledger.PartyID]string {
-	names, _ := s.Book.Contacts()
-	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
+	names, _ := s.ReadNames()
 	return names
+}
+
+// ReadNames returns the names in the address book, the business's own included.
+func (s *Business) ReadNames() (map[ledger.PartyID]string, error) {
+	names, err := s.Book.Contacts()
+	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
+	return names, err
 }

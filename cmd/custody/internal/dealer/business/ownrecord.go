@@ -25,12 +25,18 @@ func (s *Business) Home() string { return OwnRecord(s.Book).Country }
 
 const ownRecordSetting book.Setting = "own record" // the party's role and country on the ledger
 
-// OwnRecord returns the business's role and country, as the first sync has copied them.
+// OwnRecord is ReadOwnRecord for a hint or a format. After a failed read, the role and the country are zero.
 func OwnRecord(b *book.Book) rules.Party {
-	me := rules.Party{ID: b.Party}
-	text, _ := b.Setting(ownRecordSetting)
-	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // both stay zero before the first sync
+	me, _ := ReadOwnRecord(b)
 	return me
+}
+
+// ReadOwnRecord returns the business's role and country, as the first sync has copied them.
+func ReadOwnRecord(b *book.Book) (rules.Party, error) {
+	me := rules.Party{ID: b.Party}
+	text, err := b.Setting(ownRecordSetting)
+	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // both stay zero before the first sync
+	return me, err
 }
 
 // OwnRole returns the business's role, or zero before the first sync.

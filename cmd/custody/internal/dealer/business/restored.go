@@ -15,15 +15,19 @@ import (
 const LossNoticedAt book.Setting = "loss noticed"
 
 // LossNoticed returns when the book last found entries missing, or zero.
-func (s *Business) LossNoticed() time.Time {
-	text, _ := s.Book.Setting(LossNoticedAt)
+func (s *Business) LossNoticed() (time.Time, error) {
+	text, err := s.Book.Setting(LossNoticedAt)
 	at, _ := time.Parse(time.RFC3339, text)
-	return at
+	return at, err
 }
 
 // WasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
-func (s *Business) WasRestored() bool {
-	return len(s.Client.Members().Recoveries) > 0 || !s.LossNoticed().IsZero()
+func (s *Business) WasRestored() (bool, error) {
+	if len(s.Client.Members().Recoveries) > 0 {
+		return true, nil
+	}
+	at, err := s.LossNoticed()
+	return !at.IsZero(), err
 }
 
 // ExplainLoss turns the refusal of an item as not found into a *Refusal that names a recovery of the ledger as its
@@ -43,7 +47,7 @@ func (s *Business) ExplainLoss(item ledger.ItemID, err error) error {
 		return NewRefusal(refused, LostInRecovery,
 			"The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
 	}
-	if !s.WasRestored() {
+	if wasRestored, _ := s.WasRestored(); !wasRestored {
 		return err
 	}
 	return NewRefusal(refused, LostInRecovery, "The ledger does not have "+s.ItemName(item)+", or does not show it to you. "+

@@ -39,13 +39,12 @@ func (s *Tracer) AddSources(ctx context.Context, all []book.Summary) error {
 	})
 }
 
-// SourcesOf returns all items that went into goods since the business got them, or nil on an error. goods may be nil.
-func (s *Tracer) SourcesOf(ctx context.Context, goods *records.Record) []ledger.ItemID {
+// SourcesOf returns all items that went into goods since the business got them. goods may be nil.
+func (s *Tracer) SourcesOf(ctx context.Context, goods *records.Record) ([]ledger.ItemID, error) {
 	if goods == nil {
-		return nil
+		return nil, nil
 	}
-	sources, _ := (&sourceFinder{Tracer: s}).find(ctx, goods.Items())
-	return sources
+	return (&sourceFinder{Tracer: s}).find(ctx, goods.Items())
 }
 
 // find returns the given items and their sources, breadth first. It omits the intermediate remainders of a lot: there

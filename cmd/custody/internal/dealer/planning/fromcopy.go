@@ -67,11 +67,15 @@ func (s *Planner) WarnFromCopy(ctx context.Context, p *Plan) error {
 	if err := s.WarnOfListed(p, p.Goods); err != nil {
 		return err
 	}
-	if s.WasRestored() {
+	wasRestored, err := s.WasRestored()
+	if err != nil {
+		return err
+	}
+	if wasRestored {
 		if err := s.warnOfLostSale(ctx, p); err != nil {
 			return err
 		}
 	}
-	_, err := s.FindDuplicates(ctx, p)
+	_, err = s.FindDuplicates(ctx, p)
 	return err
 }

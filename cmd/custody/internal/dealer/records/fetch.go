@@ -215,7 +215,7 @@ func (f *Record) NameIn(tag telling.Tag) string {
 	return f.NameWith(tag, func(rules.Matter) string { return "" })
 }
 
-// NameWith is NameIn with other names for some lines of a bill. rename returns "" for a line that keeps its name.
+// NameWith is NameIn with other names for some items and lines of a bill. rename returns "" for what keeps its name.
 func (f *Record) NameWith(tag telling.Tag, rename func(line rules.Matter) string) string {
 	var parts []string
 	for _, part := range f.Parts {
@@ -224,7 +224,7 @@ func (f *Record) NameWith(tag telling.Tag, rename func(line rules.Matter) string
 	for i, name := range lineNames(f.Goods, tag) {
 		parts = append(parts, cmp.Or(rename(telling.MatterOf(f.Goods.Bill[i])), name))
 	}
-	return withParts(format.NameIn(f.Goods, tag), parts)
+	return withParts(cmp.Or(rename(telling.MatterOf(f.Goods)), format.NameIn(f.Goods, tag)), parts)
 }
 
 // WithParts returns the record of an item with the parts that the book has. It asks no node. With an error, the
@@ -258,24 +258,6 @@ func Unregistered(goods *custodyv1.ItemRegister) book.Copy {
 	f := &Record{Copy: book.Copy{Goods: goods}}
 	f.describe()
 	return f.Copy
-}
-
-// ReadableRows reads the rows of items in one batch. It omits the rows that the book lacks or cannot read.
-func (s *Reader) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row {
-	if len(ids) == 0 {
-		return nil
-	}
-	if rows, err := s.Book.RowsByID(ids); err == nil {
-		return rows
-	}
-	// One damaged row must not hide the others.
-	rows := map[ledger.ItemID]*book.Row{}
-	for _, id := range ids {
-		if one, err := s.Book.Rows(book.WithID(id)); err == nil && len(one) == 1 {
-			rows[id] = one[0]
-		}
-	}
-	return rows
 }
 
 // ParallelRequests is the number of requests to a node that are open at a time.

@@ -51,7 +51,10 @@ func (s *Reader) Screening() (*Screening, error) {
 	if err != nil {
 		return nil, err
 	}
-	me := business.OwnRecord(s.Book)
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return nil, err
+	}
 	version := fmt.Sprint(serial, me.Country, s.Now().UTC().Format(time.DateOnly))
 	if last := s.setup.Load(); last != nil && last.version == version {
 		return last, nil
@@ -115,7 +118,9 @@ func (p *Screening) findListed(edition string) error {
 	if err != nil {
 		return err
 	}
-	p.members = maps.Clone(s.Names())
+	if p.members, err = s.ReadNames(); err != nil {
+		return err
+	}
 	delete(p.members, s.Book.Party)
 	names := slices.AppendSeq(suppliers, maps.Values(p.members))
 	slices.Sort(names)

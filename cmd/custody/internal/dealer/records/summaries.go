@@ -63,7 +63,10 @@ func (s *Reader) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*Summary, erro
 	if err != nil {
 		return nil, err
 	}
-	me := business.OwnRecord(s.Book)
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return nil, err
+	}
 	hasVersion1 := LateNewsOf(s.Book).Version == signed.Version
 	for _, row := range rows {
 		found := all[row.ID]
@@ -257,7 +260,11 @@ func (s *Reader) GraphOfView(c book.Copy, me rules.Party) (*provenance.Item, err
 // Summarize summarizes a node's view of an item. With fillGaps, it fetches the verified summary instead if the view
 // has a gap in the origin that the verified summary may fill.
 func (s *Reader) Summarize(ctx context.Context, item *Record, fillGaps bool) (*Summary, error) {
-	found, err := s.SummarizeView(item, business.OwnRecord(s.Book))
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	found, err := s.SummarizeView(item, me)
 	if err != nil || !fillGaps || !slices.ContainsFunc(found.Parts, summary.Part.HasGap) {
 		return found, err
 	}

@@ -169,8 +169,41 @@ func (item *Item) WithGoods() *Item {
 	return &whole
 }
 
+// ForPaper returns a copy of the item that has read all that its names and descriptions depend on: its goods, what is
+// set in it, and the shop's names of gems. The methods that word an item return no errors, so any text that leaves the
+// shop must be worded from this copy.
+func (item *Item) ForPaper() (*Item, error) {
+	if item.paper != nil {
+		return item, nil
+	}
+	whole := *item
+	if _, err := whole.loadGoods(); err != nil {
+		return nil, err
+	}
+	parts, err := whole.readParts()
+	if err != nil {
+		return nil, err
+	}
+	whole.paper = &paperReads{parts: parts, notes: map[ledger.ItemID]book.Private{}}
+	for _, id := range parts.Items() {
+		if id == item.ID || item.builder == nil {
+			continue
+		}
+		if whole.paper.notes[id], err = item.builder.Book.PrivateOf(id); err != nil {
+			return nil, err
+		}
+	}
+	return &whole, nil
+}
+
+// paperReads is what ForPaper has read.
+type paperReads struct {
+	parts *records.Record
+	notes map[ledger.ItemID]book.Private // of the items that are set in the piece
+}
+
 // recordedParts is readParts for the methods that word an item. After a failed read, they name the piece without
-// the goods that are set in it. The item's concerns and summary do not depend on this read.
+// the goods that are set in it, which will do only for the shop's own screen; see ForPaper.
 func (item *Item) recordedParts() *records.Record {
 	whole, _ := item.readParts()
 	return whole
@@ -181,6 +214,8 @@ func (item *Item) readParts() (*records.Record, error) {
 	switch {
 	case item.fetched != nil:
 		return item.fetched, nil
+	case item.paper != nil:
+		return item.paper.parts, nil
 	case item.builder == nil:
 		return &records.Record{Copy: item.row.Copy}, nil
 	}

@@ -85,8 +85,12 @@ func (s *Service) flagViews(items []*Item) error {
 	setup, err := s.records.Screening()
 	for _, item := range items {
 		if err == nil && item.recorded == nil && item.row.Cached.At == 0 && !item.left {
+			var whole *records.Record
+			if whole, err = item.readParts(); err != nil {
+				return err
+			}
 			var flags summary.Concerns
-			flags, err = setup.FlagView(item.recordedParts())
+			flags, err = setup.FlagView(whole)
 			item.Concerns = item.Concerns.With(flags...)
 		}
 	}
@@ -157,9 +161,13 @@ func (s *Service) AddRecord(item *Item, r *proof.Summarized) error {
 	if err != nil {
 		return err
 	}
+	whole, err := item.readParts()
+	if err != nil {
+		return err
+	}
 	flags, flagErr := setup.Flag(r, item.row.View)
 	noted, err := s.unrecorded.NotedConcerns()
-	found := records.PlaceSummary(r, item.recordedParts(), item.row.Cached)
+	found := records.PlaceSummary(r, whole, item.row.Cached)
 	if !found.Current {
 		item.Concerns = item.Concerns.With(slices.Concat(found.Concerns.Adverse(), flags)...)
 		return cmp.Or(flagErr, err)

@@ -45,6 +45,9 @@ func (item *Item) gemNamesOf(id ledger.ItemID) format.GemNames {
 	if id == item.ID {
 		return format.GemNamesIn(item.Details)
 	}
-	private, _ := item.builder.Book.PrivateOf(id) // without a name, the ledger's species stands
+	if item.paper != nil {
+		return format.GemNamesIn(item.paper.notes[id].Details)
+	}
+	private, _ := item.builder.Book.PrivateOf(id) // on the shop's own screen, the ledger's species stands
 	return format.GemNamesIn(private.Details)
 }

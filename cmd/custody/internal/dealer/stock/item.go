@@ -67,6 +67,7 @@ type Item struct {
 	// The raw record.
 	row      book.Row
 	fetched  *records.Record  // nil for an item from the book's copy
+	paper    *paperReads      // nil unless the item is from ForPaper
 	recorded *records.Summary // nil until the item is described
 	entries  *provenance.Item // nil unless Service.Look has read them
 }

@@ -42,8 +42,15 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 	listings := make([]*book.Listing, len(table))
 	for i, row := range table {
 		listings[i] = row.listing(true)
-		if row.HasSetItems() && row.GemNames() != nil {
-			listings[i].Specs = row.DescriptionIn(telling.Tag{})
+		if !row.HasSetItems() {
+			continue
+		}
+		piece, err := row.ForPaper() // the listing is stored
+		if err != nil {
+			return nil, err
+		}
+		if piece.GemNames() != nil {
+			listings[i].Specs = piece.DescriptionIn(telling.Tag{})
 			listings[i].Words += business.Fold(listings[i].Specs)
 		}
 	}

@@ -45,12 +45,16 @@ func (s *Service) Items(selection book.Selection) ([]*Item, error) {
 	return s.ItemsOf(rows)
 }
 
-// ReadableItems reads items in one batch. It omits the items whose copy of the ledger is missing or cannot be read.
-func (s *Service) ReadableItems(ids []ledger.ItemID) (map[ledger.ItemID]*Item, error) {
+// ItemsByID reads items in one batch. It omits the items that the book does not have.
+func (s *Service) ItemsByID(ids []ledger.ItemID) (map[ledger.ItemID]*Item, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	items, err := s.ItemsOf(slices.Collect(maps.Values(s.records.ReadableRows(ids))))
+	rows, err := s.Book.RowsByID(ids)
+	if err != nil {
+		return nil, err
+	}
+	items, err := s.ItemsOf(slices.Collect(maps.Values(rows)))
 	if err != nil {
 		return nil, err
 	}

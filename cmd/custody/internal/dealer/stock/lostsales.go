@@ -122,7 +122,10 @@ func (s *Service) lostSales() (map[ledger.ItemID]*LostSale, error) {
 	}
 
 	// 2. Follow the goods that were recorded or imported again, and got new ids.
-	newIDs := s.Book.ReplacedIDs(losses)
+	newIDs, err := s.Book.ReplacedIDs(losses)
+	if err != nil {
+		return nil, err
+	}
 	sales := map[ledger.ItemID]*LostSale{}
 	for item, sale := range byOldID {
 		sales[book.CurrentID(item, newIDs)] = sale

@@ -26,7 +26,11 @@ var errChanged = errors.New("the book has changed")
 func (s *Service) BuildModel(m book.Model, under any, build RowBuilder) (unbuilt []ledger.ItemID, err error) {
 	s.building.Lock()
 	defer s.building.Unlock()
-	key := business.Digest(business.ProgramID(), under, business.OwnRecord(s.Book).Country)
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	key := business.Digest(business.ProgramID(), under, me.Country)
 	was, err := s.Book.Setting(m.BuiltUnder())
 	if err != nil {
 		return nil, err

@@ -98,7 +98,8 @@ func (item *Item) PieceSpecs(notes telling.ShopNotes) string {
 	switch {
 	case isLot && goods.Form == custodyv1.Form_FORM_PART:
 		lot := summary.Summary{Matter: telling.MatterOf(goods)}
-		name := tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: goods.Description})
+		one := summary.Part{Matter: lot.OnePiece().Matter, Description: goods.Description}
+		name := cmp.Or(format.PaperAlloyName(one.Matter, tag), tag.PartName(one))
 		return words.Join(", ", name, notes.Plated(item.materials()))
 	case isLot && goods.Form == custodyv1.Form_FORM_PIECE && !item.HasSetItems():
 		return format.PieceSpecs(goods, item.Name+"\n"+item.Details, tag)

@@ -34,7 +34,8 @@ func (s *Service) Explain(ctx context.Context, id ledger.ItemID, err error) erro
 	if refused.Reason == contract.ReasonNotFound {
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
 		item, _ := s.Item(id)
-		if item != nil && (!s.WasRestored() || !s.Holds(item.row.View) && !s.Owns(item.row.View) && !s.IsMe(item.row.View.GetRegisteredBy())) {
+		wasRestored, _ := s.WasRestored()
+		if item != nil && (!wasRestored || !s.Holds(item.row.View) && !s.Owns(item.row.View) && !s.IsMe(item.row.View.GetRegisteredBy())) {
 			return business.NewRefusal(refused, business.OfferEnded,
 				item.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}

@@ -14,7 +14,10 @@ import (
 // ShopNotes returns what the book says of the item and the ledger cannot record, such as a plating. It includes the
 // notes of all that is set in the item.
 func (item *Item) ShopNotes() (telling.ShopNotes, error) {
-	item = item.WithGoods()
+	item, err := item.ForPaper()
+	if err != nil {
+		return telling.ShopNotes{}, err
+	}
 	notes := format.ShopNotesIn(item.Name, item.Details)
 	if notes.Oiled && item.builder != nil && item.builder.Book.HasLostLine(item.ID) { // the oiled stone may have been replaced
 		notes.Oiled = false
@@ -23,10 +26,7 @@ func (item *Item) ShopNotes() (telling.ShopNotes, error) {
 		if record.ID == item.ID || item.builder == nil {
 			continue
 		}
-		private, err := item.builder.Book.PrivateOf(record.ID)
-		if err != nil {
-			return telling.ShopNotes{}, err
-		}
+		private := item.paper.notes[record.ID]
 		ofPart := format.ShopNotesIn(private.Name, private.Details)
 		notes.Oiled = notes.Oiled || ofPart.Oiled
 		if telling.IsStone(record.Goods.GetMaterial()) { // its notes may describe the piece that it was taken from
@@ -61,23 +61,24 @@ func (item *Item) NameWithPlatings(notes telling.ShopNotes) string {
 	return cmp.Or(name, "piece") + ", " + words.Join(", ", missing...)
 }
 
-// DescriptionWithPlatings returns the Description with the shop's names of gems, and with each plating of the notes
-// named as a plating. It returns "" if no part of the record is such a plating.
-func (item *Item) DescriptionWithPlatings(notes telling.ShopNotes) string {
+// PaperDescription returns the Description with the shop's names of gems, with each plating of the notes named as a
+// plating, and with a paper's names of silver and platinum. It returns "" if no metal of the record needs another name.
+func (item *Item) PaperDescription(notes telling.ShopNotes) string {
 	item = item.WithGoods()
-	if notes == (telling.ShopNotes{}) || item.Goods.ItemRegister == nil {
+	if item.Goods.ItemRegister == nil {
 		return ""
 	}
 	goods := item.materials()
-	hasPlating := false
+	isRenamed := false
 	description := item.descriptionWith(telling.Tag{}, func(line rules.Matter) string {
-		if !notes.IsPlating(goods, summary.Part{Matter: line}) {
-			return ""
+		name := format.PaperAlloyName(line, telling.Tag{})
+		if notes.IsPlating(goods, summary.Part{Matter: line}) {
+			name = notes.PlatingName(line.Metal)
 		}
-		hasPlating = true
-		return notes.PlatingName(line.Metal)
+		isRenamed = isRenamed || name != ""
+		return name
 	})
-	if !hasPlating {
+	if !isRenamed {
 		return ""
 	}
 	return description

@@ -99,7 +99,11 @@ func (s *Service) Describe(items ...*Item) error {
 		recorded := cmp.Or(item.recorded, cached[item.ID])
 		if recorded == nil {
 			// A stale summary could lack a new part or treatment, so the node's description stands in for it.
-			if recorded, err = s.records.SummarizeView(item.recordedParts(), rules.Party{}); err != nil {
+			whole, err := item.readParts()
+			if err != nil {
+				return err
+			}
+			if recorded, err = s.records.SummarizeView(whole, rules.Party{}); err != nil {
 				return err
 			}
 		}
@@ -139,7 +143,11 @@ func (item *Item) setSummary(recorded *records.Summary) {
 func (item *Item) Unseal(s *summary.Summary) error {
 	s.Parts = slices.Clone(s.Parts)
 	places := item.Summary.Places
-	for record := range eachRecord(item.recordedParts()) {
+	whole, err := item.readParts()
+	if err != nil {
+		return err
+	}
+	for record := range eachRecord(whole) {
 		isSealed, err := item.builder.stock.records.IsDiscreet(record.ID)
 		if err != nil {
 			return err

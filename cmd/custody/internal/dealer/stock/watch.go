@@ -41,7 +41,11 @@ func (s *Service) HomeRules() (string, error) {
 }
 
 func (s *Service) rulesOfCountry() (string, error) {
-	country := business.OwnRecord(s.Book).Country
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return "", err
+	}
+	country := me.Country
 	if country == "" {
 		own, err := s.Book.Business()
 		if err != nil {

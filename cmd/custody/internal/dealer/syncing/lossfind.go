@@ -346,7 +346,11 @@ func (s *LossCheck) Findings() (warnings []business.Warning) {
 	for _, text := range s.SignedAfterRemoval(100) {
 		warnings = append(warnings, business.Warning{Code: KeyMisused, Message: text})
 	}
-	if at := s.core.LossNoticed(); s.core.Now().Sub(at) < business.RecoveryNews && len(s.core.RecentRecoveries()) == 0 {
+	at, err := s.core.LossNoticed()
+	if err != nil {
+		return append(warnings, business.Warning{Code: book.BadBook, Message: "It is not known whether the ledger has lost entries: " + err.Error() + "."})
+	}
+	if s.core.Now().Sub(at) < business.RecoveryNews && len(s.core.RecentRecoveries()) == 0 {
 		message := "On " + format.ISODay(at) + " this computer found that " +
 			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."
 		warnings = append(warnings, business.Warning{Code: business.LedgerChanged, Message: message})

@@ -58,7 +58,13 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 		from = 0
 	}
 	u := &update{Syncer: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
-	u.recovered = from == 0 && s.WasRestored()
+	if from == 0 {
+		wasRestored, err := s.WasRestored()
+		if err != nil {
+			return Changes{}, err
+		}
+		u.recovered = wasRestored
+	}
 	listedAll, err := u.findStale(ctx, from)
 	if err != nil {
 		return Changes{}, err

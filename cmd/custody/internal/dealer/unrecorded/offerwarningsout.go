@@ -173,7 +173,10 @@ func (s *Finder) partnerNames() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	members := maps.Clone(s.Names())
+	members, err := s.ReadNames()
+	if err != nil {
+		return nil, err
+	}
 	delete(members, s.Book.Party)
 	return slices.AppendSeq(suppliers, maps.Values(members)), nil
 }

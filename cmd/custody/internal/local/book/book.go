@@ -194,6 +194,25 @@ func (b *Book) failed(err error) error {
 	return fmt.Errorf("private book %s: %w", b.Path, err)
 }
 
+// readError marks the error of a query.
+type readError struct{ error }
+
+func (e readError) Unwrap() error { return e.error }
+
+func (b *Book) failedRead(err error) error {
+	if err == nil {
+		return nil
+	}
+	return readError{b.failed(err)}
+}
+
+// IsFailedRead reports whether a query of the book failed. A caller that may go on without a node's answer uses it to
+// tell the two apart.
+func IsFailedRead(err error) bool {
+	_, ok := errors.AsType[readError](err)
+	return ok
+}
+
 // IsFull tells whether a change failed because the disk could not take it. The book is as before then.
 func IsFull(err error) bool {
 	failure, ok := errors.AsType[*sqlite.Error](err)
@@ -270,12 +289,12 @@ func InterceptReads(check func(query string, args []any) error) (stop func()) {
 func (b *Book) each(query string, targets []any, found func() error, args ...any) error {
 	if check := readCheck.Load(); check != nil {
 		if err := (*check)(query, args); err != nil {
-			return b.failed(err)
+			return b.failedRead(err)
 		}
 	}
 	rows, err := b.db.Query(query, args...)
 	if err != nil {
-		return b.failed(err)
+		return b.failedRead(err)
 	}
 	defer rows.Close()
 	for err == nil && rows.Next() {
@@ -283,7 +302,7 @@ func (b *Book) each(query string, targets []any, found func() error, args ...any
 			err = found()
 		}
 	}
-	return b.failed(cmp.Or(err, rows.Err()))
+	return b.failedRead(cmp.Or(err, rows.Err()))
 }
 
 // one scans the row of a query, and leaves the target as it is if there is none.

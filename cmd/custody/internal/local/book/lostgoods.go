@@ -7,9 +7,12 @@ import (
 
 // ReplacedIDs maps the id of each lost event that was recorded again, and of each item that the event made, to the
 // new id. Keys and values are the raw bytes of the ids.
-func (b *Book) ReplacedIDs(losses []Loss) map[string][]byte {
+func (b *Book) ReplacedIDs(losses []Loss) (map[string][]byte, error) {
 	ids := map[string][]byte{}
-	received, _ := ReceivedAs.Texts(b) // on an error, these goods count as missing
+	received, err := ReceivedAs.Texts(b)
+	if err != nil {
+		return nil, err
+	}
 	for subject, value := range received {
 		old, err := ledger.ParseItemID(subject)
 		if err != nil {
@@ -42,7 +45,7 @@ func (b *Book) ReplacedIDs(losses []Loss) map[string][]byte {
 			ids[old] = later
 		}
 	}
-	return ids
+	return ids, nil
 }
 
 // CurrentID returns an item's id after the replacements that ReplacedIDs found.

@@ -88,7 +88,11 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	case *custodyv1.Accept, *custodyv1.Decline:
 		return s.planAnswerAgain(ctx, g)
 	}
-	return s.planEventAgain(ctx, l, s.book.ReplacedIDs(all))
+	newIDs, err := s.book.ReplacedIDs(all)
+	if err != nil {
+		return nil, err
+	}
+	return s.planEventAgain(ctx, l, newIDs)
 }
 
 func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*planning.Plan, error) {

@@ -135,7 +135,7 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 		what = "Receive " + name + " from " + s.core.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
 	all, _ := s.book.Losses() // without them an id will do for a name
-	newIDs := s.book.ReplacedIDs(all)
+	newIDs, _ := s.book.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {
 		names = append(names, s.core.ItemName(book.CurrentID(l.Item, newIDs)))

@@ -17,7 +17,10 @@ import (
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
 func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*planning.Plan, error) {
-	newIDs := s.book.ReplacedIDs(all)
+	newIDs, err := s.book.ReplacedIDs(all)
+	if err != nil {
+		return nil, err
+	}
 	leftOut := map[ledger.EventID]string{}
 	var plans []*planning.Plan
 	for _, l := range g.lines {

@@ -111,49 +111,64 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 		return nil, err
 	}
 	checkDrawn(p, d, subjectOf(p.Record(), d.Part, d.Line))
-	s.warnIfFiled(ctx, p, body)
+	if err := s.warnIfFiled(ctx, p, body); err != nil {
+		return nil, err
+	}
 	s.describeDocument(p, d, body)
-	if !s.noteWhoIsTold(ctx, p, body) {
-		s.noteIfStranger(ctx, p, d.Kind)
+	isNoted, err := s.noteWhoIsTold(ctx, p, body)
+	if err == nil && !isNoted {
+		err = s.noteIfStranger(ctx, p, d.Kind)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return p, s.fileOnPiece(ctx, p, body)
 }
 
 // noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
-func (s *Documents) noteIfStranger(ctx context.Context, p *planning.Plan, kind custodyv1.DocumentKind) {
+func (s *Documents) noteIfStranger(ctx context.Context, p *planning.Plan, kind custodyv1.DocumentKind) error {
 	view := p.Goods.Raw().View
 	if len(view.GetWithin()) > 0 {
 		piece, err := s.core.Records.FetchWhole(ctx, p.Item, view)
+		if book.IsFailedRead(err) {
+			return err
+		}
 		if err != nil {
-			return
+			return nil
 		}
 		view = piece.View
 	}
 	if s.core.Owns(view) || s.core.IsMe(view.GetCustody().GetParty()) {
-		return
+		return nil
 	}
 	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable)
 	if err != nil {
-		return
+		return nil
 	}
 	if a := own.Party.GetAccreditation(); a.GetRevokedIndex() != 0 || !slices.Contains(a.GetKinds(), kind) {
 		p.Note("It does not count as evidence: you neither own nor hold these goods, and are not accredited for this kind of document.")
 	}
+	return nil
 }
 
 // FiledBefore is the code of the warning that the business has filed the same document on the same goods.
 const FiledBefore fault.Code = "filed-before"
 
-func (s *Documents) warnIfFiled(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) {
+func (s *Documents) warnIfFiled(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
+	filings, err := s.filingsAbout(ctx, p.Record())
+	if err != nil {
+		return err
+	}
 	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
-	for _, f := range s.filingsAbout(ctx, p.Record()) {
+	for _, f := range filings {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
 		if same && f.By == s.book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Record(), f.ID) {
 			p.Warn(business.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
 				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
-			return
+			break
 		}
 	}
+	return nil
 }
 
 func withdrew(f *records.Record, attestation ledger.EventID) bool {
@@ -354,25 +369,36 @@ type DocumentWithdrawal struct {
 const WithdrawnLate fault.Code = "withdrawn-late"
 
 // findFiling returns the item that a document was filed on: the plan's own, a part, or what they were made of.
-func (s *Documents) findFiling(ctx context.Context, p *planning.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
-	for _, f := range s.filingsAbout(ctx, p.Record()) {
+func (s *Documents) findFiling(ctx context.Context, p *planning.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool, _ error) {
+	filings, err := s.filingsAbout(ctx, p.Record())
+	if err != nil {
+		return ledger.ItemID{}, false, err
+	}
+	for _, f := range filings {
 		if f.ID == filing {
-			return wire.ItemID(f.Item), p.Goods.Raw().View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+			return wire.ItemID(f.Item), p.Goods.Raw().View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED, nil
 		}
 	}
 	if g, _ := records.Entries(ctx, s.core.Client, p.Item); g != nil {
 		if a := g.Attestation(filing); a != nil {
-			return a.Item.ID, a.Item.EndedBy != nil
+			return a.Item.ID, a.Item.EndedBy != nil, nil
 		}
-		return p.Item, false
+		return p.Item, false, nil
 	}
-	for _, source := range s.core.Lineage.SourcesOf(ctx, p.Record()) {
-		f, _ := s.core.Records.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
+	sources, err := s.core.Lineage.SourcesOf(ctx, p.Record())
+	if err != nil {
+		return ledger.ItemID{}, false, err
+	}
+	for _, source := range sources {
+		f, err := s.core.Records.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
+		if book.IsFailedRead(err) {
+			return ledger.ItemID{}, false, err
+		}
 		if f != nil && slices.ContainsFunc(f.History, func(e client.Entry) bool { return e.Event.ID == filing }) {
-			return source, f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+			return source, f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED, nil
 		}
 	}
-	return p.Item, false
+	return p.Item, false, nil
 }
 
 // PlanDocumentWithdrawal plans the withdrawal of an attestation.
@@ -383,7 +409,10 @@ func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t stock.Target, 
 	}
 	p.Say("Take back an attestation of", "Took back an attestation of")
 	p.Text += " Whatever relied on it shows that."
-	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
+	filedOn, usedUp, err := s.findFiling(ctx, p, w.Attestation)
+	if err != nil {
+		return nil, err
+	}
 	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
 		p.Warn(business.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
 			"Readers of a proof file cannot see when it was withdrawn, so they get a warning" +
@@ -404,7 +433,11 @@ func (s *Documents) withdrawRefiled(ctx context.Context, p *planning.Plan, w Doc
 		return err
 	}
 	if !slices.ContainsFunc(filings, func(f book.FiledAnswer) bool { return f.Event == w.Attestation }) {
-		for _, f := range s.filingsAbout(ctx, p.Record()) { // only the book of its author can find the copies
+		shown, err := s.filingsAbout(ctx, p.Record())
+		if err != nil {
+			return err
+		}
+		for _, f := range shown { // only the book of its author can find the copies
 			if f.ID == w.Attestation && f.Issuer == "" && f.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
 				p.Note("If a correction of the karat has filed this answer again, take that copy back too.")
 			}

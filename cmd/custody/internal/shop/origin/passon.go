@@ -204,7 +204,11 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 			if err != nil {
 				return nil, err
 			}
-			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], t.core.Lineage.SourcesOf(ctx, whole)...)
+			sources, err := t.core.Lineage.SourcesOf(ctx, whole)
+			if err != nil {
+				return nil, err
+			}
+			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], sources...)
 		}
 	}
 	for _, item := range append(t.madeOf[sale.Item], sale.Item) {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -144,7 +145,9 @@ func (s *Documents) filingsFor(ctx context.Context, t stock.Target, file []byte)
 		if err != nil {
 			return nil, err
 		}
-		all = s.filingsAbout(ctx, p.Record())
+		if all, err = s.filingsAbout(ctx, p.Record()); err != nil {
+			return nil, err
+		}
 		if !p.Goods.Raw().View.GetConfidential() {
 			return all, nil
 		}
@@ -172,7 +175,7 @@ func (s *Documents) filingsFor(ctx context.Context, t stock.Target, file []byte)
 }
 
 // filingsAbout returns the documents that the node shows on an item, which may be nil, and those about it on its pieces.
-func (s *Documents) filingsAbout(ctx context.Context, item *records.Record) (all []filing) {
+func (s *Documents) filingsAbout(ctx context.Context, item *records.Record) (all []filing, err error) {
 	for f, depth := item, 0; f != nil && depth <= wire.NestingMax; depth++ {
 		for _, entry := range f.History {
 			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || wire.ItemID(body.Part) == item.ID) {
@@ -182,9 +185,12 @@ func (s *Documents) filingsAbout(ctx context.Context, item *records.Record) (all
 		if len(f.View.Within) == 0 {
 			break
 		}
-		f, _ = s.core.Records.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
+		f, err = s.core.Records.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
+		if book.IsFailedRead(err) {
+			return nil, err
+		}
 	}
-	return all
+	return all, nil
 }
 
 func appendFiling(all []filing, event *ledger.Event) []filing {

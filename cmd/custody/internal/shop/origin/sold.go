@@ -310,15 +310,18 @@ func (s *Suppliers) recordGone(ctx context.Context, a *Answer, changes []*Statem
 }
 
 // noteWhoIsTold says whom else a first recorder's document reaches. It reports whether it has said anything.
-func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) bool {
+func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) (bool, error) {
 	subject := cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item))
-	told, _ := s.core.Lineage.WhoIsTold(subject) // it only adds a remark
+	told, err := s.core.Lineage.WhoIsTold(subject)
+	if err != nil {
+		return false, err
+	}
 	if told.Items == 0 || !s.core.Records.PassesLateNews(ctx, told.Registered) {
-		return false
+		return false, nil
 	}
 	if warning, silenced := s.core.Records.SilencedOn(ctx, told.Registered); silenced {
 		p.Warn(warning)
-		return true
+		return true, nil
 	}
 	isAnswer := body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
 	onLot := subject == told.Registered && body.Part == nil && len(p.Goods.Raw().View.GetWithin()) == 0
@@ -331,9 +334,9 @@ func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *c
 	case provenance.Stated(body) != rules.Source{}:
 		p.Note("What it names also counts in the screening of " + told.String() + ". To give them an origin, record the supplier's answer.")
 	default:
-		return false
+		return false, nil
 	}
-	return true
+	return true, nil
 }
 
 // GapsWithSold is like GapsOf, but adds the purchases of unknown origin that were sold or worked on.

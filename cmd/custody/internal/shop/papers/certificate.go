@@ -39,10 +39,14 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		return nil, nil, err
 	}
 	warnings := link.warnings
+	paperWords := format.PaperWords{ShopNotes: notes}
+	if advice := paperWords.AlloyAdvice(link.claim.Summary); advice != "" {
+		warnings = append(warnings, business.Warning{Code: MetalNotDisclosed, Message: advice})
+	}
 	own := link.business
 	d := certificate.Details{
 		Ledger: s.book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
-		Name: link.piece, Notes: notes, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
+		Name: link.piece, Notes: notes, Words: paperWords, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.claim.Summary,
 	}
 	d.IssuedOn = format.Locale(own.Country).Day(s.core.Now())
@@ -78,6 +82,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		c = certificate.New(link.record.Entries, d)
 	}
 	c.Notice = s.notice()
+	c.Care = append(c.Care, format.AlloyCaveats(d.Summary)...)
 	c.Listed = listingsOf(d.Summary)
 	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {

@@ -210,7 +210,11 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		return nil, err
 	}
 	if r.For != "" {
-		if site, err := s.site(ctx); err == nil { // the document does without
+		site, err := s.site(ctx)
+		if book.IsFailedRead(err) {
+			return nil, err
+		}
+		if err == nil { // if no site is known, the document does without
 			own.CheckPage = site + ledger.ShareLinkPath
 		}
 	}
@@ -414,8 +418,12 @@ func (s *Service) addOwnWord(
 		bought[t.Item] = t
 	}
 	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
+	names, err := s.core.ReadNames()
+	if err != nil {
+		return nil, err
+	}
 	contacts := map[string]string{}
-	for party, name := range s.core.Names() {
+	for party, name := range names {
 		contacts[party.String()] = name
 	}
 	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
@@ -453,6 +461,9 @@ func (s *Service) addOwnWord(
 		for _, row := range rows {
 			item, err := builder.Item(row)
 			if err != nil {
+				return nil, err
+			}
+			if item, err = item.ForPaper(); err != nil {
 				return nil, err
 			}
 			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(declaredName(item))}

@@ -20,7 +20,7 @@ type purchaseFinder struct {
 	splits      book.Splits
 	bought      map[ledger.ItemID]book.Trade
 	withMembers bool
-	sources     sync.Map // of func() []ledger.ItemID, by item
+	sources     sync.Map // of func() ([]ledger.ItemID, error), by item
 }
 
 // addTo fills in own.Bought.
@@ -63,7 +63,10 @@ func (f *purchaseFinder) addMembers(
 		return nil
 	}
 	for _, s := range b.Computed() {
-		lots := f.lotsOf(ctx, s.Item, false)
+		lots, err := f.lotsOf(ctx, s.Item, false)
+		if err != nil {
+			return err
+		}
 		if len(lots) == 0 || !f.bought[lots[0]].WithMember() {
 			continue
 		}
@@ -106,7 +109,10 @@ func (f *purchaseFinder) ofParts(ctx context.Context, s declaration.Head) ([][]b
 		if !part.FromOutside && !f.withMembers {
 			continue
 		}
-		lots := f.lotsOf(ctx, at.Item, part.Derived)
+		lots, err := f.lotsOf(ctx, at.Item, part.Derived)
+		if err != nil {
+			return nil, err
+		}
 		if t := f.bought[s.Item]; len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
 			lots = []ledger.ItemID{s.Item} // it came set in the piece
 		}
@@ -138,7 +144,7 @@ func registeredFromSupplier(core *dealer.Core, lot *custodyv1.ItemView) bool {
 }
 
 // lotsOf returns the purchased items that an item is, was split off or was made of.
-func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived bool) []ledger.ItemID {
+func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived bool) ([]ledger.ItemID, error) {
 	isBought := func(id ledger.ItemID) bool { return f.bought[id].Purchase }
 	for _, split := range f.splits.Of(item) {
 		if !isBought(item) {
@@ -147,13 +153,13 @@ func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived
 	}
 	switch {
 	case isBought(item):
-		return []ledger.ItemID{item}
+		return []ledger.ItemID{item}, nil
 	case !derived:
-		return nil
+		return nil, nil
 	}
-	once, _ := f.sources.LoadOrStore(item, sync.OnceValue(func() []ledger.ItemID {
-		sources := f.core.Lineage.SourcesOf(ctx, &records.Record{Copy: book.Copy{ID: item}})
-		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) })
+	once, _ := f.sources.LoadOrStore(item, sync.OnceValues(func() ([]ledger.ItemID, error) {
+		sources, err := f.core.Lineage.SourcesOf(ctx, &records.Record{Copy: book.Copy{ID: item}})
+		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) }), err
 	}))
-	return once.(func() []ledger.ItemID)()
+	return once.(func() ([]ledger.ItemID, error))()
 }

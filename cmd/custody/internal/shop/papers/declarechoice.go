@@ -224,7 +224,11 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 	first := trades[0]
 	c.invoice = &shipping.Invoice{Number: first.Invoice, At: first.At, Incoming: first.Purchase, Partner: first.Partner, PartnerName: first.Name}
 	if first.WithMember() {
-		c.invoice.PartnerName = s.core.Names()[first.Partner]
+		names, err := s.core.ReadNames()
+		if err != nil {
+			return err
+		}
+		c.invoice.PartnerName = names[first.Partner]
 	}
 	soldAs, err := s.book.NumbersAtSale(trades)
 	if err != nil {

@@ -23,6 +23,9 @@ import (
 // NameNotPrinted is the code of the warning that the record does not bear out the shop's name for a piece.
 const NameNotPrinted fault.Code = "name-not-printed"
 
+// MetalNotDisclosed is the code of the warning that the record lacks what it takes to call goods silver or platinum.
+const MetalNotDisclosed fault.Code = "metal-not-disclosed"
+
 // claim is what a paper may say of a piece that could be from several deliveries.
 type claim struct {
 	*summary.Summary
@@ -242,6 +245,9 @@ func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (na
 	of := func(id ledger.ItemID) (format.GemNames, error) {
 		goods, err := s.core.Stock.ItemOrNil(id)
 		if goods == nil {
+			return nil, err
+		}
+		if goods, err = goods.ForPaper(); err != nil {
 			return nil, err
 		}
 		return goods.GemNames(), nil

@@ -60,6 +60,10 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
+	names, err := s.core.ReadNames()
+	if err != nil {
+		return nil, err
+	}
 	goods := paper.Goods{ID: item, Summary: known.Summary}
 	own, businessErr := b.Business()
 	label, labelErr := b.PrivateOf(item)
@@ -67,7 +71,7 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	f := &summaryFormFiller{
 		record: paper.Record{Ledger: c.Genesis().Name, Entries: ledgerSize, Goods: []paper.Goods{goods}},
 		details: paper.Details{
-			Parties: s.partiesOf(now.Item), Self: b.Party, Names: s.core.Names(), StockNumbers: map[ledger.ItemID]string{item: label.Stock},
+			Parties: s.partiesOf(now.Item), Self: b.Party, Names: names, StockNumbers: map[ledger.ItemID]string{item: label.Stock},
 			Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
 		},
 		wordings: settings.Wordings,

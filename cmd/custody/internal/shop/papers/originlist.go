@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -54,7 +55,8 @@ func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice strin
 	s := c.Summary
 	name := format.PaperName(l.NameWithoutOldSize(), s)
 	s, _ = c.gems.Summary(s)
-	piece := notes.PieceOf(s, name, home)
+	paperWords := format.PaperWords{ShopNotes: notes}
+	piece := paperWords.PieceOf(s, name, home)
 	p := ProductOrigin{
 		SKU: l.Stock, Name: words.Join(", ", name, l.PieceSpecs(notes)), Item: l.ID.String(), Origin: piece.Origin,
 		Warnings: append(telling.Sentences(piece.Concerns.Adverse()), c.caveats...), Concerns: telling.ConcernsIn(s, s.Concerns.Public()),
@@ -76,6 +78,7 @@ func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice strin
 		texts = append(texts, "Treatment: "+treatments+".")
 	}
 	texts = append(texts, telling.Care(piece.Summary)...)
+	texts = append(texts, format.AlloyCaveats(piece.Summary)...)
 	if piece.Route != "" {
 		texts = append(texts, "Route: "+piece.Route+".")
 	}
@@ -85,7 +88,7 @@ func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice strin
 		}
 		return words.Join(" ", beforeMetals, metals, strings.Join(texts, " "), notice)
 	}
-	metals, _ := notes.Metals(piece.Summary)
+	metals, _ := paperWords.Metals(piece.Summary)
 	p.Text, p.textForAnyAlloy = withMetals(metals), withMetals(notes.Plated(piece.Summary))
 	return p
 }
@@ -147,6 +150,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	}
 	var warned, unlinked, contradicted []string
 	listed := map[ledger.ItemID]bool{}
+	advised := map[string][]string{}             // the SKUs that each advice on a metal is for
 	slices.SortStableFunc(lines, stock.ByNumber) // a product comes before its returned pieces
 	for _, l := range lines {
 		found, ok := summaries[l.ID]
@@ -175,6 +179,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if c.corrected && c.linkable && list.LinksEnd != "" {
 			c.caveats = append(c.caveats, "The link still shows what was recorded.")
 		}
+		if l, err = l.ForPaper(); err != nil {
+			return nil, err
+		}
 		notes, err := c.shopNotes(l)
 		if err != nil {
 			return nil, err
@@ -182,6 +189,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		p := newProductOrigin(l, notes, own.Country, s.notice(), c)
 		if len(p.Warnings) > 0 {
 			warned = append(warned, p.SKU)
+		}
+		if advice := (format.PaperWords{ShopNotes: notes}).AlloyAdvice(c.Summary); advice != "" {
+			advised[advice] = append(advised[advice], p.SKU)
 		}
 		if c.mixed {
 			unlinked = append(unlinked, p.SKU)
@@ -202,6 +212,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if contradicted != nil {
 		list.Notes = append(list.Notes, "There is no link for "+words.Some(contradicted, 10, "and")+", because "+notFiledText+". "+
 			"Ask the supplier which is right, or file its answer as a finding.")
+	}
+	for _, advice := range slices.Sorted(maps.Keys(advised)) {
+		list.Notes = append(list.Notes, "For "+words.Some(advised[advice], 10, "and")+": "+advice+".")
 	}
 	if warned != nil {
 		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+". Read it before you publish it.")

@@ -68,7 +68,9 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 	}
 	p := NewPrintout(record.File, record.Graph)
 	p.lists = record.Lists
-	p.Names = s.core.Names()
+	if p.Names, err = s.core.ReadNames(); err != nil {
+		return nil, err
+	}
 	if err := p.AddNews(ctx, s.core.Client); err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -56,6 +57,7 @@ type printedLine struct {
 	TreatmentsToday string
 
 	care       []string
+	advice     string      // for the seller, on the names of the metals
 	item       *stock.Item // the book's; the rest of the lot if it lacks the part, and nil if it lacks both
 	record     *stock.Summary
 	cutOff     uint64 // the last entry that record describes
@@ -77,41 +79,50 @@ func (line *printedLine) Description() string {
 	if line.item == nil || line.item.Description != line.Goods {
 		return asSent
 	}
-	return cmp.Or(line.item.DescriptionWithPlatings(format.ShopNotesIn(line.Name)), asSent)
+	return cmp.Or(line.item.PaperDescription(format.ShopNotesIn(line.Name)), asSent)
 }
 
 // PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices.
-// The caller syncs first. If no node answers, the page has what the book knows, and says so.
-func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, packingList bool) error {
+// The caller syncs first. If no node answers, the page has what the book knows, and says so. The warnings are for the sender.
+func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, packingList bool) (warnings []business.Warning, _ error) {
 	sheet, err := s.shipping.Sheet(id, packingList)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	page := &shipmentPage{Sheet: sheet, Today: s.core.Locale().Day(s.core.Now()), Notice: s.notice()}
 	var ids []ledger.ItemID
 	for _, row := range sheet.Rows {
 		ids = append(ids, row.Subject, row.Item)
 	}
-	items, err := s.core.Stock.ReadableItems(ids)
+	items, err := s.core.Stock.ItemsByID(ids)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, row := range sheet.Rows {
-		page.Printed = append(page.Printed, &printedLine{SheetRow: row, item: cmp.Or(items[row.Subject], items[row.Item])})
+		line := &printedLine{SheetRow: row}
+		if item := cmp.Or(items[row.Subject], items[row.Item]); item != nil {
+			if line.item, err = item.ForPaper(); err != nil {
+				return nil, err
+			}
+		}
+		page.Printed = append(page.Printed, line)
 	}
 	if err := s.readRecords(ctx, page); err != nil {
-		return err
+		return nil, err
 	}
 	deliveries, err := retail.LoadDeliveries(s.core)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, line := range page.Printed {
 		if err := s.describeLine(ctx, line, deliveries); err != nil {
-			return err
+			return nil, err
+		}
+		if line.advice != "" && !page.Incoming {
+			warnings = append(warnings, business.Warning{Code: MetalNotDisclosed, Message: cmp.Or(line.SenderStock, line.Label) + ": " + line.advice})
 		}
 	}
-	return look.Render(w, shipmentTemplates(), "shipment", page)
+	return warnings, look.Render(w, shipmentTemplates(), "shipment", page)
 }
 
 // describeLine fills in what the line's record says.
@@ -156,8 +167,10 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		one.Parts = slices.Clone(one.Parts)
 		one.Parts[0].Matter.Count = 0
 	}
-	line.Materials = certificate.MaterialsWith(&one, notes)
-	line.care = telling.Care(&one)
+	paperWords := format.PaperWords{ShopNotes: notes}
+	line.Materials = certificate.MaterialsIn(&one, notes, paperWords)
+	line.care = append(telling.Care(&one), format.AlloyCaveats(&one)...)
+	line.advice = paperWords.AlloyAdvice(&one)
 	for i, m := range line.Materials {
 		if !isPiece || line.WasSized && !m.Origin.Stone {
 			line.Materials[i].Weight = ""

@@ -46,7 +46,10 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 
 // paperTitle is stock.Item.What for a paper, which describes one piece of a lot.
 func paperTitle(l *stock.Item) (string, error) {
-	l = l.WithGoods()
+	l, err := l.ForPaper()
+	if err != nil {
+		return "", err
+	}
 	notes, err := l.ShopNotes()
 	if err != nil {
 		return "", err

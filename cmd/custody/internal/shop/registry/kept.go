@@ -98,9 +98,20 @@ func (s *Service) keptItems() ([]*stock.Item, error) {
 		return nil, err
 	}
 	slices.SortFunc(items, stock.ByNumber)
-	return slices.DeleteFunc(items, func(item *stock.Item) bool {
-		return !hasOwnCorrection(item) || !s.speaksFor(s.outermostCopy(item))
-	}), nil
+	var kept []*stock.Item
+	for _, item := range items {
+		if !hasOwnCorrection(item) {
+			continue
+		}
+		view, err := s.outermostCopy(item)
+		if err != nil {
+			return nil, err
+		}
+		if s.speaksFor(view) {
+			kept = append(kept, item)
+		}
+	}
+	return kept, nil
 }
 
 func hasOwnCorrection(item *stock.Item) bool {
@@ -112,16 +123,19 @@ func hasOwnCorrection(item *stock.Item) bool {
 }
 
 // outermostCopy is like record.outermost for the book's copy of an item.
-func (s *Service) outermostCopy(item *stock.Item) *custodyv1.ItemView {
+func (s *Service) outermostCopy(item *stock.Item) (*custodyv1.ItemView, error) {
 	view := item.Raw().View
 	for depth := 0; len(view.GetWithin()) > 0 && depth < ledger.NestingMax; depth++ {
-		piece, err := s.core.Stock.Item(wire.ItemID(view.Within))
+		piece, err := s.core.Stock.ItemOrNil(wire.ItemID(view.Within))
 		if err != nil {
+			return nil, err
+		}
+		if piece == nil {
 			break
 		}
 		view = piece.Raw().View
 	}
-	return view
+	return view, nil
 }
 
 // KeptWarnings returns a warning while the book keeps corrections that the ledger could take. It asks no node.

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -31,7 +32,11 @@ const reportBytesMax = 32
 
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
 func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
-	if id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone); err == nil {
+	id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone)
+	if book.IsFailedRead(err) {
+		return nil, err
+	}
+	if err == nil {
 		l, err := s.core.Stock.ItemOrNil(id)
 		if err != nil {
 			return nil, err

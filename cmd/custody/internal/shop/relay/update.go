@@ -160,7 +160,10 @@ func withLikelySales(lines []*line) []*line {
 // Customers returns those that have asked or have yet to hear some news: bad news first, and then those that wait.
 // If no node answers, the lines are as last known.
 func (s *Service) Customers(ctx context.Context) ([]*Customer, error) {
-	known, _ := s.update(ctx)
+	known, err := s.update(ctx)
+	if book.IsFailedRead(err) {
+		return nil, err
+	}
 	asking, askingErr := customerNote.All(s.book)
 	replied, repliedErr := book.CustomerReplied.All(s.book)
 	news, err := s.core.Unrecorded.CustomerNews()
@@ -237,7 +240,10 @@ func (s *Service) update(ctx context.Context) (known cache, _ error) {
 	}
 	s.updating.Lock()
 	defer s.updating.Unlock()
-	text, _ := s.book.Setting(cacheSetting)
+	text, err := s.book.Setting(cacheSetting)
+	if err != nil {
+		return known, err
+	}
 	_ = json.Unmarshal([]byte(text), &known) // it is made anew
 	for range passesMax {
 		mark, err := s.mark()

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
@@ -93,7 +94,14 @@ func form8300Flags(signs format.Locale, linked []book.Trade) []string {
 
 // CashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
 func (s *Service) CashReminder(sale book.Trade) string {
-	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.OwnCountry()) {
+	if len(inCash(sale)) == 0 {
+		return ""
+	}
+	country, err := s.OwnCountry()
+	if err != nil {
+		return "Check yourself whether this cash must be reported, because your country could not be read: " + err.Error() + "."
+	}
+	if !telling.InUnitedStates(country) {
 		return ""
 	}
 	all, err := s.core.Lineage.Trades(book.Sales)
@@ -120,12 +128,12 @@ func (s *Service) CashReminder(sale book.Trade) string {
 }
 
 // OwnCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
-func (s *Service) OwnCountry() string {
-	if own, _ := s.book.Business(); own.Country != "" {
-		return own.Country
+func (s *Service) OwnCountry() (string, error) {
+	if own, err := s.book.Business(); own.Country != "" || err != nil {
+		return own.Country, err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	country, _ := s.saleCountry(ctx, "")
-	return country
+	own, _ := s.core.Client.GetParty(ctx, s.book.Party, client.Stale)
+	return own.GetParty().GetCountry(), nil
 }

@@ -137,17 +137,23 @@ func (s *Service) addOutgoing(p *planning.Plan, to Sale) (err error) {
 	if err := checkOutgoing(to); err != nil {
 		return err
 	}
-	notes, err := p.Goods.ShopNotes()
+	goods, err := p.Goods.ForPaper()
 	if err != nil {
 		return err
 	}
-	s.warnOfMember(p, to)
+	notes, err := goods.ShopNotes()
+	if err != nil {
+		return err
+	}
+	if err := s.warnOfMember(p, to); err != nil {
+		return err
+	}
 	row := p.Goods.Raw()
 	o := &book.Outgoing{
 		Shipment: cmp.Or(to.shipment, newShipmentID()), Number: words.OneLine(to.Invoice), Purpose: to.Purpose,
 		To: words.OneLine(to.Customer), Address: to.Address, Country: to.Country, At: cmp.Or(to.Day, s.core.Now()), Until: to.Due,
-		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: p.Goods.InvoiceName(notes),
-		Goods: p.Goods.DescribePortion(to.Part), NamedGoods: p.Goods.DescribeNamedPortion(to.Part),
+		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: goods.InvoiceName(notes),
+		Goods: goods.DescribePortion(to.Part), NamedGoods: goods.DescribeNamedPortion(to.Part),
 		Report: row.Report, Treatments: p.Goods.Treatments(),
 	}
 	o.Rate, o.Price = LinePrice(to.Price, to.Part, row)

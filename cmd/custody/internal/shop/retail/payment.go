@@ -147,7 +147,11 @@ func (r PaymentRequest) number() string { return stock.NumberIn(r.Name) }
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
 func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
-	if s.soldAgainUnbooked(r.Item) { // or the payment would go to the earlier sale
+	isSoldAgain, err := s.soldAgainUnbooked(r.Item)
+	if err != nil {
+		return nil, err
+	}
+	if isSoldAgain { // or the payment would go to the earlier sale
 		if _, err := s.addBareSale(ctx, r.Item); err != nil {
 			return nil, err
 		}

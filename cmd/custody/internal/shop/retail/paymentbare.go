@@ -16,7 +16,11 @@ import (
 // customer and price.
 func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
 	sales, err := s.payableSales(item)
-	if err == nil && (len(sales) == 0 || s.soldAgainUnbooked(item)) {
+	if err != nil {
+		return err
+	}
+	isSoldAgain, err := s.soldAgainUnbooked(item)
+	if err == nil && (len(sales) == 0 || isSoldAgain) {
 		_, err = s.addBareSale(ctx, item)
 	}
 	return err
@@ -49,11 +53,11 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 }
 
 // soldAgainUnbooked reports whether an item is gone, although its last sale in the book was taken back.
-func (s *Service) soldAgainUnbooked(item ledger.ItemID) bool {
-	sales, _ := s.payableSales(item) // the payment reports the error
-	if len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
-		return false
+func (s *Service) soldAgainUnbooked(item ledger.ItemID) (bool, error) {
+	sales, err := s.payableSales(item)
+	if err != nil || len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
+		return false, err
 	}
-	line, err := s.core.Stock.Item(item)
-	return err == nil && line.State == stock.Gone
+	line, err := s.core.Stock.ItemOrNil(item)
+	return line != nil && line.State == stock.Gone, err
 }

@@ -75,7 +75,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		for i, t := range batch {
 			items[i] = t.Item
 		}
-		lines, err := s.core.Stock.ReadableItems(items)
+		lines, err := s.core.Stock.ItemsByID(items)
 		if err != nil {
 			return nil, 0, err
 		}

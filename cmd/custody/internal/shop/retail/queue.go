@@ -87,7 +87,11 @@ func (s *Service) planQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch
 	if err != nil {
 		return nil, err
 	}
-	if sale.Country = cmp.Or(sale.Country, s.core.Home(), letterhead.Country); sale.Country == "" {
+	me, err := business.ReadOwnRecord(s.book)
+	if err != nil {
+		return nil, err
+	}
+	if sale.Country = cmp.Or(sale.Country, me.Country, letterhead.Country); sale.Country == "" {
 		return nil, fault.New(fault.Missing, "country", "the ledger cannot be reached, and your book lacks your country; say where the goods go")
 	}
 	if err := s.core.CheckKey(ledger.ScopeHandOver | ledger.ScopePassTitle); err != nil {
@@ -169,7 +173,9 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 	if part != nil {
 		nameAsPart(p, part)
 	}
-	s.warnOfMember(p, sale)
+	if err := s.warnOfMember(p, sale); err != nil {
+		return nil, nil, err
+	}
 	if err := s.addSale(p, sale); err != nil {
 		return nil, nil, err
 	}
@@ -212,7 +218,9 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 			return nil, err
 		}
 	}
-	switch recorded, sold := s.recordedSale(item); {
+	switch recorded, sold, err := s.recordedSale(item); {
+	case err != nil:
+		return nil, err
 	case sold: // the copy may not show it yet
 		return nil, fault.New(fault.Invalid, "", "%s was sold to %s on %s", l.Title(), customerOf(recorded), s.core.Day(recorded.At))
 	case l.State != stock.InStock:

@@ -80,7 +80,14 @@ func (s *Service) QueueWarnings() ([]business.Warning, error) {
 	sales, err := s.WaitingSales()
 	var held []string
 	for _, sale := range sales {
-		if sale.Queue != nil && (sale.Queue.local == "" || s.clashOf(sale, sales) != "" || s.keyIsLocked()) {
+		if sale.Queue == nil {
+			continue
+		}
+		clash, err := s.clashOf(sale, sales)
+		if err != nil {
+			return nil, err
+		}
+		if sale.Queue.local == "" || clash != "" || s.keyIsLocked() {
 			held = append(held, s.core.ItemName(sale.Item))
 		}
 	}
@@ -106,7 +113,11 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 		if named, _ := chooseSales([]book.Trade{sale.trade()}, which, ""); sale.Queue == nil || len(named) == 0 {
 			continue
 		}
-		if clash := s.clashOf(sale, all); !clash.MayRecord() {
+		clash, err := s.clashOf(sale, all)
+		if err != nil {
+			return nil, err
+		}
+		if !clash.MayRecord() {
 			return nil, fault.New(stock.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
 				With("item", s.core.ItemName(item))
 		}
@@ -152,23 +163,21 @@ func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*plannin
 // cannot record stay in the book and the inbox.
 func (s *Service) RecordQueued(ctx context.Context) error {
 	tried := map[ledger.EventID]bool{}
-	next := func() (WaitingSale, bool) {
-		all, _ := s.WaitingSales() // the inbox reports the error
-		for _, sale := range all {
-			if sale.Queue != nil && sale.Queue.local == queuedHere && !tried[sale.id] && s.clashOf(sale, all) == "" {
-				return sale, true
-			}
-		}
-		return WaitingSale{}, false
-	}
-	if _, due := next(); !due || s.core.DryRun || s.keyIsLocked() {
-		return nil
+	if _, due, err := s.nextQueued(tried); !due || s.core.DryRun || s.keyIsLocked() {
+		return err
 	}
 	if err := s.catchUp(ctx); err != nil {
 		return err
 	}
 	ctx, _ = planning.NewAction(ctx) // it is no part of what the caller is doing
-	for sale, due := next(); due; sale, due = next() {
+	for {
+		sale, due, err := s.nextQueued(tried)
+		if err != nil {
+			return err
+		}
+		if !due {
+			break
+		}
 		tried[sale.id] = true
 		clash, err := s.recordUnasked(ctx, sale)
 		switch {
@@ -187,6 +196,23 @@ func (s *Service) RecordQueued(ctx context.Context) error {
 	}
 	s.core.Syncer.BackUp(ctx)
 	return nil
+}
+
+// nextQueued returns a sale that this computer has queued, that is not among those tried, and that clashes with nothing.
+func (s *Service) nextQueued(tried map[ledger.EventID]bool) (next WaitingSale, found bool, _ error) {
+	all, err := s.WaitingSales()
+	if err != nil {
+		return WaitingSale{}, false, err
+	}
+	for _, sale := range all {
+		if sale.Queue == nil || sale.Queue.local != queuedHere || tried[sale.id] {
+			continue
+		}
+		if clash, err := s.clashOf(sale, all); clash == "" || err != nil {
+			return sale, err == nil, err
+		}
+	}
+	return WaitingSale{}, false, nil
 }
 
 // recordUnasked returns a clash if a person must decide, and only an error if a later sync may succeed.

@@ -102,7 +102,10 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		return nil, err
 	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
-	country := s.OwnCountry()
+	country, err := s.OwnCountry()
+	if err != nil {
+		return nil, err
+	}
 	customers := slices.DeleteFunc(link(all), func(linked []book.Trade) bool { return !slices.ContainsFunc(linked, q.names) })
 	var shown []ledger.ItemID
 	for _, linked := range customers {
@@ -112,7 +115,7 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 			}
 		}
 	}
-	lines, err := s.core.Stock.ReadableItems(shown)
+	lines, err := s.core.Stock.ItemsByID(shown)
 	if err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ func (s *Service) SalesPage(q SalesQuery, after string, limit int) ([]ListedSale
 	for _, position := range positions {
 		items = append(items, byPosition[position].Item)
 	}
-	goods, err := s.core.Stock.ReadableItems(items)
+	goods, err := s.core.Stock.ItemsByID(items)
 	if err != nil {
 		return nil, err
 	}

@@ -94,7 +94,9 @@ func (s *Service) release(
 ) (others []ledger.ItemID, err error) {
 	whole := p.Goods
 	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
-		s.warnOfMember(p, to)
+		if err := s.warnOfMember(p, to); err != nil {
+			return nil, err
+		}
 	} else {
 		p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, to.Customer)
 		if err := deliveries.WarnIfMixed(p, whole); err != nil {
@@ -177,18 +179,23 @@ func (s *Service) saleCountry(ctx context.Context, country string) (string, erro
 	return own.GetParty().GetCountry(), err
 }
 
-func (s *Service) warnOfMember(p *planning.Plan, to Sale) {
+func (s *Service) warnOfMember(p *planning.Plan, to Sale) error {
+	namer := s.core.Namer()
+	if namer.Err != nil {
+		return namer.Err
+	}
 	customer := to.Customer
-	for party, name := range s.core.Contacts() {
+	for party, name := range namer.Known {
 		if party.String() == customer || business.SameBusiness(name, customer) {
 			name = cmp.Or(name, customer)
 			p.Warn(business.Warning{
 				Code: planning.BuyerIsMember, Field: "to", Values: map[string]string{"party": name}, Routine: to.Purpose != "",
 				Message: name + " is a member, and would not get the item this way. To put the item into their stock, send it to them as a dealer.",
 			})
-			return
+			break
 		}
 	}
+	return nil
 }
 
 // ParseDay reads a date as noon of that day on this computer. Empty text is the zero time.

@@ -84,7 +84,7 @@ func (s *Service) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
 	for _, split := range splits {
 		parted[split.From] = append(parted[split.From], split)
 	}
-	lines, err := s.core.Stock.ReadableItems(byWeight)
+	lines, err := s.core.Stock.ItemsByID(byWeight)
 	if err != nil {
 		return Totals{}, err
 	}

@@ -197,7 +197,10 @@ func (s *Service) CancelWaitingSale(
 		return "", severalSales("the piece was sold more than once", chosen)
 	}
 	sale := sales[slices.IndexFunc(sales, func(sale WaitingSale) bool { return sale.id == chosen[0].Event })]
-	text := s.cancelText(sale, sales)
+	text, err := s.cancelText(sale, sales)
+	if err != nil {
+		return "", err
+	}
 	sale.Canceled = true
 	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
 	notes := []book.Note{sale.Note()}
@@ -221,7 +224,7 @@ func (s *Service) CancelWaitingSale(
 }
 
 // cancelText says what canceling one of an item's sales does.
-func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
+func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) (string, error) {
 	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.goodsOf(sale), customerOf(sale.Trade))
 	var payments, others []string
 	for _, p := range sale.paid {
@@ -230,16 +233,24 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
 	if payments != nil {
 		text += " Payments removed from your book: " + strings.Join(payments, ", ") + "."
 	}
-	if s.clashOf(sale, sales) == SoldOnLedger {
-		return text + " The ledger still shows the piece as sold, perhaps by this very sale."
+	clash, err := s.clashOf(sale, sales)
+	if err != nil {
+		return "", err
+	}
+	if clash == SoldOnLedger {
+		return text + " The ledger still shows the piece as sold, perhaps by this very sale.", nil
 	}
 	if payments != nil {
 		text += " Refund what you received."
 	}
 	if sale.isOfLot() {
-		return text
+		return text, nil
 	}
-	if recorded, ok := s.recordedSale(sale.Item); ok {
+	recorded, isSold, err := s.recordedSale(sale.Item)
+	if err != nil {
+		return "", err
+	}
+	if isSold {
 		others = append(others, customerOf(recorded))
 	}
 	for _, other := range sales {
@@ -249,21 +260,21 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
 	}
 	switch len(others) {
 	case 0:
-		return text
+		return text, nil
 	case 1:
-		return text + " The sale to " + others[0] + " stands."
+		return text + " The sale to " + others[0] + " stands.", nil
 	}
-	return text + " The sales to " + strings.Join(others, " and ") + " still clash."
+	return text + " The sales to " + strings.Join(others, " and ") + " still clash.", nil
 }
 
 // recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
-func (s *Service) recordedSale(item ledger.ItemID) (book.Trade, bool) {
+func (s *Service) recordedSale(item ledger.ItemID) (sale book.Trade, found bool, _ error) {
 	sales, err := s.book.TradesOf(item, book.CustomerSales)
 	if err != nil || len(sales) == 0 {
-		return book.Trade{}, false
+		return book.Trade{}, false, err
 	}
 	last := sales[len(sales)-1]
-	return last, last.TakenBack.IsZero()
+	return last, last.TakenBack.IsZero(), nil
 }
 
 // SaleClash says why a waiting sale needs a person's decision. It is empty if the sale only waits.
@@ -293,26 +304,30 @@ var clashTexts = map[SaleClash]string{
 	LotChanged:          "its lot was divided or used on another computer, perhaps for this very sale",
 }
 
-func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
-	line, err := s.core.Stock.Item(sale.Item)
+func (s *Service) clashOf(sale WaitingSale, all WaitingSales) (SaleClash, error) {
+	line, err := s.core.Stock.ItemOrNil(sale.Item)
+	if err != nil {
+		return "", err
+	}
+	isGone := line != nil && line.State == stock.Gone
 	switch {
 	case sale.Canceled:
-		return PaidAfterCancel
+		return PaidAfterCancel, nil
 	case sale.Queue == nil && sale.offer == nil:
-		return MemoLost
+		return MemoLost, nil
 	case sale.Queue == nil && len(all.Of(sale.Item)) > 1:
-		return SoldTwice
-	case err == nil && line.State == stock.Gone && s.core.IsMe(line.Raw().View.GetCustody().GetOutside().GetReleasedBy()):
-		if _, ok := s.recordedSale(sale.Item); ok {
-			return SoldTwice
+		return SoldTwice, nil
+	case isGone && s.core.IsMe(line.Raw().View.GetCustody().GetOutside().GetReleasedBy()):
+		if _, isSold, err := s.recordedSale(sale.Item); isSold || err != nil {
+			return SoldTwice, err
 		}
-		return SoldOnLedger
+		return SoldOnLedger, nil
 	case sale.Queue != nil:
-		return sale.queueClash(line, all)
-	case err == nil && line.State == stock.Gone:
-		return GoodsGone
+		return sale.queueClash(line, all), nil
+	case isGone:
+		return GoodsGone, nil
 	}
-	return ""
+	return "", nil
 }
 
 // WithWaitingSales adds the waiting sales to a list of sales, and marks the clashes.
@@ -330,7 +345,10 @@ func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	sales, err := s.WaitingSales()
 	for _, sale := range sales {
 		t := sale.trade()
-		clash := s.clashOf(sale, sales)
+		clash, err := s.clashOf(sale, sales)
+		if err != nil {
+			return nil, err
+		}
 		t.Clash = string(clash)
 		remark := cmp.Or(clashTexts[clash], sale.inBrief().WaitsFor())
 		if sale.Queue == nil {
@@ -360,7 +378,9 @@ func (s *Service) WaitingSaleNotices() (notices []string, err error) {
 	sales, err := s.WaitingSales()
 	for _, sale := range sales {
 		text := fmt.Sprintf("The sale of %s to %s ", s.goodsOf(sale), customerOf(sale.Trade))
-		switch clash := s.clashOf(sale, sales); {
+		switch clash, err := s.clashOf(sale, sales); {
+		case err != nil:
+			return nil, err
 		case clash == MemoLost:
 			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to record it again, and receive it. " +
 				"The sale and its payments then move to it. Cancel the sale and enter it anew only if this notice " +
@@ -396,7 +416,9 @@ func (s *Service) PlanWaitingSale(
 	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
 		return waiting, paid, err
 	}
-	s.warnOfMember(line, sale)
+	if err := s.warnOfMember(line, sale); err != nil {
+		return WaitingSale{}, book.Trade{}, err
+	}
 	if err := s.addSale(line, sale); err != nil {
 		return waiting, paid, err
 	}

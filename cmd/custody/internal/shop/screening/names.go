@@ -20,7 +20,11 @@ import (
 
 // partners returns the address book, and the suppliers who are no members.
 func (s *Service) partners() (screen.Partners, error) {
-	p := screen.Partners{Parties: s.core.Names(), Suppliers: map[ledger.ItemID][]string{}}
+	names, err := s.core.ReadNames()
+	if err != nil {
+		return screen.Partners{}, err
+	}
+	p := screen.Partners{Parties: names, Suppliers: map[ledger.ItemID][]string{}}
 	delete(p.Parties, s.book.Party)
 	purchases, err := s.book.Trades(book.Purchases)
 	for _, t := range purchases {

@@ -144,7 +144,7 @@ func TestPrintedShipment(t *testing.T) {
 	Must(buyer.Settings.SetLetterhead(book.Business{Name: "Corner Shop", Address: "1 Example Street"}))
 	printed := func(s *Shop, id string) string {
 		var page strings.Builder
-		Must(0, s.Fresh().Papers.PrintShipment(t.Context(), &page, id, false))
+		Must(s.Fresh().Papers.PrintShipment(t.Context(), &page, id, false))
 		_, body, _ := strings.Cut(page.String(), "<main")
 		return body
 	}

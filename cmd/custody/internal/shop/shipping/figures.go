@@ -28,6 +28,10 @@ type lineGoods struct {
 }
 
 func (s *Service) goodsOf(item *stock.Item) (lineGoods, error) {
+	item, err := item.ForPaper()
+	if err != nil {
+		return lineGoods{}, err
+	}
 	notes, err := item.ShopNotes()
 	if err != nil {
 		return lineGoods{}, err

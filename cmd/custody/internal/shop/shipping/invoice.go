@@ -50,9 +50,13 @@ func (s *Service) InvoiceOf(sh *Shipment) (*Invoice, error) {
 	if sh.NonMember != nil {
 		return outgoingInvoice(sh), nil
 	}
+	names, err := s.core.ReadNames()
+	if err != nil {
+		return nil, err
+	}
 	inv := &Invoice{
 		Number: sh.Number, At: sh.At, Incoming: sh.Incoming, Memo: sh.Kind == MemoShipment, HasManifest: sh.HasManifest,
-		Partner: sh.Partner, PartnerName: s.core.Names()[sh.Partner],
+		Partner: sh.Partner, PartnerName: names[sh.Partner],
 	}
 	if sh.Incoming {
 		inv.PartnerName = cmp.Or(sh.sender.Name, inv.PartnerName)

@@ -88,8 +88,12 @@ type answerMatcher struct {
 }
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
+	newIDs, err := s.book.ReplacedIDs(all)
+	if err != nil {
+		return nil, err
+	}
 	m := &answerMatcher{
-		Service: s, newIDs: s.book.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: newIDs, bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := manifestNote.Texts(s.book)
@@ -168,7 +172,11 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
 	} else if !sameItem { // a sender's word must not take the label of goods that are still there
-		if line, err := m.core.Stock.Item(had); err == nil && line.Raw().Place != book.Gone {
+		line, err := m.core.Stock.ItemOrNil(had)
+		if err != nil {
+			return nil, err
+		}
+		if line != nil && line.Raw().Place != book.Gone {
 			return a, nil
 		}
 	}

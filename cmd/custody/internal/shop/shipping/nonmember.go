@@ -188,7 +188,7 @@ func (s *Service) readOutgoing(id string) (*Shipment, error) {
 	for _, o := range lines {
 		items = append(items, o.Item)
 	}
-	goods, err := s.core.Stock.ReadableItems(items)
+	goods, err := s.core.Stock.ItemsByID(items)
 	if err != nil {
 		return nil, err
 	}

@@ -60,7 +60,7 @@ func TestShipmentsToNonMembers(t *testing.T) {
 				WantText(t, goods.Status(), outsider)
 			}
 			var paper bytes.Buffer
-			Must(0, s.Papers.PrintShipment(t.Context(), &paper, id, false))
+			Must(s.Papers.PrintShipment(t.Context(), &paper, id, false))
 			WantText(t, &paper, outsider, sh.Number, "600")
 			requests := []papers.DeclareRequest{{Shipment: sh.Number}, {Shipment: sh.Number, For: "customer"}}
 			if kind == "sale" {

@@ -446,7 +446,11 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		}
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
-			l.Name = line.PaperName()
+			whole, err := line.ForPaper()
+			if err != nil {
+				return nil, err
+			}
+			l.Name = whole.PaperName()
 		}
 		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
 	}

@@ -98,7 +98,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	Must(seller.Papers.Declare(ctx, papers.DeclareRequest{Items: Must(items, err)}))
 	WantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
 	var page strings.Builder
-	Must(0, buyer.Papers.PrintShipment(t.Context(), &page, id, false))
+	Must(buyer.Papers.PrintShipment(t.Context(), &page, id, false))
 	if text := page.String(); strings.Contains(text, "<script>") || !strings.Contains(text, "2116.66 USD") {
 		t.Error("the printout has markup of the sender, or lacks the total")
 	}

@@ -155,7 +155,7 @@ func (s *Service) warnOfPiecesLeft(lines []LineRequest) (warnings []business.War
 	for _, line := range lines {
 		isSent[line.Item] = true
 	}
-	items, err := s.core.Stock.ReadableItems(slices.Collect(maps.Keys(isSent)))
+	items, err := s.core.Stock.ItemsByID(slices.Collect(maps.Keys(isSent)))
 	if err != nil {
 		return nil, err
 	}
@@ -220,7 +220,7 @@ func (l LineRequest) spreadOver(shelf []*stock.Item) (lines []LineRequest) {
 
 // offeredPartOf lets a lot stand for its part that waits for an answer. It returns any other item as it is.
 func (s *Service) offeredPartOf(item ledger.ItemID) (ledger.ItemID, error) {
-	items, err := s.core.Stock.ReadableItems([]ledger.ItemID{item})
+	items, err := s.core.Stock.ItemsByID([]ledger.ItemID{item})
 	if err != nil {
 		return ledger.ItemID{}, err
 	}

@@ -170,7 +170,11 @@ func (o *Orders) Summary() string {
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
 func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
-	options.Country = s.retail.OwnCountry()
+	country, err := s.retail.OwnCountry()
+	if err != nil {
+		return nil, err
+	}
+	options.Country = country
 	file, err := orderfile.Read(content, options)
 	if err != nil {
 		return nil, err

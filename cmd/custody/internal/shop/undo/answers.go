@@ -175,14 +175,18 @@ func (r *planner) withdrawAnswer(l *Line, p *planning.Plan) error {
 	}) {
 		return nil
 	}
+	wasSoldBefore, err := r.soldBefore(l)
+	if err != nil {
+		return err
+	}
 	withMember := fault.New(WithMember, "", "another member owns some of these goods; tell them before you withdraw the answer")
-	if owner := p.Goods.Raw().View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !r.soldBefore(l) {
+	if owner := p.Goods.Raw().View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !wasSoldBefore {
 		return withMember
 	}
 	if p.Goods.Raw().View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
 		l.Caveat = "The goods were split or worked on. Buyers get a note that the answer was withdrawn, and readers of a proof file a warning."
 	}
-	if r.soldBefore(l) {
+	if wasSoldBefore {
 		l.Caveat = "The papers of the goods that you had sold keep its countries, with a note that the answer was withdrawn."
 	}
 	for _, item := range r.heirs[l.Item] {
@@ -214,9 +218,9 @@ func (r *planner) withdrawAnswer(l *Line, p *planning.Plan) error {
 }
 
 // soldBefore reports whether an answer was filed on goods that the business had sold already.
-func (r *planner) soldBefore(l *Line) bool {
-	sales, _ := r.book.TradesAbout(r.heirs[l.Item], book.Sales) // without them, the answer is not withdrawn
-	return slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Entry != 0 && sale.Entry < l.step.Entry })
+func (r *planner) soldBefore(l *Line) (bool, error) {
+	sales, err := r.book.TradesAbout(r.heirs[l.Item], book.Sales)
+	return slices.ContainsFunc(sales, func(sale book.Trade) bool { return sale.Entry != 0 && sale.Entry < l.step.Entry }), err
 }
 
 // loadAnswers reads what withdrawAnswer needs of the book.

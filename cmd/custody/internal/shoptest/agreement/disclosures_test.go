@@ -26,6 +26,12 @@ var disclosureRows = []disclosureRow{
 	{stock: "GOLD", cells: "Wide band,sterling,gold,,", metals: "gold plat(ed|ing)", never: "possibly|unknown fineness"},
 	{stock: "MIXED", cells: "Wide band,14K gold and sterling silver,,,", metals: "silver 925.*14K gold"},
 	{stock: "KARAT", cells: "Wide band,15K gold,,,", metals: "15K gold", never: "gold 625"},
+	{stock: "LOW-AG", cells: "Silver ring,silver 800,,,", metals: "800 silver", never: "silver 800|silver ring|sterling"},
+	{stock: "PT-A", cells: "Platinum ring,platinum 900,,,", metals: "900 platinum", never: "platinum 900|platinum ring"},
+	{
+		stock: "PT-B", cells: "Platinum ring,platinum 585,,,", metals: "58.5% platinum and metals that are not recorded",
+		treatment: "traditional platinum", never: "platinum 585|585 platinum|platinum ring",
+	},
 }
 
 // disclosures imports the rows, and reads each paper that a customer or a trade buyer gets of them.
@@ -42,7 +48,11 @@ func disclosures(t *testing.T, w *world) {
 		seller.types("import", seller.file(".csv", list), "--nature=natural", "--confirm-materials", "--yes")
 		type product struct{ SKU, Text string }
 		webShop := map[string]string{}
-		for _, found := range decode[struct{ Products []product }](seller.json("origins", "--no-links")).Products {
+		origins := decode[struct {
+			Products []product
+			Notes    []string
+		}](seller.json("origins", "--no-links"))
+		for _, found := range origins.Products {
 			webShop[found.SKU] = found.Text
 		}
 		for _, r := range disclosureRows {
@@ -56,6 +66,21 @@ func disclosures(t *testing.T, w *world) {
 				p.play("shipment send " + r.stock + "=900EUR --to {buyer} --number I-" + r.stock + " --yes")
 				r.check(t, "invoice", textOfPaper(seller.printShipment("I-"+r.stock)), r.metals, r.treatment)
 			})
+		}
+
+		// Only a record that lacks what the Guides ask for makes the commands tell the seller.
+		for stock, want := range map[string]bool{"PT-A": false, "PT-B": true} {
+			for _, line := range []string{
+				"paper certificate " + stock + " --site {site} --html {out}.html",
+				"shipment print I-" + stock + " --out {out}.html",
+			} {
+				if text := p.command(line, false); strings.Contains(text, "Jewelry Guides") != want {
+					t.Errorf("%s says:\n%s", line, text)
+				}
+			}
+		}
+		if strings.Count(strings.Join(origins.Notes, " "), "PT-B") != 1 {
+			t.Errorf("the notes for the web shop are %q", origins.Notes)
 		}
 
 		// The buyer must be able to disclose a plating in turn.

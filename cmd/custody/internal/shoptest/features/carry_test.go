@@ -286,7 +286,8 @@ func TestInvoicesAndMemos(t *testing.T) {
 	copied := bt.Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
 	bt.WantEqual(t, "marked", copied.Copied && copied.Partial && s.SyncedShipment(invoice).Partial, true)
 	var page strings.Builder
-	bt.WantEqual(t, "printing a part", fault.CodeOf(s.Papers.PrintShipment(t.Context(), &page, invoice, false)), business.CarriedOver)
+	_, printErr := s.Papers.PrintShipment(t.Context(), &page, invoice, false)
+	bt.WantEqual(t, "printing a part", fault.CodeOf(printErr), business.CarriedOver)
 	request := papers.DeclareRequest{Sale: "S2", For: declaration.Customer, Sign: true}
 	_, err := s.Papers.Declare(ctx, request)
 	bt.WantEqual(t, "declaring a part", fault.CodeOf(err), business.CarriedOver)

@@ -88,6 +88,6 @@ func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	}
 	shoptest.WantEqual(t, "lines", fmt.Sprint(d.Declarant.Omitted, got), "[line 1] [[2]INfalse [3]BEfalse [4]BEtrue]")
 	var invoice strings.Builder
-	shoptest.Must(0, buyer.Papers.PrintShipment(t.Context(), &invoice, id, true))
+	shoptest.Must(buyer.Papers.PrintShipment(t.Context(), &invoice, id, true))
 	shoptest.WantText(t, invoice.String(), ">4</")
 }

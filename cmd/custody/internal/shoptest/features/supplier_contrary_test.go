@@ -67,7 +67,7 @@ func TestDamagedNoteNeverLeavesAnItemClean(t *testing.T) {
 	for name, read := range map[string]func() (any, error){
 		"one item":       func() (any, error) { return goods.Item(item) },
 		"some items":     func() (any, error) { return goods.Items(book.WithID(item)) },
-		"readable items": func() (any, error) { return goods.ReadableItems([]ledger.ItemID{item}) },
+		"readable items": func() (any, error) { return goods.ItemsByID([]ledger.ItemID{item}) },
 		"the stock":      func() (any, error) { return goods.Matching(stock.Query{}) },
 	} {
 		if _, err := read(); err == nil {

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -248,7 +249,10 @@ func (s *server) keepUp() {
 		}
 		_ = s.shop.SyncBook(s.ctx) // the warnings have a failed backup, and follow reports a failed sync
 		s.account.Remember(s.ctx)
-		found, _ := s.shop.Warnings(s.ctx)
+		found, err := s.shop.Warnings(s.ctx)
+		if book.IsFailedRead(err) {
+			found = append(found, business.Warning{Code: book.BadBook, Message: "the warnings about your business could not be read: " + err.Error()})
+		}
 		now := map[fault.Code]bool{}
 		for _, w := range found {
 			if now[w.Code] = true; !told[w.Code] {

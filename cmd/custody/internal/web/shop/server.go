@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -94,7 +95,11 @@ func (s *server) ReadLedger(state *site.CopyState) error {
 		return err
 	}
 	s.learnScopes(s.Ctx)
-	if warnings, err := s.Dealer.Warnings(s.Ctx); err == nil { // else the last ones stay
+	warnings, err := s.Dealer.Warnings(s.Ctx)
+	if book.IsFailedRead(err) {
+		return err
+	}
+	if err == nil { // else the last ones stay
 		state.Warnings = warnings
 	}
 	return nil

@@ -146,7 +146,8 @@ func (r shipmentRow) Standing() string {
 
 func (v *visit) sendShipmentPaper() error {
 	var page bytes.Buffer
-	if err := v.Dealer.Papers.PrintShipment(v.R.Context(), &page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
+	// The answer is the paper alone, which itself says what the record lacks of a metal.
+	if _, err := v.Dealer.Papers.PrintShipment(v.R.Context(), &page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
 		return err
 	}
 	return v.Send("text/html; charset=utf-8", page.Bytes())
