@@ -175,12 +175,16 @@ func forget(a *cli.App, b *book.Book, name string, yes bool) (*bookResult, error
 	if err != nil {
 		return nil, err
 	}
+	objects, err := b.Objects()
+	if err != nil {
+		return nil, err
+	}
 	elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
 	if err := b.Forget(mentions); err != nil {
 		return nil, err
 	}
 	done := fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)
-	if objects, _ := b.Objects(); len(objects) > 0 {
+	if len(objects) > 0 {
 		resealBook(a)
 		done += " It leaves your other computers when they sync, and the encrypted backup at your association's node some days later."
 	}
