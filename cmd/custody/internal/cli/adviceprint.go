@@ -13,8 +13,9 @@ import (
 )
 
 var printAdvice = advice{
-	papers.NoSite:         "; say which one answers your links with --site",
-	papers.AnswerNotFiled: "; ask the supplier which is right, or file its answer with 'custody answer SUPPLIER --file-finding'; a proposed correction is under 'custody proposals'",
+	papers.NoSite: "; say which one answers your links with --site",
+	papers.AnswerNotFiled: "; ask the supplier which is right; file an answer that you entered with 'custody answer SUPPLIER --file-finding'; " +
+		"a warning that came with the goods ends when you correct the record; a proposed correction is under 'custody proposals'",
 	business.NoLetterhead: "; set them with 'custody business --name NAME --address ADDRESS'",
 	papers.UnusablePhoto:  "; give a JPEG or PNG with 'custody label --photo'",
 	papers.LabelCount:     "; name the items, or choose them with --search",

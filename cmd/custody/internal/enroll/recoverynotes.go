@@ -116,6 +116,7 @@ var topicOfNote = map[string]string{
 	string(book.ReceivedProposal): "proposed corrections",
 	string(book.OutgoingProposal): "proposed corrections",
 	string(book.SupplierSaid):     "suppliers' answers",
+	string(book.AddedNames):       "suppliers' answers",
 	string(book.ContraryAnswers):  "suppliers' answers",
 	string(book.SanctionsList):    "sanctions lists",
 	string(book.MatchDecision):    "decisions on names in sanctions lists",

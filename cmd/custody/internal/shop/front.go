@@ -82,6 +82,7 @@ type goods interface {
 	LastSummaries(items []*stock.Item) (map[ledger.ItemID]*stock.Summary, error)
 	MarkWaitingSales(lines ...*stock.Item) error
 	SupplierWords(items ...*stock.Item) (map[ledger.ItemID]stock.SupplierWord, error)
+	UnmatchedWarning(item ledger.ItemID) (string, error)
 	MetalUnit() format.MetalUnit
 	Explain(ctx context.Context, item ledger.ItemID, err error) error
 	MissingSales() ([]*stock.Item, error)

@@ -182,6 +182,25 @@ func foldRepeats(lines []inboxLine) (shown []inboxLine, more map[int]int) {
 	return shown, more
 }
 
+// warnedOffersFirst moves the offered goods with a stop or a warning to the top of their section, so that a long
+// shipment does not bury them. The lines keep their numbers.
+func warnedOffersFirst(lines []inboxLine) []inboxLine {
+	isOffer := func(l inboxLine) bool { return l.Kind == stock.Waiting }
+	first := slices.IndexFunc(lines, isOffer)
+	if first < 0 {
+		return lines
+	}
+	var warned, rest []inboxLine
+	for _, l := range lines[first:] {
+		if isOffer(l) && len(l.line.Problems()) > 0 {
+			warned = append(warned, l)
+		} else {
+			rest = append(rest, l)
+		}
+	}
+	return slices.Concat(lines[:first], warned, rest)
+}
+
 // Text prints the worst news first. The numbers of the lines follow the sections, as in the JSON.
 func (r *inbox) Text(w io.Writer) {
 	unnamed := cmp.Or(r.writeLines(w, stock.Stopped), r.writeLines(w, stock.Sanctioned))
@@ -225,7 +244,8 @@ func (r *inbox) Text(w io.Writer) {
 
 // writeLines prints the lines of one urgency. It returns the first business in them that has no name, if any.
 func (r *inbox) writeLines(w io.Writer, urgency stock.Urgency) (unnamed ledger.PartyID) {
-	shown, more := foldRepeats(slices.DeleteFunc(slices.Clone(r.Lines), func(l inboxLine) bool { return l.urgency != urgency }))
+	lines := slices.DeleteFunc(slices.Clone(r.Lines), func(l inboxLine) bool { return l.urgency != urgency })
+	shown, more := foldRepeats(warnedOffersFirst(lines))
 	for i, l := range shown {
 		number := strconv.Itoa(l.Number)
 		if l.Number == 0 {

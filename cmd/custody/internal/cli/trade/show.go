@@ -125,6 +125,8 @@ type shownItem struct {
 	Duplicates []records.Duplicate     `json:"duplicates,omitempty"`
 	Reported   []origin.ReportedOrigin `json:"reported_origins,omitempty"`
 	CostShare  string                  `json:"cost_share,omitempty"`
+	Unmatched  string                  `json:"unmatched_news,omitempty"`
+	item       *stock.Item
 	trades     []book.Trade
 	inherited  *book.Trade
 	what       string
@@ -140,6 +142,10 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 		return nil, err
 	}
 	said, err := s.SupplierWords(line)
+	if err != nil {
+		return nil, err
+	}
+	unmatched, err := s.UnmatchedWarning(line.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -162,6 +168,7 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 	}
 	return &shownItem{
 		listedItem: listed, Duplicates: duplicates, Reported: reported, CostShare: cost, trades: trades, inherited: inherited,
+		Unmatched: unmatched, item: line,
 		word: said[line.ID], what: what, material: line.Goods.GetMaterial(), isSplitOff: records.IsSplitOff(ctx, s.Client, view),
 	}, cmp.Or(pictureErr, err, inheritedErr, costErr)
 }
@@ -193,10 +200,13 @@ func (r *shownItem) Text(w io.Writer) {
 		if remark := r.word.Remark(c.Concern); remark != "" {
 			fmt.Fprintf(w, "About the %s %q: %s\n", c.Rank, telling.Label(c.Concern), remark)
 		}
-		if step := r.word.NextStep(c.Concern); step != "" && !slices.Contains(steps, step) {
+		if step := r.item.NextStep(r.word, c.Concern); step != "" && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 			fmt.Fprintln(w, "What to do:", step)
 		}
+	}
+	if r.Unmatched != "" {
+		fmt.Fprintln(w, "Attention:", r.Unmatched)
 	}
 	var private strings.Builder
 	line := func(name, value string) {

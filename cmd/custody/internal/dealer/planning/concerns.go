@@ -97,9 +97,9 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 			if lacksRecord && s.expectsNoRecord(l) {
 				continue
 			}
-			tell := words.After(" ", format.NextStep(c))
+			tell := words.After(" ", l.NextStep(stock.SupplierWord{}, c))
 			if offer, isOffer := p.body.(*custodyv1.Offer); isOffer && offer.Mode != custodyv1.Mode_MODE_RETURN {
-				tell = cmp.Or(receiverAdvice(c), tell)
+				tell = cmp.Or(receiverAdvice(c, p.SentNames), tell)
 			}
 			warnings = append(warnings, business.Warning{
 				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
@@ -115,19 +115,33 @@ func (s *Planner) expectsNoRecord(l *stock.Item) bool {
 	return s.records.HasLeft(l.Raw().Copy) || s.records.OnlyHolds(l.Raw().Copy) && l.Raw().View.Details == nil
 }
 
-const warningTravels = " This warning goes to the receiver, without your suppliers' names." +
-	" A receiver with an earlier release, or without mail, sees only the record."
+// warningTravels says that a concern goes with an offer, and which of its names go with it.
+func warningTravels(c summary.Concern, sentNames []string) string {
+	var names []string
+	for _, name := range []string{c.Found.Producer, c.Found.Refiner} {
+		if slices.Contains(sentNames, name) {
+			names = append(names, "with the name “"+name+"”")
+		} else if name != "" {
+			names = append(names, "without the name “"+name+"”")
+		}
+	}
+	if names == nil {
+		names = []string{"without your suppliers' names"}
+	}
+	return " This warning goes to the receiver, " + telling.List(names, "and") + "." +
+		" A receiver with an earlier release, or without mail, sees only the record."
+}
 
 // receiverAdvice says what the receiver of an offer learns of a concern that only the book has. It returns sentences
 // with a leading space, or "" for other concerns.
-func receiverAdvice(c summary.Concern) string {
+func receiverAdvice(c summary.Concern, sentNames []string) string {
 	switch {
 	case c.Corrects() && unrecorded.IsFigure(c.Changes[0]):
 		return " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
 	case c.Code == summary.SupplierListed:
-		return " " + format.NextStep(c) + warningTravels
+		return " " + format.NextStep(c) + warningTravels(c, sentNames)
 	case c.Corrects(), c.IsContraryAnswer():
-		return warningTravels
+		return warningTravels(c, sentNames)
 	}
 	return ""
 }
@@ -163,7 +177,7 @@ func (s *Planner) CheckInputs(ctx context.Context, p *Plan, others []ledger.Item
 }
 
 // WarnOfListed warns of listed countries and names in goods that change hands, unless a flag or the screening of
-// a receipt already does.
+// a receipt already does. It also warns of bad news in a supplier's file that may be about the goods.
 func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 	w, err := s.stock.Watch()
 	if err != nil {
@@ -173,6 +187,13 @@ func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 		isScreenedOnReceipt := w.Chosen && l.State == stock.Waiting
 		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !isScreenedOnReceipt {
 			p.WarnListed(l, w.Summary(l.Summary))
+		}
+		unmatched, err := s.stock.UnmatchedWarning(l.ID)
+		if err != nil {
+			return err
+		}
+		if unmatched != "" {
+			p.Warn(business.Warning{Code: unrecorded.NewsUnmatched, Routine: true, Message: l.Title() + ": " + unmatched})
 		}
 	}
 	return nil

@@ -28,6 +28,8 @@ type Plan struct {
 	Warnings []business.Warning
 	// Obstacle is the refusal to expect. Show it instead of the question.
 	Obstacle error
+	// SentNames are the producers and refiners in the warnings that go with an offer.
+	SentNames []string
 
 	item    *records.Record // nil if it is new, or the node does not show it
 	ref     *custodyv1.ItemRef

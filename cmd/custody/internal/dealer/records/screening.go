@@ -38,6 +38,7 @@ type Screening struct {
 	asOf     uint64
 	me       rules.Party
 	members  map[ledger.PartyID]string // the listed parties in the address book
+	lists    func() (*screen.Watchlist, error)
 	screener func() (*screen.Screener, error)
 }
 
@@ -103,8 +104,9 @@ func (s *Reader) readScreening(version string, me rules.Party) (*Screening, erro
 		}
 		setup.Key = business.Digest(business.ProgramID(), chosen, inForce, lists, decisions, setup.members, me.Country)
 	}
+	setup.lists = sync.OnceValues(func() (*screen.Watchlist, error) { return s.Watchlists.Watchlist() })
 	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
-		watchlist, err := s.Watchlists.Watchlist()
+		watchlist, err := setup.lists()
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
@@ -171,6 +173,30 @@ func (s *Reader) listedNames(edition string, names []string) (map[string]bool, e
 		}
 	}
 	return listed, nil
+}
+
+// JudgeName returns Flagged for a producer or refiner that the built-in rules or the business's own rules mention.
+// For any other name, it returns the worst verdict of the sanctions lists.
+func (p *Screening) JudgeName(name string) (screen.Verdict, error) {
+	if name == "" {
+		return screen.Clear, nil
+	}
+	own, err := p.screener()
+	if err != nil {
+		return screen.Clear, err
+	}
+	if names := []string{name}; policies.Mentions(nil, names) || own.Mentions(nil, names) {
+		return screen.Flagged, nil
+	}
+	lists, err := p.lists()
+	if err != nil {
+		return screen.Clear, err
+	}
+	verdict := screen.Clear
+	for _, match := range lists.Check(name) {
+		verdict = max(verdict, match.Verdict)
+	}
+	return verdict, nil
 }
 
 // NeedsEntries reports whether screening an item needs its entries, because a rule asks for more than its summary has.

@@ -66,6 +66,19 @@ func (w SupplierWord) NextStep(c summary.Concern) string {
 	return format.NextStep(c)
 }
 
+// NextStep says what to do about a concern of the item, given the supplier's word on the item.
+func (item *Item) NextStep(word SupplierWord, c summary.Concern) string {
+	if item.State == Waiting && c.IsContraryAnswer() {
+		return "Ask the sender which is right before you accept the goods. If you accept them, this warning stays with them."
+	}
+	return word.NextStep(c)
+}
+
+// UnmatchedWarning is unrecorded.Finder.UnmatchedWarning.
+func (s *Service) UnmatchedWarning(item ledger.ItemID) (string, error) {
+	return s.unrecorded.UnmatchedWarning(item)
+}
+
 // SupplierWords returns the word on each of some items that has one, or whose lot has one.
 func (s *Service) SupplierWords(items ...*Item) (map[ledger.ItemID]SupplierWord, error) {
 	notes, err := supplierWordNote.All(s.Book)

@@ -204,7 +204,7 @@ func placeAnswers(s *records.Summary, answers summary.Concerns, parts []int) (pl
 			} else if part > 0 {
 				answer.Material = ""
 			}
-			if !s.HasAnswer(answer) {
+			if !s.HasAnswer(answer) && !isFiledName(s.Summary, answer) {
 				placed = append(placed, answer)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 var (
 	wordingNote       = book.Bind[stocklist.Wording](book.ListedRow) // the part of a row that this package reads
 	offeredWarnings   = book.Bind[[]OfferWarning](book.OfferedWarnings)
+	UnmatchedNotes    = book.Bind[Unmatched](book.UnplacedNews)
 	ReceivedProposals = book.Bind[Received](book.ReceivedProposal)
 	OutgoingProposals = book.Bind[Outgoing](book.OutgoingProposal)
 )

@@ -29,7 +29,7 @@ const (
 	ListedSupplier WarningCause = "listed-supplier" // the sender or an earlier owner bought from a name on a sanctions list
 )
 
-// OfferWarning is one warning of a sender's book about offered goods. It names none of the sender's suppliers.
+// OfferWarning is one warning of a sender's book about offered goods. For its names, see withoutPrivateNames.
 // It has no nested objects, because every release limits the number of objects in a letter.
 type OfferWarning struct {
 	Cause WarningCause `json:"cause"`

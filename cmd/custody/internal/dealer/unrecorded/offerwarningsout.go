@@ -1,19 +1,18 @@
 package unrecorded
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// hiddenName stands for a supplier's name in a warning that would say nothing without a name.
-const hiddenName = "an earlier supplier"
+// hiddenName stands for a name in a warning that would say nothing without a name.
+const hiddenName = "an undisclosed business"
 
 // unknownOrigin is how a summary.Finding names an origin that is not known.
 const unknownOrigin = "unknown"
@@ -39,18 +38,14 @@ func (s *Finder) WarningsForOffer(offered OfferedGoods) (warnings []OfferWarning
 		return nil, err
 	}
 
-	// 2. Turn them into warnings that name no supplier.
+	// 2. Turn them into warnings.
 	summaries, err := s.presentSummaries([]ledger.ItemID{offered.Item})
-	if err != nil {
-		return nil, err
-	}
-	names, err := s.partnerNames()
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range concerns {
 		for _, answer := range asAnswers(c, summaries[offered.Item]) {
-			warnings = append(warnings, warningOf(answer, offered.Item, summaries[offered.Item]).without(names))
+			warnings = append(warnings, warningOf(answer, offered.Item, summaries[offered.Item]))
 		}
 	}
 
@@ -64,6 +59,13 @@ func (s *Finder) WarningsForOffer(offered OfferedGoods) (warnings []OfferWarning
 			return r.sender == offered.To && r.news() == w.news()
 		})
 	})
+
+	// 4. Leave out the names that are the business's own secret.
+	for i, w := range warnings {
+		if warnings[i], err = now.withoutPrivateNames(w, received[offered.Item]); err != nil {
+			return nil, err
+		}
+	}
 	slices.SortFunc(warnings, compareWarnings)
 	return slices.CompactFunc(warnings, func(a, b OfferWarning) bool { return compareWarnings(a, b) == 0 }), nil
 }
@@ -167,35 +169,37 @@ func warningOf(c summary.Concern, item ledger.ItemID, goods *records.Summary) Of
 	return w
 }
 
-// partnerNames returns the names of the business's suppliers, and those of its address book.
-func (s *Finder) partnerNames() ([]string, error) {
-	suppliers, err := s.Book.SupplierNames()
-	if err != nil {
-		return nil, err
-	}
-	members, err := s.ReadNames()
-	if err != nil {
-		return nil, err
-	}
-	delete(members, s.Book.Party)
-	return slices.AppendSeq(suppliers, maps.Values(members)), nil
-}
-
-// without returns the warning without a producer or refiner that is among the names of the business's partners.
-func (w OfferWarning) without(partners []string) OfferWarning {
-	isPartner := func(name string) bool {
-		return name != "" && slices.ContainsFunc(partners, func(partner string) bool { return business.SameBusiness(partner, name) })
-	}
-	// A name that is left out cannot keep the warning alive once the receiver has corrected the countries.
+// withoutPrivateNames returns the warning without a producer or refiner that may betray a supplier of the business.
+// No comparison of names can tell which those are. So a name goes out only if it is the bad news itself, because rules
+// or a sanctions list flag it, or if it came with an offer and is thus known along the chain.
+func (p *snapshot) withoutPrivateNames(w OfferWarning, received []tracedWarning) (OfferWarning, error) {
+	// A warning ends when the record says the same. If the countries are the news, a placeholder would keep the warning
+	// alive after their correction. If the name is the news, the warning would end at once without a placeholder.
 	replacement := hiddenName
-	if len(w.Countries) > 0 {
+	isNewCountry := func(country string) bool { return !slices.Contains(w.Recorded, country) }
+	if slices.ContainsFunc(w.Countries, isNewCountry) {
 		replacement = ""
 	}
-	if isPartner(w.Producer) {
-		w.Producer = replacement
+	for _, name := range []*string{&w.Producer, &w.Refiner} {
+		hasName := func(r tracedWarning) bool { return r.Producer == *name || r.Refiner == *name }
+		if *name == "" || slices.ContainsFunc(received, hasName) {
+			continue
+		}
+		verdict, err := p.setup.JudgeName(*name)
+		if err != nil {
+			return OfferWarning{}, err
+		}
+		if verdict != screen.Flagged {
+			*name = replacement
+		}
 	}
-	if isPartner(w.Refiner) {
-		w.Refiner = replacement
+	return w, nil
+}
+
+// NamesIn returns the producers and refiners that some warnings name.
+func NamesIn(warnings []OfferWarning) (names []string) {
+	for _, w := range warnings {
+		names = append(names, w.Producer, w.Refiner)
 	}
-	return w
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }

@@ -15,9 +15,11 @@ import (
 // at the first call, and callers share that result.
 type snapshot struct {
 	service        *Finder
-	setup          *records.Screening                     // a different pointer means that the book has changed
-	objections     map[records.PartPlace]summary.Concerns // see readObjections
+	setup          *records.Screening                          // a different pointer means that the book has changed
+	objections     map[records.PartPlace]summary.Concerns      // see readObjections
+	listedNames    map[records.PartPlace][]book.ContraryAnswer // see readListedNames
 	received       []receivedWarning
+	unmatched      func() (map[ledger.ItemID]Suspects, error)
 	hasProposals   bool
 	answers        func() (map[ledger.ItemID]summary.Concerns, error)
 	unrecorded     func() (map[ledger.ItemID]summary.Concerns, error)
@@ -41,6 +43,9 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	if now.objections, err = readObjections(s.Book); err != nil {
 		return nil, err
 	}
+	if err := now.readListedNames(); err != nil {
+		return nil, err
+	}
 	if now.received, err = readReceivedWarnings(s.Book); err != nil {
 		return nil, err
 	}
@@ -48,6 +53,7 @@ func (s *Finder) snapshot() (*snapshot, error) {
 		return nil, err
 	}
 	now.receivedByItem = sync.OnceValues(now.traceReceivedWarnings)
+	now.unmatched = sync.OnceValues(s.traceUnmatchedNews)
 	now.proposals = sync.OnceValues(s.traceProposals)
 	now.repairParts = sync.OnceValues(s.ReadRepairParts)
 	now.corrections = sync.OnceValues(s.findCorrections)

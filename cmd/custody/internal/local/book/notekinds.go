@@ -247,6 +247,9 @@ const (
 	// ContraryAnswers has the answers that contradict the record, and counts only while SupplierSaid is SaidContrary or
 	// SaidGrown.
 	ContraryAnswers NoteKind[ItemAndLine, []ContraryAnswer] = "contrary answers"
+	// AddedNames has the answers that name a producer or refiner which the record lacks, and that could not be filed.
+	// Such an answer counts as a contrary answer only while screening rules or a sanctions list have its name.
+	AddedNames NoteKind[ItemAndLine, []ContraryAnswer] = "added names"
 	// StandingAnswer is an answer that holds for all of a supplier's goods of one material.
 	StandingAnswer FeatureNote[SupplierAndMaterial] = "standing answer" // origin.StandingAnswer
 	// AnswerRefused is the origin whose filing on sold goods the ledger has refused.
@@ -271,7 +274,7 @@ const (
 	NumberConfirmed NoteKind[ledger.ItemID, string] = "number confirmed"
 	// UnplacedNews is bad news on declared lines that an item may be, by item or, from earlier releases, by item and
 	// invoice.
-	UnplacedNews FeatureNote[ItemOrInvoice] = "unplaced news" // transfer.unplaced
+	UnplacedNews FeatureNote[ItemOrInvoice] = "unplaced news" // unrecorded.Unmatched
 	// SupplierWord is what a supplier's declarations say about an item's warnings beyond the record.
 	SupplierWord FeatureNote[ledger.ItemID] = "supplier word" // stock.SupplierWord
 )

@@ -80,6 +80,7 @@ type Answer struct {
 	said       map[records.PartPlace]string
 	kept       keptAnswers                    // the book's contrary answers
 	keep       keptAnswers                    // the lists of those that this answer changes
+	names      keptAnswers                    // see keepNames
 	closed     map[records.PartPlace]bool     // the gaps that the changes close
 	divided    map[records.PartPlace]bool     // see findDivided
 	excepted   map[records.PartPlace]bool     // the divided lots of which this answer itself excepts a part
@@ -131,6 +132,7 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	a.GoneItems = []string{}
 	a.Contrary = 0
 	a.keep = keptAnswers{}
+	a.names = keptAnswers{}
 	a.toPassOn = map[records.PartPlace][]string{}
 	var err error
 	if a.kept, err = s.keptAnswers(); err != nil {
@@ -196,6 +198,9 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	}
 	if !a.AsFindings { // the person has decided
 		a.findCutting()
+		if err := s.remarkOnListedNames(a); err != nil {
+			return err
+		}
 	}
 	err = s.findSilenced(ctx, a)
 	a.countSold()
@@ -216,6 +221,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		}
 	}
 	if st.origin.Beside = listedAmong(st.origin.Beside, *m.part); st.origin.Beside != nil && !onVersion4 {
+		a.keepNames(&st, m)
 		withhold(SaysMore, "a country beside recycled that sanctions rules list"+needsVersion4)
 		return
 	}
@@ -223,7 +229,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		return !slices.Contains(policies.Listed(*m.part), country)
 	})
 	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN && !addsOwners { // the question was where
-		st.origin = inquiry.Origin{}
+		st.origin = inquiry.Origin{Producer: st.origin.Producer}
 	}
 	var ownName bool
 	st.origin, ownName = withoutName(st.origin, a.Supplier)
@@ -240,6 +246,8 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		isListed := !effect.Repeats && namesListedCountry(st.origin, *m.part)
 		if differs || isListed {
 			a.keepContrary(&st, m)
+		} else {
+			a.keepNames(&st, m)
 		}
 	}
 	switch {
@@ -250,14 +258,16 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		withhold(SaysContrary, DescribeEffect(effect))
 		return
 	case provenance.Cultivated(st.origin.Kind) && !onVersion4:
+		a.keepNames(&st, m)
 		withhold(SaysMore, "where goods were farmed or grown"+needsVersion4)
 		return
 	case st.origin.IsZero() && m.gap && !addsOwners:
 		a.Unknown++
 	case !m.current:
+		a.keepNames(&st, m)
 		withhold(NotCompared, notComparedText)
 		return
-	case differs || fills || addsOwners && len(effect.Omits) == 0:
+	case differs || fills || (addsOwners || m.lacksNames(st.origin)) && len(effect.Omits) == 0:
 		if obstacle != "" {
 			if !a.excepted[st.id] {
 				keepBadNews()
@@ -288,7 +298,8 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		a.said[st.id] = book.SaidUnknown
 	}
 	if ownName {
-		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out")
+		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out, "+
+			"and only sanctions lists are compared with it, as your supplier's name")
 	}
 }
 
@@ -411,8 +422,12 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 	}
 	a.Changes = slices.DeleteFunc(a.Changes, func(st *Statement) bool { return st.Event == "" })
 	a.countSold()
+	names, err := s.addedNameNotes(a)
+	if err != nil {
+		return err
+	}
 	err = s.book.Update(func(tx *book.Tx) error {
-		tx.LogNotes(action, s.replyNotes(a)...)
+		tx.LogNotes(action, append(s.replyNotes(a), names...)...)
 		return nil
 	})
 	return errors.Join(err, s.core.Sync(ctx))

@@ -2,6 +2,7 @@ package origin
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -102,7 +103,9 @@ func (a *Answer) WithheldGroups() []AnswerGroup {
 func Sum(answers []*Answer) *Answer {
 	sum := newAnswer(answers[0].Supplier)
 	sum.Changes, sum.Withheld, sum.GoneItems = []*Statement{}, []Withheld{}, []string{}
+	sum.names = keptAnswers{}
 	for _, a := range answers {
+		maps.Copy(sum.names, a.names)
 		sum.Changes = append(sum.Changes, a.Changes...)
 		sum.Withheld = append(sum.Withheld, a.Withheld...)
 		sum.Errors = append(sum.Errors, a.Errors...)
@@ -154,6 +157,9 @@ const FindingNote = "A finding stays with the goods for good. Every later owner 
 func (a *Answer) Outcome() string {
 	if a.AsFindings && a.Recorded > 0 {
 		return fmt.Sprintf("Filed %s. The supplier's name and its answer stay in your private book.", telling.Count(a.Recorded, "finding"))
+	}
+	if a.Recorded == 0 && len(a.names) > 0 {
+		return "Nothing was signed. The answer is in your private book, and screening compares the names in it."
 	}
 	if a.Recorded == 0 {
 		return "Nothing new to record, so nothing was signed. The answer is in your private book."

@@ -47,11 +47,16 @@ func (a *Answer) weighUnlisted(st Statement, m *Material) {
 	st.Material = m
 	effect := summary.Preview(st.body(), *m.part)
 	isListed := namesListedCountry(st.origin, *m.part)
-	if effect.Repeats || !contradicts(effect) && !isListed {
+	if effect.Repeats {
 		return
 	}
 	if isListed {
 		a.keepContrary(&st, m)
+	} else if addsNames := a.keepNames(&st, m); !contradicts(effect) {
+		if addsNames {
+			a.Withheld = append(a.Withheld, Withheld{m, SaysMore, unlisted + "your book keeps the producer or refiner for screening"})
+		}
+		return
 	}
 	a.Withheld = append(a.Withheld, Withheld{m, SaysContrary, unlisted + DescribeEffect(effect)})
 }

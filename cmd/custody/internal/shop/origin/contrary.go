@@ -147,7 +147,16 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 	if err != nil {
 		return nil, err
 	}
-	onLots := kept.byLot(splits)
+	listed, err := s.core.Unrecorded.ListedAddedNames()
+	if err != nil {
+		return nil, err
+	}
+	toFile := keptAnswers{}
+	maps.Copy(toFile, kept)
+	for place, answers := range listed {
+		toFile[place] = slices.Concat(toFile[place], answers)
+	}
+	onLots := toFile.byLot(splits)
 	a := newAnswer(supplier)
 	a.old = true
 	a.AsFindings = true
@@ -215,7 +224,14 @@ func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	listed, err := s.core.Unrecorded.ListedAddedNames()
+	if err != nil {
+		return "", err
+	}
 	var sources []ledger.ItemID
+	for place := range listed {
+		sources = append(sources, place.Item)
+	}
 	for subject, value := range said {
 		if place, err := records.ParsePartPlace(subject); err == nil && book.IsObjection(value) {
 			sources = append(sources, place.Item)

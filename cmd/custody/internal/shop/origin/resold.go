@@ -140,8 +140,10 @@ func (a *Answer) weighResale(st Statement, m *Material) {
 	case contradicts(effect) || namesListedCountry(st.origin, *m.part) || m.deniesGrowth(st.origin):
 		a.keepInBook(&st, m)
 		advice = "Warn "
-	case !m.gap && !effect.Reports:
-		return
+	default:
+		if addsNames := a.keepNames(&st, m); !addsNames && !m.gap && !effect.Reports {
+			return
+		}
 	}
 	sold := *m
 	sold.Gone = true

@@ -18,6 +18,9 @@ type Unprinted struct {
 	Name string `json:"name"` // the shop's, for the item
 }
 
+// unmatchedNews is the code of an Unprinted that gives unrecorded.Finder.UnmatchedWarning.
+const unmatchedNews = summary.Code(unrecorded.NewsUnmatched)
+
 func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
 	switch {
@@ -26,12 +29,12 @@ func (u Unprinted) String() string {
 	case unrecorded.IsProposal(u.Concern.Concern):
 		text += " New papers give this. Links and proof files do not, until the owner adopts the proposal."
 	case u.IsContraryAnswer():
-		text += " New papers give this. Earlier links and proof files do not, until you file the answer as a finding."
+		text += " New papers give this. Earlier links and proof files do not, until the record has it."
 	case unrecorded.IsOfRepairPart(u.Concern.Concern):
 		text += " New papers give what the part's own record says. Links and proof files of the piece do not."
 	case u.Code == summary.CountryListed:
 		text += " Certificates and invoices warn of the country too. Links and other papers only name it."
-	case u.Private():
+	case u.Private(), u.Code == unmatchedNews:
 		text += " Buyers do not see this."
 	}
 	return text
@@ -56,6 +59,14 @@ func (s *Service) PrivateConcerns(ctx context.Context, q PrivateQuery) (_ []Unpr
 	list := []Unprinted{}
 	for _, id := range q.Items {
 		for _, c := range telling.Concerns(private[id].With(q.public[id].Public()...).Adverse()) {
+			list = append(list, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, s.core.ItemName(id)})
+		}
+		unmatched, readErr := s.core.Stock.UnmatchedWarning(id)
+		if readErr != nil {
+			return nil, readErr
+		}
+		if unmatched != "" {
+			c := telling.Concern{Concern: summary.Concern{Code: unmatchedNews, Rank: summary.Warning}, Text: unmatched}
 			list = append(list, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, s.core.ItemName(id)})
 		}
 	}

@@ -10,10 +10,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -44,27 +47,71 @@ func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
 // It asks no node.
 func (s *Service) ListedGoods(sh *Shipment) ([]business.Warning, error) {
 	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
+	if err := s.markListed(lines); err != nil {
+		return nil, err
+	}
+	var warnings []business.Warning
+	for _, l := range lines {
+		if l.Listed != "" {
+			warnings = append(warnings, business.Warning{Code: stock.GoodsListed, Routine: true, Message: l.Label + ": " + l.Listed})
+		}
+	}
+	return warnings, nil
+}
+
+// MarkListed sets ShipmentLine.Listed in the lines that the business has yet to accept or decline. It asks no node.
+func (s *Service) MarkListed(shipments ...*Shipment) error {
+	var lines []*ShipmentLine
+	for _, sh := range shipments {
+		if sh.Incoming {
+			lines = append(lines, sh.In(LineOpen)...)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return s.markListed(lines)
+}
+
+func (s *Service) markListed(lines []*ShipmentLine) error {
 	var items []ledger.ItemID
 	for _, l := range lines {
 		items = append(items, l.now(), l.Item)
 	}
 	known, err := s.core.Records.Summaries(items...)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	watch, err := s.core.Stock.Watch()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var warnings []business.Warning
 	for _, l := range lines {
 		if goods := cmp.Or(known[l.now()], known[l.Item]); goods != nil {
-			if sentence := watch.Goods(goods.Summary); sentence != "" {
-				warnings = append(warnings, business.Warning{Code: stock.GoodsListed, Routine: true, Message: l.Label + ": " + sentence})
-			}
+			l.Listed = watch.Goods(goods.Summary)
 		}
 	}
-	return warnings, err
+	return nil
+}
+
+// IsInDoubt reports whether the line has a stop, a warning, or a country or name that screening counts against it.
+func (l *ShipmentLine) IsInDoubt() bool {
+	return len(format.Problems(l.Shown)) > 0 || l.Listed != "" || l.Screening == screen.Flagged.String()
+}
+
+// LinesInDoubt says which of the lines that wait for the business's answer are in doubt, or returns "".
+func (sh *Shipment) LinesInDoubt() string {
+	const labelsShown = 5
+	var labels []string
+	for _, l := range sh.In(LineOpen) {
+		if sh.Incoming && l.IsInDoubt() {
+			labels = append(labels, cmp.Or(l.SenderStock, l.Label))
+		}
+	}
+	if labels == nil {
+		return ""
+	}
+	return telling.Count(len(labels), "line") + " with a stop, a warning or a flag: " + words.Some(labels, labelsShown, "and")
 }
 
 func (s *Service) syncedShipment(ctx context.Context, id string) (*Shipment, error) {

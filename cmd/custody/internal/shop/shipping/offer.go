@@ -168,6 +168,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 		if err != nil {
 			return err
 		}
+		p.SentNames = unrecorded.NamesIn(listed.Warnings)
 	}
 	listed.Stock = shortText(p.Goods.Stock, numberBytesMax)
 	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Goods.State == stock.InStock {

@@ -136,6 +136,8 @@ type ShipmentLine struct {
 	Route    summary.Route     `json:"route"`
 	// Shown are the stops and warnings among Concerns, private ones included, for wording.
 	Shown summary.Concerns `json:"-"`
+	// Listed is the sentence of stock.Watch on the goods. Service.MarkListed sets it.
+	Listed string `json:"-"`
 	// Service.Incoming sets the next four, for open lines.
 	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
 	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists

@@ -7,5 +7,4 @@ var (
 	newestNote    = book.Bind[newest](book.NewestDeclaration)
 	lineSeenNote  = book.Bind[lineSeen](book.DeclaredItemSeen)
 	handMatchNote = book.Bind[handMatch](book.LinesChosen)
-	unplacedNote  = book.Bind[unplaced](book.UnplacedNews)
 )

@@ -104,13 +104,13 @@ type planner struct {
 	departed       []*departed
 	newest         map[string]newest
 	linesSeen      map[string]lineSeen
-	unplacedBefore map[string]unplaced
+	unplacedBefore map[string]unrecorded.Unmatched
 	filed          map[ledger.ItemID][]book.FiledAnswer // nil until loadFilings
 	archives       map[string]bool                      // the hashes of the declarations that were imported; likewise
 
 	// What matching has found.
 	settled  map[ledger.ItemID]bool
-	unplaced map[ledger.ItemID]suspects
+	unplaced map[ledger.ItemID]unrecorded.Suspects
 	noSale   []string // the unmatched goods that the supplier cannot find
 }
 
@@ -122,7 +122,7 @@ func (r *planner) load() (err error) {
 	if r.linesSeen, err = lineSeenNote.All(r.book); err != nil {
 		return err
 	}
-	if r.unplacedBefore, err = unplacedNote.All(r.book); err != nil {
+	if r.unplacedBefore, err = unrecorded.UnmatchedNotes.All(r.book); err != nil {
 		return err
 	}
 	if err := r.loadPurchases(); err != nil {
@@ -150,7 +150,7 @@ func (s *Service) newPlanner(p *Purchase) (*planner, error) {
 	}
 	return &planner{
 		Service: s, Purchase: p, name: own.Name, screener: screen.NewScreener(policy),
-		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID]suspects{},
+		numbers: map[string]bool{}, settled: map[ledger.ItemID]bool{}, unplaced: map[ledger.ItemID]unrecorded.Suspects{},
 		soldAs: map[ledger.ItemID]string{},
 		filer: Filer{
 			Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER,

@@ -4,13 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -21,15 +20,10 @@ import (
 )
 
 // UnplacedNews is the code of the warning about it.
-const UnplacedNews fault.Code = "news-unmatched"
+const UnplacedNews = unrecorded.NewsUnmatched
 
 // unplacedMax bounds the lines that are collected from one list. One is enough for the warning.
 const unplacedMax = 5
-
-type unplaced struct {
-	Item ledger.ItemID `json:"item"`
-	suspects
-}
 
 // hasBadNews reports whether goods have a stop, a warning, or a country that the built-in or the business's rules list.
 func (r *planner) hasBadNews(goods *summary.Summary) bool {
@@ -55,35 +49,19 @@ func badNewsOf(goods *summary.Summary) string {
 	return telling.List(news, "and")
 }
 
-// suspects are the lines with bad news that some goods may be.
-type suspects struct {
-	Numbers []string `json:"numbers"` // the supplier's
-	// Causes names the news of those lines. The note of an earlier release has none.
-	Causes []string `json:"causes,omitempty"`
-}
-
-func joinSuspects(all ...suspects) (joined suspects) {
+func joinSuspects(all ...unrecorded.Suspects) (joined unrecorded.Suspects) {
 	for _, s := range all {
 		joined.Numbers = append(joined.Numbers, s.Numbers...)
 		joined.Causes = append(joined.Causes, s.Causes...)
 	}
 	if joined.Numbers == nil {
-		return suspects{}
+		return unrecorded.Suspects{}
 	}
-	return suspects{Numbers: set(joined.Numbers), Causes: set(joined.Causes)}
+	return unrecorded.Suspects{Numbers: set(joined.Numbers), Causes: set(joined.Causes)}
 }
 
-func (s suspects) equal(other suspects) bool {
-	return slices.Equal(s.Numbers, other.Numbers) && slices.Equal(s.Causes, other.Causes)
-}
-
-// text words the lines with their news: "7 or 9 (laboratory-grown diamond)".
-func (s suspects) text() string {
-	numbers := words.Some(s.Numbers, unplacedMax, "or")
-	if len(s.Causes) == 0 {
-		return numbers
-	}
-	return numbers + " (" + strings.Join(s.Causes, "; ") + ")"
+func sameSuspects(a, b unrecorded.Suspects) bool {
+	return slices.Equal(a.Numbers, b.Numbers) && slices.Equal(a.Causes, b.Causes)
 }
 
 // lesserNatures names the stones of a line that are not natural, if the goods have that material and no such stones.
@@ -107,7 +85,7 @@ func lesserNatures(goods, line matching.Facts) (stones []string) {
 // openNews finds the lines with bad news that open goods may be. It looks at each list of lines once for each kind of goods.
 type openNews struct {
 	index  *lineIndex
-	byList map[listAndKind]suspects
+	byList map[listAndKind]unrecorded.Suspects
 }
 
 type listAndKind struct {
@@ -116,12 +94,14 @@ type listAndKind struct {
 	stones string // the materials and natures of the goods
 }
 
-func newOpenNews(index *lineIndex) openNews { return openNews{index, map[listAndKind]suspects{}} }
+func newOpenNews(index *lineIndex) openNews {
+	return openNews{index, map[listAndKind]unrecorded.Suspects{}}
+}
 
 // at looks at the lines in some positions. It passes over the lines that a shape other than zero excludes.
-func (n openNews) at(positions []int, goods matching.Facts, shape matching.Shape) suspects {
+func (n openNews) at(positions []int, goods matching.Facts, shape matching.Shape) unrecorded.Suspects {
 	if len(positions) == 0 {
-		return suspects{}
+		return unrecorded.Suspects{}
 	}
 	key := listAndKind{first: &positions[0], shape: shape}
 	for _, p := range goods.Parts {
@@ -150,25 +130,25 @@ func (n openNews) at(positions []int, goods matching.Facts, shape matching.Shape
 }
 
 // amongFitting looks at the lines that fit the goods.
-func (n openNews) amongFitting(g openGoods) suspects {
+func (n openNews) amongFitting(g openGoods) unrecorded.Suspects {
 	return n.at(g.Fitting.Positions(), matching.OfRegistration(g.View.Registration), 0)
 }
 
 // doubtMatch keeps the notice on goods that are matched against the facts, given the bad lines that they may be instead.
 // Outside a reply, those lines are registered with their news.
-func (r *planner) doubtMatch(g openGoods, lines suspects) {
+func (r *planner) doubtMatch(g openGoods, lines unrecorded.Suspects) {
 	if lines.Numbers == nil || !r.IsReply || r.further {
 		return
 	}
 	r.unplaced[g.ID], r.settled[g.ID], r.doubtsMatch = lines, false, true
 	r.Notices = append(r.Notices, fmt.Sprintf("Your %s does not fit the line that you chose, and may be the supplier's %s. "+
-		"The inbox says so until you correct or confirm the match.", r.core.RowLabel(g.Row), lines.text()))
+		"The inbox says so until you correct or confirm the match.", r.core.RowLabel(g.Row), lines.Text()))
 }
 
 // concerning looks at the lines of the goods' number, at those that fit them, and at the spare lines of their invoice.
-func (n openNews) concerning(g openGoods, spare []int) suspects {
+func (n openNews) concerning(g openGoods, spare []int) unrecorded.Suspects {
 	facts := matching.OfRegistration(g.View.Registration)
-	found := []suspects{n.at(g.Named, facts, facts.Shape()), n.amongFitting(g), n.at(spare, facts, facts.Shape())}
+	found := []unrecorded.Suspects{n.at(g.Named, facts, facts.Shape()), n.amongFitting(g), n.at(spare, facts, facts.Shape())}
 	if len(g.Named) == 1 && !matching.CannotBe(facts, n.index.lines[g.Named[0]].facts) { // such as a ring entered as its stone
 		found = append(found, n.at(g.Named, facts, 0))
 	}
@@ -178,7 +158,7 @@ func (n openNews) concerning(g openGoods, spare []int) suspects {
 		if causes == nil {
 			causes = []string{"stones of another nature"}
 		}
-		found = append(found, suspects{Numbers: []string{l.SupplierStock}, Causes: causes})
+		found = append(found, unrecorded.Suspects{Numbers: []string{l.SupplierStock}, Causes: causes})
 	}
 	return joinSuspects(found...)
 }
@@ -192,12 +172,12 @@ func (r *planner) noteUnplaced() {
 	isCurrent := r.Count(Outdated) == 0
 	for subject, u := range before {
 		if r.settled[u.Item] && isCurrent {
-			r.notes = append(r.notes, unplacedNote.Deletion(subject))
+			r.notes = append(r.notes, unrecorded.UnmatchedNotes.Deletion(subject))
 		}
 	}
 	for item, lines := range r.unplaced {
-		if !r.further && !lines.equal(before[item.String()].suspects) {
-			r.openNews = append(r.openNews, unplacedNote.Note(item.String(), unplaced{item, lines}))
+		if !r.further && !sameSuspects(lines, before[item.String()].Suspects) {
+			r.openNews = append(r.openNews, unrecorded.UnmatchedNotes.Note(item.String(), unrecorded.Unmatched{Item: item, Suspects: lines}))
 		}
 	}
 }
@@ -213,7 +193,7 @@ func (s *Service) KeepOpenNews(p *Purchase) error {
 
 // Warnings returns one for each invoice with such news.
 func (s *Service) Warnings() (warnings []business.Warning, _ error) {
-	all, err := unplacedNote.All(s.book)
+	all, err := unrecorded.UnmatchedNotes.All(s.book)
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
@@ -243,7 +223,7 @@ func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 			if ours[from] == nil {
 				ours[from] = map[string][]string{}
 			}
-			theirs := u.text()
+			theirs := u.Text()
 			ours[from][theirs] = append(ours[from][theirs], s.core.RowLabel(row))
 		}
 	}

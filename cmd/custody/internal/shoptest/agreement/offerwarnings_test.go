@@ -70,6 +70,40 @@ func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
 	}
 }
 
+func TestLinesInDoubtComeFirstAndAreNotSelected(t *testing.T) {
+	suitetest.NeedLong(t)
+	w := newWorldOn(t, ledger.RulesVersion5, true)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
+	const register = `register --carat 1.5 --nature natural --acquired bought-from-non-member --supplier "` + doubtingSupplier + `" --yes `
+	p.playAll("as buyer", "inbox", "as owner",
+		register+"--stock CLEAN --origin BW", register+"--stock LISTED --origin RU", register+"--stock GROWN --origin BW",
+		`answer "`+doubtingSupplier+`" GROWN --material diamond --source laboratory-grown --by-phone --yes`,
+		"shipment send CLEAN=900EUR LISTED=900EUR GROWN=900EUR --to {buyer} --number I-1 --yes")
+	shipment := decode[struct{ ID string }](p.json("shipment", "show", "I-1")).ID
+
+	p.play("as buyer")
+	inbox := p.output("inbox")
+	if firstLine := strings.Split(inbox[strings.Index(inbox, "Sent to you"):], "\n")[1]; !strings.Contains(firstLine, "warning") {
+		t.Errorf("the first offered line has no warning:\n%s", inbox)
+	}
+	if got := p.output("shipment accept I-1 --dry-run"); strings.Contains(got, "tell any buyer") {
+		t.Errorf("the buyer gets an owner's advice:\n%s", got)
+	}
+	if today := p.output("page "); !strings.Contains(today, "LISTED and GROWN") {
+		t.Errorf("the card does not name the lines in doubt:\n%s", today)
+	}
+	rows := strings.Split(p.page("shipment/"+shipment), `name="line"`)[1:]
+	for i, want := range []struct {
+		text       string
+		isSelected bool
+	}{{"FLAGGED", false}, {"laboratory-grown", false}, {"CLEAN", true}} {
+		box, _, _ := strings.Cut(rows[i], ">")
+		if !strings.Contains(rows[i], want.text) || strings.Contains(box, "checked") != want.isSelected {
+			t.Errorf("row %d: want %+v:\n%s", i+1, want, rows[i])
+		}
+	}
+}
+
 func TestEarlierReleaseAcceptsOffersWithWarnings(t *testing.T) {
 	suitetest.NeedLong(t)
 	program := programtest.Released(t, releaseWithoutWarnings, "custody")

@@ -11,8 +11,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -182,11 +184,26 @@ func TestUnmatchedGrownStoneStaysInTheInbox(t *testing.T) {
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	supplier.sellOutside("Corner Shop", "INV-R",
 		supplier.enter("LG", "form=piece", shank, "material=diamond nature=lab-grown stage=polished mass=1.2ct").Item)
-	shop.buy("R", "Example Gems", "form=piece", "gold 18k 4g", diamond+"mass=1.2ct")
+	ring := shop.buy("R", "Example Gems", "form=piece", "gold 18k 4g", diamond+"mass=1.2ct")
 	shop.takeReply(supplier.reply(supplier.open(shop.request("Example Gems")).Name))
 	warnings := Must(shop.Received.Warnings())
 	namesCause := func(w business.Warning) bool { return strings.Contains(w.Message, "LG (laboratory-grown diamond)") }
 	WantEqual(t, fmt.Sprint(warnings), slices.ContainsFunc(warnings, namesCause), true)
+
+	// Whoever sells the ring or prints its papers is warned too, and a script goes on.
+	isUnmatched := func(w business.Warning) bool { return w.Code == unrecorded.NewsUnmatched && w.Routine && namesCause(w) }
+	sale := Must(shop.Fresh().Retail.PlanSale(t.Context(), ring, Order))
+	WantEqual(t, "a sale warns", slices.ContainsFunc(sale.Warnings, isUnmatched), true)
+	invoice := Must(shop.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, NonMember: &shipping.NonMember{Name: "Example Buyer", Country: "US"},
+		Lines: []shipping.LineRequest{{Item: ring.Item}},
+	}))
+	WantEqual(t, "a shipment warns", slices.ContainsFunc(invoice.Warnings, isUnmatched), true)
+	remarks := Must(shop.Papers.PrivateConcerns(t.Context(), papers.PrivateQuery{Items: []ledger.ItemID{ring.Item}}))
+	WantText(t, fmt.Sprint(remarks), "LG (laboratory-grown diamond)")
+
+	Must(0, unrecorded.UnmatchedNotes.Clear(shop.Book, ring.Item.String()))
+	WantEqual(t, "once it is settled", Must(shop.Unrecorded.UnmatchedWarning(ring.Item)), "")
 }
 
 func TestPlainReturnRaisesNoWarning(t *testing.T) {

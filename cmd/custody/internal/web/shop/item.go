@@ -44,6 +44,7 @@ type itemPage struct {
 	Deliveries   int    // that it may be from, if it was sold by stock number
 	Tag          string // the scanned code that led here
 	Listed       string // see stock.Watch.Summary
+	Unmatched    string // see stock.Service.UnmatchedWarning
 	Contradictor string // the supplier whose answer contradicts the record
 	MayAmend     bool   // the record can be amended to that answer
 	MayPropose   bool   // a fix goes to the member that has bought the goods
@@ -121,6 +122,9 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		return nil, err
 	}
 	p.SupplierWord = said[l.ID]
+	if p.Unmatched, err = v.Dealer.UnmatchedWarning(l.ID); err != nil {
+		return nil, err
+	}
 	switch r, err := v.record(v.R.Context(), l.ID); {
 	case err == nil:
 		if err := v.Dealer.AddRecord(l, r); err != nil {

@@ -33,6 +33,9 @@ func (v *visit) showShipments() error {
 	if len(all) > limit {
 		all, more = all[:limit], 4*limit
 	}
+	if err := v.Dealer.Shipping.MarkListed(all...); err != nil {
+		return err
+	}
 	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Dealer.Retail.NoMembers()})
 }
 
@@ -59,6 +62,9 @@ func (v *visit) showShipment() error {
 		} else {
 			p.Shipment, p.Warnings = incoming.Shipment, incoming.Warnings
 		}
+	}
+	if err := v.Dealer.Shipping.MarkListed(p.Shipment); err != nil {
+		return err
 	}
 	return v.Render("shipment", telling.Capital(sh.Title()), p)
 }
@@ -92,15 +98,22 @@ type shipmentRow struct {
 	ToReturn     bool // for credit
 }
 
-// Rows returns the lines, those to accept with a tick.
+// Rows returns the lines, those to accept with a tick. A line in doubt comes first, and a person must tick it.
 func (p *shipmentPage) Rows() []shipmentRow {
 	rows, tickable := rowsOf(p.Shipment), p.Tickable()
+	isToAnswer := p.IsToAnswer()
+	var inDoubt, others []shipmentRow
 	for i := range rows {
 		rows[i].Box = slices.Contains(tickable, rows[i].ShipmentLine)
-		rows[i].Checked = rows[i].Box && p.IsToAnswer() && !rows[i].HasStop()
+		rows[i].Checked = rows[i].Box && isToAnswer && !rows[i].IsInDoubt()
 		rows[i].ToReturn = rows[i].Box && rows[i].State == shipping.LineAccepted
+		if rows[i].Box && isToAnswer && !rows[i].Checked {
+			inDoubt = append(inDoubt, rows[i])
+		} else {
+			others = append(others, rows[i])
+		}
 	}
-	return rows
+	return append(inDoubt, others...)
 }
 
 func rowsOf(sh *shipping.Shipment) []shipmentRow {

@@ -129,6 +129,12 @@ func (v *visit) readDay() (d day, err error) {
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
 func (d *day) groupShipments(shop *shop.Service, notices []stock.Notice) ([]stock.Notice, error) {
 	open, err := shop.Shipping.OpenShipments(notices)
+	if err != nil {
+		return nil, err
+	}
+	if err := shop.Shipping.MarkListed(open...); err != nil {
+		return nil, err
+	}
 	grouped := map[ledger.ItemID]bool{}
 	d.Single = map[ledger.ItemID]*shipping.Shipment{}
 	for _, sh := range open {
@@ -143,7 +149,7 @@ func (d *day) groupShipments(shop *shop.Service, notices []stock.Notice) ([]stoc
 	}
 	return slices.DeleteFunc(slices.Clone(notices), func(n stock.Notice) bool {
 		return grouped[n.ID] && slices.Contains([]stock.Kind{stock.Waiting, stock.Sent, stock.Out, stock.Borrowed}, n.Kind)
-	}), err
+	}), nil
 }
 
 // sections sorts the notices of one urgency. It keeps the inbox's order, in which what is late comes before what is due.

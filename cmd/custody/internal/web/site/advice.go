@@ -70,7 +70,7 @@ var NextSteps = map[fault.Code]string{
 	retail.SaleHeld:         "Under Sales, choose Record the sale or Cancel the sale.",
 	business.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
 	retail.NoSale:           "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
-	papers.AnswerNotFiled:   "Ask the supplier which is right. To get a link, adopt its proposal or file its answer on the item's page.",
+	papers.AnswerNotFiled:   "Ask the supplier which is right. To get a link, correct the record, or adopt the proposal or file the answer if the item's page offers that.",
 	origin.NoContraryAnswer: "Suppliers lists the answers that you have recorded.",
 	business.NoLetterhead:   "Enter them under Letterhead.",
 	papers.UnusablePhoto:    "Choose a JPEG or PNG under Change name, price or photo.",
