@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -54,7 +55,7 @@ func (r *reading) chooseOrigin(columns []*column, nature custodyv1.Nature) *colu
 	case naming == nil: // reading a filled cell tells the shop why the cell is not recorded
 		return columns[max(0, slices.IndexFunc(columns, func(c *column) bool { return r.cells.Cell(c.index) != "" }))]
 	case differ:
-		return r.askWhichOrigin(naming)
+		return r.askWhichOrigin(naming, nature)
 	}
 	return naming[0]
 }
@@ -86,7 +87,7 @@ func (r *reading) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.Or
 
 // askWhichOrigin returns the column that a person has chosen for the rows in which these columns differ.
 // Without that answer it refuses the row, and returns any of the columns.
-func (r *reading) askWhichOrigin(rivals []*column) *column {
+func (r *reading) askWhichOrigin(rivals []*column, nature custodyv1.Nature) *column {
 	rivals = slices.SortedFunc(slices.Values(rivals), func(a, b *column) int { return a.index - b.index })
 	var names []string
 	for _, c := range rivals {
@@ -101,6 +102,7 @@ func (r *reading) askWhichOrigin(rivals []*column) *column {
 	key := "origin:" + strings.ToLower(strings.Join(names, " or "))
 	answer := r.list.answers[key]
 	if at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, answer) }); at >= 0 {
+		r.warnOfSetAside(rivals[at], rivals, nature)
 		return rivals[at]
 	}
 
@@ -115,4 +117,24 @@ func (r *reading) askWhichOrigin(rivals []*column) *column {
 		Text: telling.List(names, "and") + " name different origins. Where they differ, which column says where the goods were mined or grown?",
 	})
 	return rivals[0]
+}
+
+// warnOfSetAside warns if a column that lost to the chosen one names a country that import rules list. One answer
+// settles all rows, so the person may never have seen this row.
+func (r *reading) warnOfSetAside(chosen *column, rivals []*column, nature custodyv1.Nature) {
+	countriesIn := func(c *column) []string {
+		if origin, err := r.peekOrigin(c, nature); err == nil && origin != nil {
+			return origin.Countries
+		}
+		return nil
+	}
+	recorded := countriesIn(chosen)
+	for _, c := range rivals {
+		for _, country := range countriesIn(c) {
+			if !slices.Contains(recorded, country) && policies.Mentions([]string{country}, nil) {
+				r.warn(fmt.Sprintf("%s names %s, which import rules list; you chose %s, so that country is not recorded and not screened",
+					words.OneLine(c.name()), telling.Country(country), words.OneLine(chosen.name())), r.cite(chosen))
+			}
+		}
+	}
 }

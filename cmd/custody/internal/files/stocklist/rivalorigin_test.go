@@ -111,3 +111,25 @@ func TestOutrankedOriginStaysInTheBook(t *testing.T) {
 		t.Errorf("the book keeps %q", got)
 	}
 }
+
+func TestListedCountryThatIsSetAsideGetsAWarning(t *testing.T) {
+	t.Parallel()
+	const list = twoOrigins + "D-5,Oval,0.50,Canada,Botswana\nD-6,Oval,0.50,Russia,Canada\n"
+	for column, want := range map[string][]int{"Origin": {2}, "Mining Country": {7}} {
+		l, err := read(list, "confirm=all", "origin:origin or mining country="+column)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var lines []int
+		for _, w := range l.Preview.Warnings {
+			for _, example := range w.Examples {
+				if strings.Contains(w.Text, "import rules list") {
+					lines = append(lines, example.Line)
+				}
+			}
+		}
+		if !slices.Equal(lines, want) {
+			t.Errorf("with %s, the lines %v have the warning, want %v", column, lines, want)
+		}
+	}
+}
