@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
@@ -27,8 +28,8 @@ func (s *session) concludeWithFinding(r *Result) error {
 
 	// Nobody may be reading a watch's output, so the watch keeps its finding for the next start.
 	verdict := r.conviction()
-	s.journal.Note(journal.Finding, "", verdict.Error())
-	if s.options.Watch && s.options.State != "" {
+	if s.options.Watch && s.options.State != "" && !s.mayHaveWrongGenesis(r) {
+		s.journal.Note(journal.Finding, "", verdict.Error())
 		err := s.saveFinding(r, verdict)
 		s.warnUnsaved("the finding", err)
 		if err == nil {
@@ -38,6 +39,18 @@ func (s *session) concludeWithFinding(r *Result) error {
 	fmt.Fprint(s.program.Err, s.remark)
 	s.warnUnsaved("the result", s.program.Print(r))
 	return verdict
+}
+
+// mayHaveWrongGenesis reports whether this auditor has never verified anything, and the genesis of another ledger would
+// explain all its findings. Such a first start must not condemn the ledger in every later start and report.
+func (s *session) mayHaveWrongGenesis(r *Result) bool {
+	state := s.auditor.State
+	if _, hasFinal := state.Final(); hasFinal || state.Expected() != nil || s.loadedSize > 1 {
+		return false
+	}
+	return !slices.ContainsFunc(r.Sources, func(source SourceResult) bool {
+		return source.Finding != nil && !isAboutGenesis(source.Finding)
+	})
 }
 
 func (s *session) warnUnsaved(what string, err error) {

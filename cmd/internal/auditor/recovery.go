@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 )
 
 // acrossRecovery audits from the genesis again where findings may come of an earlier state.
@@ -31,7 +32,24 @@ func (s *session) acrossRecovery(ctx context.Context, report *audit.Report) (_ *
 		return report, false, err
 	}
 	s.remark = unaccountedLoss(anew.State.Recoveries()[known:], verifiedSize(earlier, earlier.Expected()))
+	if err == nil {
+		blameRecovery(report, again, anew.State.Recoveries()[known])
+	}
 	return report, true, err
+}
+
+// blameRecovery corrects the findings about checkpoints that only look invalid because the earlier state does not know
+// the recovered ledger's origin and nodes. again is the audit of the same sources from the genesis.
+func blameRecovery(report, again *audit.Report, recovery bundle.Recovery) {
+	for i, source := range report.Sources {
+		holdsByItself := again.Sources[i].Finding == nil && again.Sources[i].Err == nil
+		if source.Finding != nil && isAboutGenesis(source.Finding) && holdsByItself {
+			report.Sources[i].Finding = &audit.Finding{
+				Source: source.Name, Index: recovery.Index, Kind: audit.NotConsistent,
+				Message: "the recovery at this entry does not account for what was verified before",
+			}
+		}
+	}
 }
 
 // verifiedSize returns the number of entries that a state or a saved checkpoint covers. Each may be nil.

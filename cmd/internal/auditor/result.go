@@ -164,7 +164,7 @@ func (s SourceResult) text(w io.Writer, program string, kept bool) {
 	if s.Final != nil {
 		fmt.Fprintf(w, "  final: %d entries, cosigned by %s\n", s.Final.Size, cosigners(s.Final))
 		for _, line := range s.Final.Unchecked {
-			fmt.Fprintf(w, "  not checked: a line of %s, a key that the policy does not have\n", line)
+			fmt.Fprintf(w, "  not checked: a line of %s, a key that the policy does not have, such as a witness's\n", line)
 		}
 	}
 }
@@ -199,10 +199,15 @@ func (s SourceResult) nextStep() string {
 		return "Send the evidence to all associations."
 	case f.Damaged:
 		return replaceCopy + " For a node or its data folder, tell its association instead."
-	case f.Kind == audit.CheckpointInvalid || f.Kind == audit.GenesisDiffers || f.Kind == audit.NotFinal:
+	case isAboutGenesis(f):
 		return "Check that the genesis file is of this ledger. If it is, the source is damaged: export into a new folder, or tell the node's association."
 	}
 	return "Keep the source, the state file and the saved checkpoint, audit the other nodes, and tell all associations."
+}
+
+// isAboutGenesis reports whether an honest source would get this finding from an auditor with another ledger's genesis.
+func isAboutGenesis(f *audit.Finding) bool {
+	return f.Evidence == nil && slices.Contains([]audit.Kind{audit.CheckpointInvalid, audit.GenesisDiffers, audit.NotFinal}, f.Kind)
 }
 
 // conviction gives the findings as an error, with what to do about them.

@@ -17,7 +17,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 )
@@ -230,5 +232,38 @@ func demands(t *testing.T, text string, parts ...string) {
 		if !strings.Contains(text, part) {
 			t.Errorf("no %q in\n%s", part, text)
 		}
+	}
+}
+
+// A first start with the genesis of another ledger leaves no finding behind. After anything was verified, the same source does.
+func TestWrongGenesisIsNoLastingFinding(t *testing.T) {
+	w := auditortest.New(t)
+	other := auditortest.World{Ledger: ledgertest.New(t, 3, func(g *ledger.Genesis) { g.Name = "other.example.org" }), T: t}
+	for _, hasVerified := range []bool{false, true} {
+		state := filepath.Join(t.TempDir(), "state")
+		watch := newSteppedWatch(w, state, time.Unix(1, 0))
+		if hasVerified {
+			watch.step(w.Source())
+		}
+		watch.auditor.Sources = []audit.Source{other.Source()}
+		err := watch.follow(t.Context(), &todaysNodes{named: true}, &progress{})
+		if _, missing := os.Stat(state + ".finding"); exit.Code(err) != exit.Tampered || (missing == nil) != hasVerified {
+			t.Errorf("verified before is %t: %v; the finding's file: %v", hasVerified, err, missing)
+		}
+	}
+}
+
+// The recovered ledger's checkpoints are in order, so the finding must be about the recovery, and not about the genesis.
+func TestUnaccountedLossIsNamed(t *testing.T) {
+	start := auditortest.New(t)
+	declared := start.Grown(1, time.Minute)
+	recovered := start.Grown(0, time.Hour)
+	recovered.RecoverWithout(declared.Ledger)
+	watch := newSteppedWatch(start, "", time.Unix(1, 0))
+	watch.step(declared.Grown(2, time.Minute).Source())
+	watch.auditor.Sources = []audit.Source{recovered.Grown(5, time.Minute).Source()}
+	report, convicted, err := watch.round(t.Context())
+	if err != nil || !convicted || report.Findings()[0].Kind != audit.NotConsistent {
+		t.Errorf("convicted is %t, %v: %v", convicted, err, report.Findings())
 	}
 }

@@ -44,6 +44,7 @@ type folder struct {
 }
 
 func openFolder(path string) (*folder, error) {
+	path = filepath.Clean(path)
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, fmt.Errorf("the witness's folder: %w", err)
 	}
@@ -118,6 +119,10 @@ func (f *folder) createKey(name string, random io.Reader) ([]byte, error) {
 	if memory, err := os.ReadFile(f.file(cosignedFile)); err == nil && string(memory) != nothingCosigned {
 		return nil, fmt.Errorf("the witness's key %s is missing; restore only that file, or %s", f.file(keyFile), f.newKeyAdvice())
 	}
+	if other, ok := f.neighborNamed(name); ok {
+		return nil, fmt.Errorf("the folder %s has a witness named %q already, whose key nodes and dealers know; to keep that key, put that folder in the place of %s. "+
+			"For a new key, move that folder elsewhere", other, name, f.path)
+	}
 	if err := keyfile.Write(f.file(cosignedFile), []byte(nothingCosigned), fileMode); err != nil {
 		return nil, err
 	}
@@ -126,6 +131,21 @@ func (f *folder) createKey(name string, random io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	return content, keyfile.WriteNew(f.file(keyFile), content, fileMode)
+}
+
+// neighborNamed finds a witness of the same name beside this folder, as a renamed state file leaves one behind.
+func (f *folder) neighborNamed(name string) (path string, ok bool) {
+	parent := filepath.Dir(f.path)
+	entries, _ := os.ReadDir(parent) // without them, there is nothing to warn of
+	for _, entry := range entries {
+		path := filepath.Join(parent, entry.Name())
+		published, err := keyfile.ReadText(filepath.Join(path, PublicKeyFile), keyfile.FileBytesMax)
+		isWitnessFolder := err == nil && path != f.path && filepath.Ext(path) == filepath.Ext(f.path)
+		if isWitnessFolder && strings.HasPrefix(string(published), name+"+") {
+			return path, true
+		}
+	}
+	return "", false
 }
 
 func (f *folder) newKeyAdvice() string {

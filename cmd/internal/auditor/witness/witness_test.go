@@ -310,7 +310,7 @@ func TestKeysComeFromTheAudit(t *testing.T) {
 	before := auditortest.New(t)
 	after := before.Copy()
 	after.Carry(after.ProposeNodeKeys(after.Founders[0]), after.Founders[1])
-	d := &desk{t: t, folder: t.TempDir()}
+	d := &desk{t: t, folder: filepath.Join(t.TempDir(), "witness")}
 	d.open()
 	d.want(http.StatusServiceUnavailable, before)
 	d.begin(before)
@@ -404,6 +404,7 @@ func TestDamagedFolder(t *testing.T) {
 		"no memory":       func(d *desk, _ *Config) { must(0, os.Remove(filepath.Join(d.folder, cosignedFile))) },
 		"no key":          func(d *desk, _ *Config) { must(0, os.Remove(filepath.Join(d.folder, keyFile))) },
 		"another name":    func(_ *desk, c *Config) { c.Name = "other.example.org" },
+		"a new folder":    func(d *desk, c *Config) { c.Folder = filepath.Join(filepath.Dir(d.folder), "renamed") },
 		"a second run":    func(d *desk, _ *Config) { d.open() },
 		"an empty memory": rewrite(cosignedFile, func([]byte) []byte { return nil }),
 		"half a key":      rewrite(keyFile, func(b []byte) []byte { return b[:len(b)/2] }),
