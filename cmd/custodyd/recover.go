@@ -107,6 +107,8 @@ func writePlan(w io.Writer, p *node.RecoveryPlan, file, config string) {
 	if p.Lost > 0 {
 		fmt.Fprintf(w, "MISSING: %d final entries, %d to %d, recorded after %s. Look for an export or a backup that has them.\n",
 			p.Lost, p.Kept, p.Kept+p.Lost-1, since)
+		fmt.Fprintln(w, "That count is too low if a node has recorded anything on an old copy of its data, which a checkpoint cannot show: "+
+			"such entries have replaced final ones. Look for the alarm entries_lost, and tell everybody who signs the record.")
 	} else if !p.Forked {
 		fmt.Fprintf(w, "Missing: whatever was recorded after %s. Nothing given shows that there is any; ask auditors and dealers for later receipts.\n", since)
 	}

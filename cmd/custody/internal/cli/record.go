@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
@@ -175,10 +176,25 @@ func (a *App) Executed(r *outbox.Result, done string) *Written {
 // is recorded, and whoever asked for final must not go on as if it were.
 func (a *App) NotFinal(event ledger.EventID) error {
 	hint := fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event)
-	if demanded, _ := a.Witnesses(); len(demanded) > 0 { // the client was made from the same list
-		hint += " You also demand a witness; 'custody witness list' shows whether it signs."
+	if a.awaitsWitness(event) {
+		hint = "The associations have signed it, but a witness that you demand has not. If that lasts, ask your association. " + hint
 	}
 	return &ExitError{Code: ExitUnknown, Err: fault.New(codeNotFinal, "", "event %s is recorded, and was not final within %v", event, a.Timeout), Hint: hint}
+}
+
+// awaitsWitness asks briefly whether only a demanded witness keeps an event from being final.
+func (a *App) awaitsWitness(event ledger.EventID) bool {
+	if demanded, _ := a.Witnesses(); len(demanded) == 0 {
+		return false
+	}
+	c, err := a.Client()
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(a.Context(), 2*time.Second)
+	defer cancel()
+	state, err := c.ReceiptState(ctx, client.ReceiptQuery{Event: event})
+	return err == nil && state.AwaitsWitness
 }
 
 // Append sends an event and prints what was done.

@@ -128,6 +128,9 @@ func checkNodes(status *custodyv1.GetStatusResponse, progress *custodyv1.GetProg
 		}
 	}
 	for _, alarm := range status.Alarms {
+		if len(status.Witnesses) > 0 && strings.HasPrefix(alarm, "witness:") { // checkWitnesses tells it
+			continue
+		}
 		problems.Add("Node %s warns: %s.", words.OneLine(status.NodeId), words.OneLine(alarm))
 	}
 	switch count := len(progress.GetNodes()); {
