@@ -14,6 +14,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
+// stretchMin is the shortest stretch that counts as watched. A watch that ends sooner has only started and stopped.
+const stretchMin = time.Second
+
 // History is what a journal says. Every list is in the order of time.
 type History struct {
 	Watched  []Span // they neither overlap nor touch
@@ -27,13 +30,13 @@ type History struct {
 // Span is the time from From up to Until.
 type Span struct{ From, Until time.Time }
 
-// Problem is an outage of a source, or an alarm.
+// Problem is an outage of a source, or an alarm. One problem can last across restarts of the watch.
 type Problem struct {
 	Span
 	Alarm  string // the alarm's kind, or "" for an outage
 	Source string
 	Detail string
-	// Ended is false if the problem still lasted when its stretch ended. Until is then the end of that stretch.
+	// Ended is false if the problem still lasted when its last stretch ended. Until is then the end of that stretch.
 	Ended bool
 }
 
@@ -87,6 +90,7 @@ func readPulse(stateFile string) (record, bool) {
 type reader struct {
 	history   History
 	stretches map[time.Time]time.Time // the end of each stretch, by its beginning
+	hasRound  map[time.Time]bool      // by the beginning of a stretch
 	open      map[problemKey]int      // indexes into history.Problems
 	seen      map[record]bool
 	latest    time.Time // of the last line that could be read
@@ -99,7 +103,10 @@ type problemKey struct {
 }
 
 func newReader() *reader {
-	return &reader{stretches: map[time.Time]time.Time{}, open: map[problemKey]int{}, seen: map[record]bool{}}
+	return &reader{
+		stretches: map[time.Time]time.Time{}, hasRound: map[time.Time]bool{},
+		open: map[problemKey]int{}, seen: map[record]bool{},
+	}
 }
 
 func (r *reader) readLines(from io.Reader) error {
@@ -125,6 +132,9 @@ func (r *reader) readLines(from io.Reader) error {
 }
 
 func (r *reader) extendStretch(rec record) {
+	if !rec.Starting {
+		r.hasRound[rec.Since] = true
+	}
 	if rec.At.After(r.stretches[rec.Since]) {
 		r.stretches[rec.Since] = rec.At
 	}
@@ -176,7 +186,7 @@ func (r *reader) finish() *History {
 	// Stretches overlap if the clock was set back, or if two watches shared the file.
 	var stretches []Span
 	for from, until := range r.stretches {
-		if until.After(from) {
+		if r.hasRound[from] && until.Sub(from) >= stretchMin {
 			stretches = append(stretches, Span{from, until})
 		}
 	}
@@ -190,5 +200,6 @@ func (r *reader) finish() *History {
 			h.Watched[last].Until = s.Until
 		}
 	}
+	h.joinProblems()
 	return h
 }

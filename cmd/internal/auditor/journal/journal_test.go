@@ -26,7 +26,15 @@ func newMachine(t *testing.T) *machine {
 	return &machine{t: t, state: filepath.Join(t.TempDir(), "verified.state"), now: start}
 }
 
-func (m *machine) open() *Writer { return Open(m.state, func() time.Time { return m.now }) }
+// launch starts a watch that has not completed a round.
+func (m *machine) launch() *Writer { return Open(m.state, func() time.Time { return m.now }) }
+
+// open starts a watch that completes its first round at once.
+func (m *machine) open() *Writer {
+	w := m.launch()
+	w.Sources(nil)
+	return w
+}
 
 // beat says that a watch still runs, and that its alarms are the same.
 func beat(w *Writer) { w.Alarms(w.alarms) }
@@ -87,7 +95,7 @@ func TestOnlyTimeWithARunningWatchIsWatched(t *testing.T) {
 	m.wantWatched(minutes(0, 2), minutes(10, 11), minutes(15, 16), minutes(20, 21))
 }
 
-func TestProblemsEndWithTheirStretch(t *testing.T) {
+func TestProblemsLastAcrossSleep(t *testing.T) {
 	m := newMachine(t)
 	w := m.open()
 	w.Sources(map[string]string{"a": "down", "b": "refused", "c": ""})
@@ -102,15 +110,70 @@ func TestProblemsEndWithTheirStretch(t *testing.T) {
 	w.Alarms(nil)
 	m.must(w.Close())
 	want := []Problem{
-		{Span: minutes(0, 3), Source: "a", Detail: "down"},
+		{Span: minutes(0, 11), Source: "a", Detail: "down", Ended: true},
 		{Span: minutes(0, 1), Source: "b", Detail: "refused", Ended: true},
-		{Span: minutes(1, 3), Source: "a", Alarm: "source-unreachable"},
-		{Span: minutes(10, 11), Source: "a", Detail: "down", Ended: true},
-		{Span: minutes(10, 11), Source: "a", Alarm: "source-unreachable", Ended: true},
+		{Span: minutes(1, 11), Source: "a", Alarm: "source-unreachable", Ended: true},
 	}
 	if got := m.read().Problems; !slices.Equal(got, want) {
 		t.Errorf("problems\n%v, want\n%v", got, want)
 	}
+}
+
+func TestProblemAcrossRestartsIsOne(t *testing.T) {
+	raise := func(kind auditalarm.Kind) func(*Writer) {
+		return func(w *Writer) { w.Alarms([]auditalarm.Alarm{{Kind: kind}}) }
+	}
+	fail := func(w *Writer) { w.Sources(map[string]string{"a": "down"}) }
+	for name, c := range map[string]struct {
+		begin        func(*Writer)
+		pause, quiet time.Duration // between two watches, and from a start until the problem
+		clears       bool
+		want         int
+	}{
+		"a loss":                    {raise(auditalarm.EntriesLost), time.Minute, 5 * time.Second, false, 1},
+		"losses on different days":  {raise(auditalarm.EntriesLost), 48 * time.Hour, 5 * time.Second, false, 3},
+		"an alarm with a timer":     {raise(auditalarm.Stale), time.Hour, 5 * time.Minute, false, 1},
+		"alarms that cleared":       {raise(auditalarm.Stale), time.Minute, 0, true, 3},
+		"alarms after a quiet time": {raise(auditalarm.Stale), time.Minute, 17 * time.Minute, false, 3},
+		"an outage":                 {fail, time.Hour, 5 * time.Second, false, 1},
+		"outages after good rounds": {fail, time.Minute, 2 * time.Minute, false, 3},
+	} {
+		m := newMachine(t)
+		for range 3 {
+			m.now = m.now.Add(c.pause)
+			w := m.open()
+			m.run(w, c.quiet)
+			c.begin(w)
+			m.run(w, 10*time.Second)
+			if c.clears {
+				w.Alarms(nil)
+			}
+			m.must(w.Close())
+		}
+		if got := m.read().Problems; len(got) != c.want || !got[len(got)-1].Until.Equal(m.now) {
+			t.Errorf("%s: %v, want %d until %v", name, got, c.want, m.now)
+		}
+	}
+}
+
+func TestStartWithoutARoundIsNotWatched(t *testing.T) {
+	m := newMachine(t)
+	refused := m.launch()
+	m.run(refused, 5*time.Second)
+	m.must(refused.Close())
+
+	m.run(m.launch(), time.Minute) // hangs in its first round, and is killed
+	m.wantWatched()
+
+	stopsAtOnce := m.open()
+	m.now = m.now.Add(90 * time.Millisecond)
+	m.must(stopsAtOnce.Close())
+
+	m.now = start.Add(5 * time.Minute)
+	slow := m.launch()
+	m.run(slow, time.Minute)
+	slow.Sources(nil)
+	m.wantWatched(minutes(5, 6))
 }
 
 func TestJournalStaysSmall(t *testing.T) {

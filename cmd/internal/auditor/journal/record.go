@@ -8,6 +8,7 @@
 // A stretch is a time in which one watch ran without a break. Every line names the beginning of its stretch, so every
 // line by itself shows that the time from that beginning to the line was watched. All other time was not watched. A
 // watch that is killed therefore needs to write nothing, and a line that is lost can only make the watched time shorter.
+// The exception is a line from before the watch completed its first round, which shows no time as watched.
 package journal
 
 import (
@@ -57,6 +58,8 @@ type record struct {
 	Source string    `json:"source,omitempty"`
 	Detail string    `json:"detail,omitempty"`
 	Since  time.Time `json:"watching_since"`
+	// Starting means that the watch had not completed a round yet.
+	Starting bool `json:"starting,omitempty"`
 }
 
 const (

@@ -52,6 +52,7 @@ type Writer struct {
 	alarms   []auditalarm.Alarm
 	noted    map[Note]time.Time // by notes without their times
 	failure  error
+	hasRound bool // the watch has completed a round
 	isClosed bool
 }
 
@@ -83,9 +84,12 @@ func Open(stateFile string, clock func() time.Time) *Writer {
 func (w *Writer) wallTime() time.Time { return w.clock().UTC().Truncate(time.Millisecond) }
 
 // Sources takes the problem of each source in the latest round, or "" for a source that could be read.
-// The outage of a source that is no longer listed ends too.
+// The outage of a source that is no longer listed ends too. No time counts as watched without a call of Sources.
 func (w *Writer) Sources(problems map[string]string) {
 	w.update(func() {
+		if !w.hasRound {
+			w.hasRound, w.pulsed = true, time.Time{}
+		}
 		for _, source := range slices.Sorted(maps.Keys(problems)) {
 			problem := problems[source]
 			if problem == "" {
@@ -238,7 +242,7 @@ func (w *Writer) endOutages(upFor time.Duration) {
 }
 
 func (w *Writer) add(r record) {
-	r.At, r.Since = cmp.Or(r.At, w.now), w.since
+	r.At, r.Since, r.Starting = cmp.Or(r.At, w.now), w.since, !w.hasRound
 	w.pending = append(w.pending, r)
 	w.marked = w.now
 }
@@ -258,7 +262,8 @@ func (w *Writer) save() error {
 	if w.now.Sub(w.pulsed) < pulseEvery {
 		return nil
 	}
-	if err := keyfile.Write(pulsePath(w.stateFile), record{At: w.now, Kind: watched, Since: w.since}.line(), fileMode); err != nil {
+	pulse := record{At: w.now, Kind: watched, Since: w.since, Starting: !w.hasRound}
+	if err := keyfile.Write(pulsePath(w.stateFile), pulse.line(), fileMode); err != nil {
 		return fmt.Errorf("journal: %w", err)
 	}
 	w.pulsed = w.now

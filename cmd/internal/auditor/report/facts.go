@@ -58,6 +58,7 @@ type Ledger struct {
 type Association struct {
 	Name    string `json:"name"`
 	Country string `json:"country"`
+	HasNode bool   `json:"has_node"`
 }
 
 // Audit is what the report's own audit did. It covers the whole ledger, whatever the period.
@@ -120,6 +121,8 @@ type Watch struct {
 	NotWatched []Span    `json:"not_watched"`
 	Outages    []Problem `json:"outages"`
 	Alarms     []Problem `json:"alarms"`
+	// WitnessFrom is when the watch first served as a witness, or zero if it had not by the period's end.
+	WitnessFrom time.Time `json:"witness_from,omitzero"`
 	// Notes also has the findings and refused histories from after the period, because they may concern its entries.
 	Notes []Note `json:"notes"`
 	// UnreadableLines counts the torn or damaged lines that may be from the period or later.
@@ -144,6 +147,8 @@ type Note struct {
 	Kind   journal.Kind `json:"kind"`
 	Source string       `json:"source,omitempty"`
 	Detail string       `json:"detail,omitempty"`
+	// Faults has the kinds of faults that a finding's detail names.
+	Faults []audit.Kind `json:"faults,omitempty"`
 }
 
 // Change is a recovery, or a change of members or rules, as the ledger records it. A report has those of its

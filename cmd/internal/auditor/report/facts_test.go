@@ -138,6 +138,14 @@ func TestChangesComeFromTheLedger(t *testing.T) {
 	if got := bare(whole); !slices.Equal(got, want) || !slices.Equal(whole.Verdict.Reasons, []Reason{EntriesLost}) {
 		t.Errorf("changes\n%+v, want\n%+v; %+v", got, want, whole.Verdict)
 	}
+	for _, member := range whole.Ledger.Associations {
+		if member.HasNode == (member.Name == d.Name) {
+			t.Errorf("only %s lacks a node: %+v", d.Name, member)
+		}
+	}
+	if page := html(t, whole, ForBoard); !strings.Contains(page, "declared 1 final entry lost in") || strings.Contains(page, gradeTitles[Remarks]) {
+		t.Error("the page does not present the loss as a declaration, or its heading hides the loss")
+	}
 	if march := l.report(dayOf(time.March, 1), dayOf(time.April, 1)); !slices.Contains(march.Verdict.Reasons, EntriesLost) {
 		t.Errorf("March, of which April's recovery lost an entry: %+v", march.Verdict)
 	}
@@ -216,6 +224,11 @@ func TestVerdict(t *testing.T) {
 		return func(r *Request) { r.Record.Journal.Notes = []journal.Note{{At: at, Kind: kind}} }
 	}
 	before, during, after := dayOf(time.January, 20), dayOf(time.February, 5), dayOf(time.February, 25)
+	halt := func(d time.Duration) func(*Request) {
+		return func(r *Request) {
+			r.Record.Journal.Problems = []journal.Problem{{Span: journal.Span{From: during, Until: during.Add(d)}, Alarm: "checkpoint-stale"}}
+		}
+	}
 	for name, c := range map[string]struct {
 		edit   func(*Request)
 		grade  Grade
@@ -241,8 +254,10 @@ func TestVerdict(t *testing.T) {
 		"no journal":            {func(r *Request) { r.Record.Journal = nil }, Remarks, NotWatched},
 		"no saved checkpoint":   {func(r *Request) { r.Record.Checkpoint = nil }, Remarks, NoSavedCheckpoint},
 		"an alarm": {func(r *Request) {
-			r.Record.Journal.Problems = []journal.Problem{{Span: journal.Span{From: before, Until: during}, Alarm: "checkpoint-stale"}}
+			r.Record.Journal.Problems = []journal.Problem{{Span: journal.Span{From: before, Until: during}, Alarm: "source-behind"}}
 		}, Remarks, AlarmsRaised},
+		"a short halt": {halt(haltMin - time.Second), Remarks, AlarmsRaised},
+		"a long halt":  {halt(43 * time.Hour), Remarks, Halted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := l.request()

@@ -165,7 +165,11 @@ func (g *gatherer) endPeriod() {
 	}
 	for _, member := range policy.Associations {
 		party, _ := g.state.Party(member.ID)
-		g.ledger.Associations = append(g.ledger.Associations, Association{Name: member.Name, Country: party.Country})
+		association := Association{Name: member.Name, Country: party.Country}
+		for _, node := range policy.Nodes {
+			association.HasNode = association.HasNode || node.Association == member.Name
+		}
+		g.ledger.Associations = append(g.ledger.Associations, association)
 	}
 }
 

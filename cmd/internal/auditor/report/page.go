@@ -38,7 +38,7 @@ var pageTemplate = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("page").Funcs(template.FuncMap{
 		"plain": plain, "date": date, "moment": moment, "span": spanText, "duration": duration,
 		"number": number[uint64], "count": count[int], "entries": func(n uint64) string { return count(n, "entry", "entries") },
-		"country": telling.Country, "source": sourceText, "weight": weightText, "blocks": inBlocks, "entryList": entryList,
+		"country": telling.Country, "source": sourceText, "faults": faultsText, "weight": weightText, "blocks": inBlocks, "entryList": entryList,
 		"growth": func(g Growth) string { return grouped(fmt.Sprintf("%.1f%%", 100*(g.factor()-1))) },
 	}).Parse(pageSource))
 })
@@ -66,6 +66,8 @@ type page struct {
 	NotWatched   time.Duration
 	WatchedShare string
 
+	HasMemberWithoutNode bool
+
 	Axis     []tick
 	Timeline timeline
 	Plot     entriesPlot
@@ -80,18 +82,19 @@ type point struct{ Sentence, Advice string }
 func pageOf(f *Facts, version Version) page {
 	p := page{
 		Facts: f, Style: template.CSS(pageStyle), ForAuditor: version == ForAuditor,
-		GradeTitle: gradeTitles[f.Verdict.Grade], NotWatched: f.Watch.notWatched(),
+		GradeTitle: gradeTitle(f.Verdict), NotWatched: f.Watch.notWatched(),
 		Axis: timeAxis(f.Entries, f.Period), Timeline: timelineOf(f), Plot: plotEntries(f.Entries, f.Period),
 		BusinessesMin: volume.PartiesMin, GrowthPercentMax: growthPercentMax,
 	}
 	for _, reason := range f.Verdict.Reasons {
-		p.Points = append(p.Points, point{telling.Capital(reasonClause(f, reason)) + ".", reasonAdvice[reason]})
+		p.Points = append(p.Points, point{telling.Capital(reasonClause(f, reason)) + ".", adviceText(f, reason)})
 	}
 	for _, s := range f.Audit.Sources {
 		if s.holds() {
 			p.SoundSources++
 		}
 	}
+	p.HasMemberWithoutNode = slices.ContainsFunc(f.Ledger.Associations, func(a Association) bool { return !a.HasNode })
 	p.IsSound = p.SoundSources > 0 && !f.Audit.hasFinding()
 
 	// The share is rounded down, so that it is 100% only without a gap.

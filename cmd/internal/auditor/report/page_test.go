@@ -70,7 +70,7 @@ func eventfulQuarter(t testing.TB) Request {
 			{Span: lasting(failure.Add(15*time.Minute), 43*time.Hour), Alarm: "checkpoint-stale", Ended: true},
 			{Span: lasting(failure.Add(43*time.Hour+time.Minute), day), Alarm: "entries-lost", Ended: true},
 		},
-		Notes: []journal.Note{{At: failure.Add(45 * time.Hour), Kind: journal.WitnessFollowedRecovery}},
+		Notes: []journal.Note{{At: founded, Kind: journal.WitnessStarted}, {At: failure.Add(45 * time.Hour), Kind: journal.WitnessFollowedRecovery}},
 	}
 	return r
 }
@@ -158,6 +158,6 @@ func TestPageInBrowser(t *testing.T) {
 	show("audit-report-board", f, ForBoard)
 	show("audit-report-auditor", f, ForAuditor)
 	r.Sources[0].(*copyOf).head.Root[0]++
-	r.Record.Journal.Notes[0].Kind = journal.WitnessRefusedHistory
+	r.Record.Journal.Notes[1].Kind = journal.WitnessRefusedHistory
 	show("audit-report-fault", gather(t, r), ForBoard)
 }

@@ -18,6 +18,7 @@ type timeline struct {
 	NotWatched []bar
 	Rows       []row
 	Omitted    int // routine rows
+	ShortGaps  int // that only the total includes
 }
 
 // lane is one line of the plot.
@@ -40,6 +41,7 @@ func timelineOf(f *Facts) timeline {
 
 	// The total of the gaps includes the short ones, and the plot and the table do not.
 	longGaps := slices.DeleteFunc(slices.Clone(w.NotWatched), func(s Span) bool { return s.Duration() < notableGap(period) })
+	t.ShortGaps = len(w.NotWatched) - len(longGaps)
 	t.NotWatched = barsOf(longGaps, period, barWidthMin)
 
 	// 1. The routine rows.
@@ -47,17 +49,20 @@ func timelineOf(f *Facts) timeline {
 	var outages, alarms []Span
 	for _, s := range longGaps {
 		text := fmt.Sprintf("No watch is on record for %s, until %s.", duration(s.Duration()), moment(s.Until))
+		if w.witnessAbsentIn(s) > 0 {
+			text += " Dealers who demand the witness got no final receipts."
+		}
 		gapRows = append(gapRows, row{At: s.From, Label: "Not watched", Class: "gap", Text: text, length: s.Duration()})
 	}
 	for _, p := range w.Outages {
 		outages = append(outages, p.Span)
-		text := fmt.Sprintf("The auditor could not read %s for %s.", p.Source, lasted(p))
+		text := fmt.Sprintf("The auditor could not read %s for %s.", p.Source, lasted(w, p))
 		outageRows = append(outageRows, row{At: p.From, Label: "Outage", Class: "outage", Text: text, Detail: p.Detail, length: p.Duration()})
 	}
 	for _, p := range w.Alarms {
 		alarms = append(alarms, p.Span)
-		text := fmt.Sprintf("%s. The alarm lasted %s.", alarmText(p), lasted(p))
-		alarmRows = append(alarmRows, row{At: p.From, Label: "Alarm", Class: "alarm", Text: text, length: p.Duration()})
+		text := fmt.Sprintf("%s. The alarm lasted %s.", alarmText(p), lasted(w, p))
+		alarmRows = append(alarmRows, row{At: p.From, Label: "Alarm", Class: "alarm", Text: text, Detail: p.Alarm, length: p.Duration()})
 	}
 	for _, rows := range [][]row{gapRows, outageRows, alarmRows} {
 		slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.length, a.length) })
@@ -86,7 +91,7 @@ func timelineOf(f *Facts) timeline {
 		r := row{At: n.At, Label: "Witness", Class: "note", Text: noteText(n), Detail: n.Detail}
 		switch {
 		case isOfUnknownKind(n):
-			r.Label = "Note"
+			r.Label, r.Detail = "Note", string(n.Kind)+" "+n.Detail
 		case isFault(n.Kind) && period.contains(n.At):
 			r.Label, r.Class = "Fault", "fault"
 			faults = append(faults, Span{n.At, n.At})
@@ -110,9 +115,14 @@ func timelineOf(f *Facts) timeline {
 	return t
 }
 
-func lasted(p Problem) string {
-	if p.Ended {
-		return duration(p.Duration())
+// lasted words the length of a problem, and the part of it that no watch saw.
+func lasted(w Watch, p Problem) string {
+	text := duration(p.Duration())
+	if !p.Ended {
+		text = atLeast(p.Duration())
 	}
-	return "at least " + duration(p.Duration())
+	if unseen := w.notWatchedIn(p.Span); unseen > 0 {
+		text += ", if it went on during the " + duration(unseen) + " of that time in which nobody watched"
+	}
+	return text
 }

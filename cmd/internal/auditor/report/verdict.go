@@ -39,6 +39,7 @@ const (
 	SavedNotReached   Reason = "saved-checkpoint-not-reached"
 	EntriesLost       Reason = "entries-lost"
 	CheckpointGivenUp Reason = "checkpoint-given-up"
+	Halted            Reason = "long-halt"
 	NothingFinal      Reason = "nothing-final"
 	LedgerEndsEarly   Reason = "ledger-ends-early"
 	JournalUnreadable Reason = "journal-unreadable"
@@ -53,6 +54,9 @@ const (
 // staleAfter is how long before the period's end the ledger's last sign of life may lie. Nodes sign even an idle
 // ledger every five minutes.
 const staleAfter = time.Hour
+
+// haltMin is how long the alarm about a missing checkpoint must last to get a remark of its own.
+const haltMin = time.Hour
 
 // judge derives the verdict from all other facts.
 func judge(f *Facts) Verdict {
@@ -70,6 +74,7 @@ func judge(f *Facts) Verdict {
 	hasFinding, wasRead := a.hasFinding(), slices.ContainsFunc(a.Sources, Source.holds)
 	hasUnread := slices.ContainsFunc(a.Sources, func(s Source) bool { return s.Problem != "" })
 	isSound := wasRead && !hasFinding
+	halts, _ := w.halts()
 
 	add(Fault, AuditFinding, hasFinding)
 	add(Fault, SecondHistory, w.hasNote(journal.WitnessRefusedHistory))
@@ -81,6 +86,7 @@ func judge(f *Facts) Verdict {
 
 	add(Remarks, EntriesLost, f.lostEntries() > 0 || a.Saved.Outcome == LostInRecovery)
 	add(Remarks, CheckpointGivenUp, w.hasNote(journal.WitnessGaveUpCheckpoint))
+	add(Remarks, Halted, halts > 0)
 	add(Remarks, NothingFinal, isSound && a.Final == nil)
 	add(Remarks, LedgerEndsEarly, isSound && f.Period.Until.Sub(a.KnownUntil) > staleAfter)
 	add(Remarks, JournalUnreadable, w.UnreadableLines > 0 || slices.ContainsFunc(w.Notes, isOfUnknownKind))

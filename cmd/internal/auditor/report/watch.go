@@ -1,7 +1,13 @@
 package report
 
 import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditalarm"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
+	"github.com/custodyledger/custodyledger/ledger/audit"
 )
 
 // watchOf cuts an auditor's record to a period.
@@ -30,7 +36,14 @@ func watchOf(record Record, period Span) Watch {
 	}
 	for _, n := range history.Notes {
 		if period.contains(n.At) || isFault(n.Kind) && n.At.After(period.From) {
-			w.Notes = append(w.Notes, Note(n))
+			note := Note{At: n.At, Kind: n.Kind, Source: n.Source, Detail: n.Detail}
+			if n.Kind == journal.Finding {
+				note.Faults = faultsIn(n.Detail)
+			}
+			w.Notes = append(w.Notes, note)
+		}
+		if n.Kind == journal.WitnessStarted && w.WitnessFrom.IsZero() && n.At.Before(period.Until) {
+			w.WitnessFrom = n.At
 		}
 	}
 	for _, around := range history.Unreadable {
@@ -39,6 +52,52 @@ func watchOf(record Record, period Span) Watch {
 		}
 	}
 	return w
+}
+
+// findingLine matches a line that audit.Finding.Error wrote, up to the finding's kind.
+var findingLine = regexp.MustCompile(`(?m)^.*?\bentry \d+: ([a-z-]+): `)
+
+// faultsIn returns the kinds of faults in the message with which a watch stopped, each once.
+func faultsIn(message string) (kinds []audit.Kind) {
+	for _, match := range findingLine.FindAllStringSubmatch(message, -1) {
+		if kind := audit.Kind(match[1]); !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
+// notWatchedIn returns how much of a span was not watched.
+func (w Watch) notWatchedIn(span Span) (total time.Duration) {
+	first, _ := slices.BinarySearchFunc(w.NotWatched, span.From, func(s Span, t time.Time) int { return s.Until.Compare(t) })
+	for _, gap := range w.NotWatched[first:] {
+		if !gap.From.Before(span.Until) {
+			break
+		}
+		total += max(earlier(gap.Until, span.Until).Sub(later(gap.From, span.From)), 0)
+	}
+	return total
+}
+
+// witnessAbsentIn returns how much of a span was not watched after the watch had become a witness.
+func (w Watch) witnessAbsentIn(span Span) time.Duration {
+	if w.WitnessFrom.IsZero() {
+		return 0
+	}
+	return w.notWatchedIn(Span{later(span.From, w.WitnessFrom), span.Until})
+}
+
+// halts returns how often a running watch saw no new checkpoint for haltMin or more, and the longest such time.
+func (w Watch) halts() (n int, longest time.Duration) {
+	for _, p := range w.Alarms {
+		if p.Alarm != string(auditalarm.Stale) {
+			continue
+		}
+		if seen := p.Duration() - w.notWatchedIn(p.Span); seen >= haltMin {
+			n, longest = n+1, max(longest, seen)
+		}
+	}
+	return n, longest
 }
 
 func isFault(kind journal.Kind) bool {

@@ -19,7 +19,7 @@ import (
 
 // verdictSentence states the grade with its gravest reason.
 func verdictSentence(f *Facts, v Verdict) string {
-	noFault := fmt.Sprintf("The audit found no fault in the ledger's %s", count(f.Audit.Verified.Size, "entry", "entries"))
+	noFault := fmt.Sprintf("The audit found no fault in the whole ledger (%s)", count(f.Audit.Verified.Size, "entry", "entries"))
 	switch v.Grade {
 	case Clean:
 		return noFault + ", and the auditor's watch raised no alarm in the period."
@@ -51,11 +51,17 @@ func reasonClause(f *Facts, r Reason) string {
 		return "the copies that could be read do not reach as far as the auditor's earlier record"
 	case EntriesLost:
 		if lost := f.lostEntries(); lost > 0 {
-			return "the ledger lost " + count(lost, "final entry", "final entries") + " in a recovery"
+			return "the associations declared " + count(lost, "final entry", "final entries") + " lost in a recovery"
 		}
 		return "a recovery lost entries that the auditor had verified"
 	case CheckpointGivenUp:
 		return "the auditor gave up a checkpoint that it had signed as a witness"
+	case Halted:
+		halts, longest := f.Watch.halts()
+		if halts > 1 {
+			return "the watch saw the ledger stand still " + count(halts, "time", "times") + ", once for " + atLeast(longest)
+		}
+		return "the watch saw the ledger stand still for " + atLeast(longest)
 	case NothingFinal:
 		return "no signed checkpoint makes any of those entries final"
 	case LedgerEndsEarly:
@@ -72,7 +78,7 @@ func reasonClause(f *Facts, r Reason) string {
 	case WitnessStopped:
 		return "the auditor stopped signing as a witness"
 	case Recovered:
-		return "the ledger had to be recovered after a failure"
+		return "the associations restarted the ledger in a recovery"
 	case AlarmsRaised:
 		return "the watch raised " + count(len(f.Watch.Alarms), "alarm", "alarms")
 	case GoodsGrew:
@@ -83,14 +89,16 @@ func reasonClause(f *Facts, r Reason) string {
 
 // reasonAdvice says what a reason means for a reader, or what to ask.
 var reasonAdvice = map[Reason]string{
-	AuditFinding:      "The list of copies below says where. Ask the associations to explain it.",
-	SecondHistory:     "Different readers may have been told different things. Ask the associations which history they stand behind.",
-	WatchFinding:      "A later audit without a fault does not explain an earlier one. Ask the auditor what became of it.",
-	NothingRead:       "This report says nothing about whether the ledger is in order. Ask for a new report.",
-	SourceUnread:      "A copy that was not read may hold a different history.",
-	SavedNotReached:   "Entries that the auditor saw before may be missing. Ask for a new report.",
-	EntriesLost:       "The associations declared the loss. Ask them what was lost, and whether the dealers know.",
-	CheckpointGivenUp: "A person at the auditor's consented to that. Ask the auditor why.",
+	AuditFinding:    "The list of copies below says where. Ask the associations to explain it.",
+	SecondHistory:   "Different readers may have been told different things. Ask the associations which history they stand behind.",
+	WatchFinding:    "A later audit without a fault does not explain an earlier one. Ask the auditor what became of it.",
+	NothingRead:     "This report says nothing about whether the ledger is in order. Ask for a new report.",
+	SourceUnread:    "A copy that was not read may hold a different history.",
+	SavedNotReached: "Entries that the auditor saw before may be missing. Ask for a new report.",
+	EntriesLost: "Final entries can be lost if the ledger is restarted from a copy that lacks them. The rules allow that if the associations declare it, " +
+		"so it does not count as a fault. The audit cannot check their count. Ask them what was lost, and whether the dealers know.",
+	Halted:            "No new checkpoint arrived, so no entry became final in that time, unless only the auditor's connection had failed. Ask the associations why.",
+	CheckpointGivenUp: "The auditor consented to sign a history that may lack entries of that checkpoint. Dealers may hold receipts for them. Ask the auditor why.",
 	NothingFinal:      "Until the associations sign, the entries can still change.",
 	LedgerEndsEarly:   "The copies are old, or the ledger has stood still. Later entries are missing from this report, if there are any.",
 	JournalUnreadable: "The timeline may lack events, even a fault. A power cut or a full disk can cause this.",
@@ -102,6 +110,22 @@ var reasonAdvice = map[Reason]string{
 	GoodsGrew:         "That can be an honest correction. The auditor can ask the owners for their papers.",
 }
 
+// adviceText adds to a reason's advice what holds only for some reports.
+func adviceText(f *Facts, r Reason) string {
+	if absent := f.Watch.witnessAbsentIn(f.Period); r == NotWatched && absent > 0 {
+		return reasonAdvice[r] + " The watch is also a witness, so dealers who demand its signature got no final receipts for " + duration(absent) + "."
+	}
+	return reasonAdvice[r]
+}
+
+// gradeTitle keeps a loss of entries from hiding under a reassuring heading.
+func gradeTitle(v Verdict) string {
+	if v.Grade == Remarks && slices.Contains(v.Reasons, EntriesLost) {
+		return "No fault found in what remains, but entries were declared lost"
+	}
+	return gradeTitles[v.Grade]
+}
+
 var gradeTitles = map[Grade]string{
 	Fault: "Fault found", Unfinished: "Audit not finished", Remarks: "No fault found, with remarks", Clean: "No fault found",
 }
@@ -109,19 +133,35 @@ var gradeTitles = map[Grade]string{
 var noteTexts = map[journal.Kind]string{
 	journal.Finding:                 "The watch found a fault.",
 	journal.WitnessRefusedHistory:   "The witness was shown a second history, and refused to sign it.",
-	journal.WitnessGaveUpCheckpoint: "The witness gave up a checkpoint that it had signed, with its operator's consent.",
-	journal.WitnessFollowedRecovery: "The witness went on with the recovered ledger, with its operator's consent.",
+	journal.WitnessGaveUpCheckpoint: "The auditor consented to have its witness give up a checkpoint that it had signed, and sign a history that may lack entries of that checkpoint.",
+	journal.WitnessFollowedRecovery: "The auditor consented to have its witness sign the recovered ledger, which lacks the entries that were declared lost.",
 	journal.WitnessStarted:          "The auditor began to sign checkpoints as a witness.",
 	journal.WitnessStopped:          "The witness stopped signing checkpoints.",
 }
 
 func noteText(n Note) string {
-	text := cmp.Or(noteTexts[n.Kind], fmt.Sprintf("The journal has a note of the kind %q, which this program does not know.", n.Kind))
+	text := cmp.Or(noteTexts[n.Kind], "The journal has a note of a kind that this program does not know.")
+	if len(n.Faults) > 0 {
+		text += " " + faultsText(n.Faults)
+	}
 	if n.Source != "" {
 		text += " Source: " + n.Source + "."
 	}
 	return text
 }
+
+// faultsText says in whole sentences which kinds of faults a watch found.
+func faultsText(kinds []audit.Kind) string {
+	var sentences []string
+	for _, kind := range kinds {
+		if sentence := telling.Capital(findingText(&audit.Finding{Kind: kind}, "a copy of the ledger")) + "."; !slices.Contains(sentences, sentence) {
+			sentences = append(sentences, sentence)
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+const unknownAlarm = "The watch raised an alarm of a kind that this program does not know"
 
 func alarmText(p Problem) string {
 	switch auditalarm.Kind(p.Alarm) {
@@ -134,20 +174,26 @@ func alarmText(p Problem) string {
 	case auditalarm.Unstable:
 		return "Reading " + p.Source + " failed again and again"
 	case auditalarm.EntriesLost:
-		return "The watch saw that a recovery had lost final entries"
+		return "The watch saw a recovery in which the associations declared final entries lost"
 	case auditalarm.CannotSave:
 		return "The auditor's computer could not save its records"
+	case auditalarm.WitnessMissing:
+		return "Checkpoints lacked the signature of the auditor's witness, so dealers who demand it got no final receipts"
+	case auditalarm.WitnessBlocked:
+		return "The ledger did not continue what the witness had signed, so the witness signed nothing without the auditor's consent"
+	case auditalarm.WitnessRefused:
+		return "The witness was asked to sign a second history, and refused"
 	}
-	return strings.TrimSpace(fmt.Sprintf("The watch raised the alarm %q %s", p.Alarm, p.Source))
+	return unknownAlarm
 }
 
 func changeText(c Change) string {
 	switch c.Kind {
 	case Recovery:
 		if c.LostEntries == 0 {
-			return "The associations restarted the ledger after a failure. They declared no final entry lost."
+			return "The associations restarted the ledger from one copy. They declared no final entry lost."
 		}
-		return "The associations restarted the ledger after a failure. They declared " + count(c.LostEntries, "final entry", "final entries") + " lost."
+		return "The associations restarted the ledger from one copy. They declared " + count(c.LostEntries, "final entry", "final entries") + " lost."
 	case AssociationJoined:
 		return "The association " + c.Association + " joined."
 	case AssociationLeft:
@@ -157,7 +203,7 @@ func changeText(c Change) string {
 	case NodeAdded:
 		return "A node of " + c.Association + " was added."
 	case NodeRemoved:
-		return "The node of " + c.Association + " was removed."
+		return "The node of " + c.Association + " was removed. That alone does not end the association's membership."
 	case NodeKeys:
 		return "The node of " + c.Association + " got new signing keys."
 	case NodeMoved:
@@ -176,30 +222,35 @@ func changeText(c Change) string {
 func sourceText(s Source) string {
 	switch {
 	case s.Finding != nil:
-		return fmt.Sprintf("Fault at entry %s: %s (%s).", number(s.Finding.Index), findingText(s.Finding), s.Finding.Kind)
+		return fmt.Sprintf("Fault at entry %s: %s.", number(s.Finding.Index), findingText(s.Finding, "this copy"))
 	case s.Problem != "":
 		return "The ledger could not be read to its end here."
 	}
 	return count(s.Size, "entry", "entries") + ", no fault found."
 }
 
-func findingText(f *audit.Finding) string {
+// findingText words a fault. The subject names the copy that has the fault.
+func findingText(f *audit.Finding, subject string) string {
 	is := func(kinds ...audit.Kind) bool { return slices.Contains(kinds, f.Kind) }
 	switch {
 	case f.Damaged:
-		return "this copy is damaged or was altered, which is no fault of the businesses in it"
+		return subject + " is damaged or was altered, which is no fault of the businesses in it"
 	case is(audit.SizeShrunk, audit.CheckpointWentBack):
-		return "this copy ends before what the auditor verified earlier, so it is outdated or has lost entries"
+		return subject + " ends before what the auditor verified earlier, so it is outdated or has lost entries"
 	case is(audit.NotConsistent):
-		return "this copy does not continue what the auditor verified earlier"
+		return subject + " does not continue what the auditor verified earlier"
 	case is(audit.SourcesDiffer, audit.NodesFork, audit.SignedTwice):
 		return "there are two different histories"
 	case is(audit.GenesisDiffers):
-		return "this is a copy of another ledger"
+		return subject + " belongs to another ledger"
 	case is(audit.RuleBroken, audit.EventInvalid, audit.EventRepeated, audit.HandoverWrong, audit.GroupBroken, audit.TimeBackwards):
-		return "the entry breaks the ledger's rules"
+		return "an entry breaks the ledger's rules"
 	case is(audit.SignatureBad):
-		return "the entry's signature is not valid"
+		return "an entry's signature is not valid"
+	case is(audit.NotFinal, audit.CheckpointInvalid):
+		return subject + " shows a checkpoint that is not validly signed for this ledger"
+	case is(audit.EntryMissing, audit.EntryUndecodable, audit.TileMissing):
+		return subject + " has entries that are missing or unreadable"
 	}
 	return "the entries and what was signed about them do not fit together"
 }
@@ -275,21 +326,38 @@ func spanText(s Span) string {
 	return from + " to " + until
 }
 
-// duration writes the two largest units of a time.
+// duration writes a time, rounded up so that it is never understated.
 func duration(d time.Duration) string {
-	units := []struct {
+	step := precision(d)
+	return inUnits(max((d + step - 1).Truncate(step), step))
+}
+
+// atLeast writes a lower bound, which must be rounded down to stay true.
+func atLeast(d time.Duration) string {
+	if d < time.Second {
+		return "at least a moment"
+	}
+	return "at least " + inUnits(d.Truncate(precision(d)))
+}
+
+// precision returns the smallest unit in which a time is written.
+func precision(d time.Duration) time.Duration {
+	if d < time.Hour {
+		return time.Second
+	}
+	return time.Minute
+}
+
+func inUnits(d time.Duration) string {
+	var parts []string
+	for _, unit := range []struct {
 		length time.Duration
 		name   string
-	}{{day, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}}
-	for i, unit := range units {
-		if d < unit.length {
-			continue
+	}{{day, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}, {time.Second, "second"}} {
+		if d >= unit.length {
+			parts = append(parts, telling.Count(int(d/unit.length), unit.name))
 		}
-		text := telling.Count(int(d/unit.length), unit.name)
-		if rest := d % unit.length; i+1 < len(units) && rest >= units[i+1].length {
-			text += " " + telling.Count(int(rest/units[i+1].length), units[i+1].name)
-		}
-		return text
+		d %= unit.length
 	}
-	return telling.Count(max(int(d/time.Second), 1), "second")
+	return strings.Join(parts, " ")
 }
