@@ -70,7 +70,8 @@ func (s *session) saveFinding(r *Result, verdict *exit.Error) error {
 }
 
 func untilMovedAway(store *auditstore.Store) string {
-	return fmt.Sprintf("The watch repeats this finding at every start. When the matter is settled, move %s away.", store.FindingPath())
+	return fmt.Sprintf("The watch repeats this finding at every start. When the matter is settled, move %s away. "+
+		"If the associations confirm that verified entries are gone, also move the state file and its .checkpoint, and keep them.", store.FindingPath())
 }
 
 // repeatFinding ends a watch with the finding that an earlier watch saved, whatever the sources show by now.

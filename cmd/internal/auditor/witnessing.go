@@ -6,7 +6,9 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -57,6 +59,7 @@ func startWitness(s *session) (_ *witnessing, err error) {
 	}
 	w := &witnessing{session: s}
 	folder := WitnessFolder(s.options.State)
+	_, missing := os.Stat(folder)
 	w.Witness, err = witness.Open(witness.Config{Folder: folder, Name: options.Name, Now: s.program.Now, Random: rand.Reader, Refused: w.refused})
 	if err != nil {
 		return nil, err
@@ -71,6 +74,9 @@ func startWitness(s *session) (_ *witnessing, err error) {
 	w.attach()
 	w.stop = w.Serve(listener)
 	s.journal.Note(journal.WitnessStarted, "", w.Key().String())
+	if errors.Is(missing, fs.ErrNotExist) {
+		fmt.Fprintf(s.program.Err, "witness: made a new key in %s, which no node or dealer knows yet\n", folder)
+	}
 	fmt.Fprintf(s.program.Err, "witness: listening at %s; publish this key, which is also in %s:\n  %s\n",
 		listener.Addr(), filepath.Join(folder, witness.PublicKeyFile), w.Key())
 	return w, nil

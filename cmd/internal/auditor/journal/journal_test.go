@@ -124,6 +124,10 @@ func TestProblemAcrossRestartsIsOne(t *testing.T) {
 		return func(w *Writer) { w.Alarms([]auditalarm.Alarm{{Kind: kind}}) }
 	}
 	fail := func(w *Writer) { w.Sources(map[string]string{"a": "down"}) }
+	blockAfterConsent := func(w *Writer) {
+		w.Note(WitnessGaveUpCheckpoint, "", "")
+		raise(auditalarm.WitnessBlocked)(w)
+	}
 	for name, c := range map[string]struct {
 		begin        func(*Writer)
 		pause, quiet time.Duration // between two watches, and from a start until the problem
@@ -135,6 +139,9 @@ func TestProblemAcrossRestartsIsOne(t *testing.T) {
 		"an alarm with a timer":     {raise(auditalarm.Stale), time.Hour, 5 * time.Minute, false, 1},
 		"alarms that cleared":       {raise(auditalarm.Stale), time.Minute, 0, true, 3},
 		"alarms after a quiet time": {raise(auditalarm.Stale), time.Minute, 17 * time.Minute, false, 3},
+		"a blocked witness":         {raise(auditalarm.WitnessBlocked), time.Minute, 5 * time.Second, false, 1},
+		"blocks after consent":      {blockAfterConsent, time.Minute, 5 * time.Second, false, 3},
+		"refused histories":         {raise(auditalarm.WitnessRefused), time.Minute, 5 * time.Second, false, 3},
 		"an outage":                 {fail, time.Hour, 5 * time.Second, false, 1},
 		"outages after good rounds": {fail, time.Minute, 2 * time.Minute, false, 3},
 	} {

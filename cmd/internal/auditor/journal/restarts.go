@@ -39,8 +39,20 @@ func (h *History) continues(first, next Problem) bool {
 		return h.watchedIn(pause) <= recoveredAfter
 	case first.Alarm == string(auditalarm.EntriesLost) && pause.Until.Sub(pause.From) > auditalarm.LossAlarmLasts:
 		return false // the first alarm has expired, so the next one is about another recovery
+	case first.Alarm == string(auditalarm.WitnessBlocked) && h.hasConsentIn(pause):
+		return false // the consent has ended the first alarm
+	case first.Alarm == string(auditalarm.WitnessRefused):
+		return false // a restart ends this alarm, so the next one is about another refusal
 	}
 	return h.watchedIn(pause) <= alarmReturnsWithin
+}
+
+// hasConsentIn reports whether the witness gave up a checkpoint in a span.
+func (h *History) hasConsentIn(span Span) bool {
+	return slices.ContainsFunc(h.Notes, func(n Note) bool {
+		isConsent := n.Kind == WitnessGaveUpCheckpoint || n.Kind == WitnessFollowedRecovery
+		return isConsent && !n.At.Before(span.From) && !n.At.After(span.Until)
+	})
 }
 
 // watchedIn returns how much of a span was watched.

@@ -1,6 +1,7 @@
 package witness
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,8 +44,11 @@ type folder struct {
 	refused map[string]bool // the names of refused checkpoints
 }
 
-func openFolder(path string) (*folder, error) {
+func openFolder(path, name string) (*folder, error) {
 	path = filepath.Clean(path)
+	if err := checkNeighbors(path, name); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, fmt.Errorf("the witness's folder: %w", err)
 	}
@@ -119,10 +123,6 @@ func (f *folder) createKey(name string, random io.Reader) ([]byte, error) {
 	if memory, err := os.ReadFile(f.file(cosignedFile)); err == nil && string(memory) != nothingCosigned {
 		return nil, fmt.Errorf("the witness's key %s is missing; restore only that file, or %s", f.file(keyFile), f.newKeyAdvice())
 	}
-	if other, ok := f.neighborNamed(name); ok {
-		return nil, fmt.Errorf("the folder %s has a witness named %q already, whose key nodes and dealers know; to keep that key, put that folder in the place of %s. "+
-			"For a new key, move that folder elsewhere", other, name, f.path)
-	}
 	if err := keyfile.Write(f.file(cosignedFile), []byte(nothingCosigned), fileMode); err != nil {
 		return nil, err
 	}
@@ -133,19 +133,26 @@ func (f *folder) createKey(name string, random io.Reader) ([]byte, error) {
 	return content, keyfile.WriteNew(f.file(keyFile), content, fileMode)
 }
 
-// neighborNamed finds a witness of the same name beside this folder, as a renamed state file leaves one behind.
-func (f *folder) neighborNamed(name string) (path string, ok bool) {
-	parent := filepath.Dir(f.path)
-	entries, _ := os.ReadDir(parent) // without them, there is nothing to warn of
+// checkNeighbors refuses to begin a new folder beside that of a witness of the same name, as a renamed state file would.
+func checkNeighbors(path, name string) error {
+	if _, err := os.Stat(filepath.Join(path, keyFile)); !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var found []string
+	entries, _ := os.ReadDir(filepath.Dir(path)) // without them, there is nothing to warn of
 	for _, entry := range entries {
-		path := filepath.Join(parent, entry.Name())
-		published, err := keyfile.ReadText(filepath.Join(path, PublicKeyFile), keyfile.FileBytesMax)
-		isWitnessFolder := err == nil && path != f.path && filepath.Ext(path) == filepath.Ext(f.path)
+		other := filepath.Join(filepath.Dir(path), entry.Name())
+		published, err := keyfile.ReadText(filepath.Join(other, PublicKeyFile), keyfile.FileBytesMax)
+		isWitnessFolder := err == nil && other != path && filepath.Ext(other) == filepath.Ext(path)
 		if isWitnessFolder && strings.HasPrefix(string(published), name+"+") {
-			return path, true
+			found = append(found, fmt.Sprintf("\n  %s has the key %s", other, bytes.TrimSpace(published)))
 		}
 	}
-	return "", false
+	if found == nil {
+		return nil
+	}
+	return fmt.Errorf("a witness named %q exists already. Rename the folder with the key that you have published to %s, "+
+		"or move these folders elsewhere to get a new key:%s", name, path, strings.Join(found, ""))
 }
 
 func (f *folder) newKeyAdvice() string {

@@ -87,7 +87,7 @@ type Witness struct {
 // Open reads the witness's folder, or creates it with a new key. The witness cosigns nothing before Begin and Follow.
 func Open(config Config) (_ *Witness, err error) {
 	w := &Witness{config: config, metrics: newMetrics()}
-	if w.folder, err = openFolder(config.Folder); err != nil {
+	if w.folder, err = openFolder(config.Folder, config.Name); err != nil {
 		return nil, err
 	}
 	defer func() {
