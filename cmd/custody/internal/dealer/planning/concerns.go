@@ -125,10 +125,13 @@ func warningTravels(c summary.Concern, sentNames []string) string {
 			names = append(names, "without the name “"+name+"”")
 		}
 	}
+	onPapers := ""
 	if names == nil {
 		names = []string{"without your suppliers' names"}
+	} else if c.IsContraryAnswer() {
+		onPapers = " Your invoice and other papers print the producer or refiner that the answer names."
 	}
-	return " This warning goes to the receiver, " + telling.List(names, "and") + "." +
+	return " This warning goes to the receiver, " + telling.List(names, "and") + "." + onPapers +
 		" A receiver with an earlier release, or without mail, sees only the record."
 }
 

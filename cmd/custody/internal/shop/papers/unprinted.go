@@ -35,7 +35,7 @@ func (u Unprinted) String() string {
 	case u.Code == summary.CountryListed:
 		text += " Certificates and invoices warn of the country too. Links and other papers only name it."
 	case u.Private(), u.Code == unmatchedNews:
-		text += " Buyers do not see this."
+		text += " Your papers do not show this."
 	}
 	return text
 }

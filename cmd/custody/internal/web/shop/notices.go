@@ -1,19 +1,23 @@
 package shop
 
 import (
+	"net/http"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
 var noticeForms = []*form{{
-	Name: "notices", Title: "E-mail notices", Button: "Save", run: saveNotices, fit: fitNotices,
+	Name: "notices", Title: "E-mail notices", Button: "Save", run: saveNotices, complete: fillNotices,
 	Note: "Your association sends an e-mail when an offer, a recall, a warning or a customer's request waits for you, " +
 		"at most one an hour. It names no goods and no business. Leave the address empty to stop.",
 	Fields: []site.Field{{Name: "address", Label: "Your e-mail address", Type: "email", Wide: true}},
 }}
 
-func fitNotices(v *visit, f *filled) error {
+func fillNotices(v *visit, f *filled) error {
+	if v.R.Method == http.MethodPost { // the form has the typed address
+		return nil
+	}
 	state, err := v.Dealer.Mail.Notices(v.R.Context())
 	f.Values["address"] = state.Address
 	if err == nil && !state.Offered {
