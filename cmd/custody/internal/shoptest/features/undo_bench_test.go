@@ -3,6 +3,7 @@ package features
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -115,7 +116,8 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 	var page bytes.Buffer
 	Must(0, s.certificate(sold.Item).HTML(&page))
 	WantText(t, page.String(), "14K gold", "laboratory-grown", "recorded: 18K", "QR code still shows")
-	WantEqual(t, "18K on the certificate", strings.Count(page.String(), "18K"), 1)
+	karats := regexp.MustCompile(`\b18K\b`).FindAllString(page.String(), -1) // a random id may have these characters too
+	WantEqual(t, "18K on the certificate", len(karats), 1)
 
 	// The mounting of a made piece has a record of its own.
 	mounting := b.enter("M", "gold 18k 3g form=part")
