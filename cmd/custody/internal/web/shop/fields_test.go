@@ -12,8 +12,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func TestLineWithAStopIsNotPreselected(t *testing.T) {
-	for code, want := range map[summary.Code]bool{summary.Recalled: false, summary.Damaged: true} {
+func TestLineInDoubtIsNotPreselected(t *testing.T) {
+	for code, want := range map[summary.Code]bool{summary.Recalled: false, summary.Damaged: false, summary.NotChecked: true} {
 		line := &shipping.ShipmentLine{}
 		line.State = shipping.LineOpen
 		line.Shown = summary.List(summary.Concern{Code: code})
