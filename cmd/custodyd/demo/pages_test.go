@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
@@ -46,6 +47,9 @@ func TestCheckPage(t *testing.T) {
 		}
 		return accepted;
 	}`, read(ringBundle))
+	// Only a policy file that demands the witness has its key, so the page passes over the witness's line.
+	witnessLine := regexp.MustCompile(`— ` + regexp.QuoteMeta(witnessName) + ` \S+\n`).FindIndex(read(ringBundle))
+	accepted = slices.DeleteFunc(accepted, func(at int) bool { return witnessLine != nil && witnessLine[0] <= at && at < witnessLine[1] })
 	if len(accepted) > 0 {
 		t.Errorf("a flipped bit is not refused in the bytes %v", accepted)
 	}
