@@ -194,16 +194,22 @@ func rootAt(ctx context.Context, sources []audit.Source, size uint64, verified a
 
 // noteFinal notes whether the newest final checkpoint has the witness's line. A round without that checkpoint changes nothing.
 func (w *witnessing) noteFinal(report *audit.Report, cosigned checkpoint.Checkpoint) {
+	newest := report.Final
+	if newest == nil {
+		return
+	}
 	line := fmt.Sprintf("%s+%08x", w.Key().Name, w.Key().ID())
-	var seen, witnessed bool
+	var seen, hasLine bool
 	for _, source := range report.Sources {
-		if final := source.Final; source.Err == nil && final != nil && report.Final != nil && final.TreeHead == *report.Final {
+		hasNewest := source.Err == nil && source.Final != nil && source.Final.TreeHead == *newest
+		if hasNewest {
 			seen = true
-			witnessed = witnessed || final.Size <= cosigned.Size && slices.Contains(final.Unchecked, line)
+			hasLine = hasLine || slices.Contains(source.Final.Unchecked, line)
 		}
 	}
+	// The audit does not verify an outside line, so a line beyond what the witness has cosigned counts as missing.
 	if seen {
-		w.missing = !witnessed
+		w.missing = !hasLine || newest.Size > cosigned.Size
 	}
 }
 
