@@ -63,8 +63,8 @@ pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade t
 sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads or Distance for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
 
-demo: build ## run the whole story on three nodes; ARGS=--exit stops at its end
-	bin/custodyd demo $(ARGS)
+demo: build ## run the whole story on three nodes, in the folder demo; ARGS=--exit stops at its end
+	bin/custodyd demo $(if $(findstring --dir,$(ARGS)),,--dir demo --replace) $(ARGS)
 
 .PHONY: screenshots
 screenshots: ## retake the pictures in docs/images from the running product; needs Chromium

@@ -21,8 +21,9 @@ The ledger then faces heavy trade, a crashed node, cheats and forgery. An audito
 witnesses it all, refuses a second history, and writes a report. index.html has
 every act in detail.
 
-At the end, two dealers' pages are open to click through.
-They and the nodes go on serving until Ctrl-C; with --exit they stop at the end. The
+At the end, two dealers' pages are open to click through, and the demo prints the
+commands of a signed transfer. The file env in its folder sets up a shell for them.
+Pages and nodes go on serving until Ctrl-C; with --exit they stop at the end. The
 programs custody and custody-audit must lie beside this one. The exit status is 0 if every act held.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
@@ -39,6 +40,7 @@ programs custody and custody-audit must lie beside this one. The exit status is 
 	}
 	flags := command.Flags()
 	flags.StringVar(&options.Dir, "dir", "", "empty folder for everything that is written (default a new temporary one)")
+	flags.BoolVar(&options.Replace, "replace", false, "if a demo that has stopped left the folder of --dir, delete everything in that folder first")
 	flags.BoolVar(&options.Exit, "exit", false, "stop everything and exit after the last act")
 	command.MarkFlagDirname("dir")
 	return command

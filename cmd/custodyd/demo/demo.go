@@ -26,6 +26,8 @@ import (
 type Options struct {
 	// Dir gets every file; it must be empty. Left out, a temporary folder is made.
 	Dir string
+	// Replace lets Dir hold the files of an earlier demo that has stopped. Everything in such a folder is deleted.
+	Replace bool
 	// Exit ends the demo after the last act. Otherwise the nodes serve until the
 	// context ends.
 	Exit bool
@@ -73,10 +75,11 @@ func Run(ctx context.Context, options Options) error {
 	if info, err := os.Stat(options.Custody); err != nil || info.IsDir() {
 		return fmt.Errorf("%w: %s; build the programs with 'make build', they belong side by side", ErrNoCustody, options.Custody)
 	}
-	dir, err := emptyDir(options.Dir)
+	dir, lock, err := claimFolder(options.Dir, options.Replace)
 	if err != nil {
 		return err
 	}
+	defer lock.Close()
 	p := &play{
 		options:      options,
 		dir:          dir,
@@ -98,23 +101,6 @@ func Run(ctx context.Context, options Options) error {
 		return fmt.Errorf("%w\n(everything lies in %s)", err, p.dir)
 	}
 	return attempt(func() { p.ending(ctx) })
-}
-
-func emptyDir(dir string) (string, error) {
-	if dir == "" {
-		return os.MkdirTemp("", "custody-demo-")
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return "", err
-	}
-	found, err := os.ReadDir(dir)
-	if err != nil {
-		return "", err
-	}
-	if len(found) > 0 {
-		return "", fmt.Errorf("--dir %s is not empty; the demo founds a ledger and starts in an empty folder", dir)
-	}
-	return filepath.Abs(dir)
 }
 
 // path gives a file of the demo.
@@ -242,6 +228,7 @@ func (p *play) ending(ctx context.Context) {
 	}
 	p.writePage(p.path(storyPage))
 	p.certify(ctx)
+	p.writeEnvFile()
 	p.tellFiles()
 	p.finish(ctx)
 }
@@ -256,11 +243,9 @@ func (p *play) finish(ctx context.Context) {
 		fmt.Fprintln(out, summary)
 		return
 	}
-	fmt.Fprintf(out, "%s\n\nThe ledger keeps running. Try it in another terminal:\n", summary)
-	for _, command := range p.story.Commands {
-		fmt.Fprintf(out, "  # %s\n  %s\n", command.What, command.Line)
-	}
+	fmt.Fprintln(out, summary)
 	p.openPages(ctx)
+	p.tellCommands()
 	fmt.Fprintf(out, "\n%s\n", readyLine)
 	p.serve(ctx)
 }
@@ -286,7 +271,7 @@ func (p *play) tellFiles() {
 		checkPage, customerSummary))
 }
 
-const readyLine = "Press Ctrl-C to stop them."
+const readyLine = "Press Ctrl-C to stop the nodes."
 
 func (p *play) writePage(path string) {
 	f := must(os.Create(path))

@@ -136,7 +136,7 @@ func serveAndInterrupt(t *testing.T, program, dir string) string {
 	}
 	t.Run("pages", func(t *testing.T) { clickThrough(t, dir, said.String()) })
 	if runtime.GOOS != "windows" {
-		shell := exec.Command("sh", "-e", "-c", script)
+		shell := exec.Command("bash", "-e", "-c", script)
 		if printed, err := shell.CombinedOutput(); err != nil {
 			t.Errorf("the printed commands: %v\n%s\n%s", err, script, printed)
 		}
@@ -161,7 +161,7 @@ func commandsIn(output io.Reader) (string, error) {
 		switch {
 		case strings.Contains(line, "in another terminal:"):
 			inCommands = true
-		case inCommands && strings.HasPrefix(line, "  ") && !strings.HasPrefix(line, "  #"):
+		case inCommands && strings.HasPrefix(line, "  "):
 			fmt.Fprintln(&script, strings.TrimSpace(line))
 		case line == readyLine:
 			return script.String(), nil

@@ -90,7 +90,7 @@ func (p *play) beginDay(ctx context.Context) {
 // openPages runs 'custody open' for shop and supplier until close, and prints the addresses.
 func (p *play) openPages(ctx context.Context) {
 	p.beginDay(ctx)
-	fmt.Fprint(p.options.Out, "\nOr click through a made-up day in your browser:\n\n")
+	fmt.Fprint(p.options.Out, "\nClick through a made-up day in your browser:\n\n")
 	for _, dealer := range []int{supplier, shop} {
 		address := p.openPage(ctx, dealer)
 		fmt.Fprintf(p.options.Out, "The shop app of %s: %s\n", p.businessName(dealer), address)
