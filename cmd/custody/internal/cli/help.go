@@ -33,7 +33,9 @@ var everyday = []struct {
 	{shops, "import stock.xlsx", "add your stock list"},
 	{shops, "register", "add one stone, parcel or piece"},
 	{shops, "list, find, show", "look at your goods"},
-	{member, "receive 1", "accept line 1 of what is waiting"},
+	{newcomer | member, "send ITEM --to PARTY", "sign an offer of goods to another business"},
+	{newcomer | member, "receive 1", "accept line 1 of what is waiting"},
+	{newcomer, "audit", "verify every signature, rule and hash"},
 	{shops, "sell STOCK-NUMBER", "sell to a customer"},
 	{shops, "memo, shipment", "lend or sell to another business"},
 	{shops, "gaps, ask", "see unknown origins, and ask your suppliers"},
@@ -154,12 +156,23 @@ func firstPage(who audience) string {
 	return fmt.Sprintf(overview, rows, strings.Join(lines, ",\n  "))
 }
 
+// topicNotes has the text that follows the commands on a topic's page.
+var topicNotes = map[string]string{
+	"programming": `A program can sign events itself, and send them to the nodes over gRPC. The guide
+docs/developer/clients.md has clients in Go, TypeScript and Python.
+For the web API of 'custody serve', see docs/developer/api.md.
+`,
+}
+
 func (t topic) page(root *cobra.Command, who audience) string {
 	page := t.title + "\n"
 	for _, cmd := range root.Commands() {
 		if cmd.GroupID == t.title && who.uses(cmd.Name()) {
 			page += fmt.Sprintf("  %-14s  %s\n", cmd.Name(), cmd.Short)
 		}
+	}
+	if note := topicNotes[t.name]; note != "" {
+		page += "\n" + note
 	}
 	return page
 }

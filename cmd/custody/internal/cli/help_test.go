@@ -8,9 +8,9 @@ import (
 
 func TestFirstPageOfEachAudience(t *testing.T) {
 	for who, want := range map[audience]struct{ has, lacks []string }{
-		newcomer:         {[]string{"custody start", "custody join"}, []string{"custody sell", "custody gov"}},
+		newcomer:         {[]string{"custody start", "custody join", "custody send", "custody receive", "custody audit"}, []string{"custody sell", "custody gov"}},
 		alone:            {[]string{"custody sell", "custody join"}, []string{"custody receive", "custody start", "member", "associations"}},
-		member:           {[]string{"custody sell", "custody receive"}, []string{"custody join", "custody gov", "associations"}},
+		member:           {[]string{"custody sell", "custody send", "custody receive"}, []string{"custody join", "custody gov", "associations"}},
 		clerk:            {[]string{"custody party", "custody gov", "associations"}, []string{"custody sell", "customers"}},
 		appointedAuditor: {[]string{"custody audit", "custody verify"}, []string{"custody sell", "custody gov", "workshop"}},
 	} {

@@ -18,6 +18,10 @@ func noSuchCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
+	if args[0] == "transfer" && !cmd.HasParent() {
+		return Usage(cmd, "unknown command %q; a transfer has two signed steps: the seller runs 'custody send', "+
+			"and the buyer runs 'custody receive'. 'custody audit' then verifies the ledger", args[0])
+	}
 	var names []string
 	for _, below := range cmd.Commands() {
 		if !below.Hidden {
@@ -32,6 +36,10 @@ func noSuchCommand(cmd *cobra.Command, args []string) error {
 }
 
 func flagError(cmd *cobra.Command, err error) error {
+	// The flags of an unknown command are unknown too, but the command is the mistake.
+	if arguments := cmd.Flags().Args(); !cmd.HasParent() && len(arguments) > 0 {
+		return noSuchCommand(cmd, arguments)
+	}
 	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		flag := invalid.GetFlag()
 		if flag.Value.Type() == "word" {
