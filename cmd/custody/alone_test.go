@@ -52,7 +52,7 @@ func closedFor(home string, months int) {
 // readmeCommands returns the arguments of the README's commands for a shop on its own, with the list in the
 // working folder.
 func readmeCommands(t *testing.T) (commands [][]string) {
-	for _, match := range regexp.MustCompile(`(?m)^solo> custody (.*)`).FindAllSubmatch(sure(os.ReadFile("../../README.md")), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^custody ((?:start|import|declare) .*)`).FindAllSubmatch(sure(os.ReadFile("../../README.md")), -1) {
 		var args []string
 		for _, arg := range regexp.MustCompile(`"[^"]*"|\S+`).FindAllString(string(match[1]), -1) {
 			args = append(args, strings.TrimPrefix(strings.Trim(arg, `"`), "docs/examples/"))

@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/localnet/transcripttest"
 )
 
 var update = flag.Bool("update", false, "rewrite the output that the guides show")
@@ -49,7 +50,6 @@ var (
 		"docs/association/page.md#disputes",
 		"docs/developer/shop-software.md",
 		"docs/dealer/on-your-own.md",
-		"README.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 	story = slices.Concat(shopGuides, laterGuides)
@@ -123,14 +123,14 @@ func (s *stage) follow(guides []string) {
 // check runs a step and returns the output that the page should show.
 func (s *stage) check(page string, step step) []string {
 	output, ok := s.run(step.actor, step.command)
-	printed := splitLines(output)
+	printed := transcripttest.Lines(output)
 	if !ok && !slices.Contains(step.shown, printed[len(printed)-1]) {
 		s.t.Fatalf("%s: %s failed:\n%s", page, step.command, output)
 	}
 	if len(step.shown) == 0 {
 		return nil
 	}
-	if lines, ok := excerpt(step.shown, printed); ok {
+	if lines, ok := transcripttest.Excerpt(step.shown, printed); ok {
 		return lines
 	}
 	if !*update {

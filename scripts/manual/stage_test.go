@@ -17,13 +17,14 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/localnet/transcripttest"
 )
 
 const passphrase = "a made-up passphrase"
 
 // placeholders are the words in capitals that a reader replaces with something that an earlier command printed.
 var placeholders = map[string]*regexp.Regexp{
-	"WORDS": spokenWords,
+	"WORDS": transcripttest.SpokenWords,
 	"EVENT": regexp.MustCompile(`(?m)^  event  (\w{64})$`),
 	"ITEM":  regexp.MustCompile(`(?m)^  "item": "(\w{33})"`),
 }
@@ -52,7 +53,6 @@ func newStage(t *testing.T) *stage {
 	s := &stage{t: t, net: net, dir: t.TempDir(), values: map[string]string{"NODE": net.Nodes()[0].ClientAddress}}
 
 	must(t, os.CopyFS(s.dir, os.DirFS(root+"/docs/examples")))
-	must(t, os.CopyFS(s.path("docs/examples"), os.DirFS(root+"/docs/examples"))) // the README's commands run in a clone
 	must(t, os.CopyFS(s.dir, os.DirFS(root+"/deploy/policies")))
 	must(t, os.WriteFile(s.path("passphrase"), []byte(passphrase), 0o600))
 	must(t, os.WriteFile(s.path("genesis.json"), net.Genesis(), 0o600))

@@ -7,10 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -40,13 +38,12 @@ var sharedRun struct {
 // running demo.
 func played(t *testing.T) (dir, output string) {
 	t.Helper()
-	program := custodyd(t)
-	dir = filepath.Join(programtest.Dir(t), "the demo") // the printed commands must quote it
-	sharedRun.Do(func() { sharedRun.output = serveAndInterrupt(t, program, dir) })
+	clone := filepath.Join(filepath.Dir(custodyd(t)), "the clone") // the env file and the printed commands must quote it
+	sharedRun.Do(func() { sharedRun.output = serveAndInterrupt(t, clone) })
 	if sharedRun.output == "" {
 		t.Fatal("the demo failed in an earlier test")
 	}
-	return dir, sharedRun.output
+	return filepath.Join(clone, "demo"), sharedRun.output
 }
 
 var summaryLine = regexp.MustCompile(`(?m)^events [1-9]\d{4}, transfers [1-9]\d{3}, nodes 3, root [0-9a-f]{64}, audit: ok$`)
@@ -115,9 +112,16 @@ func TestExit(t *testing.T) {
 	}
 }
 
-// serveAndInterrupt runs the demo, tries its pages and printed commands, interrupts it, and returns its output.
-func serveAndInterrupt(t *testing.T, program, dir string) string {
-	command := exec.Command(program, "demo", "--dir", dir)
+// serveAndInterrupt runs the demo, tries its pages and the README, interrupts it, and returns its output.
+func serveAndInterrupt(t *testing.T, clone string) string {
+	newClone(t, clone)
+	dir := filepath.Join(clone, "demo")
+
+	// An earlier demo has left its files, which 'make demo' must replace.
+	check(os.MkdirAll(filepath.Join(dir, keysDir), 0o700))
+	check(os.WriteFile(filepath.Join(dir, lockFile), nil, 0o600))
+
+	command := makeDemo(t, clone)
 	command.Env = append(os.Environ(), "CUSTODY_PROFILE=my-own-shop") // must not reach the demo's commands
 	output, err := command.StdoutPipe()
 	if err != nil {
@@ -135,12 +139,10 @@ func serveAndInterrupt(t *testing.T, program, dir string) string {
 		t.Fatalf("%v\n%s", err, complaints.Bytes())
 	}
 	t.Run("pages", func(t *testing.T) { clickThrough(t, dir, said.String()) })
-	if runtime.GOOS != "windows" {
-		shell := exec.Command("bash", "-e", "-c", script)
-		if printed, err := shell.CombinedOutput(); err != nil {
-			t.Errorf("the printed commands: %v\n%s\n%s", err, script, printed)
-		}
+	if printed, err := makeDemo(t, clone).CombinedOutput(); err == nil || !bytes.Contains(printed, []byte(errFolderInUse.Error())) {
+		t.Errorf("a second demo in the same folder: %v\n%s", err, printed)
 	}
+	t.Run("README", func(t *testing.T) { pastePages(t, clone, script) })
 	if err := command.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
