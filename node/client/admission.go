@@ -11,15 +11,16 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Applicant is who asks to be admitted. Its party id follows from its first
-// key: ledger.NewPartyID(Key.ID()).
+// Applicant is a business that asks an association for admission. Its party id will be [ledger.NewPartyID] of the
+// id of Key.
 type Applicant struct {
 	Key         sign.PublicKey
 	Scopes      ledger.Scopes // of Key; must include ledger.ScopeAdminister
 	RecoveryKey sign.PublicKey
 	Country     string // ISO 3166-1 alpha-2
 	Role        custodyv1.Role
-	// LegalName opens the commitment that stands in the event; see NewOpening.
+	// LegalName is the business's name as a private value of the field PRIVATE_FIELD_LEGAL_NAME; see [NewOpening].
+	// The event has only its salted hash.
 	LegalName ledger.Opening
 }
 
@@ -42,21 +43,21 @@ func (a Applicant) event() (*custodyv1.Event, error) {
 	return &custodyv1.Event{Body: &custodyv1.Event_PartyAdmit{PartyAdmit: body}}, nil
 }
 
-// AdmissionConfig is an admission before anybody signed it.
+// AdmissionConfig describes an admission for [NewAdmission].
 type AdmissionConfig struct {
 	Ledger ledger.LedgerID
-	// Association admits; Governance is the key of its that will sign.
+	// Association admits the applicant. Governance is the association's key that will sign.
 	Association ledger.PartyID
 	Governance  sign.PublicKey
 	Applicant   Applicant
 	Now         time.Time
 	Random      io.Reader
-	// NotAfter as in AuthorConfig. An admission passes through several hands.
+	// NotAfter is as in [AuthorConfig]. Allow enough time for the applicant and the association to sign.
 	NotAfter time.Duration
 }
 
-// NewAdmission fixes the bytes of an admission without any key at hand, so that
-// the applicant can sign first and send the draft to the association.
+// NewAdmission returns an unsigned admission, and needs no private key. The applicant can therefore sign the draft
+// first, with both of its keys, and send it to the association.
 func NewAdmission(config AdmissionConfig) (*ledger.Draft, error) {
 	if config.NotAfter == 0 {
 		config.NotAfter = ledger.NotAfterDefault

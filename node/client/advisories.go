@@ -15,12 +15,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoAdvisories means that the node, or too many of its peers, run a release without advisories and traces.
-// It says nothing about the goods. Such an error is also a *Refused.
+// ErrNoAdvisories means that the node, or too many of its peers, run a release without advisories and traces. It
+// says nothing about the goods. An error that matches it is also a [*Refused].
 var ErrNoAdvisories = errors.New("the ledger's nodes do not offer advisories yet")
 
-// Advisories returns the signed list of each item, as of its last entry that the caller may see. It verifies the
-// quorum, so no node is trusted. Any number of items may be named; one that the caller may not see fails the call.
+// Advisories returns the signed list of advisories, such as recalls, for each item. Each list is as of the item's
+// last entry that the caller may see. The client verifies that a quorum of the associations signed it.
+//
+// Any number of items may be named. If the caller may not see one of them, the whole call fails. The error matches
+// [ErrNoAdvisories] if the nodes are too old.
 func (c *Client) Advisories(ctx context.Context, items ...ledger.ItemID) (advisory.Lists, error) {
 	subjects := make([]*custodyv1.AdvisorySubject, len(items))
 	for i := range items {
@@ -29,8 +32,9 @@ func (c *Client) Advisories(ctx context.Context, items ...ledger.ItemID) (adviso
 	return c.advisories(ctx, subjects, 0)
 }
 
-// BundleAdvisories returns the file that travels beside a verified bundle, and its lists: one for each subject.
-// The file passes advisory.Verify with that bundle.
+// BundleAdvisories returns the signed advisories for the items of a verified bundle, both as a file to keep beside
+// the bundle and as lists. The file passes [advisory.Verify] with that bundle. Errors are as for
+// [Client.Advisories].
 func (c *Client) BundleAdvisories(ctx context.Context, report *bundle.Report) ([]byte, advisory.Lists, error) {
 	subjects := make([]*custodyv1.AdvisorySubject, len(report.Items))
 	for i := range report.Items {
@@ -112,25 +116,29 @@ func (c *Client) advisoriesFrom(ctx context.Context, n *node, request *custodyv1
 	return note.Size, nil
 }
 
-// Notice is what one node says against an item.
+// Notice has the advisories of one item, as supplied by one node without proof.
 type Notice struct {
 	Item       ledger.ItemID
 	Advisories []advisory.Advisory
-	// Unconfirmed are about documents that a stranger filed. They count for nothing until an accredited issuer
-	// confirms the document, and only owners, associations and auditors get them.
+	// Unconfirmed has advisories from documents that an unrelated party filed. They do not count until an
+	// accredited issuer confirms the document. Only owners, associations and auditors get them.
 	Unconfirmed []advisory.Advisory
 	Causes      []Cause // for associations and auditors only
 	// HasPredecessor means that the caller's own registration names an earlier record, or shares a number with one.
 	HasPredecessor bool
-	// News has the codes of a custodyv1.ItemNews, for goods that the caller sold to a non-member.
+	// News has the codes of a [custodyv1.ItemNews], such as "recalled", for goods that the caller sold to a
+	// non-member.
 	News []string
-	// Late has the late documents and corrections on the item's lots. Only associations and auditors get it, from ItemNotice.
+	// Late has the documents and corrections that were filed on the item's lots after goods had been sold from
+	// them. Only associations and auditors get it, from [Client.ItemNotice].
 	Late []*custodyv1.LateStatement
-	// Silenced means that associations dismissed a late document of the caller on the item's lot. Only ItemNotice sets it.
+	// Silenced means that the associations dismissed such a late document of the caller on the item's lot. The
+	// caller's further documents on that lot then do not reach sold goods. Only [Client.ItemNotice] sets it.
 	Silenced bool
 }
 
-// Cause is an event behind an advisory. A Dismiss names its Event and Item.
+// Cause is the event that led to an advisory. To dismiss the advisory, associations name Event and Item in a
+// [custodyv1.Dismiss].
 type Cause struct {
 	Handle advisory.Handle
 	Event  ledger.EventID
@@ -138,9 +146,12 @@ type Cause struct {
 	Index  uint64
 }
 
-// ListAdvisories returns a notice for each item with advisories that a party owns, holds, is offered or has sold
-// to a non-member, alone or in a piece. Its cost depends on the flagged goods, not on the size of the stock. An association or
-// auditor may name any party, or the zero id for the whole ledger. It is linearizable, and the node's word.
+// ListAdvisories returns a notice for each item with advisories that a party owns, holds, is offered or has sold to
+// a non-member, alone or in a piece. A dealer names itself. An association or auditor may name any party, or the
+// zero id for the whole ledger.
+//
+// The read is [Linearizable], and one node supplies it without proof. Its cost depends on the number of goods with
+// advisories, and not on the size of the stock. The error matches [ErrNoAdvisories] if the node is too old.
 func (c *Client) ListAdvisories(ctx context.Context, party ledger.PartyID) ([]Notice, error) {
 	request := &custodyv1.ListAdvisoriesRequest{}
 	if party != (ledger.PartyID{}) {
@@ -149,7 +160,8 @@ func (c *Client) ListAdvisories(ctx context.Context, party ledger.PartyID) ([]No
 	return c.notices(ctx, request)
 }
 
-// ItemNotice is ListAdvisories for one item. The notice may be empty.
+// ItemNotice is like [Client.ListAdvisories], for one item. If nothing is on record against the item, the notice
+// has only the item's id.
 func (c *Client) ItemNotice(ctx context.Context, item ledger.ItemID) (Notice, error) {
 	notices, err := c.notices(ctx, &custodyv1.ListAdvisoriesRequest{Item: item[:]})
 	if len(notices) == 0 {

@@ -14,8 +14,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Write is an event on its way to the ledger, with the openings that the nodes
-// shall keep beside its entry. One with an opening that is ledger.ClientOnly is refused unsent.
+// Write is a signed event to send, with the openings that the nodes are to store beside its entry. The client
+// refuses to send an opening of a field for which [ledger.ClientOnly] is true.
 type Write struct {
 	Event    ledger.SignedEvent
 	Openings []ledger.Opening
@@ -42,14 +42,18 @@ func (w Write) request() *custodyv1.AppendRequest {
 	return request
 }
 
-// Append records one event. On return without an error a majority of the nodes
-// has it on disk, and the node that answered has applied it. Errors: *Refused,
-// *Unreachable, *OutcomeUnknown, *Tampered.
+// Append sends one signed event to the ledger. If the error is nil, a majority of the nodes has the event on disk,
+// and the node that answered has applied it. The nodes store the openings beside the entry; leave out those that
+// the nodes must not learn.
 //
-// The receipt is the word of that node; AppendFinal proves it.
+// One node supplies the receipt, without proof. To get a proof, use [Dealer.Record] or [Client.AppendFinal].
 //
-// An outcome that is unknown is settled by sending the same event again, until
-// ctx or Config.Patience ends. Calling Append again is always safe.
+// If an answer is lost, Append sends the same event again, until ctx ends or [Config.Patience] has passed. It is
+// always safe to call Append again with the same signed event: the ledger records an event only once, and a repeat
+// gets the first receipt with Duplicate set.
+//
+// A failed call returns an [*OutcomeUnknown], a [*Refused], an [*Unreachable] or a [*Tampered]. The package
+// overview says what to do about each.
 func (c *Client) Append(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (ledger.Receipt, error) {
 	write := Write{Event: event, Openings: openings}
 	receipts, err := c.append(ctx, []Write{write}, func(ctx context.Context, n *node) ([]*custodyv1.Receipt, error) {
@@ -63,8 +67,8 @@ func (c *Client) Append(ctx context.Context, event ledger.SignedEvent, openings 
 	return receipts[0], nil
 }
 
-// AppendGroup records all events of one group in their order, or none. Errors
-// and safety are those of Append; Refused.Event says which event is at fault.
+// AppendGroup records all events of one [Group] in their order, or none of them. It returns one receipt for each
+// event. Retries and errors are as for [Client.Append], and [Refused.Event] is the position of the event at fault.
 func (c *Client) AppendGroup(ctx context.Context, writes []Write) ([]ledger.Receipt, error) {
 	request := &custodyv1.AppendGroupRequest{}
 	for _, w := range writes {
@@ -123,9 +127,9 @@ func tooLarge(bytes int) *Refused {
 	}
 }
 
-// Receipt looks for an event by its id; nil when it is not recorded at the size
-// of the answer. Once the ledger time of the answer is past the event's
-// not_after, it never will be.
+// Receipt looks up an event by its id. The receipt is nil if the event was not recorded when the node answered; the
+// [ReadAt] says when that was. If [ReadAt.LedgerTime] is past the event's not_after_ms, the event never will be
+// recorded. One node supplies the answer, without proof; [Client.ReceiptState] also returns a proof.
 func (c *Client) Receipt(ctx context.Context, event ledger.EventID, consistency Consistency) (*ledger.Receipt, ReadAt, error) {
 	var receipt *ledger.Receipt
 	var at ReadAt

@@ -11,14 +11,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Association is a member, or a former one.
+// Association is an association that takes part in the ledger, or that has left it.
 type Association struct {
 	ledger.Member
 	Left uint64           // ledger time; 0 for a member
 	Keys []sign.PublicKey // its live governance keys, oldest first
 }
 
-// Association finds one by its name or party id. A member comes before a former one of its name.
+// Association finds an association by its name, or by the text of its party id. If a present and a former
+// association have the same name, it returns the present one.
 func (m Members) Association(text string) (Association, bool) {
 	for _, a := range m.Associations {
 		if a.Name == text || strings.EqualFold(a.ID.String(), text) {
@@ -28,18 +29,19 @@ func (m Members) Association(text string) (Association, bool) {
 	return Association{}, false
 }
 
-// Name gives the name of an association, and of any other party its id.
+// Name returns the name of an association. For any other party, it returns the id as text.
 func (m Members) Name(party ledger.PartyID) string {
 	a, _ := m.Association(party.String())
 	return cmp.Or(a.Name, party.String())
 }
 
-// Succeeds tells whether m is later than another state, in the same history.
+// Succeeds reports whether m is newer than earlier, and continues the same history.
 func (m Members) Succeeds(earlier Members) bool {
 	return m.Proof != nil && m.Revision().After(earlier.Revision()) && m.continues(&earlier)
 }
 
-// ReadMembers verifies a proof of members, and asks nobody. Without one it gives the founders.
+// ReadMembers verifies a saved [Members.Proof] against the genesis file, without a network. If proof is nil, it
+// returns the founding members.
 func ReadMembers(genesis, proof []byte) (Members, error) {
 	c, err := New(Config{Genesis: genesis, Members: proof})
 	if err != nil {
@@ -48,7 +50,8 @@ func ReadMembers(genesis, proof []byte) (Members, error) {
 	return c.Members(), c.Close()
 }
 
-// FindMembers is AskMembers without a client. It asks the addresses, or else all known nodes.
+// FindMembers is like [Client.AskMembers], for a caller that has no client. It starts from proof, which may be nil.
+// It asks the given addresses or, if there are none, all known nodes.
 func FindMembers(ctx context.Context, genesis, proof []byte, addresses ...string) (Members, error) {
 	c, err := New(Config{Genesis: genesis, Members: proof, Addresses: addresses})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// TreeHead is a size of the ledger and its root, by the word of one node.
+// TreeHead is a size of the ledger with its Merkle root, as supplied by one node without proof.
 type TreeHead struct {
 	Size       uint64
 	Root       merkle.Hash
@@ -19,7 +19,8 @@ type TreeHead struct {
 	Node       string // address of the node that said so
 }
 
-// TreeHead asks for the root of a size; 0 means the current one.
+// TreeHead returns the ledger's Merkle root at a size. A size of 0 means the current size. For a signed root, use
+// [Client.Final].
 func (c *Client) TreeHead(ctx context.Context, size uint64, consistency Consistency) (TreeHead, error) {
 	var head TreeHead
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
@@ -37,12 +38,12 @@ func (c *Client) TreeHead(ctx context.Context, size uint64, consistency Consiste
 	return head, err
 }
 
-// Entries hands the bytes of entries [from, to) to handle in their order,
-// exactly as a node sent them and unverified: it is the source of an audit, and
-// an audit verifies by itself. to 0 means the size at the first answer. A node
-// that goes away is replaced by the next one at the entry that is due. The
-// slice is handle's to keep; an error of handle ends the call and is returned
-// as it is.
+// Entries calls handle with the bytes of each entry whose index is at least from and less than to, in order. If to
+// is 0, it reads up to the ledger's size at the start of the call. The caller must be allowed to see the entries.
+//
+// The entries are not verified, because this call is the input of an audit. If a node fails, another node continues
+// with the next entry. The handler may keep the slice. If the handler returns an error, Entries stops and returns
+// that error unchanged.
 func (c *Client) Entries(ctx context.Context, from, to uint64, handle func(index uint64, entry []byte) error) error {
 	return c.entries(ctx, from, to, func(_ *node, index uint64, entry []byte) error { return handle(index, entry) })
 }
@@ -100,7 +101,8 @@ func (c *Client) entries(ctx context.Context, from, to uint64, handle func(n *no
 	})
 }
 
-// Entry fetches one entry and verifies it by itself.
+// Entry fetches and decodes one entry, and verifies the signatures of its event. That does not prove that the entry
+// is in the ledger; see [Client.Inclusion].
 func (c *Client) Entry(ctx context.Context, index uint64) (Entry, error) {
 	entry, _, err := c.entry(ctx, index)
 	return entry, err
@@ -116,7 +118,7 @@ func (c *Client) entry(ctx context.Context, index uint64) (entry Entry, from *no
 	return entry, from, err
 }
 
-// InclusionProof shows that a leaf stands at an index under the root of a size.
+// InclusionProof shows that Leaf is the hash of entry Index in the tree that has Size entries and the root Root.
 type InclusionProof struct {
 	Index, Size uint64
 	Root        merkle.Hash
@@ -124,10 +126,9 @@ type InclusionProof struct {
 	Path        []merkle.Hash
 }
 
-// Inclusion asks for a proof that leaf stands at an index of the tree of a size
-// (0: the current one), and verifies it. The root is the word of the node: the
-// caller compares it with one it trusts. *Tampered: the node has another leaf
-// there, or its proof does not hold.
+// Inclusion fetches and verifies a proof that leaf is the hash of the entry at index, in the tree of the given
+// size. A size of 0 means the current size. The node supplies the root, so compare it with a root that you trust.
+// The error is a [*Tampered] if the node has another leaf at that index, or if its proof is invalid.
 func (c *Client) Inclusion(ctx context.Context, index, size uint64, leaf merkle.Hash) (InclusionProof, error) {
 	var proof InclusionProof
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
@@ -155,16 +156,16 @@ func (c *Client) Inclusion(ctx context.Context, index, size uint64, leaf merkle.
 	return proof, err
 }
 
-// ConsistencyProof shows that one tree begins with all of another one.
+// ConsistencyProof shows that the tree of size To begins with all entries of the tree of size From.
 type ConsistencyProof struct {
 	From, To         uint64
 	RootFrom, RootTo merkle.Hash
 	Path             []merkle.Hash
 }
 
-// Consistency asks for a proof that the tree of size to (0: the current one)
-// begins with the tree of size from whose root the caller knows, and verifies
-// it. *Tampered: the node's history is another one.
+// Consistency fetches and verifies a proof that the ledger of size to begins with the ledger of size from, whose
+// root the caller knows. If to is 0, it means the current size. The error is a [*Tampered] if the node's history
+// differs.
 func (c *Client) Consistency(ctx context.Context, from uint64, rootFrom merkle.Hash, to uint64) (ConsistencyProof, error) {
 	var proof ConsistencyProof
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
@@ -189,9 +190,9 @@ func (c *Client) Consistency(ctx context.Context, from uint64, rootFrom merkle.H
 	return proof, err
 }
 
-// VerifyReceipt fetches the entry a receipt names and proves that it stands in
-// the ledger: the entry's leaf is the receipt's, it holds the event at the
-// recorded time, and an inclusion proof leads to the root of the current size.
+// VerifyReceipt fetches the entry that a receipt names, and checks its event, time and leaf hash against the
+// receipt. It then verifies that the entry is included under the current root. One node supplies that root, so this
+// does not show that the entry is final; [Client.ReceiptState] does. A mismatch is a [*Tampered].
 func (c *Client) VerifyReceipt(ctx context.Context, receipt ledger.Receipt) (Entry, InclusionProof, error) {
 	entry, from, err := c.entry(ctx, receipt.Index)
 	if err != nil {

@@ -7,16 +7,21 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Changes are the items of a party that some entries have changed.
+// Changes is one page from [Client.ListChanged].
 type Changes struct {
-	Items []ledger.ItemID // may be repeated
-	Next  uint64          // the first entry that was not looked at
-	Size  uint64          // of the ledger; there is no more if Next has reached it
+	// Items are the changed items. An item may occur more than once.
+	Items []ledger.ItemID
+	// Next is the index to pass to the next call.
+	Next uint64
+	// Size is the ledger's size. Once Next has reached it, there are no more changes.
+	Size uint64
 }
 
-// ListChanged looks at some entries from an index on. It is linearizable, and the node's word.
-// Items that the party may no longer see, such as one whose offer was withdrawn, are not named.
-// Nodes of earlier versions refuse the call.
+// ListChanged returns a party's items that were changed by entries from the index from on. One call examines a
+// limited number of entries, so call again with [Changes.Next] until that reaches [Changes.Size]. Items that the
+// party may no longer see, such as one whose offer was withdrawn, are left out.
+//
+// The read is [Linearizable], and one node supplies it without proof. Nodes of earlier releases refuse the call.
 func (c *Client) ListChanged(ctx context.Context, party ledger.PartyID, from uint64) (*Changes, error) {
 	var changes *Changes
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {

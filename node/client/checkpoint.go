@@ -6,10 +6,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// SignedHeads asks for a node's last final checkpoint and for the last head that
-// it signed itself: signed notes, exactly as the node sent them and unverified,
-// nil where it has none. It is the source of an audit, and an audit verifies by
-// itself; see [Client.Entries].
+// SignedHeads returns a node's last final checkpoint, and the last checkpoint that the node signed itself. Both are
+// signed notes, or nil if the node has none. They are not verified, because this call is the input of an audit. For
+// a verified checkpoint, use [Client.Final].
 func (c *Client) SignedHeads(ctx context.Context) (final, own []byte, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) error {
 		response, err := n.audit.GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})

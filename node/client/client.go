@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	// PatienceDefault is how long a call goes on trying when its context ends later.
+	// PatienceDefault is the default of [Config.Patience].
 	PatienceDefault = 30 * time.Second
-	// AttemptTimeoutDefault is how long one node may take before the next is asked.
+	// AttemptTimeoutDefault is the default of [Config.AttemptTimeout].
 	AttemptTimeoutDefault = 10 * time.Second
 	// sequenceBytesMax is what a sequence number adds to a request.
 	sequenceBytesMax = 16
@@ -37,79 +37,75 @@ const (
 	retryDelayMax = 500 * time.Millisecond
 )
 
-// Config says which ledger to talk to and how.
+// Config says which ledger a [Client] talks to, and how. Only Genesis is required.
 type Config struct {
 	// Genesis is the genesis file, byte for byte. Required.
 	Genesis []byte
-	// Addresses are the nodes' client addresses, tried in this order: host:port,
-	// where any member's node or a read-only follower may answer, or id=host:port, where only the
-	// node of that id may. unix:/path is a node's socket on this machine. Empty means
-	// those of today's members.
+	// Addresses are tried in this order. If there are none, the client uses the addresses that the ledger has for
+	// its present nodes. At "host:port", any node of the ledger or a read-only follower may answer. At
+	// "id=host:port", only the node with that id may answer. "unix:/path" is a node's socket on this machine.
 	Addresses []string
-	// Members is Members.Proof of an earlier client. Without it, the client starts from the
-	// founders, and finds today's members as long as one of the first addresses answers.
+	// Members is a saved [Members.Proof]. Without it, the client starts from the founding nodes, and finds the
+	// present ones as long as one of its first addresses still answers.
 	Members []byte
-	// MembersAsked is Client.MembersAsked of an earlier client.
+	// MembersAsked is a saved result of [Client.MembersAsked].
 	MembersAsked time.Time
-	// Prefer is an address to begin at, such as the one that Client.Answered gave last
-	// time. One that is not among the addresses is passed over.
+	// Prefer is the address to try first, such as a saved result of [Client.Answered]. It is ignored if it is not
+	// one of the client's addresses.
 	Prefer string
-	// Association is the caller's own, by its name in the genesis: after Prefer its nodes
-	// are tried before others, which then need not learn who asks. A name that the genesis
-	// does not have prefers none: associations join later, too.
+	// Association is the name of the caller's own association. Its node is tried right after Prefer, so that other
+	// associations need not learn who is calling. An unknown name is ignored.
 	Association string
-	// Known are addresses at which nodes are reached now, by node id, as Client.Learned gave
-	// them. Without Addresses they are tried before those of the genesis. The node's TLS key
-	// is the proof, so that a wrong one costs time and nothing else.
+	// Known has the nodes' current addresses by node id, as saved from [Client.Learned]. If Addresses is empty,
+	// they are tried before the addresses that the ledger has. A wrong address only costs time, because the client
+	// checks each node's TLS key.
 	Known map[string]string
-	// Patience is how long a call goes on trying when its context has no earlier
-	// deadline; 0 means PatienceDefault. A write whose outcome is unknown is
-	// settled until then.
+	// Patience is for how long a call keeps retrying, unless its context ends sooner. That includes resending a
+	// write whose outcome is unknown. Zero means [PatienceDefault].
 	Patience time.Duration
 	// AttemptTimeout is how long one node may take before the next is asked; 0
 	// means AttemptTimeoutDefault.
 	AttemptTimeout time.Duration
-	// ToLeader sends writes to the node that leads, as far as answers name it, for loads
-	// of hundreds at a time: any other node forwards them. What is not final yet is then
-	// the word of whoever leads, perhaps a competitor's node, which also sees where the
-	// writes come from. Without it, the node that is asked answers for its own ledger.
+	// ToLeader sends writes straight to the Raft leader, which speeds up bulk loads; any other node has to forward
+	// them. Until an entry is final, the client then relies on the leader, which may be a competitor's node. The
+	// leader also sees where the writes come from.
 	ToLeader bool
-	// Login gives the certificate that says who is calling; package node/login makes it.
-	// Only the node that is asked for contents gets to see it, and another one only if that
-	// node gives no answer. Calls that everybody may make, writes among them, show none.
+	// Login returns the TLS certificate that identifies the caller. Package node/login makes it, and [NewDealer]
+	// sets this field. The client shows the certificate to the node from which it reads, and to another node only
+	// if the first cannot serve the call. Calls that anybody may make, such as writes, show no certificate.
 	//
-	// It is called when the first contents are asked for, and again when a node refuses a
-	// login that it took before: a program that runs for days gives a new one then. An error
-	// ends the call. Without a function, or with a certificate that is nil, none is shown.
+	// Login is called before the first read that needs it. It is called again when a node refuses a certificate
+	// that worked before, so that a program can run for days. Its error ends the call. If Login is nil or returns
+	// nil, the client does not log in.
 	Login func(context.Context) (*tls.Certificate, error)
-	// HeadStart is how long an address has to answer before the next one is tried beside
-	// it; 0 means HeadStartDefault. The first that answers is asked, and later calls begin
-	// there.
+	// HeadStart is for how long the client waits for one address before it also tries the next. It uses the first
+	// address that answers, for later calls too. Zero means [HeadStartDefault].
 	HeadStart time.Duration
-	// FinalSeen is the largest size that was seen to be final before, as Client.FinalSeen gave
-	// it: states of smaller sizes are not believed, whoever signed them.
+	// FinalSeen is a saved result of [Client.FinalSeen]. The client rejects signed statements about a smaller
+	// ledger, so that a node cannot pass off an old state as current.
 	FinalSeen uint64
-	// TrustFollowers takes a read-only follower's answers as those of a node, so that reads
-	// cost the nodes nothing; Linearizable then means at most 5 s old. It is for the programs
-	// of the association that runs the follower. Without it, what a follower cannot prove
-	// is compared with a node that does not lead, which gets to see Login.
+	// TrustFollowers makes the client trust a read-only follower like a node, so that reads put no load on the
+	// nodes. [Linearizable] then means at most 5 seconds old. It is meant for programs of the association that runs
+	// the follower. Without it, the client checks a follower's unproven answers with a node, which then sees the
+	// login.
 	TrustFollowers bool
 	// Witnesses are outside witnesses that must all have cosigned a receipt, beside the associations. Each is the
 	// result of checkpoint.ParseKey for the key that the witness publishes. While one of their signatures is missing,
 	// an event counts as recorded and not final yet, and no node is accused. Reads and summaries do not demand them.
 	Witnesses []checkpoint.Key
-	// Warn, if set, is told what ends no call: a follower that is behind or contradicts a node,
-	// a second history that was refused, a recovery of the ledger. It may be called from any goroutine.
+	// Warn, if set, is called with problems that do not fail a call: a follower that lags or contradicts a node, a
+	// conflicting history that the client rejected, or a recovery of the ledger. It may be called from any
+	// goroutine.
 	Warn func(error)
 	// UserAgent is sent to the nodes, such as "custody/1.0".
 	UserAgent string
-	// Dial, if set, makes all connections to the only node of a ledger. A call is not retried after its error, which
-	// the call's *Unreachable wraps.
+	// Dial, if set, makes every connection, for a ledger that has only one node. If it fails, the call is not
+	// retried, and returns an [*Unreachable] that wraps the error.
 	Dial func(context.Context) (net.Conn, error)
 }
 
-// Client is a set of connections to the nodes of one ledger. Safe for
-// concurrent use. Connections are made when they are needed.
+// Client reads from and writes to the nodes of one ledger. It connects when a call needs a connection, and is safe
+// for concurrent use. The package overview groups its methods by task.
 type Client struct {
 	summaryVersion atomic.Uint32 // see SummaryVersion
 
@@ -143,7 +139,7 @@ type Client struct {
 	learned   map[string]string // guarded by learnedMu: node id to address
 }
 
-// New checks the configuration and makes a client. It asks no node anything.
+// New checks the configuration and returns a client, without contacting any node. The caller must close the client.
 func New(config Config) (*Client, error) {
 	genesis, err := ledger.DecodeGenesis(config.Genesis)
 	if err != nil {
@@ -199,8 +195,8 @@ func positive(d, otherwise time.Duration) time.Duration {
 	return d
 }
 
-// Dial is New, and then asks until one node has answered that it serves the
-// ledger of the genesis. It gives *Unreachable when none does.
+// Dial is like [New], but also waits until one node confirms that it serves this ledger. The error is an
+// [*Unreachable] if no node answers.
 func Dial(ctx context.Context, config Config) (*Client, error) {
 	c, err := New(config)
 	if err != nil {
@@ -212,7 +208,7 @@ func Dial(ctx context.Context, config Config) (*Client, error) {
 	return c, nil
 }
 
-// Close ends every connection. Calls that run end with an error.
+// Close closes all connections. Calls that are still running fail.
 func (c *Client) Close() error {
 	c.members.stop()
 	errs := []error{c.referees.close(), c.mail.close()}
@@ -224,14 +220,14 @@ func (c *Client) Close() error {
 
 var _ io.Closer = (*Client)(nil)
 
-// Genesis gives the genesis that the client started from. It must not be changed.
+// Genesis returns the decoded genesis file. The caller must not change it.
 func (c *Client) Genesis() *ledger.Genesis { return c.genesis }
 
-// LedgerID gives the ledger's id.
+// LedgerID returns the ledger's id, which is the hash of its genesis file.
 func (c *Client) LedgerID() ledger.LedgerID { return c.id }
 
-// Addresses lists the nodes' addresses in the order of the configuration, or one for each
-// of today's nodes.
+// Addresses returns the configured addresses in their order or, if none were configured, one address for each
+// present node.
 func (c *Client) Addresses() (listed []string) {
 	nodes, m := c.Members().InForce.Nodes, &c.members
 	for _, a := range addressesOf(nodes, m.given, m.known)[:cmp.Or(len(m.given), len(nodes))] {
@@ -240,8 +236,8 @@ func (c *Client) Addresses() (listed []string) {
 	return listed
 }
 
-// Answered gives the address at which calls begin, because it answered last; "" before any
-// did. Config.Prefer takes it.
+// Answered returns the address that answered last, and that the next call tries first. It is empty before the first
+// answer. Save it for [Config.Prefer].
 func (c *Client) Answered() string {
 	if !c.anyAnswer.Load() {
 		return ""
@@ -250,8 +246,8 @@ func (c *Client) Answered() string {
 	return c.places.all()[first].text()
 }
 
-// Learned gives the addresses at which nodes are reached now, by node id, as far as answers
-// of Status named them. Config.Known takes them.
+// Learned returns the nodes' current addresses by node id, as far as calls of [Client.Status] have reported them.
+// Save them for [Config.Known].
 func (c *Client) Learned() map[string]string {
 	c.learnedMu.Lock()
 	defer c.learnedMu.Unlock()

@@ -11,8 +11,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Confidential returns the index of the first entry of confidential trade, or 0 if trade is open. An index is proven.
-// That trade is still open is one node's word.
+// Confidential returns the index of the entry from which the ledger has confidential trade, or 0 if trade is open.
+// Under confidential trade, a buyer does not learn who the earlier owners were. The client verifies an index, but
+// one node supplies the answer 0 without proof.
 func (c *Client) Confidential(ctx context.Context) (from uint64, err error) {
 	if from := c.Members().ConfidentialFrom(); from != 0 {
 		return from, nil

@@ -64,26 +64,30 @@ const (
 	ReasonTooEarly           = contract.ReasonTooEarly
 )
 
-// MatterView is [contract.MatterView].
+// MatterView converts what an item consists of from the form of the rules to the form in a node's answers.
 func MatterView(m rules.Matter) *custodyv1.MatterView { return contract.MatterView(m) }
 
-// ItemOf is [contract.ItemOf].
+// ItemOf builds an item's view from a signed statement of its state, the event that made the item, and the time at
+// which that event was recorded. It does not verify signatures; [Client.FinalItem] does.
 func ItemOf(s ledger.Statement, made *ledger.Event, registeredAt uint64) (*custodyv1.ItemView, error) {
 	return contract.ItemOf(s, made, registeredAt)
 }
 
-// MadeBy is [contract.MadeBy].
+// MadeBy fills in the fields of view that come from the event that made the item. It fails if that event did not
+// make the item.
 func MadeBy(view *custodyv1.ItemView, made *ledger.Event) error { return contract.MadeBy(view, made) }
 
-// InvitationCodeHash is [contract.InvitationCodeHash].
+// InvitationCodeHash returns the hash that a node stores in place of an invitation's code.
 func InvitationCodeHash(code []byte) [sha256.Size]byte { return contract.InvitationCodeHash(code) }
 
-// JoinCommitment is [contract.JoinCommitment].
+// JoinCommitment returns the hash that commits a dealer to its request for admission, before the dealer learns the
+// node's random bytes. See [JoinNode.Bind].
 func JoinCommitment(request []byte, dealerRandom [JoinRandomBytes]byte) [sha256.Size]byte {
 	return contract.JoinCommitment(request, dealerRandom)
 }
 
-// JoinHash is [contract.JoinHash].
+// JoinHash returns the hash behind the words that a dealer and its association compare before an admission. It
+// covers the request and the random bytes of both sides.
 func JoinHash(request []byte, dealerRandom, nodeRandom [JoinRandomBytes]byte) [sha256.Size]byte {
 	return contract.JoinHash(request, dealerRandom, nodeRandom)
 }

@@ -14,8 +14,8 @@ type Copy struct {
 	Outcome  custodyv1.ReviewOutcome // of the issuer's last review; unspecified while it has given none
 }
 
-// Copies returns the copies that name the caller, an accredited issuer, in the order of their filing.
-// The node searches the whole log for them, and the answer is its word.
+// Copies returns the documents that others filed in the name of the caller, an accredited issuer, oldest first. The
+// node searches the whole log for them, and supplies the answer without proof.
 func (c *Client) Copies(ctx context.Context) (copies []Copy, err error) {
 	outcomes := map[string]custodyv1.ReviewOutcome{}
 	for request := (&custodyv1.ListCopiesRequest{}); ; {

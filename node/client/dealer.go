@@ -15,16 +15,20 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Dealer is a Client that is logged in and an Author, both with one key.
+// Dealer is what most programs use: an [Author] that signs with a business's key, and a [Client] that logs in with
+// the same key. It has the methods of both. [Open] returns one.
 type Dealer struct {
 	*Client
 	*Author
 	referenceSecret []byte
 }
 
-// Open reads the genesis and a key file, as 'custody join' leaves them. The passphrase comes
-// from the file that $CUSTODY_PASSPHRASE_FILE names, or is asked for on the terminal. The
-// caller closes the Dealer.
+// Open returns a Dealer for a genesis file and a key file, such as those that 'custody join' writes. It contacts no
+// node yet. The caller must close the Dealer.
+//
+// Open reads the key's passphrase from the file that $CUSTODY_PASSPHRASE_FILE names, or else asks on the terminal.
+// The error matches [keyfile.ErrPassphrase] if the passphrase is wrong, and [keyfile.ErrNoTerminal] if there is
+// nobody to ask.
 func Open(genesisPath, keyPath string) (*Dealer, error) {
 	genesis, err := keyfile.ReadText(genesisPath, ledger.GenesisBytesMax)
 	if err != nil {
@@ -45,7 +49,8 @@ func Open(genesisPath, keyPath string) (*Dealer, error) {
 	return NewDealer(Config{Genesis: genesis}, key)
 }
 
-// NewDealer is Open for a key that is open already. It sets config.Login.
+// NewDealer is like [Open], for a program that has its own [Config] or has decrypted the key itself. It replaces
+// [Config.Login]. It fails if the key belongs to no party.
 func NewDealer(config Config, key keyfile.Key) (*Dealer, error) {
 	if key.Party == (ledger.PartyID{}) {
 		return nil, errors.New("the key acts for no party; use the key that 'custody join' made")
@@ -63,9 +68,12 @@ func NewDealer(config Config, key keyfile.Key) (*Dealer, error) {
 	return keep(&Dealer{c, author, key.ReferenceSecret}, err)
 }
 
-// NaturalDiamond describes one polished natural diamond of unknown origin that the dealer
-// had before joining, under the reference of its stock number. Change what differs, and add
-// a Description, before it is registered.
+// NaturalDiamond returns the goods to pass to [Author.Register] for one polished natural diamond of unknown origin,
+// which the dealer had before joining. Change the fields that differ, and add a Description.
+//
+// The weight is a decimal number such as "1.01". The stock number is stored only as its [StockReference].
+// NaturalDiamond fails if the weight is invalid, the stock number is empty, or the key file has no reference
+// secret.
 func (d *Dealer) NaturalDiamond(stockNumber, carats string) (*custodyv1.ItemRegister, error) {
 	micrograms, err := Carats(carats)
 	switch {
@@ -89,10 +97,13 @@ func (d *Dealer) NaturalDiamond(stockNumber, carats string) (*custodyv1.ItemRegi
 	}, nil
 }
 
-// ErrNotFinal says that an event is recorded, and was not final in time.
+// ErrNotFinal is the error of [Dealer.Record] for an event that is recorded, but did not become final in time. Send
+// the same event again to get its proof.
 var ErrNotFinal = errors.New("recorded, but not final yet; send the same event again to get its proof")
 
-// Record is AppendFinal for callers that need the proof: without one, the error is ErrNotFinal.
+// Record sends one signed event, waits until it is final, and returns the verified proof. The error is
+// [ErrNotFinal] if the event is recorded but not yet final when ctx ends or [Config.Patience] has passed. Other
+// errors are as for [Client.AppendFinal]. It is always safe to call Record again with the same signed event.
 func (d *Dealer) Record(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (*Proof, error) {
 	_, proof, err := d.AppendFinal(ctx, event, openings...)
 	if err == nil && proof == nil {

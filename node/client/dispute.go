@@ -7,8 +7,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// DisputeEnd returns how a dispute that the caller opened has ended, by one node's word, and whether the dispute is
-// recorded. The end is nil while the dispute is open, and from a node of an earlier version.
+// DisputeEnd returns the ruling on a dispute that the caller opened, and whether the dispute is recorded at all.
+// The ruling is nil while the dispute is open, and also if the node is of an earlier release. One node supplies the
+// answer, without proof.
 func (c *Client) DisputeEnd(ctx context.Context, dispute ledger.EventID) (end *custodyv1.DisputeEnd, recorded bool, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		request := &custodyv1.GetReceiptRequest{EventId: dispute[:], DisputeEnd: true}

@@ -1,4 +1,8 @@
-// Package client talks to the nodes of one custody ledger. A whole program:
+// Package client signs events for a custody ledger, sends them to its nodes over gRPC, and verifies the answers.
+//
+// The ledger records who holds and who owns each item, such as a stone or a ring. A business, called a party, changes
+// an item by signing an event. A transfer takes two events: the sender's offer and the receiver's acceptance.
+// This is a whole program:
 //
 //	// Registers a stone, sends it and verifies the receipt: GENESIS KEY BUYER STOCK-NUMBER CARATS
 //	package main
@@ -31,31 +35,92 @@
 //		return value
 //	}
 //
-// [StockReference] and [Carats] compute as 'custody import' does. [RefOf] and [PartyOf] lead
-// from an item's view to the next event, and [CheckEvent] checks one without a node.
-// scripts/first has this program in TypeScript and Python too.
+// # The ten calls that most programs need
 //
-// # Connecting
+//  1. [Open] reads the ledger's genesis file and your key, and returns a [Dealer], which has the other nine calls.
+//  2. [Author.Register] signs an event that puts new goods on the ledger.
+//  3. [Author.Offer] signs an offer of an item to another party.
+//  4. [Author.Accept] signs the acceptance of an offer to you.
+//  5. [Client.Append] sends a signed event, and returns when it is recorded.
+//  6. [Dealer.Record] sends a signed event, and returns a verified proof when it is final.
+//  7. [Client.GetItem] returns an item's holder, owner and open offers.
+//  8. [Client.ListItems] lists your stock, or the items that are offered to you.
+//  9. [Client.WatchMine] follows the entries that concern you, such as new offers.
+//  10. [Client.SummaryFile] returns a proof of an item's origin, which anybody can verify.
 //
-// A [Client] starts from the genesis file and nothing else: it names the nodes,
-// their addresses and the TLS keys they must show, so that no certificate
-// authority and no first contact has to be trusted. Calls go to any node, move
-// on to the next one when it cannot answer, and check what comes back: a
-// receipt must name the event that was sent, an entry must decode, carry
-// signatures that hold and stand in its chain, a proof must lead to its root.
-// The first address that answers is asked, and it alone learns who is calling, where
-// [Config].Login says so.
-// What a node says about current state (the holder of an item, a party's keys)
-// is its own word until statements of several associations exist.
+// A Dealer embeds an [Author], which only signs, and a [Client], which talks to the nodes. Signing sends nothing.
 //
-// # Writing
+// # Writes and errors
 //
-// A write has three ends: a receipt, [Refused] (nothing was recorded), or one
-// of [Unreachable] (nothing was sent anywhere that could have recorded it) and
-// [OutcomeUnknown]. The last is not a failure: [Client.Receipt] settles it, and
-// sending the same event again is always safe, because an event is recorded
-// once whatever the number of tries. [Client.Append] and [Stream] do so by
-// themselves until their time is up.
+// The ledger records a signed event at most once, however often you send it. Save the event before you send it.
+// After a timeout or a crash, send the same bytes again instead of signing a new event.
+// Each call already retries at the other nodes, until its context ends or [Config.Patience] has passed.
+// It gives up sooner if it cannot connect to any node.
 //
-// An [Author] builds and signs events; no node and no network is involved.
+// Use errors.Is or errors.As to tell the kinds of failure apart. Test them in this order, because the first kind
+// wraps the error that caused it:
+//
+//   - [*OutcomeUnknown]: the event may be recorded. Send the same event again, or ask [Client.Receipt].
+//   - [*Refused]: a node rejected the request, and [Refused.Reason] says why. The event is not recorded,
+//     but see [Refused.EarlierSendUnknown].
+//   - [*Unreachable]: no node could serve the call, and the call recorded nothing. Try again later.
+//   - [*Tampered]: a node's answer failed verification. Tell the association that runs the node.
+//
+// [Dealer.Record] can also return [ErrNotFinal], which means that the event is recorded but has no proof yet.
+//
+// # What is verified
+//
+// The genesis file names the nodes and their TLS keys, so the client needs no certificate authority.
+// The client checks the signatures in every [Entry] that it returns, and every proof against its checkpoint.
+//
+// An event is recorded once a majority of the nodes has it on disk. It is final once a quorum of the associations,
+// which run the nodes, has signed a checkpoint that includes it. A receipt from [Client.Append], and the results of
+// [Client.GetItem] and [Client.ListItems], are supplied by one node without proof. Where you must not rely on one node,
+// use [Dealer.Record], [Client.FinalItem] and [Client.Summaries].
+//
+// # All calls by task
+//
+// For a business's daily trade:
+//
+//   - Connect: [Open], [NewDealer], [New], [Dial], [FetchGenesis], [Client.Close], [Client.Status],
+//     [Client.Genesis], [Client.LedgerID], [Client.Addresses], [Client.ServerCertificate], [Client.Confidential].
+//   - Register goods: [Author.Register], [Dealer.NaturalDiamond], [Carats], [StockReference].
+//   - Name an item in its next event: [RefOf], [RegisteredRef], [RegisteredItem], [OutputRef].
+//   - Transfer goods: [Author.Offer], [Sale], [Author.Accept], [Author.AcceptPart], [Author.Decline],
+//     [Author.Withdraw].
+//   - Trade with customers and other non-members: [Author.Release], [Author.Reenter], [Author.VoidRelease].
+//   - Cut, melt or assemble goods: [Author.Transform].
+//   - File documents: [Author.Attest], [Author.AttestWithdraw].
+//   - Correct a mistake: [Author.Void], [Author.Amend], [Author.Restate], [Author.UndoRestatement].
+//   - Build any event: [Author.Draft], [Author.Private], [Author.In], [NewGroup], [CheckEvent].
+//   - Send events: [Client.Append], [Dealer.Record], [Client.AppendFinal], [Client.AppendReceived],
+//     [Client.AppendGroup], [Client.AppendGroupFinal], [Client.Stream].
+//   - Find out what became of an event: [Client.Receipt], [Client.ReceiptState], [Client.VerifyProof],
+//     [Client.VerifyReceipt], [Client.Absent], [Client.DisputeEnd].
+//   - Read items and parties: [Client.GetItem], [Client.ListItems], [Client.History], [Client.ProveItem],
+//     [Client.FinalItem], [Client.GetParty], [Client.GetPartyAt], [PartyOf].
+//   - Follow changes: [Client.WatchMine], [Client.Watch], [Client.ListChanged], [Client.ListChangedSummaries].
+//   - Prove origin with a summary: [Client.SummaryFile], [Client.Summaries], [Client.SummariesSince],
+//     [Client.PartSummaries], [Client.LinkedSummary], [Client.Endorse].
+//   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle], [Client.LinkedBundle],
+//     [Client.BundleAdvisories].
+//   - Look for recalls and thefts: [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice],
+//     [Client.Trace], [Client.FindClaim], [Client.FindLinked].
+//   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke], [Author.PartyObject].
+//   - Exchange encrypted mail: [Client.CallMail].
+//   - Carry what the client has learned over to the next run: [Client.Members], [Client.RefreshMembers],
+//     [Client.MembersAsked], [Client.Answered], [Client.Learned], [Client.FinalSeen], [Client.SummaryVersion],
+//     [Client.RequireSummaryVersion].
+//
+// For auditors, accredited issuers and associations:
+//
+//   - Audit the log: [Client.Entries], [Client.Entry], [Client.Final], [Client.Checkpoints], [Client.SignedHeads],
+//     [Client.TreeHead], [Client.Inclusion], [Client.Consistency], [Client.ReportLoss].
+//   - Verify who runs the ledger: [Client.AskMembers], [Client.RecentMembers], [Client.TrustMembers],
+//     [Client.PolicyBundle], [Client.TrustPolicy].
+//   - Review documents that were filed in your name: [Client.Copies].
+//   - Admit and look after businesses: [JoinNode], [NewAdmission], [Author.PartyAdmit], [Author.PartySponsor],
+//     [Author.PartySuspend], [Client.ListParties], [Client.ListCases].
+//   - Govern the ledger: [Client.GetPolicy], [Author.PolicyPropose], [Author.PolicyApprove], [Client.Progress],
+//     [Client.SubmitResolution].
 package client

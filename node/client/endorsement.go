@@ -10,9 +10,12 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Endorse has a quorum sign the hash of the caller's manifest with its party, its live key, and its relation to each
-// of 1 to signed.GoodsMax goods, which are the subjects of their summaries. The file passes signed.VerifyEndorsement.
-// A relation may be signed.Unrelated or signed.Outdated. If too few nodes can sign, the error is ErrNoSummaries.
+// Endorse gets the associations' endorsement of a declaration of origin, as a file and in verified form. A quorum
+// signs the hash of the declaration's manifest, the caller's party and key, and the caller's relation to each of
+// the goods. The file passes [signed.VerifyEndorsement].
+//
+// The goods are the subjects of 1 to [signed.GoodsMax] summaries. Check the relations in the result, because one
+// may be [signed.Unrelated] or [signed.Outdated]. The error matches [ErrNoSummaries] if too few nodes can sign.
 func (c *Client) Endorse(ctx context.Context, d signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
 	if len(goods) == 0 || len(goods) > signed.GoodsMax {
 		return nil, nil, fmt.Errorf("a declaration has 1 to %d items, not %d", signed.GoodsMax, len(goods))

@@ -9,17 +9,18 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Entry is one line of the ledger as it was hashed, decoded and with the
-// signatures of its event verified.
+// Entry is one decoded entry of the ledger. The client has verified the signatures of its event.
 type Entry struct {
 	*ledger.Entry
+	// Bytes is the entry exactly as it was hashed, and Leaf is that hash.
 	Bytes []byte
 	Leaf  merkle.Hash
-	// Event is nil for the genesis and for handovers.
+	// Event is nil if the entry has no event, like the genesis or a handover.
 	Event *ledger.Event
 }
 
-// Names tells whether the entry stands in the item's history.
+// Names reports whether the entry belongs to an item's history, because its event creates, changes or is about that
+// item.
 func (e Entry) Names(item ledger.ItemID) bool {
 	return e.Event != nil && slices.Contains(e.Event.Touches(), item)
 }

@@ -16,29 +16,34 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Kinds of errors, for errors.Is. Every error of a call is one of these, an
-// error of the caller's own arguments, of Config.Login, or of the caller's context.
+// These errors stand for the kinds of failure, for use with errors.Is. Use errors.As to get the details.
 var (
-	ErrRefused        = errors.New("refused")
-	ErrUnreachable    = errors.New("no node could answer")
+	// ErrRefused matches every [*Refused].
+	ErrRefused = errors.New("refused")
+	// ErrUnreachable matches every [*Unreachable], including one that an [*OutcomeUnknown] wraps.
+	ErrUnreachable = errors.New("no node could answer")
+	// ErrOutcomeUnknown matches every [*OutcomeUnknown]. After a write, test for it first.
 	ErrOutcomeUnknown = errors.New("the outcome is unknown")
-	ErrTampered       = errors.New("the answer does not verify")
-	// ErrPartial comes after all that a caller may see, and is no failure.
+	// ErrTampered matches every [*Tampered].
+	ErrTampered = errors.New("the answer does not verify")
+	// ErrPartial matches a [*PartialHistory], which is not a failure.
 	ErrPartial = errors.New("only a part is shown")
 )
 
-// Refused says that a node looked at the request and will not do it. Sending
-// the same again gives the same answer until the ledger changes.
+// Refused is the error for a request that a node rejected, or that the client rejected before sending it. The same
+// request gets the same answer until the ledger changes. Decide by Reason, and show Message to people.
 type Refused struct {
+	// Reason is a stable code: a constant of package ledger, such as [ledger.StalePrev], or of this package, such
+	// as [ReasonNotFound].
 	Reason  ledger.Reason
 	Field   string // path of the field at fault, or empty
 	Message string
 	Code    codes.Code
 	Event   int    // position of the event at fault in a group
 	Node    string // address of the node that said so
-	// EarlierSendUnknown tells that an earlier send of the same event got no
-	// answer. At the time of the refusal the event was not recorded, but that
-	// send may still be on its way until the event's not_after.
+	// EarlierSendUnknown means that an earlier attempt of this call to send the event got no answer. The event was
+	// not recorded at the time of the refusal, but that attempt could still record it until the event's
+	// not_after_ms.
 	EarlierSendUnknown bool
 }
 
@@ -55,7 +60,8 @@ func (e *Refused) Error() string {
 	return b.String()
 }
 
-// Is matches ErrRefused, and a *Refused that sets nothing but a Reason.
+// Is matches [ErrRefused], and a target that has only the same Reason, as in errors.Is(err, &Refused{Reason:
+// ReasonNotFound}).
 func (e *Refused) Is(target error) bool {
 	if target == ErrRefused {
 		return true
@@ -64,11 +70,12 @@ func (e *Refused) Is(target error) bool {
 	return ok && *want == Refused{Reason: e.Reason}
 }
 
-// NodeError is what one node, or the way to it, said.
+// NodeError says why one node did not serve a call.
 type NodeError struct {
 	Node string // address
 	Err  error
-	// Answered says that the node was reached, and could not serve the call, as without a majority.
+	// Answered is true if the node was reached but could not serve the call, for example because it has no
+	// majority.
 	Answered bool
 }
 
@@ -77,11 +84,13 @@ func (e NodeError) Error() string { return e.Node + ": " + e.Err.Error() }
 // isTampered tells whether an answer did not verify.
 func isTampered(err error) bool { return errors.Is(err, ErrTampered) }
 
-// Unreachable says that no node gave an answer. Of a write nothing was
-// recorded and nothing will be.
+// Unreachable is the error for a call that no node could serve. If a write returns it, that call has recorded
+// nothing and never will. That does not hold for an Unreachable that an [*OutcomeUnknown] wraps.
 type Unreachable struct {
-	Causes []NodeError // the last of each node that was tried
-	Ended  error       // why trying ended, if by a context or by Config.Dial
+	// Causes has the last error of each node that was tried.
+	Causes []NodeError
+	// Ended is set if the call was cut short by its context, by [Config.Patience] or by [Config.Dial].
+	Ended error
 }
 
 func (e *Unreachable) Error() string {
@@ -102,17 +111,21 @@ func (e *Unreachable) Answered() bool {
 	return slices.ContainsFunc(e.Causes, func(cause NodeError) bool { return cause.Answered })
 }
 
-// Is matches ErrUnreachable.
+// Is matches [ErrUnreachable].
 func (e *Unreachable) Is(target error) bool { return target == ErrUnreachable }
 
+// Unwrap returns Ended, so that errors.Is finds an error such as [context.Canceled].
 func (e *Unreachable) Unwrap() error { return e.Ended }
 
-// OutcomeUnknown says that a write may or may not be recorded.
-// [Client.Receipt] settles it; so does sending the same event again.
+// OutcomeUnknown is the error for a write that may or may not be recorded. To find out, send the same signed event
+// again, or call [Client.Receipt]. Do not sign a replacement, because both events could be recorded.
+//
+// It wraps its Cause, which is usually an [*Unreachable] and can be a [*Refused]. Test for OutcomeUnknown before
+// those two.
 type OutcomeUnknown struct {
 	Event ledger.EventID // the first event of the write
 	Cause error
-	// Promises are what nodes that took the event gave their word on, verified.
+	// Promises are the verified promises of nodes that received the event.
 	Promises []SignedPromise
 }
 
@@ -120,13 +133,14 @@ func (e *OutcomeUnknown) Error() string {
 	return fmt.Sprintf("it is unknown whether event %s is recorded: %v; ask for its receipt or send the same event again, which is always safe", e.Event, e.Cause)
 }
 
-// Is matches ErrOutcomeUnknown.
+// Is matches [ErrOutcomeUnknown].
 func (e *OutcomeUnknown) Is(target error) bool { return target == ErrOutcomeUnknown }
 
+// Unwrap returns Cause.
 func (e *OutcomeUnknown) Unwrap() error { return e.Cause }
 
-// Tampered says that an answer cannot be true: it contradicts itself, its
-// proof, or what was asked.
+// Tampered is the error for an answer that failed verification: it contradicts itself, its proof or the request.
+// The node is faulty or dishonest, so tell its association. After a write, the event may still be recorded.
 type Tampered struct {
 	Node  string // address of the node that gave the answer
 	Index uint64 // entry concerned; ledger.NoLink if no single one is
@@ -142,9 +156,10 @@ func (e *Tampered) Error() string {
 	return text
 }
 
-// Is matches ErrTampered.
+// Is matches [ErrTampered].
 func (e *Tampered) Is(target error) bool { return target == ErrTampered }
 
+// Unwrap returns Err.
 func (e *Tampered) Unwrap() error { return e.Err }
 
 // tampered is the error of an answer that cannot be true; tamperedAt, of one about an entry.

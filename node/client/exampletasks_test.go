@@ -141,30 +141,42 @@ func ExampleAuthor_Release() {
 	must(jeweler.Append(ctx, must(jeweler.Release(client.RefOf(view), custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, "US"))))
 }
 
-// TestExamples runs the examples in order against a node with closed reads.
-func TestExamples(t *testing.T) {
-	w := apitest.New(t, ledgertest.OnVersion3)
-	server := w.Serve(0, w.Finalizing(), func(c *api.Config) {
+// exampleNode starts a node with closed reads, at which every write becomes final.
+func exampleNode(w *apitest.World) *apitest.Server {
+	return w.Serve(0, w.Finalizing(), func(c *api.Config) {
 		c.LocalReads = false
 		c.Finality = w.Backend
 		c.StatementSigner = apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 	})
-	open := func() *client.Dealer {
-		author := w.Dealer()
-		var config client.Config
-		c := w.Client(func(c *client.Config) {
-			c.Login = func(context.Context) (*tls.Certificate, error) { return w.Login(author.Party()), nil }
-			config = *c
-		}, server)
-		d := must(client.NewDealer(config, keyfile.Key{Party: author.Party(), Private: w.KeyOf(author.Party()), ReferenceSecret: make([]byte, 32)}))
-		d.Close()
-		d.Client = c // these two have the world's clock
-		d.Author = author
-		return d
-	}
+}
+
+// exampleDealer admits a new dealer, and connects it to a node.
+func exampleDealer(w *apitest.World, server *apitest.Server) *client.Dealer {
+	author := w.Dealer()
+	var config client.Config
+	c := w.Client(func(c *client.Config) {
+		c.Login = func(context.Context) (*tls.Certificate, error) { return w.Login(author.Party()), nil }
+		config = *c
+	}, server)
+	d := must(client.NewDealer(config, keyfile.Key{Party: author.Party(), Private: w.KeyOf(author.Party()), ReferenceSecret: make([]byte, 32)}))
+	d.Close()
+	d.Client = c // these two have the world's clock
+	d.Author = author
+	return d
+}
+
+// startExamples gives the examples their clock and their two dealers, on a new ledger.
+func startExamples(t *testing.T, rulesVersion func(*ledger.Genesis)) {
+	w := apitest.New(t, rulesVersion)
+	server := exampleNode(w)
 	now = w.Now
-	wholesaler = open()
-	jeweler = open()
+	wholesaler = exampleDealer(w, server)
+	jeweler = exampleDealer(w, server)
+}
+
+// TestExamples runs the examples in order against a node with closed reads.
+func TestExamples(t *testing.T) {
+	startExamples(t, ledgertest.OnVersion3)
 	for _, example := range []func(){
 		ExampleAuthor_Register, ExampleAuthor_Attest, ExampleAuthor_AttestWithdraw, ExampleAuthor_Attest, ExampleAuthor_Offer,
 		ExampleAuthor_Accept, ExampleAuthor_Transform, ExampleClient_Bundle, ExampleClient_SummaryFile, ExampleAuthor_Release,

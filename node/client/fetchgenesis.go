@@ -8,9 +8,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// FetchGenesis asks the addresses in turn for the genesis file with a fingerprint, as
-// ledger.LedgerID.Fingerprint writes it. Nobody is trusted, and told nothing: the fingerprint
-// proves the file. The error is *Unreachable.
+// FetchGenesis asks the addresses in turn for the genesis file that has a fingerprint, in the form of
+// [ledger.LedgerID.Fingerprint]. It does not log in, and trusts no server, because it checks the file against the
+// fingerprint. If no address has the file, the error is an [*Unreachable].
 func FetchGenesis(ctx context.Context, fingerprint string, addresses []string) ([]byte, error) {
 	var causes []NodeError
 	for _, address := range addresses {

@@ -19,23 +19,26 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Stated is an item's state under a final checkpoint, as several associations
-// stated it alike.
+// Stated is an item's state at a final checkpoint, signed by a quorum of the associations.
 type Stated struct {
 	Statement ledger.Statement
 	Note      *checkpoint.Note
 	Policy    ledger.Policy // in force at the note
-	By        []string      // associations
-	Item      *custodyv1.ItemView
-	// Summary is set for confidential goods, and is then all that the associations signed. Statement has only what
-	// follows from it. Holder, owners and offers in Item are one node's word.
+	// By has the names of the associations that signed.
+	By   []string
+	Item *custodyv1.ItemView
+	// Summary is set only for confidential goods, and is then all that the associations signed. Statement has only
+	// the values that follow from the summary. One node supplies the holder, owners and offers in Item, without
+	// proof.
 	Summary *signed.Summary
 }
 
-// FinalItem gives an item's state under a final checkpoint and verifies it: the
-// checkpoint, the statements of as many associations as the policy asks for, and that
-// the registration is the item's own. The view is derived from these. No node is trusted.
-// For confidential goods, see Stated.Summary.
+// FinalItem returns an item's state at a final checkpoint, without trusting any one node. It verifies the
+// checkpoint, a quorum's signatures of the state, and the event that made the item, and derives the view from them.
+// For confidential goods, see [Stated.Summary].
+//
+// The view's description ignores restatements. For the current description, use [Client.GetItem] or
+// [Client.Summaries].
 func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, error) {
 	var stated *Stated
 	seen := c.FinalSeen()
@@ -139,8 +142,8 @@ func (c *Client) noOlder(size, seen uint64) error {
 	return nil
 }
 
-// FinalSeen gives the largest size that the client has seen to be final, for a later
-// Config.FinalSeen.
+// FinalSeen returns the largest final size of the ledger at which the client has verified a signed statement. Save
+// it for [Config.FinalSeen].
 func (c *Client) FinalSeen() uint64 { return c.finalSeen.Load() }
 
 // verifyTrusted verifies them under the newest policy that the client trusts and that
@@ -202,8 +205,9 @@ func (c *Client) verifyStated(policy ledger.Policy, payloadType string, final *c
 	return by, nil
 }
 
-// Absent proves that an event is not in the ledger of a final size whose time is
-// past after, in unix milliseconds; 0 for any time.
+// Absent returns a quorum's verified statement that an event is not in the ledger, both parsed and as signed. The
+// statement is about a final checkpoint whose time is later than after, in Unix milliseconds; 0 accepts any time.
+// If after is the event's not_after_ms, the statement proves that the event never will be recorded.
 func (c *Client) Absent(ctx context.Context, event ledger.EventID, after uint64) (ledger.Absence, *custodyv1.FinalStatement, error) {
 	seen := c.FinalSeen()
 	var absence ledger.Absence
@@ -227,7 +231,9 @@ func (c *Client) Absent(ctx context.Context, event ledger.EventID, after uint64)
 	return absence, final, err
 }
 
-// Bundle fetches one file that proves items, and verifies it.
+// Bundle fetches and verifies a bundle, which is one file with the signed history of 1 to 100 items and of what
+// they were made of. It returns the file, which anybody can verify without a node, and the report of the
+// verification. For confidential goods, use [Client.SummaryFile].
 func (c *Client) Bundle(ctx context.Context, items ...ledger.ItemID) ([]byte, *bundle.Report, error) {
 	request := &custodyv1.GetBundleRequest{}
 	for _, id := range items {
@@ -245,8 +251,8 @@ func (c *Client) Bundle(ctx context.Context, items ...ledger.ItemID) ([]byte, *b
 	return file, report, nil
 }
 
-// OfferBundle fetches one file that proves the items of an offer, or of all offers
-// of its group, and verifies it.
+// OfferBundle is like [Client.Bundle], for the item of an offer. If the offer is in a group, the bundle has the
+// items of all offers in that group.
 func (c *Client) OfferBundle(ctx context.Context, offer ledger.EventID) ([]byte, *bundle.Report, error) {
 	file, report, err := c.bundle(ctx, &custodyv1.GetBundleRequest{Offer: offer[:]})
 	if err != nil {
@@ -260,7 +266,8 @@ func (c *Client) OfferBundle(ctx context.Context, offer ledger.EventID) ([]byte,
 	return nil, nil, &Tampered{Index: ledger.NoLink, What: fmt.Sprintf("offer %s is not in the bundle", offer)}
 }
 
-// LinkedBundle fetches the file that the token of a share link shows, and verifies it. An older node refuses.
+// LinkedBundle is like [Client.Bundle], for the item behind the token of a share link. Nodes of earlier releases
+// refuse the call.
 func (c *Client) LinkedBundle(ctx context.Context, token string) ([]byte, *bundle.Report, error) {
 	link, err := ledger.ParseShareLink(token)
 	if err != nil {

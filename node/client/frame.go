@@ -57,16 +57,16 @@ func (f frame) fill(event *custodyv1.Event, private []ledger.Opening) error {
 	return nil
 }
 
-// Group binds events that must be recorded together or not at all. Events take
-// its positions in the order in which they are built; send them in that order
-// with [Client.AppendGroup].
+// Group binds events of one party, so that the ledger records all of them or none. Build the events with
+// [Author.In], and send them in the same order with [Client.AppendGroup].
 type Group struct {
 	id    ledger.Nonce
 	count uint32
 	taken atomic.Uint32
 }
 
-// NewGroup draws the id of a group of 2 to ledger.GroupEventsMax events.
+// NewGroup returns a group with a random id, for exactly count events. The count must be from 2 to
+// [ledger.GroupEventsMax].
 func NewGroup(random io.Reader, count int) (*Group, error) {
 	if count < 2 || count > ledger.GroupEventsMax {
 		return nil, fmt.Errorf("a group has 2 to %d events, got %d", ledger.GroupEventsMax, count)

@@ -18,8 +18,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Carats gives the micrograms of a weight such as "1.01", without floating point. A weight
-// that is no whole number of micrograms is refused, as 'custody import' refuses it.
+// Carats converts a weight in carats, such as "1.01", to micrograms, without floating point. Like 'custody import',
+// it refuses a weight that is not a whole number of micrograms.
 func Carats(text string) (micrograms uint64, err error) {
 	micrograms, err = vocabulary.Micrograms(text, custodyv1.Unit_UNIT_CARAT)
 	if err != nil {
@@ -31,39 +31,41 @@ func Carats(text string) (micrograms uint64, err error) {
 	return micrograms, nil
 }
 
-// StockReference gives the ItemRegister.Reference that 'custody' gives to goods with a stock
-// number, so that two programs cannot register one stone twice. secret is the ReferenceSecret
-// of the dealer's key file. Upper and lower case differ; spaces around the number do not count.
+// StockReference returns the Reference with which 'custody' registers goods that have a stock number. Use it too,
+// so that two programs cannot register the same stone twice. The secret is [keyfile.Key.ReferenceSecret]. Case
+// matters, and spaces around the number are ignored.
 func StockReference(secret []byte, number string) ledger.Reference {
 	return Reference(secret, "stock\n"+strings.TrimSpace(number))
 }
 
-// Reference gives the reference for whatever identifies goods: the first 16 bytes of its
-// HMAC-SHA-256. The ledger refuses a party's second live registration under one reference.
+// Reference returns a reference for any text that identifies goods: the first 16 bytes of the text's HMAC-SHA-256.
+// The ledger refuses a registration if the party has a live one with the same reference.
 func Reference(secret []byte, identity string) ledger.Reference {
 	mac := hmac.New(sha256.New, secret)
 	mac.Write([]byte(identity))
 	return ledger.Reference(mac.Sum(nil))
 }
 
-// RefOf gives what the next event on an item names it by. The view must be one that a
-// Client gave.
+// RefOf returns the reference that the item's next event needs: the item's id and the id of its last event. If
+// another event changes the item first, the node refuses yours with [ledger.StalePrev]. The view must come from a
+// [Client]; RefOf panics if its ids are too short.
 func RefOf(view *custodyv1.ItemView) ledger.ItemRef {
 	return ledger.ItemRef{Item: ledger.ItemID(view.Item), Prev: ledger.EventID(view.Prev)}
 }
 
-// RegisteredRef is RefOf for an item to which nothing has happened since its registration.
+// RegisteredRef is like [RefOf], for an item that has not changed since its registration. It needs no read.
 func RegisteredRef(registration ledger.SignedEvent) ledger.ItemRef {
 	return ledger.ItemRef{Item: RegisteredItem(registration), Prev: registration.ID()}
 }
 
-// OutputRef is RefOf for an item that an event has just made. position counts from 0 among its outputs.
+// OutputRef is like [RefOf], for an item that an event has just made. The position counts the event's outputs from
+// 0.
 func OutputRef(event ledger.SignedEvent, position uint32) ledger.ItemRef {
 	return ledger.ItemRef{Item: ledger.NewItemID(event.ID(), position), Prev: event.ID()}
 }
 
-// PartyOf gives the party of view.Custody or view.Title.ManagingOwner; ok is false for
-// somebody outside the ledger.
+// PartyOf returns the party in a view's Custody or Title.ManagingOwner. If that is somebody outside the ledger, ok
+// is false.
 func PartyOf(holder *custodyv1.Holder) (party ledger.PartyID, ok bool) {
 	if len(holder.GetParty()) != len(party) {
 		return party, false
@@ -71,14 +73,14 @@ func PartyOf(holder *custodyv1.Holder) (party ledger.PartyID, ok bool) {
 	return ledger.PartyID(holder.GetParty()), true
 }
 
-// Sale gives the terms of a sale that the buyer has a week to accept.
+// Sale returns the terms of a sale that the buyer has a week to accept.
 func Sale(buyer ledger.PartyID) OfferTerms {
 	return OfferTerms{To: buyer, Mode: custodyv1.Mode_MODE_SALE, ExpiresAt: time.Now().AddDate(0, 0, 7)}
 }
 
-// CheckEvent checks an event without a node: its form, its signatures, and the rules that
-// need no state, as of now. The error is a *Refused. Without one, a node may still refuse
-// the event for what the ledger holds.
+// CheckEvent checks an event without a node: its form, its signatures, and the rules that need no ledger state, at
+// the time now. The error is a [*Refused]. A node may still refuse an event that passes, for example because the
+// item has been sold.
 func CheckEvent(signed ledger.SignedEvent, now time.Time) error {
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
 	if rejection == nil {

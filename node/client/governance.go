@@ -11,15 +11,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// NodeKeys are the new keys of one node, which sign the proposal that names
-// them.
+// NodeKeys are the new signing keys of one node, for [Author.PolicyPropose].
 type NodeKeys struct {
 	Node                     string
 	Log, Cosigner, Statement sign.PrivateKey
 }
 
-// PolicyPropose proposes, in the name of the author's association, what replaces
-// the policy in force, whose id is base. keys is nil if no keys change.
+// PolicyPropose signs an association's proposal of a new policy, which says whose signatures make the ledger final.
+// The base is the id of the policy in force, from [Client.GetPolicy]. If keys is not nil, they replace one node's
+// keys, and sign the proposal too.
 func (a *Author) PolicyPropose(base ledger.PolicyID, quorum uint32, keys *NodeKeys) (ledger.SignedEvent, error) {
 	body := &custodyv1.PolicyPropose{Base: base[:], Quorum: quorum}
 	event := &custodyv1.Event{Body: &custodyv1.Event_PolicyPropose{PolicyPropose: body}}
@@ -42,17 +42,15 @@ func (a *Author) PolicyPropose(base ledger.PolicyID, quorum uint32, keys *NodeKe
 	return draft.Signed()
 }
 
-// PolicyApprove approves a proposed policy in the name of the author's
-// association.
+// PolicyApprove signs an association's approval of a proposal, which it names by the id of the proposal's event.
 func (a *Author) PolicyApprove(proposal ledger.EventID) (ledger.SignedEvent, error) {
 	body := &custodyv1.PolicyApprove{Proposal: proposal[:]}
 	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_PolicyApprove{PolicyApprove: body}}, nil)
 }
 
-// PolicyBundle fetches a bundle of no items, which leads from the genesis to the
-// policy in force at the last final checkpoint, and verifies it. From then on the
-// client trusts that policy. A node may keep newer changes back: the result says at
-// which size the policy was in force.
+// PolicyBundle fetches and verifies a bundle without items, which proves every change of policy from the genesis to
+// a final checkpoint. From then on, the client trusts that policy. A node could hide newer changes, so the report
+// says which checkpoint the proof reaches.
 func (c *Client) PolicyBundle(ctx context.Context) (file []byte, report *bundle.Report, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
 		file, report, err = c.policyBundle(ctx, n)
@@ -116,8 +114,8 @@ func (n *node) report(index uint64, what string, err error) error {
 	return &Tampered{Node: n.address, Index: index, What: what, Err: err}
 }
 
-// GetPolicy asks a node whose signatures make a checkpoint final and what is
-// proposed. It is the node's word: PolicyBundle proves what is in force.
+// GetPolicy returns whose signatures make a checkpoint final, and which changes are proposed. One node supplies the
+// answer, without proof; [Client.PolicyBundle] proves the policy in force.
 func (c *Client) GetPolicy(ctx context.Context, consistency Consistency) (*custodyv1.GetPolicyResponse, error) {
 	var response *custodyv1.GetPolicyResponse
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
@@ -130,7 +128,8 @@ func (c *Client) GetPolicy(ctx context.Context, consistency Consistency) (*custo
 	return keep(response, err)
 }
 
-// Progress asks a node how far changes of members have come, and what they wait for.
+// Progress returns one node's report on pending changes of associations, nodes and rules, and on what each change
+// waits for.
 func (c *Client) Progress(ctx context.Context) (progress *custodyv1.GetProgressResponse, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
 		progress, err = custodyv1.NewGovernanceServiceClient(n.checked).GetProgress(ctx, &custodyv1.GetProgressRequest{})
@@ -139,8 +138,9 @@ func (c *Client) Progress(ctx context.Context) (progress *custodyv1.GetProgressR
 	return keep(progress, err)
 }
 
-// SubmitResolution hands a node an activation, or an order to set a leader aside. It is safe
-// to repeat. leaveBehind activates although some nodes are not ready; they then stand still.
+// SubmitResolution sends a node a resolution, which is a motion with the associations' signed votes. It either
+// activates a new rules version, or bars a node from leading for a time. It is safe to repeat. With leaveBehind,
+// the version is activated even if some nodes are not ready; those nodes stand still until they are upgraded.
 func (c *Client) SubmitResolution(ctx context.Context, resolution []byte, leaveBehind bool) error {
 	request := &custodyv1.SubmitResolutionRequest{Resolution: resolution, LeaveBehind: leaveBehind}
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {

@@ -11,10 +11,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// History gives the entries that name an item, oldest first, each verified and
-// linked to the one before, so that between the first and the last nothing is
-// missing. The last pair has an error if the history could not be finished, or
-// *PartialHistory if the node shows this caller no more than the entries before it.
+// History iterates over the entries of an item, oldest first. It verifies each entry's signatures and its link to
+// the entry before, so that none between the first and the last can be missing.
+//
+// An error ends the iteration. A [*PartialHistory] is not a failure: it follows the entries that the caller may
+// see, and says where others may be missing.
 func (c *Client) History(ctx context.Context, item ledger.ItemID, consistency Consistency) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		request := &custodyv1.ItemHistoryRequest{Item: item[:], PageSize: pageSize, Consistency: consistency.message()}
@@ -55,14 +56,13 @@ func (c *Client) History(ctx context.Context, item ledger.ItemID, consistency Co
 	}
 }
 
-// PartialHistory comes after a history of which the node shows the caller only a part. It is
-// no failure: the entries before it are all that the caller may see.
+// PartialHistory ends a [Client.History] of which the caller may see only a part. It is not a failure.
 type PartialHistory struct {
-	// Gaps: others' entries may lie before, between and after those that were given, which
-	// are the caller's own and the item's documents.
+	// Gaps means that the caller got only its own entries and the item's documents. Other parties' entries may lie
+	// before, between and after them.
 	Gaps bool
-	// AsOf is the entry by which the caller lost the item; later ones are not given. 0: the
-	// history goes up to now.
+	// AsOf is the index of the entry by which the item left the caller; later entries are not shown. It is 0 if the
+	// history reaches the present.
 	AsOf uint64
 }
 
@@ -77,7 +77,7 @@ func (p *PartialHistory) Error() string {
 	return "this is the part of the history that you may see: " + strings.Join(why, ", and ")
 }
 
-// Is matches ErrPartial.
+// Is matches [ErrPartial].
 func (p *PartialHistory) Is(target error) bool { return target == ErrPartial }
 
 // historyPage decodes one page that follows last, which is zero on the first. Only with gaps

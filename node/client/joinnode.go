@@ -13,29 +13,33 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// JoinConfig says which node keeps an association's invitations. No genesis is needed: who
-// joins has none yet.
+// JoinConfig says how to reach the one node that keeps an association's invitations. It needs no genesis file,
+// because a business that is joining has none yet.
 type JoinConfig struct {
 	// TLSKey is the SHA-256 of the node's SubjectPublicKeyInfo, as the genesis has it.
 	TLSKey [sha256.Size]byte
 	// Addresses of this one node, host:port or unix:/path, are tried in this order.
 	Addresses []string
-	// Login is the association's, and nil for who joins.
+	// Login is the association's login certificate. A business that is joining leaves it nil.
 	Login *tls.Certificate
-	// Patience as in Config.
+	// Patience is as in [Config].
 	Patience  time.Duration
 	UserAgent string
 }
 
-// JoinNode calls the JoinService of one node. Every call may be made again. Its errors are
-// those of Client: *Refused, *Unreachable and *Tampered.
+// JoinNode is a connection to one association's own node, for invitations and for the node's operations. A business
+// that joins calls [JoinNode.Genesis], [JoinNode.Bind] and [JoinNode.Use], and then polls [JoinNode.Invitation].
+// The other calls need the association's login.
+//
+// Every call is safe to repeat, although an e-mail may then arrive twice. A failed call returns a [*Refused], an
+// [*Unreachable] or a [*Tampered].
 type JoinNode struct {
 	addresses []string
 	conns     []*grpc.ClientConn
 	patience  time.Duration
 }
 
-// NewJoinNode asks the node nothing yet. The caller closes it.
+// NewJoinNode returns a JoinNode, without contacting the node. The caller must close it.
 func NewJoinNode(config JoinConfig) (*JoinNode, error) {
 	security := pinned([]pin{config.TLSKey})
 	if config.Login != nil {
@@ -109,7 +113,7 @@ func (n *JoinNode) callConn(ctx context.Context, timeout time.Duration, ask func
 	}
 }
 
-// Invitation tells what became of an invitation.
+// Invitation returns the state of the invitation that has a code, such as open or admitted.
 func (n *JoinNode) Invitation(ctx context.Context, code []byte) (response *custodyv1.GetInvitationResponse, err error) {
 	err = n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) (err error) {
 		response, err = c.GetInvitation(ctx, &custodyv1.GetInvitationRequest{Code: code})
@@ -118,7 +122,8 @@ func (n *JoinNode) Invitation(ctx context.Context, code []byte) (response *custo
 	return response, err
 }
 
-// Genesis is Invitation with the genesis file of a ledger that the caller knows by its id.
+// Genesis is like [JoinNode.Invitation], and also fetches the genesis file. The error is a [*Tampered] if the file
+// is not that of the ledger id.
 func (n *JoinNode) Genesis(ctx context.Context, code []byte, id ledger.LedgerID) (response *custodyv1.GetInvitationResponse, err error) {
 	err = n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) (err error) {
 		response, err = c.GetInvitation(ctx, &custodyv1.GetInvitationRequest{Code: code, Genesis: true})
@@ -130,8 +135,8 @@ func (n *JoinNode) Genesis(ctx context.Context, code []byte, id ledger.LedgerID)
 	return response, err
 }
 
-// Bind binds an invitation to a request by its JoinCommitment, and gives the node's random
-// bytes.
+// Bind reserves an invitation for one request for admission, given as its [JoinCommitment]. It returns the node's
+// random bytes for [JoinHash]. From then on, the node refuses any other commitment.
 func (n *JoinNode) Bind(ctx context.Context, code []byte, commitment [sha256.Size]byte) (random [JoinRandomBytes]byte, err error) {
 	err = n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) error {
 		response, err := c.BindInvitation(ctx, &custodyv1.BindInvitationRequest{Code: code, Commitment: commitment[:]})
@@ -147,7 +152,8 @@ func (n *JoinNode) Bind(ctx context.Context, code []byte, commitment [sha256.Siz
 	return random, err
 }
 
-// Use hands over the request that an invitation is bound to.
+// Use submits the request for admission that [JoinNode.Bind] committed to. On success, the node has stored it
+// durably.
 func (n *JoinNode) Use(ctx context.Context, code, request []byte, dealerRandom [JoinRandomBytes]byte) error {
 	return n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) error {
 		_, err := c.UseInvitation(ctx, &custodyv1.UseInvitationRequest{Code: code, Request: request, DealerRandom: dealerRandom[:]})
@@ -155,7 +161,7 @@ func (n *JoinNode) Use(ctx context.Context, code, request []byte, dealerRandom [
 	})
 }
 
-// Invite has the node keep invitations, and gives their numbers and end.
+// Invite stores new invitations at the node, all or none. It returns their numbers and when they expire.
 func (n *JoinNode) Invite(ctx context.Context, invitations []*custodyv1.NewInvitation, validFor time.Duration) (response *custodyv1.InviteResponse, err error) {
 	err = n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) (err error) {
 		response, err = c.Invite(ctx, &custodyv1.InviteRequest{Invitations: invitations, ValidForMs: uint64(max(validFor, 0).Milliseconds())})
@@ -167,7 +173,7 @@ func (n *JoinNode) Invite(ctx context.Context, invitations []*custodyv1.NewInvit
 	return response, err
 }
 
-// Invitations lists all that the node keeps, by number.
+// Invitations returns all of the node's invitations, in the order of their numbers.
 func (n *JoinNode) Invitations(ctx context.Context) (all []*custodyv1.Invitation, err error) {
 	for after := uint64(0); ; after = all[len(all)-1].Number {
 		var response *custodyv1.ListInvitationsResponse
@@ -184,7 +190,7 @@ func (n *JoinNode) Invitations(ctx context.Context) (all []*custodyv1.Invitation
 	}
 }
 
-// Settle notes that the request of an invitation was admitted, or refuses it.
+// Settle marks an invitation as admitted or refused. It does not write to the ledger; see [Author.PartyAdmit].
 func (n *JoinNode) Settle(ctx context.Context, number uint64, state custodyv1.InvitationState) error {
 	return n.call(ctx, func(ctx context.Context, c custodyv1.JoinServiceClient) error {
 		_, err := c.SettleInvitation(ctx, &custodyv1.SettleInvitationRequest{Number: number, State: state})

@@ -75,15 +75,17 @@ func (c *Client) placesOf(n ledger.PolicyNode) []*place {
 	return append(found, silent...)
 }
 
-// CallMail calls op on the MailService of one present or former node, with the client's login. op may run more than
-// once. It fails at once if the node cannot be reached. Errors are *Refused or *Unreachable.
+// CallMail calls op with the MailService of one present or former node, using the client's login. Mail is not
+// replicated, so no other node is tried. The function op may run more than once. If the node cannot be reached, the
+// call fails at once with an [*Unreachable]. A node's refusal is a [*Refused].
 func (c *Client) CallMail(ctx context.Context, nodeID string, op func(context.Context, custodyv1.MailServiceClient) error) error {
 	return c.callNode(ctx, nodeID, func(ctx context.Context, n *node) error {
 		return op(ctx, custodyv1.NewMailServiceClient(n.conn))
 	})
 }
 
-// GetPartyAt is a linearizable GetParty that only the named node may answer. Its errors are those of CallMail.
+// GetPartyAt is like a [Linearizable] [Client.GetParty], but only the named node may answer. Errors are as for
+// [Client.CallMail].
 func (c *Client) GetPartyAt(ctx context.Context, nodeID string, party ledger.PartyID) (response *custodyv1.GetPartyResponse, err error) {
 	err = c.callNode(ctx, nodeID, func(ctx context.Context, n *node) (err error) {
 		response, err = n.ledger.GetParty(ctx, &custodyv1.GetPartyRequest{Party: party[:]})

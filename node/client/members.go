@@ -17,24 +17,24 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// Members is the newest state of governance that a client has proof of: associations, nodes
-// and rules version, and from version 2 on what is proposed. It must not be changed.
+// Members says who runs the ledger, as far as a client has proof: the associations, their nodes, the rules version
+// and, from rules version 2 on, the open proposals. The caller must not change it.
 type Members struct {
 	rules.PolicyState
 	Associations []Association // former ones last
 	// Parties has the records of the associations, former ones too; nil under rules version 1.
 	Parties    map[ledger.PartyID]rules.Party
 	Recoveries []bundle.Recovery
-	// Proof is a bundle that leads here from the genesis. It is nil while the genesis says
-	// all that is known, and so always under rules version 1.
+	// Proof is a bundle that proves this state from the genesis. Save it for [Config.Members]. It is nil while the
+	// client knows no more than the genesis says, and always under rules version 1.
 	Proof []byte
 
 	policies []bundle.InForce
 	entries  map[uint64][]byte // of the proof, by index
 }
 
-// ErrOtherHistory is wrapped by the refusal of a proof that holds by itself, and contradicts a
-// proven change of members. Former members who were once a quorum can sign one.
+// ErrOtherHistory is wrapped by the error for a proof that is validly signed, but contradicts a change of members
+// that the client has already verified. Former associations that once formed a quorum could sign such a proof.
 var ErrOtherHistory = errors.New("it is of a second history, which former members may have signed; get a file of today's members from your association ('custody gov export')")
 
 // members is what a client knows of them.
@@ -150,8 +150,8 @@ func bodyIn(raw []byte) any {
 	return event.Body
 }
 
-// Members gives what the client knows now, and asks nobody. While it cannot tell which of
-// two histories is true, there is no Proof to keep.
+// Members returns what the client knows about who runs the ledger, without asking a node. While the client has seen
+// two conflicting histories and cannot tell which is true, Proof is nil.
 func (c *Client) Members() Members {
 	m := *c.members.current.Load()
 	if c.members.split.Load() != nil {
@@ -160,8 +160,8 @@ func (c *Client) Members() Members {
 	return m
 }
 
-// TrustMembers verifies a proof of members, such as 'custody gov export' writes, and follows
-// it if it is newer than what the client knows.
+// TrustMembers verifies a proof of members, such as one from 'custody gov export'. If the proof is newer than what
+// the client knows, the client switches to its nodes and keys. The error is [ErrOtherHistory] if the two conflict.
 func (c *Client) TrustMembers(proof []byte) error {
 	report, err := bundle.Verify(proof, c.trust)
 	if err != nil {

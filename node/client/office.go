@@ -10,10 +10,13 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoOfficeLists is wrapped by the errors of ListParties and ListCases at a node of an earlier release.
+// ErrNoOfficeLists is wrapped by the errors of [Client.ListParties] and [Client.ListCases] if the node is of an
+// earlier release.
 var ErrNoOfficeLists = errors.New("this node's release has no lists of members and cases; upgrade it, or ask another node")
 
-// ListParties returns one page of dealers, for an association or a node's reader. It is the node's word.
+// ListParties returns one page of the parties other than associations. To get the next page, put nextPage into the
+// request's PageToken; it is empty after the last page. The caller must be an association, or a reader in the
+// node's configuration. One node supplies the answer, without proof.
 func (c *Client) ListParties(ctx context.Context, request *custodyv1.ListPartiesRequest) (parties []*custodyv1.PartyView, nextPage []byte, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		response, err := custodyv1.NewOfficeServiceClient(n.checked).ListParties(ctx, request)
@@ -31,7 +34,8 @@ func (c *Client) ListParties(ctx context.Context, request *custodyv1.ListParties
 	return parties, nextPage, nil
 }
 
-// Case is an open dispute, hold, theft, finding or recall. Its entry is verified; the rest is the node's word.
+// Case is an open dispute, hold, theft, finding or recall. The signatures in its Entry are verified. One node
+// supplies the rest, without proof.
 type Case struct {
 	Entry        Entry
 	Item         *custodyv1.ItemView // nil for the recall of a document or producer
@@ -40,7 +44,8 @@ type Case struct {
 	Lot          ledger.ItemID       // of a lot finding: the item to recall
 }
 
-// ListCases returns one page of open cases, for an association or a node's reader.
+// ListCases returns one page of the open cases of one kind, oldest first. Paging and permissions are as for
+// [Client.ListParties].
 func (c *Client) ListCases(ctx context.Context, request *custodyv1.ListCasesRequest) (cases []Case, nextPage []byte, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		response, err := custodyv1.NewOfficeServiceClient(n.checked).ListCases(ctx, request)

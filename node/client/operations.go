@@ -18,7 +18,7 @@ func (n *JoinNode) Operations(ctx context.Context) (response *custodyv1.GetOpera
 	return response, err
 }
 
-// SendInvitation has the node mail a letter. After a lost answer it may arrive twice.
+// SendInvitation has the node send a letter by e-mail. If the node's answer is lost, the letter may arrive twice.
 func (n *JoinNode) SendInvitation(ctx context.Context, to, letter string) error {
 	return n.callConn(ctx, mailAttemptTimeout, func(ctx context.Context, conn grpc.ClientConnInterface) error {
 		_, err := custodyv1.NewOperationsServiceClient(conn).SendInvitation(ctx, &custodyv1.SendInvitationRequest{To: to, Letter: letter})
@@ -26,8 +26,9 @@ func (n *JoinNode) SendInvitation(ctx context.Context, to, letter string) error 
 	})
 }
 
-// Reads returns the latest day of the node's record of reads up to a day such as 2027-01-31, or the latest of all for "".
-// It needs the login of a governance key.
+// Reads returns one day of the node's record of who read other parties' trade. That is the latest recorded day up
+// to the given one, such as "2027-01-31", or the latest of all if day is empty. It needs the login of a governance
+// key.
 func (n *JoinNode) Reads(ctx context.Context, day string) (response *custodyv1.ListReadsResponse, err error) {
 	err = n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 		response, err = custodyv1.NewOperationsServiceClient(conn).ListReads(ctx, &custodyv1.ListReadsRequest{Day: day})
@@ -36,7 +37,8 @@ func (n *JoinNode) Reads(ctx context.Context, day string) (response *custodyv1.L
 	return response, err
 }
 
-// MemberActivity returns what the node has seen of its association's members.
+// MemberActivity returns, for each member of the node's association, when it last called and backed up, and with
+// which programs.
 func (n *JoinNode) MemberActivity(ctx context.Context) ([]*custodyv1.MemberActivity, error) {
 	var members []*custodyv1.MemberActivity
 	var page *custodyv1.ListMemberActivityResponse

@@ -51,8 +51,9 @@ func (p *policies) judges(policy known, size uint64) bool {
 	})
 }
 
-// TrustPolicy adds a policy that the caller has derived from the log, by an audit
-// or from a verified bundle. From New on a client trusts the one of the genesis.
+// TrustPolicy makes the client also accept checkpoints that are signed under a policy. It does not verify the
+// policy, so pass only one that comes from an audit or a verified bundle. A new client trusts the policy of the
+// genesis.
 func (c *Client) TrustPolicy(policy ledger.Policy) {
 	c.policies.add(policy, ledger.NoLink)
 }

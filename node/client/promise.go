@@ -10,17 +10,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// SignedPromise is a node's word that an event has reached it and is recorded or
-// refused by a deadline; its signature is verified.
+// SignedPromise is a node's signed promise that it has received an event, and that the event will be recorded or
+// refused by a deadline. The client has verified the signature.
 type SignedPromise struct {
 	ledger.Promise
 	Payload   []byte
 	Signature []byte
 }
 
-// AppendReceived has a node promise to have an event recorded or refused, and
-// does not wait for it. ReceiptState says what became of it. Errors are those of
-// Append.
+// AppendReceived sends one signed event, and returns a node's promise without waiting until the event is recorded.
+// The ledger may still refuse the event; [Client.ReceiptState] says whether it was recorded. Errors are as for
+// [Client.Append].
 func (c *Client) AppendReceived(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (SignedPromise, error) {
 	write := Write{Event: event, Openings: openings}
 	if err := checkOpenings(write); err != nil {

@@ -16,7 +16,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Consistency says how fresh an answer must be.
+// Consistency says how fresh the answer to a read must be: [Linearizable], [Stale] or [AtLeastSize]. The zero value
+// is Linearizable.
 type Consistency struct {
 	atLeast uint64
 	stale   bool
@@ -25,12 +26,12 @@ type Consistency struct {
 var (
 	// Linearizable sees every write that was answered before the read began.
 	Linearizable = Consistency{}
-	// Stale takes whatever the answering node has applied.
+	// Stale accepts whatever the answering node has applied, which may lack recent writes.
 	Stale = Consistency{stale: true}
 )
 
-// AtLeastSize sees the first size entries; with a receipt's Index+1 it reads
-// one's own write at any node. Size 0 is Linearizable.
+// AtLeastSize demands an answer that includes the first size entries. Pass a receipt's Index+1 to see your own
+// write at any node. A size of 0 means [Linearizable].
 func AtLeastSize(size uint64) Consistency { return Consistency{atLeast: size} }
 
 func (c Consistency) message() *custodyv1.Consistency {
@@ -47,8 +48,8 @@ func (c Consistency) message() *custodyv1.Consistency {
 type ReadAt struct {
 	Size       uint64
 	LedgerTime uint64 // recorded time of the last entry, unix milliseconds
-	// FinalSize is the size of the last final checkpoint that the node says it
-	// has. What is above it rests on the node's word alone.
+	// FinalSize is the size of the node's last final checkpoint, as the node reports it. Later entries are not
+	// final yet.
 	FinalSize uint64
 }
 
@@ -56,9 +57,13 @@ func readAt(message *custodyv1.ReadAt) ReadAt {
 	return ReadAt{Size: message.GetSize(), LedgerTime: message.GetLedgerTimeMs(), FinalSize: message.GetFinalSize()}
 }
 
-// GetItem gives an item's state. *Refused with ReasonNotFound: no such item, or none that
-// the caller may see. Where AsOfIndex is set the caller lost the item by that entry, and the
-// state is the one of then.
+// GetItem returns an item's current state: what it is, who holds and owns it, and its open offers. Pass the
+// response's Item to [RefOf] to build the next event. One node supplies the answer, without proof; see
+// [Client.FinalItem].
+//
+// If the caller no longer has the item, the response's AsOfIndex is the entry by which the item left, and the state
+// is as of that entry. The error is a [*Refused] with [ReasonNotFound] if the item does not exist, or if the caller
+// may not see it.
 func (c *Client) GetItem(ctx context.Context, item ledger.ItemID, consistency Consistency) (*custodyv1.GetItemResponse, error) {
 	var response *custodyv1.GetItemResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
@@ -84,9 +89,9 @@ func checkItem(n *node, item ledger.ItemID, response *custodyv1.GetItemResponse)
 	return checkItemView(n, view)
 }
 
-// ProveItem is GetItem with a proof of the entry that last names the item, which it
-// verifies. The proof is nil while that entry is not final, and from a node that gives
-// none. That nothing followed the entry is the node's word; FinalItem needs none.
+// ProveItem is like [Client.GetItem], and also returns a verified proof of the item's last entry. The proof is nil
+// if that entry is not final yet, or if the node supplies none. It does not show that no later entry exists; for
+// that, use [Client.FinalItem].
 func (c *Client) ProveItem(ctx context.Context, item ledger.ItemID, consistency Consistency) (response *custodyv1.GetItemResponse, last *Proof, err error) {
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
 		request := &custodyv1.GetItemRequest{Item: item[:], Consistency: consistency.message(), Proof: true}
@@ -136,7 +141,8 @@ func (c *Client) checkLast(ctx context.Context, n *node, response *custodyv1.Get
 	return proof, nil
 }
 
-// GetParty gives a party's state. *Refused with ReasonNotFound: no such party.
+// GetParty returns a party's country, role, memberships and live keys, as supplied by one node without proof. The
+// error is a [*Refused] with [ReasonNotFound] if the party does not exist.
 func (c *Client) GetParty(ctx context.Context, party ledger.PartyID, consistency Consistency) (*custodyv1.GetPartyResponse, error) {
 	var response *custodyv1.GetPartyResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
@@ -149,7 +155,8 @@ func (c *Client) GetParty(ctx context.Context, party ledger.PartyID, consistency
 	return keep(response, err)
 }
 
-// Status asks the first node that answers to describe itself.
+// Status returns the status of the first node that answers, such as its ledger size, the leader and its alarms. It
+// needs no login.
 func (c *Client) Status(ctx context.Context) (*custodyv1.GetStatusResponse, error) {
 	var response *custodyv1.GetStatusResponse
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
@@ -164,9 +171,9 @@ func (c *Client) Status(ctx context.Context) (*custodyv1.GetStatusResponse, erro
 	return keep(response, err)
 }
 
-// ServerCertificate gives the TLS certificate of the node that answers, and its node id,
-// which is the name in it: for programs that cannot pin a key, and take a certificate to
-// trust instead.
+// ServerCertificate returns the id and the TLS certificate of the node that answers, after checking the
+// certificate's key. It serves other programs that cannot pin a key: they trust this certificate, and use the id as
+// the server name.
 func (c *Client) ServerCertificate(ctx context.Context) (id string, der []byte, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) error {
 		var server peer.Peer
@@ -207,15 +214,19 @@ func checkItemView(n *node, view *custodyv1.ItemView) error {
 	return nil
 }
 
-// ItemQuery says which items to list: those of exactly one of its fields.
+// ItemQuery selects the items for [Client.ListItems]. Set exactly one of the pointer fields.
 type ItemQuery struct {
-	Holder     *ledger.PartyID
-	Owner      *ledger.PartyID
+	// Holder selects the items that a party has in its custody.
+	Holder *ledger.PartyID
+	// Owner selects the items that a party owns.
+	Owner *ledger.PartyID
+	// Registrant selects the items that a party registered.
 	Registrant *ledger.PartyID
-	OutsideID  *custodyv1.OutsideId
-	// OfferedTo lists items with an open offer to a party.
+	// OutsideID selects the items that have a number from elsewhere, such as that of a laboratory report.
+	OutsideID *custodyv1.OutsideId
+	// OfferedTo selects the items with an open offer to a party.
 	OfferedTo *ledger.PartyID
-	// Had lists items that a party had and has no longer, each as of when it lost it.
+	// Had selects the items that a party no longer has, each in the state in which it left the party.
 	Had *ledger.PartyID
 	// OmitOwned, with Holder, lets the node leave out the items that Owner lists too. An earlier release still sends them.
 	OmitOwned bool
@@ -240,10 +251,11 @@ func (q ItemQuery) request() *custodyv1.ListItemsRequest {
 	return request
 }
 
-// ListItems gives the live items of a query in ascending order of their ids,
-// page by page. An item that stands in the answer throughout the listing is
-// given exactly once; one that comes or goes meanwhile may or may not be. The
-// last pair has an error if the listing could not be finished.
+// ListItems iterates over the live items that match a query, in ascending order of their ids, and fetches pages as
+// needed. One node supplies the items, without proof. An error ends the iteration.
+//
+// An item that matches throughout the iteration occurs exactly once. An item that begins or ceases to match
+// meanwhile may be left out.
 func (c *Client) ListItems(ctx context.Context, query ItemQuery, consistency Consistency) iter.Seq2[*custodyv1.ItemView, error] {
 	if query.OmitOwned {
 		ctx = metadata.AppendToOutgoingContext(ctx, contract.OmitOwnedHeader, "true")
@@ -283,9 +295,9 @@ func (c *Client) ListItems(ctx context.Context, query ItemQuery, consistency Con
 	}
 }
 
-// FindClaim tells how many live items claim an outside id, such as a laboratory report, and
-// which associations to ask about them. It is the node's word. *Refused with
-// ReasonTooManyQuestions: the caller's party has asked all that it may in a day.
+// FindClaim returns how many live items have an outside id, such as the number of a laboratory report, and which
+// associations to ask about them. One node supplies the answer, without proof. The error is a [*Refused] with
+// [ReasonTooManyQuestions] if the caller's party has used up its daily limit.
 func (c *Client) FindClaim(ctx context.Context, id *custodyv1.OutsideId, consistency Consistency) (*custodyv1.FindClaimResponse, error) {
 	var response *custodyv1.FindClaimResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
@@ -302,8 +314,8 @@ func (c *Client) FindClaim(ctx context.Context, id *custodyv1.OutsideId, consist
 	return keep(response, err)
 }
 
-// FindLinked tells whether the goods behind the token of a share link are reported stolen or lost. It is
-// the node's word. Claims is 0 if the link shows nothing. An older node refuses the question.
+// FindLinked returns whether the goods behind the token of a share link are reported stolen or lost. Claims is 0 if
+// the link shows nothing. One node supplies the answer, without proof. Nodes of earlier releases refuse the call.
 func (c *Client) FindLinked(ctx context.Context, token string, consistency Consistency) (*custodyv1.FindClaimResponse, error) {
 	var response *custodyv1.FindClaimResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {

@@ -12,26 +12,24 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Proof is a verified receipt: under a checkpoint that a policy found final
-// stands the leaf of the entry. Text convinces everybody who has the policy and
-// the signed event, without any node.
+// Proof is a verified proof that an entry is final. Keep Text with the signed event: anybody who knows the ledger's
+// policy can check the two without a node, for example with [Client.VerifyProof].
 type Proof struct {
-	// Text is a C2SP tlog-proof@v1; ledger/SPEC.md has its extra line.
+	// Text is the proof in the format C2SP tlog-proof@v1. ledger/SPEC.md defines its extra line.
 	Text []byte
-	// Index is the entry's, Leaf its leaf hash.
+	// Index is the entry's position in the ledger, and Leaf is the entry's hash.
 	Index uint64
 	Leaf  merkle.Hash
-	// Final is the checkpoint, and who made it so.
+	// Final is the checkpoint that includes the entry, with its signers.
 	Final *checkpoint.Final
-	// Entry is the whole entry, where the signed event was at hand; else nil, and
-	// that Leaf is of an entry with the event is still the word of a node.
+	// Entry has the entry's bytes if the client was given the signed event. Otherwise it is nil, and nothing proves
+	// that Leaf belongs to that event.
 	Entry []byte
 }
 
-// VerifyProof checks a tlog-proof of a signed event offline, against the policies
-// that the client trusts: the entry that the extra line and the event make stands
-// under a final checkpoint. If one of Config.Witnesses has not cosigned that checkpoint,
-// the error wraps [bundle.ErrNotWitnessed].
+// VerifyProof checks, without a network, that a saved [Proof.Text] proves a signed event to be final. It accepts
+// the policies that the client already trusts; after the nodes' keys have changed, call [Client.PolicyBundle]
+// first. If one of [Config.Witnesses] has not cosigned the checkpoint, the error wraps [bundle.ErrNotWitnessed].
 func (c *Client) VerifyProof(text []byte, signed ledger.SignedEvent) (*Proof, error) {
 	proof, err := c.verifyEvent(text, signed)
 	if err != nil {
@@ -108,14 +106,15 @@ func (c *Client) proveEvent(ctx context.Context, n *node, text []byte, signed le
 	return proof, err
 }
 
-// ReceiptQuery says which receipt to ask for.
+// ReceiptQuery says which event [Client.ReceiptState] looks up. Event is required.
 type ReceiptQuery struct {
 	Event ledger.EventID
-	// Signed is the event, if it is at hand: the proof then covers it.
+	// Signed is the event itself, if the caller has it. The proof is then checked against the event.
 	Signed *ledger.SignedEvent
-	// NotAfter is the event's own, in unix milliseconds; 0 if it is not known.
+	// NotAfter is the event's not_after_ms, or 0 if it is not known. Without it, the event is never reported as
+	// expired.
 	NotAfter uint64
-	// WaitFinal goes on asking until the event is final or expired.
+	// WaitFinal keeps asking until the event is final or has expired.
 	WaitFinal   bool
 	Consistency Consistency
 	// recorded is what a node has just said of the event, for another one to bear out or
@@ -123,12 +122,12 @@ type ReceiptQuery struct {
 	recorded *ledger.Receipt
 }
 
-// ReceiptState is where an event stands.
+// ReceiptState says whether an event is unknown, committed, final or expired.
 type ReceiptState struct {
 	Status custodyv1.ReceiptStatus
 	// Receipt is nil unless the event is recorded.
 	Receipt *ledger.Receipt
-	// Proof is set, and verified, where Status is final.
+	// Proof is set and verified if Status is final.
 	Proof *Proof
 	// AwaitsWitness reports that the associations have made the event final, but that one of Config.Witnesses has not
 	// cosigned yet. Status is then committed.
@@ -143,10 +142,9 @@ const (
 	receiptPollMax = 200 * time.Millisecond
 )
 
-// ReceiptState asks where an event stands. *Tampered: the node's proof does not
-// hold, and nothing of its answer is given. With WaitFinal an event that is not
-// final when ctx or Config.Patience ends is answered as it stood last, without an
-// error.
+// ReceiptState returns whether an event is recorded and, once it is final, its verified proof. With
+// [ReceiptQuery.WaitFinal], it waits until ctx ends or [Config.Patience] has passed, and then returns the last
+// state without an error. The error is a [*Tampered] if the node's proof is invalid.
 func (c *Client) ReceiptState(ctx context.Context, query ReceiptQuery) (*ReceiptState, error) {
 	until := time.Now().Add(c.patience)
 	state, err := c.receiptState(ctx, query)
@@ -232,10 +230,12 @@ func (c *Client) checkState(ctx context.Context, n *node, query ReceiptQuery, re
 	return keep(state, err)
 }
 
-// AppendFinal is Append, and then waits until the event is final. The proof is
-// verified; it is nil where the event is recorded and not final when ctx or
-// Config.Patience ends. *OutcomeUnknown also where one node says that it is recorded and
-// another one has a ledger without it.
+// AppendFinal is like [Client.Append], but also waits until the event is final, and returns the verified proof. If
+// the event is recorded but not yet final when ctx ends or [Config.Patience] has passed, both the proof and the
+// error are nil. [Dealer.Record] returns an error in that case.
+//
+// The error is also an [*OutcomeUnknown] if one node reports the event as recorded and another node's ledger lacks
+// it.
 func (c *Client) AppendFinal(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (ledger.Receipt, *Proof, error) {
 	write := Write{Event: event, Openings: openings}
 	request := write.request()
@@ -270,8 +270,9 @@ func (c *Client) AppendFinal(ctx context.Context, event ledger.SignedEvent, open
 	return receipts[0], proof, err
 }
 
-// AppendGroupFinal is AppendGroup, and then waits until the group is final. Of
-// the proofs holds what AppendFinal says, one for each event.
+// AppendGroupFinal is like [Client.AppendGroup], but also waits until the group is final, and returns one verified
+// proof for each event. If the group is recorded but not final in time, it returns the receipts, no proofs and no
+// error. Errors are as for [Client.AppendFinal].
 func (c *Client) AppendGroupFinal(ctx context.Context, writes []Write) ([]ledger.Receipt, []*Proof, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.patience, errPatience)
 	defer cancel()
@@ -317,15 +318,14 @@ func (c *Client) awaitProof(ctx context.Context, event ledger.SignedEvent, recei
 	return nil, nil
 }
 
-// Checkpoints are heads that a node shows, signed notes. They are as it sent
-// them, and nil where it has none: whoever asks verifies them.
+// Checkpoints has a node's last final checkpoint (Final), and the last checkpoint that the node signed itself
+// (Own). Each is an unverified signed note, or nil if the node has none.
 type Checkpoints struct {
 	Final, Own []byte
 	Node       string // address
 }
 
-// Checkpoints asks a node for the last final checkpoint and for the last head
-// that it signed itself.
+// Checkpoints is like [Client.SignedHeads], and also says which node answered.
 func (c *Client) Checkpoints(ctx context.Context) (Checkpoints, error) {
 	var checkpoints Checkpoints
 	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
@@ -336,8 +336,8 @@ func (c *Client) Checkpoints(ctx context.Context) (Checkpoints, error) {
 	return checkpoints, err
 }
 
-// Final gives the last final checkpoint of a node, verified, with its note; nil
-// before there is one.
+// Final returns a node's last final checkpoint, verified, and the signed note that contains it. Both are nil if
+// there is no final checkpoint yet.
 func (c *Client) Final(ctx context.Context) (final *checkpoint.Final, note []byte, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) error {
 		response, err := n.audit.GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})

@@ -5,19 +5,23 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Restatement is what Author.Restate says of an item.
+// Restatement is the new description of an item, for [Author.Restate].
 type Restatement struct {
-	// Goods are the goods in full, as for Author.Amend. The bill of a piece leaves out the items that are set in the
-	// piece, and its mass includes them.
+	// Goods describes the goods in full, as for [Author.Amend]. For a piece, the bill leaves out the items that are
+	// set in the piece, but the mass includes them.
 	Goods *custodyv1.ItemRegister
-	// Pieces are the pieces that the item is set in, the innermost first; see ItemView.within.
+	// Pieces are the pieces that contain the item, from the innermost to the outermost. The Within of each view
+	// names the next piece. Leave it empty for an item that is not set in a piece.
 	Pieces []ledger.ItemRef
 	// Dropped has the lines of the present bill that never were in the piece, ascending and counted from 1.
 	Dropped []uint32
 }
 
-// Restate states anew goods that the party owns, or sold to somebody outside the ledger, whatever they have been
-// through. It needs rules version 5.
+// Restate signs an event that corrects the description of goods, such as a wrong grade or weight. The earlier
+// description stays on record. It needs rules version 5.
+//
+// The party must be the managing owner, or have sold the goods to somebody outside the ledger. Unlike
+// [Author.Amend], it also works for goods that the party bought, made or set in a piece.
 func (a *Author) Restate(item ledger.ItemRef, r Restatement, private ...ledger.Opening) (ledger.SignedEvent, error) {
 	body := revision(custodyv1.RevisionKind_REVISION_KIND_RESTATE, item, r.Pieces)
 	body.Goods = amendedGoods(r.Goods)
@@ -27,8 +31,8 @@ func (a *Author) Restate(item ledger.ItemRef, r Restatement, private ...ledger.O
 	return a.sign(ledger.EventOf(body), private)
 }
 
-// UndoRestatement restores the record from before the party's last restatement of an item; see ItemView.undoable.
-// The pieces are as in Restatement.
+// UndoRestatement signs an event that restores an item's description from before the party's last [Author.Restate].
+// It is allowed only while the item's view is Undoable. The pieces are as in [Restatement.Pieces].
 func (a *Author) UndoRestatement(item ledger.ItemRef, pieces ...ledger.ItemRef) (ledger.SignedEvent, error) {
 	return a.sign(ledger.EventOf(revision(custodyv1.RevisionKind_REVISION_KIND_UNDO, item, pieces)), nil)
 }

@@ -7,8 +7,7 @@ import (
 )
 
 const (
-	// HeadStartDefault is how long an address has to answer before the next one is tried
-	// beside it: the delay that RFC 8305 recommends.
+	// HeadStartDefault is the default of [Config.HeadStart]. RFC 8305 recommends this delay.
 	HeadStartDefault = 250 * time.Millisecond
 
 	// witnessHeadStarts is how many of them those have that are to check on a node, before

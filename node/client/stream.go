@@ -15,31 +15,32 @@ import (
 )
 
 const (
-	// StreamWindowDefault is how many writes of a stream wait for their answers.
+	// StreamWindowDefault is how many writes of a [Stream] may be unanswered at once, by default.
 	StreamWindowDefault = 512
-	// StreamWindowBytesMax is how many bytes of them.
+	// StreamWindowBytesMax limits the total size of a stream's unanswered writes.
 	StreamWindowBytesMax = 4 << 20
 )
 
-// Result is what became of one write of a stream.
+// Result is the outcome of one call of [Stream.Send].
 type Result struct {
+	// Sequence is the number that Send returned.
 	Sequence uint64
-	Receipts []ledger.Receipt // one an event; nil where Err is set
-	// Err is *Refused, *OutcomeUnknown, *Unreachable or *Tampered.
+	// Receipts has one receipt for each event, or is nil if Err is set.
+	Receipts []ledger.Receipt
+	// Err is nil, or an [*OutcomeUnknown], a [*Refused], an [*Unreachable] or a [*Tampered].
 	Err error
 }
 
-// Stream carries a bulk load over one connection at a time. Writes are sent and
-// recorded in order, as far as one builds on another: a whole chain on one item
-// may be sent without waiting. When the connection breaks, the stream goes on
-// at the next node with everything that is not settled; with Config.ToLeader, when a node
-// says that another one leads, it goes on there once everything sent is answered.
+// Stream sends many writes without waiting for each answer; see [Client.Stream]. Writes that depend on each other
+// are recorded in the order in which they were sent, so you can send a whole chain of events on one item.
 //
-// A refusal is reported only when all writes before it are settled: what it was
-// refused for may be that an earlier one was lost on the way, and then it is
-// sent again.
+// If the connection breaks, the stream resends all unanswered writes to the next node. With [Config.ToLeader], it
+// also moves to a new leader once all sent writes are answered.
 //
-// Up to three goroutines work for the stream; all end before Close returns.
+// A refusal is reported only after all earlier writes have their results. The cause may be that an earlier write
+// was lost, and then both writes are sent again.
+//
+// A stream uses up to three goroutines, which all end before Close returns.
 type Stream struct {
 	client  *Client
 	ctx     context.Context
@@ -67,10 +68,11 @@ type pendingWrite struct {
 	refused  *Refused // held until everything before it is settled
 }
 
-// Stream starts a bulk load. window is how many writes may wait for an answer,
-// 0 means StreamWindowDefault. deliver is called once for each write, one call
-// at a time, in any order; it should return soon and must not call Send.
-// ctx ends the stream as a whole.
+// Stream starts a bulk load, which the caller must end with [Stream.Close]. The window is how many writes may be
+// unanswered at once; 0 means [StreamWindowDefault]. Canceling ctx ends the whole stream.
+//
+// The stream calls deliver once for each write, one call at a time, in any order. That function should return
+// quickly, and must not call [Stream.Send].
 func (c *Client) Stream(ctx context.Context, window int, deliver func(Result)) *Stream {
 	if window <= 0 {
 		window = StreamWindowDefault
@@ -91,9 +93,8 @@ func (c *Client) Stream(ctx context.Context, window int, deliver func(Result)) *
 // ErrStreamClosed is returned by Send after Close.
 var ErrStreamClosed = errors.New("the stream is closed")
 
-// Send hands over one event, or all events of one group. It waits while the
-// window is full and returns the sequence number under which the result will be
-// delivered. An error means that this write was not taken and will not be sent.
+// Send queues one event, or all events of one group, and blocks while the window is full. It returns the number
+// that the write's [Result] will have. After an error, the write is not queued and will not be sent.
 func (s *Stream) Send(writes ...Write) (uint64, error) {
 	if len(writes) == 0 {
 		return 0, errors.New("no event to send")
@@ -131,9 +132,8 @@ func (s *Stream) Send(writes ...Write) (uint64, error) {
 	return p.request.Sequence, nil
 }
 
-// Close waits until every write has its result and ends the stream. It gives
-// the error that ended the stream early, if one did; results say of each write
-// what became of it.
+// Close waits until every write has its result, and ends the stream. It returns an error only if the stream ended
+// early. Single writes may have been refused even if it returns nil, so check each [Result].
 func (s *Stream) Close() error {
 	s.mu.Lock()
 	s.closed = true

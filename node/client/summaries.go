@@ -15,25 +15,31 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoSummaries means that too many nodes run a release that does not sign summaries.
-// It says nothing about the goods. Such an error is also a *Refused.
+// ErrNoSummaries means that too many nodes run a release that does not sign summaries. It says nothing about the
+// goods. An error that matches it is also a [*Refused].
 var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 
-// Summaries returns the signed summary of each item, with all news up to the call. It verifies the quorum, so no node
-// is trusted for the content. The node chooses each cut-off: the last entry that the caller may see or, of goods that
-// it is offered in part, that offer.
+// Summaries returns the signed summary of each item: its origin, documents and concerns, without the names of
+// dealers. A summary includes all that was reported about the goods up to the call. The client verifies that a
+// quorum of the associations signed it.
 //
-// Any number of items may be named. The result lacks those that the caller may not see, and those whose history is too
-// large to summarize; that says nothing about the goods.
+// The node chooses each summary's cut-off, which is the entry as of which it describes the item. That should be the
+// last entry that the caller may see or, if the caller is offered a part, that offer. [Client.SummariesSince]
+// checks the cut-off.
 //
-// It asks for the newest version, and for version 1 while too few nodes sign that. See [Client.SummaryVersion].
+// Any number of items may be named. The result lacks items that the caller may not see, and items whose history is
+// too large to summarize. A missing summary says nothing about the goods.
+//
+// The client asks for the newest version of summaries, and falls back to version 1 if too few nodes sign the
+// newest; see [Client.SummaryVersion]. The error matches [ErrNoSummaries] if too few nodes sign any accepted
+// version.
 func (c *Client) Summaries(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
 	return c.summaries(ctx, nil, items)
 }
 
-// PartSummaries is Summaries for parts of parcels, each with the entry of its offer. While an offer by or to the caller
-// is open, the item is the parcel. After a sale, the seller names the item that the part became. The caller checks
-// each subject, since an offer may have ended.
+// PartSummaries is like [Client.Summaries], for offered parts of parcels. The map gives each item the index of the
+// entry with its offer. While an offer by or to the caller is open, name the parcel. After the sale, the seller
+// names the item that the part became. Check the subject of each summary, because an offer may have ended.
 func (c *Client) PartSummaries(ctx context.Context, offers map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
 	return c.summaries(ctx, offers, slices.Collect(maps.Keys(offers)))
 }
@@ -55,12 +61,17 @@ func (c *Client) summaries(ctx context.Context, offers map[ledger.ItemID]uint64,
 	return all, nil
 }
 
-// SummaryFile is like Summaries, and returns a file that passes signed.Verify. It fails if no item has a summary.
+// SummaryFile returns the signed summaries of items as one file to give to a buyer or to customs, and its verified
+// contents. Anybody can check the file without a node, with 'custody verify' or [signed.Verify]. It works under
+// confidential trade too.
+//
+// Items may be left out, as in [Client.Summaries]. If all are, the error is a [*Refused] with [ReasonNotFound].
 func (c *Client) SummaryFile(ctx context.Context, items ...ledger.ItemID) ([]byte, *signed.Report, error) {
 	return c.summaryFile(ctx, func() (map[ledger.ItemID]*signed.Summary, error) { return c.Summaries(ctx, items...) })
 }
 
-// LinkedSummary is SummaryFile for the token of a share link. The report has exactly one summary.
+// LinkedSummary is like [Client.SummaryFile], for the item behind the token of a share link. The report has exactly
+// one summary.
 func (c *Client) LinkedSummary(ctx context.Context, token string) ([]byte, *signed.Report, error) {
 	link, err := ledger.ParseShareLink(token)
 	if err != nil {
@@ -72,11 +83,12 @@ func (c *Client) LinkedSummary(ctx context.Context, token string) ([]byte, *sign
 	})
 }
 
-// ErrOldCutOff means that a node chose to describe goods as of an entry before one that the caller knows of.
+// ErrOldCutOff means that a node supplied a summary that ends before an entry which the caller knows to be on the
+// item. Try again, or ask another node.
 var ErrOldCutOff = errors.New("the summary is older than the goods' last known entry; try again, or ask another node")
 
-// SummariesSince is Summaries for a caller that knows an entry on each item, such as its purchase, its sale, or an
-// open offer to it. It returns ErrOldCutOff for a summary that ends before that entry.
+// SummariesSince is like [Client.Summaries], for a caller that knows the index of an entry on each item, such as
+// its own purchase. If a summary ends before that entry, the error wraps [ErrOldCutOff].
 func (c *Client) SummariesSince(ctx context.Context, known map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
 	byEntry := func(a, b ledger.ItemID) int { return cmp.Compare(known[a], known[b]) } // goods of one lot share a batch
 	found, err := c.Summaries(ctx, slices.SortedFunc(maps.Keys(known), byEntry)...)
@@ -118,26 +130,32 @@ type summarized struct {
 	stated Stated // its note, policy and signers
 }
 
-// SummaryVersion returns the newest version of summaries that the client has verified or was told to require; 0 if there
-// is none. It never accepts an older one again, so that no node can hide late news.
+// SummaryVersion returns the newest version of summaries that the client has verified or was told to require, or 0
+// if there is none. The client accepts no older version, so that a node cannot hide information that was reported
+// after a sale.
 func (c *Client) SummaryVersion() uint8 { return uint8(c.summaryVersion.Load()) }
 
-// RequireSummaryVersion raises SummaryVersion. A program stores that, and passes it here when it starts again.
+// RequireSummaryVersion makes the client refuse summaries of a version older than the given one. Save
+// [Client.SummaryVersion] when your program ends, and pass it here at the next start.
 func (c *Client) RequireSummaryVersion(version uint8) {
 	for known := c.summaryVersion.Load(); known < uint32(version); known = c.summaryVersion.Load() {
 		c.summaryVersion.CompareAndSwap(known, uint32(version))
 	}
 }
 
-// ChangedSummaries is one node's word on whose summaries are out of date.
+// ChangedSummaries names the items whose summaries may be out of date, as supplied by one node without proof.
 type ChangedSummaries struct {
 	Items []ledger.ItemID
-	All   bool   // in place of Items: any may be
-	Size  uint64 // where the next call goes on
+	// All means that there were too many changes to list in Items, so any summary may be out of date.
+	All bool
+	// Size is the value to pass as since in the next call.
+	Size uint64
 }
 
-// ListChangedSummaries returns the goods of a party, and those that it sold to non-members, whose summary may have
-// changed from an entry on by one that does not name them. It returns ErrNoSummaries if all nodes are of earlier releases.
+// ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such as
+// a late report on the lot that they came from. It examines the entries from the index since on. It covers the
+// goods that the party owns or holds, and those that it sold to non-members. [Client.ListChanged] lists the changes
+// by an item's own entries. The error matches [ErrNoSummaries] if all nodes are too old.
 func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID, since uint64) (changed ChangedSummaries, err error) {
 	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
 		request := &custodyv1.ListChangedSummariesRequest{Party: party[:], Since: since}

@@ -42,30 +42,32 @@ func (s *surveys) stop() {
 	s.running.Wait()
 }
 
-// MembersAsked gives the time at which the client last waited for all nodes to say who the
-// members are. Config.MembersAsked takes it, so that not every run of a program waits for a dead one.
+// MembersAsked returns when the client last waited for slow nodes to report changes of members. Save it for
+// [Config.MembersAsked], so that a node that is down does not delay every start of your program.
 func (c *Client) MembersAsked() time.Time {
 	c.members.surveyMu.Lock()
 	defer c.members.surveyMu.Unlock()
 	return c.members.thorough
 }
 
-// AskMembers asks all nodes now, and gives the newest members that one of them proves. If none
-// answers, those are the ones known before. Two histories are a *Tampered with ErrOtherHistory.
+// AskMembers asks all nodes who runs the ledger, and returns the newest state that one of them proves. If no node
+// answers, it returns what the client knew before. If nodes prove two conflicting histories, the error is a
+// [*Tampered] that wraps [ErrOtherHistory].
 func (c *Client) AskMembers(ctx context.Context) (Members, error) {
 	err := c.awaitSurvey(ctx, 0, true)
 	return c.Members(), err
 }
 
-// RecentMembers is AskMembers that asks at most once a minute, and seldom waits for slow nodes.
+// RecentMembers is like [Client.AskMembers], but asks at most once a minute, and waits for slow nodes at most once
+// a day.
 func (c *Client) RecentMembers(ctx context.Context) (Members, error) {
 	err := c.awaitSurvey(ctx, surveyInterval, false)
 	return c.Members(), err
 }
 
-// RefreshMembers asks the node that answered last whether the members have changed, and only then
-// all nodes. A program calls it before it stores Members, so that it knows new nodes before the old
-// ones are gone. It does nothing if no node has answered, or all were asked within a minute.
+// RefreshMembers asks the node that answered last whether the members have changed and, only if so, asks all nodes.
+// Call it before you save [Members.Proof], so that your program learns of new nodes before the old ones are gone.
+// It does nothing if no node has answered yet, or if all nodes were asked in the last minute.
 func (c *Client) RefreshMembers(ctx context.Context) error {
 	if !c.anyAnswer.Load() || c.members.recent() {
 		return nil

@@ -16,10 +16,13 @@ type TraceFrom struct {
 	Party    ledger.PartyID // what it registered, made, owned, held or filed a document on
 }
 
-// Trace lists the goods that were made of an item or rest on a document, a producer or a party, in the order in
-// which they were made. An association or auditor gets all of them. A dealer gets those that it has or had, as it
-// last saw them, and only where their own history shows the connection; for an item it may not see, that is none.
-// It is linearizable, and the node's word. The error is ErrNoAdvisories at a node of an earlier release.
+// Trace returns the goods that were made of an item, or that depend on a document, a producer or a party, in the
+// order in which they were made. An association or auditor gets all of them. A dealer gets only goods that it has
+// or had, as it last saw them, and only if their own history shows the connection. A trace from an item that the
+// dealer may not see is empty.
+//
+// The read is [Linearizable], and one node supplies it without proof. The error matches [ErrNoAdvisories] if the
+// node is too old.
 func (c *Client) Trace(ctx context.Context, from TraceFrom) (traced []*custodyv1.TracedItem, err error) {
 	request := &custodyv1.TraceRequest{}
 	switch from {

@@ -13,18 +13,24 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Watch gives entries from an index on, old ones first and then new ones as a
-// node applies them, each verified, until ctx ends or a node refuses. With an
-// item only the entries that name it are given; without one, each entry must
-// hold the leaf hash of the one before. A node that goes away is replaced by
-// the next one; the last pair has an error. The next index to come may be
-// watched; one beyond it is refused with ReasonOutOfRange.
+// Watch iterates over the entries from the index from on: first the existing entries, and then each new one as a
+// node applies it. The entries need not be final yet. With an item, it yields only that item's entries. With nil,
+// it yields all entries and checks their hash chain; the caller must then be allowed to read the whole log, like an
+// auditor.
+//
+// The client verifies the signatures in each entry. If a node fails, another node continues with the next entry.
+// The iteration ends when the caller leaves the loop, or with an error. When ctx ends, that error wraps the
+// context's cause.
+//
+// To resume, pass the index after the last entry that you handled. An index greater than the ledger's size is
+// refused with [ReasonOutOfRange].
 func (c *Client) Watch(ctx context.Context, from uint64, item *ledger.ItemID) iter.Seq2[Entry, error] {
 	return watch{client: c, next: from, item: item}.entries(ctx)
 }
 
-// WatchMine is Watch of what concerns the party that Config.Login names: its own entries,
-// and those on items as far as it sees them. That none is missing is the node's word.
+// WatchMine is like [Client.Watch], for the entries that concern the party that is logged in. Those are its own
+// events, events that name it, such as offers to it, and the entries that it may see on its goods. The client
+// cannot detect an entry that the node leaves out.
 func (c *Client) WatchMine(ctx context.Context, from uint64) iter.Seq2[Entry, error] {
 	return watch{client: c, next: from, mine: true}.entries(ctx)
 }

@@ -1,9 +1,9 @@
 // Package keyfile keeps private signing keys in files, encrypted with a
 // passphrase.
 //
-// A key file is one JSON object. What stands beside the encrypted part can be
-// read without the passphrase, so that a program can say whose key it is
-// before it asks; Open compares it with what was encrypted.
+// A key file is one JSON object. The public key and the party can be read
+// without the passphrase, so that a program can say whose key it is before it
+// asks. [File.Open] checks both against the encrypted part.
 //
 //	{
 //	  "format": "custody-key/v1",
@@ -49,43 +49,40 @@ const (
 	// workFactorMax bounds what a file from elsewhere can make this program do.
 	workFactorMax = 20
 
-	// FileBytesMax is the longest key file that is read.
+	// FileBytesMax is the size limit of a key file.
 	FileBytesMax = 16 << 10
-	// ReferenceSecretBytes is the length of the secret that a dealer's stock
-	// numbers are blinded with.
+	// ReferenceSecretBytes is the length of [Key.ReferenceSecret].
 	ReferenceSecretBytes = 32
 )
 
 var (
-	// ErrPassphrase: the passphrase does not open the file.
+	// ErrPassphrase means that the passphrase does not open the file.
 	ErrPassphrase = errors.New("wrong passphrase")
 	// ErrNotKeyFile is wrapped by every error about the content of a key file.
 	ErrNotKeyFile = errors.New("not a valid key file")
 )
 
-// Key is what a key file keeps.
+// Key is the decrypted content of a key file.
 type Key struct {
 	Private sign.PrivateKey
 	// Party is the party the key acts for; zero if it acts for none yet.
 	Party ledger.PartyID
-	// ReferenceSecret blinds a dealer's stock numbers into references; nil for
-	// keys that register nothing.
+	// ReferenceSecret is the HMAC key that turns a dealer's stock numbers into references, so that the ledger does
+	// not show the numbers. It is nil for keys that register nothing.
 	ReferenceSecret []byte
 }
 
-// ReferenceSecretOf derives a reference secret from a party's recovery key, so that whoever
-// has that key on paper gives the same references again. The tag keeps it apart from
-// everything else that is made of a key.
+// ReferenceSecretOf derives a [Key.ReferenceSecret] from a party's recovery key. A party that restores its keys
+// from paper therefore gets the same references again.
 func ReferenceSecretOf(recovery sign.PrivateKey) []byte {
 	mac := hmac.New(sha256.New, recovery.Seed())
 	mac.Write([]byte("custody/reference-secret/v1\n"))
 	return mac.Sum(nil)
 }
 
-// File is a key file that was read and not opened yet.
+// File is a key file that has been read but not decrypted; see [Read] and [File.Open].
 type File struct {
-	// Public and Party are what the file says beside its encrypted part. They
-	// are not to be trusted before Open.
+	// Public and Party come from the file's unencrypted part. Do not trust them until [File.Open] has succeeded.
 	Public sign.PublicKey
 	Party  ledger.PartyID
 
@@ -110,13 +107,13 @@ type inner struct {
 
 // Options change how a key file is written.
 type Options struct {
-	// WorkFactor replaces the constant of that name if not 0. A demonstration or
-	// a test may take a small one: such a file protects nothing.
+	// WorkFactor, unless it is 0, replaces the constant [WorkFactor]. A small value makes tests fast, but such a
+	// file protects nothing.
 	WorkFactor int
 }
 
-// Create writes a new key file, readable by its owner only. It is on disk on
-// return. A file that is there already is an error that wraps fs.ErrExist.
+// Create writes a new key file that only its owner can read. On success, the file is on disk. If the file already
+// exists, the error wraps [fs.ErrExist].
 func Create(path string, key Key, passphrase []byte, options Options) error {
 	b, err := Encode(key, passphrase, options)
 	if err != nil {
@@ -125,8 +122,8 @@ func Create(path string, key Key, passphrase []byte, options Options) error {
 	return WriteNew(path, b, 0o600)
 }
 
-// Replace writes a key file in place of the one that is there, or none: after
-// a crash it is either the old one or the new one.
+// Replace is like [Create], but overwrites an existing file. After a crash, the path has either the old file or the
+// new one.
 func Replace(path string, key Key, passphrase []byte, options Options) error {
 	b, err := Encode(key, passphrase, options)
 	if err != nil {
@@ -135,7 +132,8 @@ func Replace(path string, key Key, passphrase []byte, options Options) error {
 	return Write(path, b, 0o600)
 }
 
-// Read reads a key file without opening it.
+// Read reads a key file without decrypting it, and needs no passphrase. If the content is invalid, the error wraps
+// [ErrNotKeyFile].
 func Read(path string) (*File, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -157,7 +155,7 @@ func Read(path string) (*File, error) {
 	return file, nil
 }
 
-// Open decrypts the key. The error wraps ErrPassphrase or ErrNotKeyFile.
+// Open decrypts the key. The error wraps [ErrPassphrase] or [ErrNotKeyFile].
 func (f *File) Open(passphrase []byte) (Key, error) {
 	identity, err := Identity(passphrase)
 	if err != nil {
@@ -185,7 +183,7 @@ func (f *File) Open(passphrase []byte) (Key, error) {
 	return key, nil
 }
 
-// Encode gives the content of a key file.
+// Encode returns the content of a key file, without writing it. It fails if the passphrase is empty.
 func Encode(key Key, passphrase []byte, options Options) ([]byte, error) {
 	if n := len(key.ReferenceSecret); n != 0 && n != ReferenceSecretBytes {
 		return nil, fmt.Errorf("keyfile: a reference secret has %d bytes, got %d", ReferenceSecretBytes, n)

@@ -10,21 +10,20 @@ import (
 	"golang.org/x/term"
 )
 
-// PassphraseFileVariable names the environment variable that holds the path of
-// a file with the passphrase. A variable with the passphrase itself does not
-// exist: environments end up in crash reports.
+// PassphraseFileVariable names the environment variable that holds the path of a file with the passphrase. No
+// variable holds the passphrase itself, because environments end up in crash reports.
 const PassphraseFileVariable = "CUSTODY_PASSPHRASE_FILE"
 
 const passphraseBytesMax = 1024
 
-// ErrNoTerminal: a passphrase is needed and there is nobody to ask.
+// ErrNoTerminal means that a passphrase is needed, but no file has it and there is no terminal on which to ask.
 var ErrNoTerminal = errors.New("no terminal to ask for the passphrase; use --passphrase-file or " + PassphraseFileVariable)
 
-// Prompt asks a person. It shows question and reads one line without echo.
+// Prompt shows a question to a person, and reads one line without echo.
 type Prompt func(question string) ([]byte, error)
 
-// TerminalPrompt asks on the terminal that the program runs on, through standard
-// input and standard error. Elsewhere it fails with ErrNoTerminal.
+// TerminalPrompt is the [Prompt] that uses standard input and standard error. It fails with [ErrNoTerminal] if
+// standard input is not a terminal.
 func TerminalPrompt(question string) ([]byte, error) {
 	fd := int(os.Stdin.Fd())
 	if !term.IsTerminal(fd) {
@@ -35,8 +34,9 @@ func TerminalPrompt(question string) ([]byte, error) {
 	return term.ReadPassword(fd)
 }
 
-// Passphrase finds the passphrase of existing key files: in the file named by
-// flag, else in the one named by the environment variable, else by asking.
+// Passphrase returns the passphrase for an existing key file. It reads the file whose path is flag or, if flag is
+// empty, the file that [PassphraseFileVariable] names. If neither is set, it calls prompt. An empty passphrase is
+// an error.
 func Passphrase(flag string, prompt Prompt) ([]byte, error) {
 	passphrase, found, err := fromFile(flag)
 	if !found && err == nil {
@@ -45,8 +45,7 @@ func Passphrase(flag string, prompt Prompt) ([]byte, error) {
 	return notEmpty(passphrase, err)
 }
 
-// NewPassphrase finds the passphrase for a new key file. A person is asked
-// twice.
+// NewPassphrase is like [Passphrase], for a new key file. It prompts twice, and fails if the two answers differ.
 func NewPassphrase(flag string, prompt Prompt) ([]byte, error) {
 	passphrase, found, err := fromFile(flag)
 	if found || err != nil {

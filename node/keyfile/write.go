@@ -15,25 +15,24 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/durable"
 )
 
-// WriteNew writes a file that must not exist yet: the error then wraps
-// fs.ErrExist. The file is complete or absent, also after a crash, and on disk
-// on return.
+// WriteNew writes a new file of any kind. If the file already exists, the error wraps [fs.ErrExist]. On success,
+// the file is on disk. After a crash, it is either complete or absent.
 func WriteNew(path string, data []byte, mode fs.FileMode) error {
 	return write(path, mode, exactly(data, mode), link)
 }
 
-// Write is WriteNew for a file that may exist and is then replaced: after a
-// crash it is either the old one or the new one.
+// Write is like [WriteNew], but overwrites an existing file. After a crash, the path has either the old file or the
+// new one.
 func Write(path string, data []byte, mode fs.FileMode) error {
 	return write(path, mode, exactly(data, mode), durable.Rename)
 }
 
-// StreamNew is WriteNew for what fill writes. The umask applies to mode.
+// StreamNew is like [WriteNew], for content that the function fill writes. The umask applies to mode.
 func StreamNew(path string, mode fs.FileMode, fill func(io.Writer) error) error {
 	return write(path, mode, buffered(fill), link)
 }
 
-// Stream is Write for what fill writes. The umask applies to mode.
+// Stream is like [Write], for content that the function fill writes. The umask applies to mode.
 func Stream(path string, mode fs.FileMode, fill func(io.Writer) error) error {
 	return write(path, mode, buffered(fill), durable.Rename)
 }
