@@ -169,8 +169,8 @@ mistakes: ## show that the searches, and the tests of the promises, find mistake
 check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibility, import order, dependencies
 	@GO=$(GO) TOOLS=$(TOOLS) scripts/check.sh
 
-generate: $(TOOLS)/.built ## write the Go files of proto/ anew (imports are relative to proto/)
-	$(TOOLS)/protogen -root proto -plugins $(TOOLS)
+generate: $(TOOLS)/.built ## write the Go files of proto/ and docs/reference/grpc.md from the .proto files
+	$(TOOLS)/protogen -root proto -plugins $(TOOLS) -reference docs/reference/grpc.md
 
 bench: build ## measure three nodes of this machine beside three of etcd, about 12 minutes; figures as JSON in bin/bench.json; without ARGS it updates docs/reference/performance.md
 	@(cd scripts/etcd && $(GO) build -trimpath -o ../../bin/etcd/etcd go.etcd.io/etcd/server/v3 && $(GO) build -trimpath -o ../../bin/etcd/ ./etcdpeer) || \

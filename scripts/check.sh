@@ -47,7 +47,7 @@ step 'gofmt' formatted
 step 'no conflict markers' merged
 step 'go vet' "$go" vet ./...
 step 'staticcheck' "$tools/staticcheck" ./...
-step 'generated code is current' "$tools/protogen" -root proto -plugins "$tools" -check
+step 'generated code and reference are current' "$tools/protogen" -root proto -plugins "$tools" -reference docs/reference/grpc.md -check
 step 'protos and Go API match the releases' scripts/compatible.sh
 step 'layout and import order' "$go" test -count=1 ./scripts/layout
 step 'go mod verify' "$go" mod verify

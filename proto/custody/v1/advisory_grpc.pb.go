@@ -30,14 +30,16 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AdvisoryService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// AdvisoryService reports advisories, which are notices of problems with goods, such as a recall or a forged
+// report. Nodes of earlier releases answer UNIMPLEMENTED.
 type AdvisoryServiceClient interface {
-	// GetAdvisories returns one list for each item, signed by a quorum, all at one final size.
+	// GetAdvisories returns the list of advisories of each item. A quorum signs each list, and all lists are as of
+	// the same final checkpoint.
 	GetAdvisories(ctx context.Context, in *GetAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetAdvisoriesResponse], error)
-	// ListAdvisories names the items that have advisories. It is the answering node's word.
+	// ListAdvisories names the items that have advisories. One node supplies the answer, without proof.
 	ListAdvisories(ctx context.Context, in *ListAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListAdvisoriesResponse], error)
-	// Trace lists what was made of an item, or rests on a document, a producer or a party.
-	// A dealer gets its own part only. It is the answering node's word.
+	// Trace lists the goods that were made of an item, or that depend on a document, a producer or a party. A dealer
+	// gets only goods that it has or had. One node supplies the answer, without proof.
 	Trace(ctx context.Context, in *TraceRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[TraceResponse], error)
 }
 
@@ -110,14 +112,16 @@ type AdvisoryService_TraceClient = grpc.ServerStreamingClient[TraceResponse]
 // All implementations must embed UnimplementedAdvisoryServiceServer
 // for forward compatibility.
 //
-// AdvisoryService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// AdvisoryService reports advisories, which are notices of problems with goods, such as a recall or a forged
+// report. Nodes of earlier releases answer UNIMPLEMENTED.
 type AdvisoryServiceServer interface {
-	// GetAdvisories returns one list for each item, signed by a quorum, all at one final size.
+	// GetAdvisories returns the list of advisories of each item. A quorum signs each list, and all lists are as of
+	// the same final checkpoint.
 	GetAdvisories(*GetAdvisoriesRequest, grpc.ServerStreamingServer[GetAdvisoriesResponse]) error
-	// ListAdvisories names the items that have advisories. It is the answering node's word.
+	// ListAdvisories names the items that have advisories. One node supplies the answer, without proof.
 	ListAdvisories(*ListAdvisoriesRequest, grpc.ServerStreamingServer[ListAdvisoriesResponse]) error
-	// Trace lists what was made of an item, or rests on a document, a producer or a party.
-	// A dealer gets its own part only. It is the answering node's word.
+	// Trace lists the goods that were made of an item, or that depend on a document, a producer or a party. A dealer
+	// gets only goods that it has or had. One node supplies the answer, without proof.
 	Trace(*TraceRequest, grpc.ServerStreamingServer[TraceResponse]) error
 	mustEmbedUnimplementedAdvisoryServiceServer()
 }
@@ -227,7 +231,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AdvisoryFollowerService is on the client port, for the node's own read-only followers.
+// AdvisoryFollowerService gets signed advisories for a node's own read-only followers, which have no keys to sign
+// with.
 type AdvisoryFollowerServiceClient interface {
 	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
 	GatherAdvisories(ctx context.Context, in *GatherAdvisoriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GatherAdvisoriesResponse], error)
@@ -264,7 +269,8 @@ type AdvisoryFollowerService_GatherAdvisoriesClient = grpc.ServerStreamingClient
 // All implementations must embed UnimplementedAdvisoryFollowerServiceServer
 // for forward compatibility.
 //
-// AdvisoryFollowerService is on the client port, for the node's own read-only followers.
+// AdvisoryFollowerService gets signed advisories for a node's own read-only followers, which have no keys to sign
+// with.
 type AdvisoryFollowerServiceServer interface {
 	// GatherAdvisories is GetAdvisories for subjects whose cut-offs are given.
 	GatherAdvisories(*GatherAdvisoriesRequest, grpc.ServerStreamingServer[GatherAdvisoriesResponse]) error
@@ -339,7 +345,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AdvisoryPeerService is on the peer port.
+// AdvisoryPeerService lets a node collect the other nodes' signatures of advisories.
 type AdvisoryPeerServiceClient interface {
 	// SignAdvisories computes the lists and signs each, if together they have the caller's digest.
 	SignAdvisories(ctx context.Context, in *SignAdvisoriesRequest, opts ...grpc.CallOption) (*SignAdvisoriesResponse, error)
@@ -367,7 +373,7 @@ func (c *advisoryPeerServiceClient) SignAdvisories(ctx context.Context, in *Sign
 // All implementations must embed UnimplementedAdvisoryPeerServiceServer
 // for forward compatibility.
 //
-// AdvisoryPeerService is on the peer port.
+// AdvisoryPeerService lets a node collect the other nodes' signatures of advisories.
 type AdvisoryPeerServiceServer interface {
 	// SignAdvisories computes the lists and signs each, if together they have the caller's digest.
 	SignAdvisories(context.Context, *SignAdvisoriesRequest) (*SignAdvisoriesResponse, error)

@@ -35,20 +35,22 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AuditService serves the log as it was hashed.
+// AuditService serves the ledger's entries exactly as they were hashed, with checkpoints and Merkle proofs. Only
+// Entries needs a login.
 type AuditServiceClient interface {
-	// GetTreeHead answers the size and RFC 6962 root this node has applied.
+	// GetTreeHead returns the ledger's size and RFC 6962 root at this node, unsigned.
 	GetTreeHead(ctx context.Context, in *GetTreeHeadRequest, opts ...grpc.CallOption) (*GetTreeHeadResponse, error)
-	// GetCheckpoint answers the last final checkpoint, and the last head that the
-	// node itself signed, which may be newer and rests on its word alone.
+	// GetCheckpoint returns the last final checkpoint, and the last checkpoint that the node signed itself. The
+	// second may be newer, and need not be final.
 	GetCheckpoint(ctx context.Context, in *GetCheckpointRequest, opts ...grpc.CallOption) (*GetCheckpointResponse, error)
-	// GetPolicy answers whose signatures make a checkpoint final, and what is
-	// proposed to follow. The log proves it: see the governance entries.
+	// GetPolicy returns whose signatures make a checkpoint final, and which changes are proposed. One node supplies
+	// the answer, without proof; GetPolicyProof proves it.
 	GetPolicy(ctx context.Context, in *GetPolicyRequest, opts ...grpc.CallOption) (*GetPolicyResponse, error)
 	// GetPolicyProof streams a bundle without items, which proves the policy in force
 	// at the last final checkpoint to whoever has the genesis or an older policy.
 	GetPolicyProof(ctx context.Context, in *GetPolicyProofRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetPolicyProofResponse], error)
-	// Entries streams entries [from, to) in order, in batches.
+	// Entries streams the entries whose index is at least `from` and less than `to`, in order and in batches. The
+	// caller must be allowed to see them.
 	Entries(ctx context.Context, in *EntriesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EntriesResponse], error)
 	// GetInclusionProof proves that a leaf stands at an index under the root of a size.
 	GetInclusionProof(ctx context.Context, in *GetInclusionProofRequest, opts ...grpc.CallOption) (*GetInclusionProofResponse, error)
@@ -170,20 +172,22 @@ func (c *auditServiceClient) ReportLoss(ctx context.Context, in *ReportLossReque
 // All implementations must embed UnimplementedAuditServiceServer
 // for forward compatibility.
 //
-// AuditService serves the log as it was hashed.
+// AuditService serves the ledger's entries exactly as they were hashed, with checkpoints and Merkle proofs. Only
+// Entries needs a login.
 type AuditServiceServer interface {
-	// GetTreeHead answers the size and RFC 6962 root this node has applied.
+	// GetTreeHead returns the ledger's size and RFC 6962 root at this node, unsigned.
 	GetTreeHead(context.Context, *GetTreeHeadRequest) (*GetTreeHeadResponse, error)
-	// GetCheckpoint answers the last final checkpoint, and the last head that the
-	// node itself signed, which may be newer and rests on its word alone.
+	// GetCheckpoint returns the last final checkpoint, and the last checkpoint that the node signed itself. The
+	// second may be newer, and need not be final.
 	GetCheckpoint(context.Context, *GetCheckpointRequest) (*GetCheckpointResponse, error)
-	// GetPolicy answers whose signatures make a checkpoint final, and what is
-	// proposed to follow. The log proves it: see the governance entries.
+	// GetPolicy returns whose signatures make a checkpoint final, and which changes are proposed. One node supplies
+	// the answer, without proof; GetPolicyProof proves it.
 	GetPolicy(context.Context, *GetPolicyRequest) (*GetPolicyResponse, error)
 	// GetPolicyProof streams a bundle without items, which proves the policy in force
 	// at the last final checkpoint to whoever has the genesis or an older policy.
 	GetPolicyProof(*GetPolicyProofRequest, grpc.ServerStreamingServer[GetPolicyProofResponse]) error
-	// Entries streams entries [from, to) in order, in batches.
+	// Entries streams the entries whose index is at least `from` and less than `to`, in order and in batches. The
+	// caller must be allowed to see them.
 	Entries(*EntriesRequest, grpc.ServerStreamingServer[EntriesResponse]) error
 	// GetInclusionProof proves that a leaf stands at an index under the root of a size.
 	GetInclusionProof(context.Context, *GetInclusionProofRequest) (*GetInclusionProofResponse, error)

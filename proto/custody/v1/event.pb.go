@@ -1434,6 +1434,7 @@ func (RevisionKind) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{23}
 }
 
+// Mode says whether a transfer passes custody (possession), title (ownership) or both.
 type Mode int32
 
 const (
@@ -1553,16 +1554,19 @@ func (DeclineReason) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
 }
 
+// OutsideReason says why goods go to somebody who is not on the ledger.
 type OutsideReason int32
 
 const (
 	OutsideReason_OUTSIDE_REASON_UNSPECIFIED OutsideReason = 0
 	OutsideReason_OUTSIDE_REASON_SOLD        OutsideReason = 1 // custody and title
-	OutsideReason_OUTSIDE_REASON_MEMO        OutsideReason = 2 // custody only, as those below
-	OutsideReason_OUTSIDE_REASON_CONSUMER    OutsideReason = 3 // custody and title, to somebody whom nothing names
-	OutsideReason_OUTSIDE_REASON_SERVICE     OutsideReason = 4
-	OutsideReason_OUTSIDE_REASON_CARRIER     OutsideReason = 5
-	OutsideReason_OUTSIDE_REASON_LOAN        OutsideReason = 6
+	// Custody only, as for service, carrier and loan.
+	OutsideReason_OUTSIDE_REASON_MEMO OutsideReason = 2
+	// Custody and title, to a customer whom the ledger does not name.
+	OutsideReason_OUTSIDE_REASON_CONSUMER OutsideReason = 3
+	OutsideReason_OUTSIDE_REASON_SERVICE  OutsideReason = 4
+	OutsideReason_OUTSIDE_REASON_CARRIER  OutsideReason = 5
+	OutsideReason_OUTSIDE_REASON_LOAN     OutsideReason = 6
 )
 
 // Enum value maps for OutsideReason.
@@ -2225,12 +2229,13 @@ func (RecallGround) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
 }
 
-// SignedEvent is what a client sends: the exact bytes of an Event and one
-// signature a signer, in the order of Event.signers.
+// SignedEvent is what a client sends. Save it before sending, and send the same bytes again after a timeout.
 type SignedEvent struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Event         []byte                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`
-	Signatures    [][]byte               `protobuf:"bytes,2,rep,name=signatures,proto3" json:"signatures,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The encoded Event, exactly as it was signed.
+	Event []byte `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`
+	// One signature for each key, in the order of Event.signers.
+	Signatures    [][]byte `protobuf:"bytes,2,rep,name=signatures,proto3" json:"signatures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2279,7 +2284,7 @@ func (x *SignedEvent) GetSignatures() [][]byte {
 	return nil
 }
 
-// Event is one signed line of the ledger.
+// Event is a statement that a party signs, and that the ledger records as an entry. It has exactly one body.
 type Event struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// SHA-256 of the genesis file: no replay on another ledger.
@@ -2292,9 +2297,9 @@ type Event struct {
 	Nonce []byte `protobuf:"bytes,4,opt,name=nonce,proto3" json:"nonce,omitempty"`
 	// When it happened, as the signer says; unix milliseconds.
 	OccurredAtMs uint64 `protobuf:"varint,5,opt,name=occurred_at_ms,json=occurredAtMs,proto3" json:"occurred_at_ms,omitempty"`
-	// Recorded later than this it is refused; unix milliseconds of ledger time.
+	// The last ledger time at which the event can be recorded, at most 90 days ahead.
 	NotAfterMs uint64 `protobuf:"varint,6,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
-	// Present when events must stand together.
+	// Set if the event belongs to a group, which is recorded as a whole or not at all.
 	Group *Group `protobuf:"bytes,7,opt,name=group,proto3" json:"group,omitempty"`
 	// Private fields, as salted hashes, strictly ascending by field.
 	Commitments []*Commitment `protobuf:"bytes,8,rep,name=commitments,proto3" json:"commitments,omitempty"`
@@ -3108,7 +3113,7 @@ func (*Event_Recall) isEvent_Body() {}
 
 func (*Event_Dismiss) isEvent_Body() {}
 
-// Group binds events of one party into all-or-none.
+// Group binds events of one party, so that the ledger records all of them or none.
 type Group struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`              // 16 random bytes
@@ -4317,7 +4322,8 @@ type ItemRegister struct {
 	// Absent for a piece: its bill has it.
 	Origin     []*OriginComponent `protobuf:"bytes,8,rep,name=origin,proto3" json:"origin,omitempty"`
 	OutsideIds []*OutsideId       `protobuf:"bytes,9,rep,name=outside_ids,json=outsideIds,proto3" json:"outside_ids,omitempty"`
-	// 16 opaque bytes, unique among the party's live registrations: makes an import resumable.
+	// 16 opaque bytes that must be unique among the party's live registrations, so that the same goods are not
+	// registered twice.
 	Reference         []byte         `protobuf:"bytes,10,opt,name=reference,proto3" json:"reference,omitempty"`
 	ProcessedIn       string         `protobuf:"bytes,11,opt,name=processed_in,json=processedIn,proto3" json:"processed_in,omitempty"`
 	CustomsOrigin     string         `protobuf:"bytes,12,opt,name=customs_origin,json=customsOrigin,proto3" json:"customs_origin,omitempty"`
@@ -4335,7 +4341,7 @@ type ItemRegister struct {
 	// Rules version 3: the piece may have parts that its bill does not list.
 	BillIncomplete bool `protobuf:"varint,23,opt,name=bill_incomplete,json=billIncomplete,proto3" json:"bill_incomplete,omitempty"`
 	// Rules version 3: the id under which a trade-in was once sold to a consumer. It is the
-	// registrant's word; the ledger does not look the item up.
+	// registrant's own statement; the ledger does not look the item up.
 	EarlierItem   []byte `protobuf:"bytes,24,opt,name=earlier_item,json=earlierItem,proto3" json:"earlier_item,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4692,11 +4698,13 @@ func (x *BillLine) GetNatureUnknown() bool {
 	return false
 }
 
-// ItemRef names the item an event moves and the last event on it.
+// ItemRef names an item, and the last event that changed it. If another event changes the item first, the node
+// refuses this one with STALE_PREV.
 type ItemRef struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Item          []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"` // 20 bytes
-	Prev          []byte                 `protobuf:"bytes,2,opt,name=prev,proto3" json:"prev,omitempty"` // event id of the last event on the item
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Item  []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"` // 20 bytes
+	// The id of that event, as in ItemView.prev.
+	Prev          []byte `protobuf:"bytes,2,opt,name=prev,proto3" json:"prev,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4798,8 +4806,9 @@ func (x *ItemVoid) GetReason() VoidReason {
 	return VoidReason_VOID_REASON_UNSPECIFIED
 }
 
-// Transform: a change of matter. Inputs end, unless the process keeps the item;
-// outputs are new items with ids of this event and their position.
+// Transform records a change of matter, such as cutting, melting or setting. It uses up its inputs, unless the
+// process keeps the item. Each output is a new item, whose id follows from this event's id and the output's
+// position.
 type Transform struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Process Process                `protobuf:"varint,1,opt,name=process,proto3,enum=custody.v1.Process" json:"process,omitempty"`
@@ -6091,18 +6100,25 @@ func (x *Repair) GetHandBack() bool {
 	return false
 }
 
-// Offer: holder or owner offers an item to one party.
+// Offer is the sender's half of a transfer. The holder or owner offers an item to one party. Custody and title stay
+// as they are until that party records an Accept.
 type Offer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	To            []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
-	Mode          Mode                   `protobuf:"varint,3,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"`
-	ExpiresAtMs   uint64                 `protobuf:"varint,4,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	GoodsLeft     bool                   `protobuf:"varint,5,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`   // the goods are on their way already: the offer never lapses
-	UntilMs       uint64                 `protobuf:"varint,6,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`         // end of the term; required for memo, service and loan, possible for a carrier
-	Part          *Portion               `protobuf:"bytes,7,opt,name=part,proto3" json:"part,omitempty"`                               // only this part of a parcel or bulk
-	Agent         []byte                 `protobuf:"bytes,8,opt,name=agent,proto3" json:"agent,omitempty"`                             // a party that negotiates and gets neither register
-	MayMemoOn     bool                   `protobuf:"varint,9,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"` // memo: the holder may give the goods on memo itself
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	// The party that may accept the offer.
+	To   []byte `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Mode Mode   `protobuf:"varint,3,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"`
+	// When the offer lapses. It is required, and at most 366 days ahead.
+	ExpiresAtMs uint64 `protobuf:"varint,4,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
+	// The goods have already been shipped. Such an offer does not lapse.
+	GoodsLeft bool `protobuf:"varint,5,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`
+	// When the goods are due back. A memo, service or loan needs it, and an offer to a carrier may have it.
+	UntilMs uint64   `protobuf:"varint,6,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	Part    *Portion `protobuf:"bytes,7,opt,name=part,proto3" json:"part,omitempty"` // only this part of a parcel or bulk
+	// A broker, who gets neither custody nor title.
+	Agent []byte `protobuf:"bytes,8,opt,name=agent,proto3" json:"agent,omitempty"`
+	// The receiver of a memo may give the goods on memo to a third party.
+	MayMemoOn     bool `protobuf:"varint,9,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6200,15 +6216,16 @@ func (x *Offer) GetMayMemoOn() bool {
 	return false
 }
 
-// Accept: the party an offer is made to receives the goods.
+// Accept is the receiver's half of a transfer. Custody, title or both pass to the receiver, as the offer's mode
+// says.
 type Accept struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
 	Offer []byte                 `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"` // event id of the offer
 	From  []byte                 `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`   // the party that made it
-	// What was received, if that is not all of the item: of an offer of a part, at
-	// most the part, which becomes a new item; of an offer of the whole, less than
-	// the whole, and what is missing becomes a new item of the offerer.
+	// How much arrived; absent if that is the whole item. If a part was offered, this is required: it is that part or
+	// less, and becomes a new item of the receiver. If the whole item was offered, it is less than the whole, and the
+	// missing rest becomes a new item of the sender.
 	Received      *Portion `protobuf:"bytes,4,opt,name=received,proto3" json:"received,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6272,12 +6289,13 @@ func (x *Accept) GetReceived() *Portion {
 	return nil
 }
 
-// Decline: the party an offer is made to does not take it.
+// Decline turns down an offer to the acting party.
 type Decline struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	Offer         []byte                 `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
-	Reason        DeclineReason          `protobuf:"varint,3,opt,name=reason,proto3,enum=custody.v1.DeclineReason" json:"reason,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	// The id of the offer's event.
+	Offer         []byte        `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
+	Reason        DeclineReason `protobuf:"varint,3,opt,name=reason,proto3,enum=custody.v1.DeclineReason" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6333,12 +6351,13 @@ func (x *Decline) GetReason() DeclineReason {
 	return DeclineReason_DECLINE_REASON_UNSPECIFIED
 }
 
-// Withdraw: the offerer takes an open offer back; where the goods had left, it
-// says that they are back.
+// Withdraw takes back the acting party's own open offer. If the goods had been shipped, it also states that they
+// are back.
 type Withdraw struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	Offer         []byte                 `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	// The id of the offer's event.
+	Offer         []byte `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6781,16 +6800,18 @@ func (x *BorderCross) GetHsCode() string {
 	return ""
 }
 
-// Attest: somebody has a document about an item. It does not move the item.
+// Attest files a document about an item, such as a grading report. It does not change the item's `prev`.
 type Attest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Item  []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"` // 20 bytes; no prev, so that nobody can stall an item
 	Kind  DocumentKind           `protobuf:"varint,2,opt,name=kind,proto3,enum=custody.v1.DocumentKind" json:"kind,omitempty"`
-	// Who issued it: a party of the ledger that is the acting one, or a name.
-	Own            bool         `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`        // the acting party issues it itself
-	Issuer         string       `protobuf:"bytes,4,opt,name=issuer,proto3" json:"issuer,omitempty"`   // else: who did; the attestation is of a copy
-	Country        string       `protobuf:"bytes,5,opt,name=country,proto3" json:"country,omitempty"` // of the issuing authority; Kimberley certificate: required
-	Number         string       `protobuf:"bytes,6,opt,name=number,proto3" json:"number,omitempty"`   // capital letters and digits: 32, or 64 from rules version 4 on
+	// The acting party issued the document itself.
+	Own bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
+	// Otherwise, the name of the issuer. The filing is then a copy.
+	Issuer  string `protobuf:"bytes,4,opt,name=issuer,proto3" json:"issuer,omitempty"`
+	Country string `protobuf:"bytes,5,opt,name=country,proto3" json:"country,omitempty"` // of the issuing authority; Kimberley certificate: required
+	Number  string `protobuf:"bytes,6,opt,name=number,proto3" json:"number,omitempty"`   // capital letters and digits: 32, or 64 from rules version 4 on
+	// The hash of the document's file. The ledger never gets the file.
 	DocumentSha256 []byte       `protobuf:"bytes,7,opt,name=document_sha256,json=documentSha256,proto3" json:"document_sha256,omitempty"`
 	IssuedMs       uint64       `protobuf:"varint,8,opt,name=issued_ms,json=issuedMs,proto3" json:"issued_ms,omitempty"`
 	ExpiresMs      uint64       `protobuf:"varint,9,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
@@ -7005,7 +7026,7 @@ func (x *Attest) GetPast() *Past {
 	return nil
 }
 
-// Past is the history of goods before their registration, as the filer's word. Lists of
+// Past is the history of goods before their registration, as the filer states it. Lists of
 // countries and of names are strictly ascending.
 type Past struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
@@ -7317,7 +7338,8 @@ func (x *ClaimMade) GetLevel() Evidence {
 	return Evidence_EVIDENCE_UNSPECIFIED
 }
 
-// AttestWithdraw: who attested takes it back, or an association does.
+// AttestWithdraw takes back a filed document. It is signed by the party that filed the document, or by an
+// association.
 type AttestWithdraw struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Item          []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`

@@ -34,8 +34,9 @@ const (
 type FollowerServiceClient interface {
 	// Fetch gives the next entries. If there are none, it waits up to a second for one.
 	Fetch(ctx context.Context, in *FetchRequest, opts ...grpc.CallOption) (*FetchResponse, error)
-	// GetStatements gathers what a follower has no keys to sign. It also answers another
-	// node's follower that sends its pass in the metadata "follower-pass-bin".
+	// GetStatements collects a quorum's signed statements about items or an absent event, because a follower has no
+	// keys to sign with. It also answers another node's follower that sends its pass in the metadata
+	// "follower-pass-bin".
 	GetStatements(ctx context.Context, in *GetStatementsRequest, opts ...grpc.CallOption) (*GetStatementsResponse, error)
 }
 
@@ -76,8 +77,9 @@ func (c *followerServiceClient) GetStatements(ctx context.Context, in *GetStatem
 type FollowerServiceServer interface {
 	// Fetch gives the next entries. If there are none, it waits up to a second for one.
 	Fetch(context.Context, *FetchRequest) (*FetchResponse, error)
-	// GetStatements gathers what a follower has no keys to sign. It also answers another
-	// node's follower that sends its pass in the metadata "follower-pass-bin".
+	// GetStatements collects a quorum's signed statements about items or an absent event, because a follower has no
+	// keys to sign with. It also answers another node's follower that sends its pass in the metadata
+	// "follower-pass-bin".
 	GetStatements(context.Context, *GetStatementsRequest) (*GetStatementsResponse, error)
 	mustEmbedUnimplementedFollowerServiceServer()
 }

@@ -29,13 +29,14 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// GovernanceService is on the client port of every node, for everybody.
+// GovernanceService reports on changes of associations, nodes and rules, and takes the associations' resolutions.
+// It needs no login.
 type GovernanceServiceClient interface {
-	// GetProgress is this node's word on where changes stand. AuditService.GetPolicyProof
-	// proves members and proposals.
+	// GetProgress reports which changes are pending, and what each waits for. One node supplies the answer, without
+	// proof; AuditService.GetPolicyProof proves members and proposals.
 	GetProgress(ctx context.Context, in *GetProgressRequest, opts ...grpc.CallOption) (*GetProgressResponse, error)
-	// SubmitResolution has an activation recorded, or spreads an order that sets a leader
-	// aside. It is safe to repeat.
+	// SubmitResolution takes a motion with the associations' signed votes. The motion either activates a new rules
+	// version, or bars a node from leading for a time. The call is safe to repeat.
 	SubmitResolution(ctx context.Context, in *SubmitResolutionRequest, opts ...grpc.CallOption) (*SubmitResolutionResponse, error)
 }
 
@@ -71,13 +72,14 @@ func (c *governanceServiceClient) SubmitResolution(ctx context.Context, in *Subm
 // All implementations must embed UnimplementedGovernanceServiceServer
 // for forward compatibility.
 //
-// GovernanceService is on the client port of every node, for everybody.
+// GovernanceService reports on changes of associations, nodes and rules, and takes the associations' resolutions.
+// It needs no login.
 type GovernanceServiceServer interface {
-	// GetProgress is this node's word on where changes stand. AuditService.GetPolicyProof
-	// proves members and proposals.
+	// GetProgress reports which changes are pending, and what each waits for. One node supplies the answer, without
+	// proof; AuditService.GetPolicyProof proves members and proposals.
 	GetProgress(context.Context, *GetProgressRequest) (*GetProgressResponse, error)
-	// SubmitResolution has an activation recorded, or spreads an order that sets a leader
-	// aside. It is safe to repeat.
+	// SubmitResolution takes a motion with the associations' signed votes. The motion either activates a new rules
+	// version, or bars a node from leading for a time. The call is safe to repeat.
 	SubmitResolution(context.Context, *SubmitResolutionRequest) (*SubmitResolutionResponse, error)
 	mustEmbedUnimplementedGovernanceServiceServer()
 }
@@ -181,8 +183,9 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// PeerGovernanceService is on the peer port.
+// PeerGovernanceService coordinates changes of members and rules among the nodes.
 type PeerGovernanceServiceClient interface {
+	// Greet asks a node which Raft server it runs, which rules versions it knows, and how far it has applied the log.
 	Greet(ctx context.Context, in *GreetRequest, opts ...grpc.CallOption) (*GreetResponse, error)
 	// Activate passes an activation on to the leader.
 	Activate(ctx context.Context, in *ActivateRequest, opts ...grpc.CallOption) (*ActivateResponse, error)
@@ -220,8 +223,9 @@ func (c *peerGovernanceServiceClient) Activate(ctx context.Context, in *Activate
 // All implementations must embed UnimplementedPeerGovernanceServiceServer
 // for forward compatibility.
 //
-// PeerGovernanceService is on the peer port.
+// PeerGovernanceService coordinates changes of members and rules among the nodes.
 type PeerGovernanceServiceServer interface {
+	// Greet asks a node which Raft server it runs, which rules versions it knows, and how far it has applied the log.
 	Greet(context.Context, *GreetRequest) (*GreetResponse, error)
 	// Activate passes an activation on to the leader.
 	Activate(context.Context, *ActivateRequest) (*ActivateResponse, error)

@@ -28,10 +28,11 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// IssuerService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// IssuerService lets an accredited issuer, such as a laboratory, find documents that others filed in its name.
+// Nodes of earlier releases answer UNIMPLEMENTED.
 type IssuerServiceClient interface {
-	// ListCopies searches one stretch of the log for copies that name the caller's accredited name as their issuer,
-	// are of a kind that it is accredited for, and are not withdrawn. It is the answering node's word.
+	// ListCopies searches one stretch of the log for copies that name the caller as their issuer, are of a kind for
+	// which it is accredited, and are not withdrawn. One node supplies the answer, without proof.
 	ListCopies(ctx context.Context, in *ListCopiesRequest, opts ...grpc.CallOption) (*ListCopiesResponse, error)
 }
 
@@ -57,10 +58,11 @@ func (c *issuerServiceClient) ListCopies(ctx context.Context, in *ListCopiesRequ
 // All implementations must embed UnimplementedIssuerServiceServer
 // for forward compatibility.
 //
-// IssuerService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// IssuerService lets an accredited issuer, such as a laboratory, find documents that others filed in its name.
+// Nodes of earlier releases answer UNIMPLEMENTED.
 type IssuerServiceServer interface {
-	// ListCopies searches one stretch of the log for copies that name the caller's accredited name as their issuer,
-	// are of a kind that it is accredited for, and are not withdrawn. It is the answering node's word.
+	// ListCopies searches one stretch of the log for copies that name the caller as their issuer, are of a kind for
+	// which it is accredited, and are not withdrawn. One node supplies the answer, without proof.
 	ListCopies(context.Context, *ListCopiesRequest) (*ListCopiesResponse, error)
 	mustEmbedUnimplementedIssuerServiceServer()
 }

@@ -44,20 +44,18 @@ const (
 //
 // The four words that both sides compare are a hash over the request and both randoms.
 type JoinServiceClient interface {
-	// GetInvitation answers what became of an invitation, and the genesis.
+	// GetInvitation returns an invitation's state and, on request, the genesis file.
 	GetInvitation(ctx context.Context, in *GetInvitationRequest, opts ...grpc.CallOption) (*GetInvitationResponse, error)
-	// BindInvitation binds an invitation to one request by its hash. The same again is
-	// answered the same; another hash is refused.
+	// BindInvitation reserves an invitation for one request for admission, given by its hash. A repeat gets the same
+	// answer, and any other hash is refused.
 	BindInvitation(ctx context.Context, in *BindInvitationRequest, opts ...grpc.CallOption) (*BindInvitationResponse, error)
-	// UseInvitation hands over the request. It is durable when it is answered, and the same
-	// again changes nothing.
+	// UseInvitation submits that request. On success, the node has stored it durably. A repeat changes nothing.
 	UseInvitation(ctx context.Context, in *UseInvitationRequest, opts ...grpc.CallOption) (*UseInvitationResponse, error)
-	// Invite keeps new invitations, all or none. The same again changes nothing.
+	// Invite stores new invitations, all or none. A repeat changes nothing.
 	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteResponse, error)
-	// ListInvitations answers invitations and requests by their numbers.
+	// ListInvitations returns one page of the invitations, with their requests, in the order of their numbers.
 	ListInvitations(ctx context.Context, in *ListInvitationsRequest, opts ...grpc.CallOption) (*ListInvitationsResponse, error)
-	// SettleInvitation notes that a request was admitted, or refuses it or an invitation that
-	// nobody used yet.
+	// SettleInvitation marks a request as admitted or refused, or refuses an invitation that nobody has used yet.
 	SettleInvitation(ctx context.Context, in *SettleInvitationRequest, opts ...grpc.CallOption) (*SettleInvitationResponse, error)
 }
 
@@ -143,20 +141,18 @@ func (c *joinServiceClient) SettleInvitation(ctx context.Context, in *SettleInvi
 //
 // The four words that both sides compare are a hash over the request and both randoms.
 type JoinServiceServer interface {
-	// GetInvitation answers what became of an invitation, and the genesis.
+	// GetInvitation returns an invitation's state and, on request, the genesis file.
 	GetInvitation(context.Context, *GetInvitationRequest) (*GetInvitationResponse, error)
-	// BindInvitation binds an invitation to one request by its hash. The same again is
-	// answered the same; another hash is refused.
+	// BindInvitation reserves an invitation for one request for admission, given by its hash. A repeat gets the same
+	// answer, and any other hash is refused.
 	BindInvitation(context.Context, *BindInvitationRequest) (*BindInvitationResponse, error)
-	// UseInvitation hands over the request. It is durable when it is answered, and the same
-	// again changes nothing.
+	// UseInvitation submits that request. On success, the node has stored it durably. A repeat changes nothing.
 	UseInvitation(context.Context, *UseInvitationRequest) (*UseInvitationResponse, error)
-	// Invite keeps new invitations, all or none. The same again changes nothing.
+	// Invite stores new invitations, all or none. A repeat changes nothing.
 	Invite(context.Context, *InviteRequest) (*InviteResponse, error)
-	// ListInvitations answers invitations and requests by their numbers.
+	// ListInvitations returns one page of the invitations, with their requests, in the order of their numbers.
 	ListInvitations(context.Context, *ListInvitationsRequest) (*ListInvitationsResponse, error)
-	// SettleInvitation notes that a request was admitted, or refuses it or an invitation that
-	// nobody used yet.
+	// SettleInvitation marks a request as admitted or refused, or refuses an invitation that nobody has used yet.
 	SettleInvitation(context.Context, *SettleInvitationRequest) (*SettleInvitationResponse, error)
 	mustEmbedUnimplementedJoinServiceServer()
 }

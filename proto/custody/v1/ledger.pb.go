@@ -27,15 +27,14 @@ const (
 type Wait int32
 
 const (
-	// WAIT_UNSPECIFIED is WAIT_COMMITTED.
+	// The same as WAIT_COMMITTED.
 	Wait_WAIT_UNSPECIFIED Wait = 0
-	// A Raft majority has it on disk and the answering node has applied it.
+	// A majority of the nodes has the event on disk, and the answering node has applied it.
 	Wait_WAIT_COMMITTED Wait = 1
-	// It is under a final checkpoint; the answer proves it. If the deadline
-	// comes first the event is committed all the same, and the answer has no proof.
+	// A final checkpoint includes the event, and the answer has a proof. If the event is committed but not final by
+	// the deadline, the answer has no proof.
 	Wait_WAIT_FINAL Wait = 2
-	// Its signatures hold. The answer is the node's promise; the node goes on to
-	// have it recorded or refused.
+	// The node has verified the signatures, and answers with a promise. The event may still be refused.
 	Wait_WAIT_RECEIVED Wait = 3
 )
 
@@ -82,6 +81,7 @@ func (Wait) EnumDescriptor() ([]byte, []int) {
 	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{0}
 }
 
+// Outcome says whether a failed write may have been recorded.
 type Outcome int32
 
 const (
@@ -309,9 +309,9 @@ func (NodeState) EnumDescriptor() ([]byte, []int) {
 type AppendRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Event *SignedEvent           `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`
-	// Openings that the nodes keep beside the entry; each must fit a commitment of the event.
+	// Private values that the nodes are to store beside the entry. Each must match a commitment in the event.
 	Openings []*Opening `protobuf:"bytes,2,rep,name=openings,proto3" json:"openings,omitempty"`
-	// When to answer. Only of an Append by itself; a group has its own.
+	// What the answer waits for. This is only for Append; AppendGroupRequest has a field of its own.
 	Wait          Wait `protobuf:"varint,3,opt,name=wait,proto3,enum=custody.v1.Wait" json:"wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -372,12 +372,12 @@ type AppendResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absent with WAIT_RECEIVED.
 	Receipt *Receipt `protobuf:"bytes,1,opt,name=receipt,proto3" json:"receipt,omitempty"`
-	// WAIT_FINAL: a tlog-proof@v1 of the entry; see SPEC.md for its extra line.
+	// With WAIT_FINAL: the entry's proof in the format tlog-proof@v1. SPEC.md defines its extra line.
 	Proof string `protobuf:"bytes,2,opt,name=proof,proto3" json:"proof,omitempty"`
-	// WAIT_RECEIVED.
+	// Set only with WAIT_RECEIVED.
 	Promise *Promise `protobuf:"bytes,3,opt,name=promise,proto3" json:"promise,omitempty"`
-	// The node that leads, where the answering one had to forward the event to it:
-	// later ones are recorded sooner there.
+	// The leader, if the answering node had to forward the event. Later events are recorded sooner if they are sent
+	// there.
 	LeaderNodeId  string `protobuf:"bytes,4,opt,name=leader_node_id,json=leaderNodeId,proto3" json:"leader_node_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -442,8 +442,9 @@ func (x *AppendResponse) GetLeaderNodeId() string {
 }
 
 type AppendGroupRequest struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Events []*AppendRequest       `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// All events of the group, in the order of their positions.
+	Events []*AppendRequest `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
 	// WAIT_RECEIVED is refused.
 	Wait          Wait `protobuf:"varint,2,opt,name=wait,proto3,enum=custody.v1.Wait" json:"wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -555,9 +556,8 @@ func (x *AppendGroupResponse) GetLeaderNodeId() string {
 	return ""
 }
 
-// Promise is a node's signed word that an event has reached it and is recorded
-// or refused by a deadline. An answer whose outcome is unknown carries it as a
-// detail.
+// Promise is a node's signed promise that it has received an event, and that the event will be recorded or refused
+// by a deadline. An error with an unknown outcome can carry one as a detail.
 type Promise struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Payload       []byte                 `protobuf:"bytes,1,opt,name=payload,proto3" json:"payload,omitempty"`     // see SPEC.md
@@ -733,13 +733,14 @@ func (x *AppendStreamResponse) GetLeaderNodeId() string {
 	return ""
 }
 
-// Failure is what a unary call says with its status and details.
+// Failure is the error of one write in a stream. It has what Append reports in its status and details.
 type Failure struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	GrpcCode uint32                 `protobuf:"varint,1,opt,name=grpc_code,json=grpcCode,proto3" json:"grpc_code,omitempty"`
-	Reason   string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	Message  string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	Outcome  Outcome                `protobuf:"varint,4,opt,name=outcome,proto3,enum=custody.v1.Outcome" json:"outcome,omitempty"`
+	// A stable code, such as STALE_PREV.
+	Reason  string  `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Message string  `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Outcome Outcome `protobuf:"varint,4,opt,name=outcome,proto3,enum=custody.v1.Outcome" json:"outcome,omitempty"`
 	// Position of the event at fault in the request.
 	Event uint32 `protobuf:"varint,5,opt,name=event,proto3" json:"event,omitempty"`
 	// Path of the field at fault, if one is.
@@ -822,11 +823,13 @@ func (x *Failure) GetField() string {
 
 // Receipt says where an event stands in the ledger.
 type Receipt struct {
-	state        protoimpl.MessageState `protogen:"open.v1"`
-	EventId      []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
-	Index        uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
-	RecordedAtMs uint64                 `protobuf:"varint,3,opt,name=recorded_at_ms,json=recordedAtMs,proto3" json:"recorded_at_ms,omitempty"`
-	LeafHash     []byte                 `protobuf:"bytes,4,opt,name=leaf_hash,json=leafHash,proto3" json:"leaf_hash,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	EventId []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
+	// The position of the event's entry in the ledger.
+	Index        uint64 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
+	RecordedAtMs uint64 `protobuf:"varint,3,opt,name=recorded_at_ms,json=recordedAtMs,proto3" json:"recorded_at_ms,omitempty"`
+	// The entry's hash in the Merkle tree.
+	LeafHash []byte `protobuf:"bytes,4,opt,name=leaf_hash,json=leafHash,proto3" json:"leaf_hash,omitempty"`
 	// The event had been recorded before this request.
 	Duplicate     bool `protobuf:"varint,5,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -898,8 +901,8 @@ func (x *Receipt) GetDuplicate() bool {
 	return false
 }
 
-// Consistency says how fresh an answer must be; linearizable when absent, or at a
-// read-only follower at most 5 seconds old.
+// Consistency says how fresh an answer must be. Without it, the read is linearizable: it sees every write that was
+// answered before the read began. At a read-only follower, the answer is then at most 5 seconds old.
 type Consistency struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Level:
@@ -991,8 +994,7 @@ type Consistency_Stale struct {
 }
 
 type Consistency_Final struct {
-	// The state under a final checkpoint, with the statements of as many
-	// associations as the policy asks for. GetItem only.
+	// The state at a final checkpoint, signed by a quorum of the associations. Only for GetItem.
 	Final bool `protobuf:"varint,3,opt,name=final,proto3,oneof"`
 }
 
@@ -1008,8 +1010,7 @@ type ReadAt struct {
 	Size  uint64                 `protobuf:"varint,1,opt,name=size,proto3" json:"size,omitempty"`
 	// Recorded time of the last entry.
 	LedgerTimeMs uint64 `protobuf:"varint,2,opt,name=ledger_time_ms,json=ledgerTimeMs,proto3" json:"ledger_time_ms,omitempty"`
-	// Size of the last final checkpoint that the node has. What is above it rests
-	// on the word of the answering node alone.
+	// The size of the node's last final checkpoint. Later entries are not final yet.
 	FinalSize     uint64 `protobuf:"varint,3,opt,name=final_size,json=finalSize,proto3" json:"final_size,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1070,8 +1071,7 @@ type GetReceiptRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	EventId     []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
 	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// The event's own not_after_ms, which the ledger cannot know before it has
-	// the event; 0 if the caller does not know it.
+	// The event's not_after_ms, or 0 if the caller does not know it. Without it, the status is never EXPIRED.
 	NotAfterMs uint64 `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
 	// If the event is a dispute that the caller opened, also say how it ended.
 	DisputeEnd bool `protobuf:"varint,4,opt,name=dispute_end,json=disputeEnd,proto3" json:"dispute_end,omitempty"`
@@ -1227,8 +1227,8 @@ func (x *GetReceiptResponse) GetDisputeEnd() *DisputeEnd {
 	return nil
 }
 
-// DisputeEnd is what the party that opened a dispute learns of the ruling, even if it
-// no longer sees the item. It is the node's word.
+// DisputeEnd tells the party that opened a dispute how it was ruled, even if that party no longer sees the item.
+// One node supplies it, without proof.
 type DisputeEnd struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Outcome       RulingOutcome          `protobuf:"varint,1,opt,name=outcome,proto3,enum=custody.v1.RulingOutcome" json:"outcome,omitempty"`
@@ -1288,8 +1288,8 @@ type GetItemRequest struct {
 	// Also prove the entry that last names the item. Not with consistency final,
 	// which proves the whole state.
 	Proof bool `protobuf:"varint,3,opt,name=proof,proto3" json:"proof,omitempty"`
-	// With consistency final, leave `item` out of the answer: who verifies what is
-	// stated derives the view from it and the registration. Without effect otherwise.
+	// With consistency final, leaves `item` out of the answer. A client that verifies the statement derives the view
+	// from the statement and the registration. It has no effect with another consistency.
 	WithoutView   bool `protobuf:"varint,4,opt,name=without_view,json=withoutView,proto3" json:"without_view,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1357,7 +1357,7 @@ type GetItemResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Item   *ItemView              `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
 	ReadAt *ReadAt                `protobuf:"bytes,2,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
-	// Consistency final only.
+	// The item's state as a quorum signed it. Only with consistency final.
 	Final *FinalStatement `protobuf:"bytes,3,opt,name=final,proto3" json:"final,omitempty"`
 	// The entry that made the item, with which the view can be derived from what is
 	// stated. Consistency final only.
@@ -1366,8 +1366,8 @@ type GetItemResponse struct {
 	// the view's last_index, and a tlog-proof@v1 of its entry as in GetReceiptResponse.
 	Last  *SignedEvent `protobuf:"bytes,5,opt,name=last,proto3" json:"last,omitempty"`
 	Proof string       `protobuf:"bytes,6,opt,name=proof,proto3" json:"proof,omitempty"`
-	// The caller no longer has the item: the view is as of this entry, by which it lost
-	// it. 0: as of read_at.
+	// If the caller no longer has the item, the index of the entry by which the item left. The view is then as of
+	// that entry. Otherwise it is 0, and the view is as of read_at.
 	AsOfIndex     uint64 `protobuf:"varint,7,opt,name=as_of_index,json=asOfIndex,proto3" json:"as_of_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1452,12 +1452,13 @@ func (x *GetItemResponse) GetAsOfIndex() uint64 {
 	return 0
 }
 
-// FinalStatement is what several nodes sign alike about a final size.
+// FinalStatement is a statement about the ledger at a final checkpoint, which the nodes of several associations
+// have signed.
 type FinalStatement struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The final checkpoint, a signed note.
 	Note []byte `protobuf:"bytes,1,opt,name=note,proto3" json:"note,omitempty"`
-	// What is stated, of that size and root; see SPEC.md.
+	// The signed bytes, which include the checkpoint's size and root. SPEC.md has their format.
 	Payload       []byte           `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"`
 	Signatures    []*NodeSignature `protobuf:"bytes,3,rep,name=signatures,proto3" json:"signatures,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1515,7 +1516,7 @@ func (x *FinalStatement) GetSignatures() []*NodeSignature {
 	return nil
 }
 
-// NodeSignature is by a node's statement key.
+// NodeSignature is a signature by a node's statement key.
 type NodeSignature struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
@@ -1632,8 +1633,9 @@ func (x *GetBundleRequest) GetLink() string {
 }
 
 type GetBundleResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chunk         []byte                 `protobuf:"bytes,1,opt,name=chunk,proto3" json:"chunk,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The next bytes of the file.
+	Chunk         []byte `protobuf:"bytes,1,opt,name=chunk,proto3" json:"chunk,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1678,7 +1680,7 @@ func (x *GetBundleResponse) GetChunk() []byte {
 type GetAbsenceRequest struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	EventId []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
-	// The answer is of a ledger whose time is past this; 0 for any.
+	// The statement must be about a ledger whose time is later than this. 0 accepts any time.
 	AfterMs       uint64 `protobuf:"varint,2,opt,name=after_ms,json=afterMs,proto3" json:"after_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1855,6 +1857,7 @@ func (*Holder_Party) isHolder_Who() {}
 
 func (*Holder_Outside) isHolder_Who() {}
 
+// Outside is a holder or owner who is not on the ledger, such as a consumer.
 type Outside struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Reason     OutsideReason          `protobuf:"varint,1,opt,name=reason,proto3,enum=custody.v1.OutsideReason" json:"reason,omitempty"`
@@ -1926,16 +1929,21 @@ func (x *Outside) GetReleasedBy() []byte {
 
 // OpenOffer is an offer that has been neither accepted nor closed.
 type OpenOffer struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	EventId     []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
-	From        []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
-	To          []byte                 `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
-	Mode        Mode                   `protobuf:"varint,4,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"`
-	ExpiresAtMs uint64                 `protobuf:"varint,5,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	GoodsLeft   bool                   `protobuf:"varint,6,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`
-	UntilMs     uint64                 `protobuf:"varint,7,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // end of the term that it would begin
-	Index       uint64                 `protobuf:"varint,8,opt,name=index,proto3" json:"index,omitempty"`
-	// Declined, but the goods had left: open until the offerer says they are back.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the offer's event, which an Accept, Decline or Withdraw names as `offer`.
+	EventId []byte `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
+	// The party that made the offer.
+	From []byte `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	// The party that may accept it.
+	To          []byte `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
+	Mode        Mode   `protobuf:"varint,4,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"`
+	ExpiresAtMs uint64 `protobuf:"varint,5,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
+	GoodsLeft   bool   `protobuf:"varint,6,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`
+	// When the goods would be due back.
+	UntilMs uint64 `protobuf:"varint,7,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	// The index of the offer's entry.
+	Index uint64 `protobuf:"varint,8,opt,name=index,proto3" json:"index,omitempty"`
+	// The receiver declined goods that had been shipped. The offer stays open until the sender withdraws it.
 	Declined bool `protobuf:"varint,9,opt,name=declined,proto3" json:"declined,omitempty"`
 	// Past its expiry at the ledger time of the answer: cannot be accepted any more.
 	Expired       bool     `protobuf:"varint,10,opt,name=expired,proto3" json:"expired,omitempty"`
@@ -2067,13 +2075,14 @@ func (x *OpenOffer) GetMayMemoOn() bool {
 	return false
 }
 
-// Term is what a holder has goods under that it does not own.
+// Term is an arrangement, such as a memo, under which a party holds goods that it does not own.
 type Term struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Mode          Mode                   `protobuf:"varint,1,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"` // memo, service, carrier or loan
-	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
-	UntilMs       uint64                 `protobuf:"varint,3,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // 0: no end
-	MayMemoOn     bool                   `protobuf:"varint,4,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Mode  Mode                   `protobuf:"varint,1,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"` // memo, service, carrier or loan
+	// The party from which the holder got the goods.
+	From          []byte `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	UntilMs       uint64 `protobuf:"varint,3,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // 0: no end
+	MayMemoOn     bool   `protobuf:"varint,4,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2138,17 +2147,23 @@ func (x *Term) GetMayMemoOn() bool {
 
 // ItemView is an item's current state and its registration.
 type ItemView struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Item   []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	Status ItemStatus             `protobuf:"varint,2,opt,name=status,proto3,enum=custody.v1.ItemStatus" json:"status,omitempty"`
-	// Event id of the last event on the item: what the next one must name as prev.
-	Prev            []byte       `protobuf:"bytes,3,opt,name=prev,proto3" json:"prev,omitempty"`
-	RegisteredIndex uint64       `protobuf:"varint,4,opt,name=registered_index,json=registeredIndex,proto3" json:"registered_index,omitempty"`
-	LastIndex       uint64       `protobuf:"varint,5,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
-	Custody         *Holder      `protobuf:"bytes,6,opt,name=custody,proto3" json:"custody,omitempty"`
-	Title           *Title       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
-	OpenOffers      []*OpenOffer `protobuf:"bytes,8,rep,name=open_offers,json=openOffers,proto3" json:"open_offers,omitempty"`
-	// What the holder has it under, the owner's first; empty: it is the owner's, or nobody said.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The item's id.
+	Item   []byte     `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	Status ItemStatus `protobuf:"varint,2,opt,name=status,proto3,enum=custody.v1.ItemStatus" json:"status,omitempty"`
+	// The id of the last event that changed the item. The next event must name it as `prev` in its ItemRef.
+	Prev []byte `protobuf:"bytes,3,opt,name=prev,proto3" json:"prev,omitempty"`
+	// The index of the entry that made the item.
+	RegisteredIndex uint64 `protobuf:"varint,4,opt,name=registered_index,json=registeredIndex,proto3" json:"registered_index,omitempty"`
+	// The index of the last entry on the item.
+	LastIndex uint64 `protobuf:"varint,5,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	// Who has the goods.
+	Custody *Holder `protobuf:"bytes,6,opt,name=custody,proto3" json:"custody,omitempty"`
+	// Who owns the goods.
+	Title      *Title       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
+	OpenOffers []*OpenOffer `protobuf:"bytes,8,rep,name=open_offers,json=openOffers,proto3" json:"open_offers,omitempty"`
+	// The arrangements under which the holder has the goods, beginning with the one that the owner made. Empty if the
+	// owner holds the goods, or if no terms were recorded.
 	Terms []*Term `protobuf:"bytes,9,rep,name=terms,proto3" json:"terms,omitempty"`
 	// Another live item claims one of the same outside ids.
 	Contested bool `protobuf:"varint,10,opt,name=contested,proto3" json:"contested,omitempty"`
@@ -2158,24 +2173,25 @@ type ItemView struct {
 	// Empty, as is created_by, where it would tell a holder without title of an earlier business.
 	RegisteredBy   []byte `protobuf:"bytes,12,opt,name=registered_by,json=registeredBy,proto3" json:"registered_by,omitempty"`
 	RegisteredAtMs uint64 `protobuf:"varint,13,opt,name=registered_at_ms,json=registeredAtMs,proto3" json:"registered_at_ms,omitempty"`
-	// What it is now.
+	// What the item consists of now.
 	Matter *MatterView `protobuf:"bytes,14,opt,name=matter,proto3" json:"matter,omitempty"`
 	// The output as signed or as last amended, of an item that a change of matter made.
 	Output *Output `protobuf:"bytes,15,opt,name=output,proto3" json:"output,omitempty"`
-	// The piece that it is set in; it moves with that. Custody and title are the piece's.
+	// The id of the piece in which the item is set. The item moves with that piece, and has its custody and title.
 	Within   []byte   `protobuf:"bytes,16,opt,name=within,proto3" json:"within,omitempty"`
 	Lost     bool     `protobuf:"varint,17,opt,name=lost,proto3" json:"lost,omitempty"`
 	Stolen   bool     `protobuf:"varint,18,opt,name=stolen,proto3" json:"stolen,omitempty"`
 	Damaged  bool     `protobuf:"varint,19,opt,name=damaged,proto3" json:"damaged,omitempty"`
 	Disputes [][]byte `protobuf:"bytes,20,rep,name=disputes,proto3" json:"disputes,omitempty"` // event ids of open ones
-	Holds    [][]byte `protobuf:"bytes,21,rep,name=holds,proto3" json:"holds,omitempty"`
+	// The event ids of the open holds.
+	Holds [][]byte `protobuf:"bytes,21,rep,name=holds,proto3" json:"holds,omitempty"`
 	// Event id of what made the item: a registration, a change of matter or an acceptance.
 	CreatedBy []byte `protobuf:"bytes,22,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
-	// Numbers of the item and of what is set in it that goods now reported stolen had first.
-	// The answering node's word; absent with consistency final.
+	// Those numbers of the item, and of the items set in it, that were first recorded for goods which are now
+	// reported stolen. One node supplies this without proof, and it is absent with consistency final.
 	StolenNumbers []*OutsideId `protobuf:"bytes,23,rep,name=stolen_numbers,json=stolenNumbers,proto3" json:"stolen_numbers,omitempty"`
-	// A recall that was not lifted names the item, the piece that it is set in, or a part of that.
-	// The answering node's word; absent with consistency final.
+	// A recall that has not been lifted names the item, the piece in which it is set, or a part of that piece. One
+	// node supplies this without proof, and it is absent with consistency final.
 	Recalled bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
 	// For a former owner, and for a holder without title. Other readers who do not own the item get it if
 	// it has a code. Absent with consistency final, and from nodes of earlier releases.
@@ -2518,8 +2534,8 @@ func (x *DocumentView) GetDocument() *Attest {
 	return nil
 }
 
-// ItemNews is what a share link says today of an item, the piece that it is set in, and the other parts of
-// that piece: not who, and not when. It is the answering node's word.
+// ItemNews has the current warnings about an item, the piece in which it is set, and that piece's other parts. Like
+// a share link, it says neither who raised them nor when. One node supplies it, without proof.
 type ItemNews struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Ascending: "disputed", "held", "lost", "recalled", "stolen", "stolen-number", and "upheld-" with the
@@ -2745,7 +2761,7 @@ func (x *MatterView) GetBillIncomplete() bool {
 // Title is who owns an item.
 type Title struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The owner that signs.
+	// The owner that signs for all owners.
 	ManagingOwner *Holder       `protobuf:"bytes,1,opt,name=managing_owner,json=managingOwner,proto3" json:"managing_owner,omitempty"`
 	Shares        []*TitleShare `protobuf:"bytes,2,rep,name=shares,proto3" json:"shares,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2796,10 +2812,12 @@ func (x *Title) GetShares() []*TitleShare {
 	return nil
 }
 
+// TitleShare is one owner's share of an item.
 type TitleShare struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Owner         *Holder                `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
-	Parts         uint32                 `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Owner *Holder                `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
+	// The share is this number divided by the sum over all owners.
+	Parts         uint32 `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2851,7 +2869,7 @@ func (x *TitleShare) GetParts() uint32 {
 type ItemHistoryRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Item  []byte                 `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	// Given back by the answer before; empty for the first page.
+	// The next_page_token of the previous response, or empty for the first page.
 	PageToken     []byte       `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	PageSize      uint32       `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0 means 100, at most 1,000
 	Consistency   *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
@@ -2918,10 +2936,11 @@ func (x *ItemHistoryRequest) GetConsistency() *Consistency {
 }
 
 type ItemHistoryResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Entries       []*RawEntry            `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	NextPageToken []byte                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	ReadAt        *ReadAt                `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Entries []*RawEntry            `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	// Empty on the last page.
+	NextPageToken []byte  `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	ReadAt        *ReadAt `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
 	// Only the caller's own entries and the item's documents are given: others may lie
 	// between them.
 	Partial bool `protobuf:"varint,4,opt,name=partial,proto3" json:"partial,omitempty"`
@@ -2998,9 +3017,10 @@ func (x *ItemHistoryResponse) GetAsOfIndex() uint64 {
 
 // RawEntry is an entry as it was hashed into the ledger.
 type RawEntry struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	Entry         []byte                 `protobuf:"bytes,2,opt,name=entry,proto3" json:"entry,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Index uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// The entry's bytes, which include the signed event. SPEC.md has their format, which is not protobuf.
+	Entry         []byte `protobuf:"bytes,2,opt,name=entry,proto3" json:"entry,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3059,10 +3079,11 @@ type ListItemsRequest struct {
 	//	*ListItemsRequest_OutsideId
 	//	*ListItemsRequest_OfferedTo
 	//	*ListItemsRequest_Had
-	By            isListItemsRequest_By `protobuf_oneof:"by"`
-	PageToken     []byte                `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	PageSize      uint32                `protobuf:"varint,6,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0 means 100, at most 1,000
-	Consistency   *Consistency          `protobuf:"bytes,7,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	By isListItemsRequest_By `protobuf_oneof:"by"`
+	// The next_page_token of the previous response, or empty for the first page.
+	PageToken     []byte       `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	PageSize      uint32       `protobuf:"varint,6,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0 means 100, at most 1,000
+	Consistency   *Consistency `protobuf:"bytes,7,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3184,18 +3205,22 @@ type isListItemsRequest_By interface {
 }
 
 type ListItemsRequest_Holder struct {
+	// Items in this party's custody.
 	Holder []byte `protobuf:"bytes,1,opt,name=holder,proto3,oneof"`
 }
 
 type ListItemsRequest_Owner struct {
+	// Items that this party owns.
 	Owner []byte `protobuf:"bytes,2,opt,name=owner,proto3,oneof"`
 }
 
 type ListItemsRequest_Registrant struct {
+	// Items that this party registered.
 	Registrant []byte `protobuf:"bytes,3,opt,name=registrant,proto3,oneof"`
 }
 
 type ListItemsRequest_OutsideId struct {
+	// Items that have this number.
 	OutsideId *OutsideId `protobuf:"bytes,4,opt,name=outside_id,json=outsideId,proto3,oneof"`
 }
 
@@ -3205,7 +3230,7 @@ type ListItemsRequest_OfferedTo struct {
 }
 
 type ListItemsRequest_Had struct {
-	// Items that this party had and has no longer, each as of when it lost it.
+	// Items that this party no longer has, each in the state in which it left the party.
 	Had []byte `protobuf:"bytes,9,opt,name=had,proto3,oneof"`
 }
 
@@ -3222,10 +3247,12 @@ func (*ListItemsRequest_OfferedTo) isListItemsRequest_By() {}
 func (*ListItemsRequest_Had) isListItemsRequest_By() {}
 
 type ListItemsResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Items         []*ItemView            `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
-	NextPageToken []byte                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	ReadAt        *ReadAt                `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In ascending order of their ids.
+	Items []*ItemView `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
+	// Empty on the last page.
+	NextPageToken []byte  `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	ReadAt        *ReadAt `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3346,7 +3373,7 @@ type ListChangedResponse struct {
 	// Items whose state changed as the party sees it, and items that it has or is
 	// offered whose outside id another item has claimed. An item may be repeated.
 	Items [][]byte `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
-	// Where to go on; read_at.size if there is no more.
+	// The from_index of the next call. It equals read_at.size if there are no more changes.
 	NextIndex     uint64  `protobuf:"varint,2,opt,name=next_index,json=nextIndex,proto3" json:"next_index,omitempty"`
 	ReadAt        *ReadAt `protobuf:"bytes,3,opt,name=read_at,json=readAt,proto3" json:"read_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3651,6 +3678,7 @@ func (x *GetPartyResponse) GetReadAt() *ReadAt {
 	return nil
 }
 
+// PartyView is the current state of a business or an association.
 type PartyView struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Party       []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
@@ -3660,7 +3688,8 @@ type PartyView struct {
 	Country     string            `protobuf:"bytes,4,opt,name=country,proto3" json:"country,omitempty"`
 	Role        Role              `protobuf:"varint,5,opt,name=role,proto3,enum=custody.v1.Role" json:"role,omitempty"`
 	Memberships []*MembershipView `protobuf:"bytes,6,rep,name=memberships,proto3" json:"memberships,omitempty"`
-	// No sponsor stands: only returns, declines and withdrawals are open.
+	// No association sponsors the party at present. It can still return goods, decline and withdraw offers, and make
+	// a few other entries, but it cannot trade.
 	Suspended     bool       `protobuf:"varint,7,opt,name=suspended,proto3" json:"suspended,omitempty"`
 	Keys          []*KeyView `protobuf:"bytes,8,rep,name=keys,proto3" json:"keys,omitempty"` // live ones
 	AdmittedIndex uint64     `protobuf:"varint,9,opt,name=admitted_index,json=admittedIndex,proto3" json:"admitted_index,omitempty"`
@@ -3887,7 +3916,7 @@ func (x *AccreditationView) GetForCause() bool {
 	return false
 }
 
-// NoticeView: an association is going to replace all keys of the party, unless it objects.
+// NoticeView is an association's notice that it will replace all keys of the party, unless the party objects.
 type NoticeView struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Association   []byte                 `protobuf:"bytes,1,opt,name=association,proto3" json:"association,omitempty"`
@@ -4009,12 +4038,13 @@ func (x *MembershipView) GetSuspended() bool {
 }
 
 type KeyView struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	KeyId         []byte                 `protobuf:"bytes,2,opt,name=key_id,json=keyId,proto3" json:"key_id,omitempty"`
-	Scopes        uint32                 `protobuf:"varint,3,opt,name=scopes,proto3" json:"scopes,omitempty"`
-	Recovery      bool                   `protobuf:"varint,4,opt,name=recovery,proto3" json:"recovery,omitempty"`
-	AddedIndex    uint64                 `protobuf:"varint,5,opt,name=added_index,json=addedIndex,proto3" json:"added_index,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	KeyId []byte                 `protobuf:"bytes,2,opt,name=key_id,json=keyId,proto3" json:"key_id,omitempty"`
+	// What the key may sign, as a sum of the bits in SPEC.md.
+	Scopes        uint32 `protobuf:"varint,3,opt,name=scopes,proto3" json:"scopes,omitempty"`
+	Recovery      bool   `protobuf:"varint,4,opt,name=recovery,proto3" json:"recovery,omitempty"`
+	AddedIndex    uint64 `protobuf:"varint,5,opt,name=added_index,json=addedIndex,proto3" json:"added_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4086,11 +4116,12 @@ func (x *KeyView) GetAddedIndex() uint64 {
 
 type WatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// First index to stream; entries from there on are sent, old ones first.
+	// The index of the first entry to consider. To resume, pass the index after the last entry that you handled.
 	FromIndex uint64 `protobuf:"varint,1,opt,name=from_index,json=fromIndex,proto3" json:"from_index,omitempty"`
 	// Only entries that name this item.
 	Item []byte `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`
-	// Only entries that concern the calling party: its own, and those on what it has.
+	// Only entries that concern the party that is logged in: its own events, events that name it, such as offers to
+	// it, and the entries that it may see on its goods. It cannot be combined with `item`.
 	ConcerningMe  bool `protobuf:"varint,3,opt,name=concerning_me,json=concerningMe,proto3" json:"concerning_me,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4237,23 +4268,24 @@ func (x *GetStatusRequest) GetGenesis() bool {
 }
 
 type GetStatusResponse struct {
-	state            protoimpl.MessageState `protogen:"open.v1"`
-	NodeId           string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	LedgerId         []byte                 `protobuf:"bytes,2,opt,name=ledger_id,json=ledgerId,proto3" json:"ledger_id,omitempty"`
-	LedgerName       string                 `protobuf:"bytes,3,opt,name=ledger_name,json=ledgerName,proto3" json:"ledger_name,omitempty"`
-	RulesVersion     uint32                 `protobuf:"varint,4,opt,name=rules_version,json=rulesVersion,proto3" json:"rules_version,omitempty"`
-	Size             uint64                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
-	Root             []byte                 `protobuf:"bytes,6,opt,name=root,proto3" json:"root,omitempty"`
-	LedgerTimeMs     uint64                 `protobuf:"varint,7,opt,name=ledger_time_ms,json=ledgerTimeMs,proto3" json:"ledger_time_ms,omitempty"`
-	State            NodeState              `protobuf:"varint,8,opt,name=state,proto3,enum=custody.v1.NodeState" json:"state,omitempty"`
-	LeaderNodeId     string                 `protobuf:"bytes,9,opt,name=leader_node_id,json=leaderNodeId,proto3" json:"leader_node_id,omitempty"`
-	RaftTerm         uint64                 `protobuf:"varint,10,opt,name=raft_term,json=raftTerm,proto3" json:"raft_term,omitempty"`
-	RaftCommitIndex  uint64                 `protobuf:"varint,11,opt,name=raft_commit_index,json=raftCommitIndex,proto3" json:"raft_commit_index,omitempty"`
-	RaftAppliedIndex uint64                 `protobuf:"varint,12,opt,name=raft_applied_index,json=raftAppliedIndex,proto3" json:"raft_applied_index,omitempty"`
-	OpenReads        bool                   `protobuf:"varint,13,opt,name=open_reads,json=openReads,proto3" json:"open_reads,omitempty"`
-	SoftwareVersion  string                 `protobuf:"bytes,14,opt,name=software_version,json=softwareVersion,proto3" json:"software_version,omitempty"`
-	ServerId         string                 `protobuf:"bytes,15,opt,name=server_id,json=serverId,proto3" json:"server_id,omitempty"`
-	Members          []*MemberStatus        `protobuf:"bytes,16,rep,name=members,proto3" json:"members,omitempty"`
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	NodeId       string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	LedgerId     []byte                 `protobuf:"bytes,2,opt,name=ledger_id,json=ledgerId,proto3" json:"ledger_id,omitempty"`
+	LedgerName   string                 `protobuf:"bytes,3,opt,name=ledger_name,json=ledgerName,proto3" json:"ledger_name,omitempty"`
+	RulesVersion uint32                 `protobuf:"varint,4,opt,name=rules_version,json=rulesVersion,proto3" json:"rules_version,omitempty"`
+	// The number of entries that the node has applied.
+	Size             uint64          `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
+	Root             []byte          `protobuf:"bytes,6,opt,name=root,proto3" json:"root,omitempty"`
+	LedgerTimeMs     uint64          `protobuf:"varint,7,opt,name=ledger_time_ms,json=ledgerTimeMs,proto3" json:"ledger_time_ms,omitempty"`
+	State            NodeState       `protobuf:"varint,8,opt,name=state,proto3,enum=custody.v1.NodeState" json:"state,omitempty"`
+	LeaderNodeId     string          `protobuf:"bytes,9,opt,name=leader_node_id,json=leaderNodeId,proto3" json:"leader_node_id,omitempty"`
+	RaftTerm         uint64          `protobuf:"varint,10,opt,name=raft_term,json=raftTerm,proto3" json:"raft_term,omitempty"`
+	RaftCommitIndex  uint64          `protobuf:"varint,11,opt,name=raft_commit_index,json=raftCommitIndex,proto3" json:"raft_commit_index,omitempty"`
+	RaftAppliedIndex uint64          `protobuf:"varint,12,opt,name=raft_applied_index,json=raftAppliedIndex,proto3" json:"raft_applied_index,omitempty"`
+	OpenReads        bool            `protobuf:"varint,13,opt,name=open_reads,json=openReads,proto3" json:"open_reads,omitempty"`
+	SoftwareVersion  string          `protobuf:"bytes,14,opt,name=software_version,json=softwareVersion,proto3" json:"software_version,omitempty"`
+	ServerId         string          `protobuf:"bytes,15,opt,name=server_id,json=serverId,proto3" json:"server_id,omitempty"`
+	Members          []*MemberStatus `protobuf:"bytes,16,rep,name=members,proto3" json:"members,omitempty"`
 	// While catching up: the size the ledger is being brought to.
 	CatchUpTargetSize uint64 `protobuf:"varint,17,opt,name=catch_up_target_size,json=catchUpTargetSize,proto3" json:"catch_up_target_size,omitempty"`
 	// The last final checkpoint that the node has, and when it got it.
@@ -4262,7 +4294,7 @@ type GetStatusResponse struct {
 	FinalReceivedMs uint64 `protobuf:"varint,20,opt,name=final_received_ms,json=finalReceivedMs,proto3" json:"final_received_ms,omitempty"`
 	// Associations that cosigned it.
 	FinalCosigners []string `protobuf:"bytes,21,rep,name=final_cosigners,json=finalCosigners,proto3" json:"final_cosigners,omitempty"`
-	// What the node holds against others or the cluster; a sentence each.
+	// The problems that the node reports, one sentence each.
 	Alarms []string `protobuf:"bytes,22,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	// Every caller on the node's own machine reads everything.
 	LocalReads bool `protobuf:"varint,23,opt,name=local_reads,json=localReads,proto3" json:"local_reads,omitempty"`

@@ -41,15 +41,17 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// LedgerService takes signed events and answers questions about items and
-// parties. Any node takes any request. Errors carry google.rpc.ErrorInfo with
-// a stable reason (domain custodyledger), BadRequest with field paths where a
-// field is at fault, and RetryInfo where a retry helps.
+// LedgerService records signed events, and answers questions about items and parties. Any node takes any request.
+// Writes need no login, because events are signed. Reading items and parties needs a login certificate, unless the
+// node has open reads.
+//
+// An error carries a google.rpc.ErrorInfo with a stable reason in the domain "custodyledger". It also carries a
+// BadRequest if a field is at fault, and a RetryInfo if a retry may help.
 type LedgerServiceClient interface {
-	// Append records one event. It answers after a Raft majority has it on disk
-	// and the answering node has applied it. UNAVAILABLE with reason
-	// OUTCOME_UNKNOWN and DEADLINE_EXCEEDED mean unknown, not failed: GetReceipt
-	// settles it, and sending the same event again is always safe.
+	// Append records one event. By default, it answers once a majority of the nodes has the event on disk and the
+	// answering node has applied it. After the reason OUTCOME_UNKNOWN, the code DEADLINE_EXCEEDED or a lost
+	// connection, the event may be recorded. To find out, send the same bytes again, which is always safe, or call
+	// GetReceipt.
 	Append(ctx context.Context, in *AppendRequest, opts ...grpc.CallOption) (*AppendResponse, error)
 	// AppendGroup records the events of one group, all or none.
 	AppendGroup(ctx context.Context, in *AppendGroupRequest, opts ...grpc.CallOption) (*AppendGroupResponse, error)
@@ -58,28 +60,33 @@ type LedgerServiceClient interface {
 	AppendStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AppendStreamRequest, AppendStreamResponse], error)
 	// GetReceipt finds an event by its id, and proves it once it is final.
 	GetReceipt(ctx context.Context, in *GetReceiptRequest, opts ...grpc.CallOption) (*GetReceiptResponse, error)
+	// GetItem returns an item's state: what it is, who holds and owns it, its open offers, and the `prev` that its
+	// next event must name. The reason is NOT_FOUND if the item does not exist, or if the caller may not see it.
 	GetItem(ctx context.Context, in *GetItemRequest, opts ...grpc.CallOption) (*GetItemResponse, error)
 	// ItemHistory lists the entries that name an item, oldest first.
 	ItemHistory(ctx context.Context, in *ItemHistoryRequest, opts ...grpc.CallOption) (*ItemHistoryResponse, error)
-	// ListItems lists the live items of a holder, an owner or a registrant, or
-	// those that claim an outside id.
+	// ListItems returns one page of the live items that a party holds, owns, registered, is offered or once had, or
+	// of those with an outside id. A receiver finds its open offers with `offered_to`.
 	ListItems(ctx context.Context, in *ListItemsRequest, opts ...grpc.CallOption) (*ListItemsResponse, error)
 	// ListChanged names a party's items that entries from an index on have changed,
 	// so that a copy of its stock stays current without listing all of it.
 	ListChanged(ctx context.Context, in *ListChangedRequest, opts ...grpc.CallOption) (*ListChangedResponse, error)
-	// FindClaim tells whether live items claim one outside id, such as a laboratory
-	// report, and which associations to ask about them. A party may ask a limited
-	// number of questions a day.
+	// FindClaim returns how many live items have an outside id, such as the number of a laboratory report, and which
+	// associations to ask about them. A party may ask a limited number of questions a day.
 	FindClaim(ctx context.Context, in *FindClaimRequest, opts ...grpc.CallOption) (*FindClaimResponse, error)
+	// GetParty returns a party's country, role, memberships and live keys. The reason is NOT_FOUND if the party does
+	// not exist.
 	GetParty(ctx context.Context, in *GetPartyRequest, opts ...grpc.CallOption) (*GetPartyResponse, error)
-	// GetBundle streams one file that proves items and everything upstream of
-	// them under the last final checkpoint; ledger/SPEC.md has its format. An
-	// item that was moved after that checkpoint is waited for.
+	// GetBundle streams one file that proves the history of items, and of all that they were made of, under a final
+	// checkpoint. If an item has changed since the last final checkpoint, the call waits for the next one. SPEC.md
+	// has the file's format.
 	GetBundle(ctx context.Context, in *GetBundleRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetBundleResponse], error)
-	// GetAbsence gives the statements of as many associations as the policy asks
-	// for that an event is not in the ledger of a final size.
+	// GetAbsence returns a statement, signed by a quorum of the associations, that an event is not in the ledger at a
+	// final checkpoint.
 	GetAbsence(ctx context.Context, in *GetAbsenceRequest, opts ...grpc.CallOption) (*GetAbsenceResponse, error)
-	// Watch streams entries as this node applies them, until the client cancels.
+	// Watch streams existing entries from an index on, and then each new entry as this node applies it, until the
+	// client cancels. A dealer sets `concerning_me`, which includes new offers to it, or names an item. Watching all
+	// entries needs the right to read the whole log.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchResponse], error)
 	// GetStatus describes the answering node.
 	GetStatus(ctx context.Context, in *GetStatusRequest, opts ...grpc.CallOption) (*GetStatusResponse, error)
@@ -258,15 +265,17 @@ func (c *ledgerServiceClient) GetStatus(ctx context.Context, in *GetStatusReques
 // All implementations must embed UnimplementedLedgerServiceServer
 // for forward compatibility.
 //
-// LedgerService takes signed events and answers questions about items and
-// parties. Any node takes any request. Errors carry google.rpc.ErrorInfo with
-// a stable reason (domain custodyledger), BadRequest with field paths where a
-// field is at fault, and RetryInfo where a retry helps.
+// LedgerService records signed events, and answers questions about items and parties. Any node takes any request.
+// Writes need no login, because events are signed. Reading items and parties needs a login certificate, unless the
+// node has open reads.
+//
+// An error carries a google.rpc.ErrorInfo with a stable reason in the domain "custodyledger". It also carries a
+// BadRequest if a field is at fault, and a RetryInfo if a retry may help.
 type LedgerServiceServer interface {
-	// Append records one event. It answers after a Raft majority has it on disk
-	// and the answering node has applied it. UNAVAILABLE with reason
-	// OUTCOME_UNKNOWN and DEADLINE_EXCEEDED mean unknown, not failed: GetReceipt
-	// settles it, and sending the same event again is always safe.
+	// Append records one event. By default, it answers once a majority of the nodes has the event on disk and the
+	// answering node has applied it. After the reason OUTCOME_UNKNOWN, the code DEADLINE_EXCEEDED or a lost
+	// connection, the event may be recorded. To find out, send the same bytes again, which is always safe, or call
+	// GetReceipt.
 	Append(context.Context, *AppendRequest) (*AppendResponse, error)
 	// AppendGroup records the events of one group, all or none.
 	AppendGroup(context.Context, *AppendGroupRequest) (*AppendGroupResponse, error)
@@ -275,28 +284,33 @@ type LedgerServiceServer interface {
 	AppendStream(grpc.BidiStreamingServer[AppendStreamRequest, AppendStreamResponse]) error
 	// GetReceipt finds an event by its id, and proves it once it is final.
 	GetReceipt(context.Context, *GetReceiptRequest) (*GetReceiptResponse, error)
+	// GetItem returns an item's state: what it is, who holds and owns it, its open offers, and the `prev` that its
+	// next event must name. The reason is NOT_FOUND if the item does not exist, or if the caller may not see it.
 	GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error)
 	// ItemHistory lists the entries that name an item, oldest first.
 	ItemHistory(context.Context, *ItemHistoryRequest) (*ItemHistoryResponse, error)
-	// ListItems lists the live items of a holder, an owner or a registrant, or
-	// those that claim an outside id.
+	// ListItems returns one page of the live items that a party holds, owns, registered, is offered or once had, or
+	// of those with an outside id. A receiver finds its open offers with `offered_to`.
 	ListItems(context.Context, *ListItemsRequest) (*ListItemsResponse, error)
 	// ListChanged names a party's items that entries from an index on have changed,
 	// so that a copy of its stock stays current without listing all of it.
 	ListChanged(context.Context, *ListChangedRequest) (*ListChangedResponse, error)
-	// FindClaim tells whether live items claim one outside id, such as a laboratory
-	// report, and which associations to ask about them. A party may ask a limited
-	// number of questions a day.
+	// FindClaim returns how many live items have an outside id, such as the number of a laboratory report, and which
+	// associations to ask about them. A party may ask a limited number of questions a day.
 	FindClaim(context.Context, *FindClaimRequest) (*FindClaimResponse, error)
+	// GetParty returns a party's country, role, memberships and live keys. The reason is NOT_FOUND if the party does
+	// not exist.
 	GetParty(context.Context, *GetPartyRequest) (*GetPartyResponse, error)
-	// GetBundle streams one file that proves items and everything upstream of
-	// them under the last final checkpoint; ledger/SPEC.md has its format. An
-	// item that was moved after that checkpoint is waited for.
+	// GetBundle streams one file that proves the history of items, and of all that they were made of, under a final
+	// checkpoint. If an item has changed since the last final checkpoint, the call waits for the next one. SPEC.md
+	// has the file's format.
 	GetBundle(*GetBundleRequest, grpc.ServerStreamingServer[GetBundleResponse]) error
-	// GetAbsence gives the statements of as many associations as the policy asks
-	// for that an event is not in the ledger of a final size.
+	// GetAbsence returns a statement, signed by a quorum of the associations, that an event is not in the ledger at a
+	// final checkpoint.
 	GetAbsence(context.Context, *GetAbsenceRequest) (*GetAbsenceResponse, error)
-	// Watch streams entries as this node applies them, until the client cancels.
+	// Watch streams existing entries from an index on, and then each new entry as this node applies it, until the
+	// client cancels. A dealer sets `concerning_me`, which includes new offers to it, or names an item. Watching all
+	// entries needs the right to read the whole log.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchResponse]) error
 	// GetStatus describes the answering node.
 	GetStatus(context.Context, *GetStatusRequest) (*GetStatusResponse, error)

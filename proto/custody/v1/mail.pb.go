@@ -1283,7 +1283,7 @@ func (x *DraftClosing) GetSignature() []byte {
 	return nil
 }
 
-// DraftStatus is a draft with the node's word on it.
+// DraftStatus is a draft with its state, as supplied by one node without proof.
 type DraftStatus struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Draft         *PostedDraft           `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`

@@ -41,7 +41,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// MailService needs the login of a party's live key, whatever the node's other read settings.
+// MailService keeps encrypted mail between parties, and the encrypted backup of each party's private book.
+// It needs the login of a party's live key, whatever the node's other read settings.
 // A read-only key may publish its certificate; its other writes get MISSING_SCOPE.
 // A node that has left the ledger stores nothing, and also takes a recovery key for ListMail and ReadMail.
 // Every call may be repeated. Followers, and nodes whose mailbox is off, answer UNIMPLEMENTED.
@@ -58,7 +59,7 @@ type MailServiceClient interface {
 	PutMail(ctx context.Context, in *PutMailRequest, opts ...grpc.CallOption) (*PutMailResponse, error)
 	// ListMail lists the caller's waiting messages, or its book objects.
 	ListMail(ctx context.Context, in *ListMailRequest, opts ...grpc.CallOption) (*ListMailResponse, error)
-	// ReadMail returns a range of one of them.
+	// ReadMail returns a range of bytes of a message or book object.
 	ReadMail(ctx context.Context, in *ReadMailRequest, opts ...grpc.CallOption) (*ReadMailResponse, error)
 	// ConfirmMail replaces a message to the caller with a receipt.
 	ConfirmMail(ctx context.Context, in *ConfirmMailRequest, opts ...grpc.CallOption) (*ConfirmMailResponse, error)
@@ -219,7 +220,8 @@ func (c *mailServiceClient) SetNoticeAddress(ctx context.Context, in *SetNoticeA
 // All implementations must embed UnimplementedMailServiceServer
 // for forward compatibility.
 //
-// MailService needs the login of a party's live key, whatever the node's other read settings.
+// MailService keeps encrypted mail between parties, and the encrypted backup of each party's private book.
+// It needs the login of a party's live key, whatever the node's other read settings.
 // A read-only key may publish its certificate; its other writes get MISSING_SCOPE.
 // A node that has left the ledger stores nothing, and also takes a recovery key for ListMail and ReadMail.
 // Every call may be repeated. Followers, and nodes whose mailbox is off, answer UNIMPLEMENTED.
@@ -236,7 +238,7 @@ type MailServiceServer interface {
 	PutMail(context.Context, *PutMailRequest) (*PutMailResponse, error)
 	// ListMail lists the caller's waiting messages, or its book objects.
 	ListMail(context.Context, *ListMailRequest) (*ListMailResponse, error)
-	// ReadMail returns a range of one of them.
+	// ReadMail returns a range of bytes of a message or book object.
 	ReadMail(context.Context, *ReadMailRequest) (*ReadMailResponse, error)
 	// ConfirmMail replaces a message to the caller with a receipt.
 	ConfirmMail(context.Context, *ConfirmMailRequest) (*ConfirmMailResponse, error)

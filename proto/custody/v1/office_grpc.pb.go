@@ -29,8 +29,9 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// OfficeService answers associations and a node's readers. Its answers are the node's word.
-// A page may be short or empty and still have a next one. Earlier releases answer UNIMPLEMENTED.
+// OfficeService lists parties and open cases, for associations and for the readers in a node's configuration. One
+// node supplies the answers, without proof. A page may be short or empty and still have a next page. Nodes of
+// earlier releases answer UNIMPLEMENTED.
 type OfficeServiceClient interface {
 	// ListParties lists the parties that are no associations, by id.
 	ListParties(ctx context.Context, in *ListPartiesRequest, opts ...grpc.CallOption) (*ListPartiesResponse, error)
@@ -70,8 +71,9 @@ func (c *officeServiceClient) ListCases(ctx context.Context, in *ListCasesReques
 // All implementations must embed UnimplementedOfficeServiceServer
 // for forward compatibility.
 //
-// OfficeService answers associations and a node's readers. Its answers are the node's word.
-// A page may be short or empty and still have a next one. Earlier releases answer UNIMPLEMENTED.
+// OfficeService lists parties and open cases, for associations and for the readers in a node's configuration. One
+// node supplies the answers, without proof. A page may be short or empty and still have a next page. Nodes of
+// earlier releases answer UNIMPLEMENTED.
 type OfficeServiceServer interface {
 	// ListParties lists the parties that are no associations, by id.
 	ListParties(context.Context, *ListPartiesRequest) (*ListPartiesResponse, error)

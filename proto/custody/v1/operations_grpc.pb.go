@@ -39,8 +39,8 @@ type OperationsServiceClient interface {
 	GetOperations(ctx context.Context, in *GetOperationsRequest, opts ...grpc.CallOption) (*GetOperationsResponse, error)
 	// SendInvitation hands a letter to the association's SMTP server. The node keeps neither letter nor address.
 	SendInvitation(ctx context.Context, in *SendInvitationRequest, opts ...grpc.CallOption) (*SendInvitationResponse, error)
-	// ListReads returns one day of the node's record of reads beyond the reader's own trade. It needs a governance key
-	// or the node's socket: the node's readers are themselves in the record.
+	// ListReads returns one day of the node's record of who read other parties' trade. It needs a governance key or
+	// the node's socket, because the node's readers are themselves in the record.
 	ListReads(ctx context.Context, in *ListReadsRequest, opts ...grpc.CallOption) (*ListReadsResponse, error)
 	// ListMemberActivity lists what the node has seen of the members that its association sponsors, by party id.
 	ListMemberActivity(ctx context.Context, in *ListMemberActivityRequest, opts ...grpc.CallOption) (*ListMemberActivityResponse, error)
@@ -116,8 +116,8 @@ type OperationsServiceServer interface {
 	GetOperations(context.Context, *GetOperationsRequest) (*GetOperationsResponse, error)
 	// SendInvitation hands a letter to the association's SMTP server. The node keeps neither letter nor address.
 	SendInvitation(context.Context, *SendInvitationRequest) (*SendInvitationResponse, error)
-	// ListReads returns one day of the node's record of reads beyond the reader's own trade. It needs a governance key
-	// or the node's socket: the node's readers are themselves in the record.
+	// ListReads returns one day of the node's record of who read other parties' trade. It needs a governance key or
+	// the node's socket, because the node's readers are themselves in the record.
 	ListReads(context.Context, *ListReadsRequest) (*ListReadsResponse, error)
 	// ListMemberActivity lists what the node has seen of the members that its association sponsors, by party id.
 	ListMemberActivity(context.Context, *ListMemberActivityRequest) (*ListMemberActivityResponse, error)

@@ -41,7 +41,7 @@ const (
 //
 // PeerService is open to nodes of the same ledger only.
 type PeerServiceClient interface {
-	// Propose asks the leader to record submissions. Each is answered in its place.
+	// Propose forwards writes to the leader. Each request gets one response with the same sequence number.
 	Propose(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[ProposeRequest, ProposeResponse], error)
 	// ReadIndex asks the leader for a Raft index at or after which a read is linearizable.
 	ReadIndex(ctx context.Context, in *ReadIndexRequest, opts ...grpc.CallOption) (*ReadIndexResponse, error)
@@ -52,16 +52,16 @@ type PeerServiceClient interface {
 	// PrepareCosign tells a node that Cosign is about to ask for a size, so that it writes its
 	// head to disk while the leader does. Nothing depends on it.
 	PrepareCosign(ctx context.Context, in *PrepareCosignRequest, opts ...grpc.CallOption) (*PrepareCosignResponse, error)
-	// Finalize tells the leader that somebody waits for a size to be final, and is
-	// answered when it is.
+	// Finalize tells the leader that a caller waits for a size of the ledger to become final. It returns once that
+	// size is final.
 	Finalize(ctx context.Context, in *FinalizeRequest, opts ...grpc.CallOption) (*FinalizeResponse, error)
-	// Heads asks a node for its clock and for the heads that it knows.
+	// Heads asks a node for its clock and for the newest checkpoints that it knows.
 	Heads(ctx context.Context, in *HeadsRequest, opts ...grpc.CallOption) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(ctx context.Context, in *ProposalsRequest, opts ...grpc.CallOption) (*ProposalsResponse, error)
-	// State asks a node for its statement about an item or an absent event at a final size.
+	// State asks a node to sign an item's state, or an event's absence, at a final checkpoint.
 	State(ctx context.Context, in *StateRequest, opts ...grpc.CallOption) (*StateResponse, error)
-	// States is State for several at once.
+	// States is like State, for several requests at once.
 	States(ctx context.Context, in *StatesRequest, opts ...grpc.CallOption) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.
@@ -216,7 +216,7 @@ func (c *peerServiceClient) Rejoin(ctx context.Context, in *RejoinRequest, opts 
 //
 // PeerService is open to nodes of the same ledger only.
 type PeerServiceServer interface {
-	// Propose asks the leader to record submissions. Each is answered in its place.
+	// Propose forwards writes to the leader. Each request gets one response with the same sequence number.
 	Propose(grpc.BidiStreamingServer[ProposeRequest, ProposeResponse]) error
 	// ReadIndex asks the leader for a Raft index at or after which a read is linearizable.
 	ReadIndex(context.Context, *ReadIndexRequest) (*ReadIndexResponse, error)
@@ -227,16 +227,16 @@ type PeerServiceServer interface {
 	// PrepareCosign tells a node that Cosign is about to ask for a size, so that it writes its
 	// head to disk while the leader does. Nothing depends on it.
 	PrepareCosign(context.Context, *PrepareCosignRequest) (*PrepareCosignResponse, error)
-	// Finalize tells the leader that somebody waits for a size to be final, and is
-	// answered when it is.
+	// Finalize tells the leader that a caller waits for a size of the ledger to become final. It returns once that
+	// size is final.
 	Finalize(context.Context, *FinalizeRequest) (*FinalizeResponse, error)
-	// Heads asks a node for its clock and for the heads that it knows.
+	// Heads asks a node for its clock and for the newest checkpoints that it knows.
 	Heads(context.Context, *HeadsRequest) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(context.Context, *ProposalsRequest) (*ProposalsResponse, error)
-	// State asks a node for its statement about an item or an absent event at a final size.
+	// State asks a node to sign an item's state, or an event's absence, at a final checkpoint.
 	State(context.Context, *StateRequest) (*StateResponse, error)
-	// States is State for several at once.
+	// States is like State, for several requests at once.
 	States(context.Context, *StatesRequest) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.

@@ -561,7 +561,7 @@ func (x *SignSummariesResponse) GetSignatures() [][]byte {
 	return nil
 }
 
-// Declaration is a manifest with one run of its goods.
+// Declaration names the manifest of a declaration of origin, and one batch of up to 2,000 of its goods.
 type Declaration struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Party          []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`

@@ -30,16 +30,19 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SummaryService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// SummaryService serves signed summaries, which give an item's origin, documents and concerns without the names of
+// dealers. Nodes of earlier releases answer UNIMPLEMENTED.
 type SummaryServiceClient interface {
-	// GetSummaries returns summaries that a quorum has signed, all at one final size that covers
-	// everything recorded before the call. The node chooses each cut-off.
+	// GetSummaries returns summaries that a quorum has signed, all at one final checkpoint that includes everything
+	// recorded before the call. The node chooses each cut-off, which is the entry as of which a summary describes its
+	// item.
 	GetSummaries(ctx context.Context, in *GetSummariesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetSummariesResponse], error)
-	// GetEndorsement has a quorum sign a manifest's hash with the calling party, a live key of it, and
-	// its relation to goods.
+	// GetEndorsement returns the endorsement of a declaration of origin. A quorum signs the hash of the declaration's
+	// manifest, the caller's party and key, and the caller's relation to each of the goods.
 	GetEndorsement(ctx context.Context, in *GetEndorsementRequest, opts ...grpc.CallOption) (*GetEndorsementResponse, error)
-	// ListChangedSummaries returns the party's goods whose summary may have changed by an entry that does not name them.
-	// It has those that the party owns or holds, or sold to a non-member. It is one node's word.
+	// ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such
+	// as a late report on their lot. It covers the goods that the party owns or holds, and those that it sold to
+	// non-members. One node supplies the answer, without proof.
 	ListChangedSummaries(ctx context.Context, in *ListChangedSummariesRequest, opts ...grpc.CallOption) (*ListChangedSummariesResponse, error)
 }
 
@@ -94,16 +97,19 @@ func (c *summaryServiceClient) ListChangedSummaries(ctx context.Context, in *Lis
 // All implementations must embed UnimplementedSummaryServiceServer
 // for forward compatibility.
 //
-// SummaryService is on the client port. Nodes of earlier releases answer UNIMPLEMENTED.
+// SummaryService serves signed summaries, which give an item's origin, documents and concerns without the names of
+// dealers. Nodes of earlier releases answer UNIMPLEMENTED.
 type SummaryServiceServer interface {
-	// GetSummaries returns summaries that a quorum has signed, all at one final size that covers
-	// everything recorded before the call. The node chooses each cut-off.
+	// GetSummaries returns summaries that a quorum has signed, all at one final checkpoint that includes everything
+	// recorded before the call. The node chooses each cut-off, which is the entry as of which a summary describes its
+	// item.
 	GetSummaries(*GetSummariesRequest, grpc.ServerStreamingServer[GetSummariesResponse]) error
-	// GetEndorsement has a quorum sign a manifest's hash with the calling party, a live key of it, and
-	// its relation to goods.
+	// GetEndorsement returns the endorsement of a declaration of origin. A quorum signs the hash of the declaration's
+	// manifest, the caller's party and key, and the caller's relation to each of the goods.
 	GetEndorsement(context.Context, *GetEndorsementRequest) (*GetEndorsementResponse, error)
-	// ListChangedSummaries returns the party's goods whose summary may have changed by an entry that does not name them.
-	// It has those that the party owns or holds, or sold to a non-member. It is one node's word.
+	// ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such
+	// as a late report on their lot. It covers the goods that the party owns or holds, and those that it sold to
+	// non-members. One node supplies the answer, without proof.
 	ListChangedSummaries(context.Context, *ListChangedSummariesRequest) (*ListChangedSummariesResponse, error)
 	mustEmbedUnimplementedSummaryServiceServer()
 }
@@ -227,7 +233,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SummaryFollowerService is on the client port, for the node's own read-only followers.
+// SummaryFollowerService gets signed summaries for a node's own read-only followers, which have no keys to sign
+// with.
 type SummaryFollowerServiceClient interface {
 	// GatherSummaries is GetSummaries for subjects whose cut-offs are given.
 	GatherSummaries(ctx context.Context, in *GatherSummariesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GatherSummariesResponse], error)
@@ -276,7 +283,8 @@ func (c *summaryFollowerServiceClient) GatherEndorsement(ctx context.Context, in
 // All implementations must embed UnimplementedSummaryFollowerServiceServer
 // for forward compatibility.
 //
-// SummaryFollowerService is on the client port, for the node's own read-only followers.
+// SummaryFollowerService gets signed summaries for a node's own read-only followers, which have no keys to sign
+// with.
 type SummaryFollowerServiceServer interface {
 	// GatherSummaries is GetSummaries for subjects whose cut-offs are given.
 	GatherSummaries(*GatherSummariesRequest, grpc.ServerStreamingServer[GatherSummariesResponse]) error
@@ -380,7 +388,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SummaryPeerService is on the peer port.
+// SummaryPeerService lets a node collect the other nodes' signatures of summaries and endorsements.
 type SummaryPeerServiceClient interface {
 	// SignSummaries computes the summaries and signs each, unless they differ from a given digest.
 	SignSummaries(ctx context.Context, in *SignSummariesRequest, opts ...grpc.CallOption) (*SignSummariesResponse, error)
@@ -420,7 +428,7 @@ func (c *summaryPeerServiceClient) SignEndorsement(ctx context.Context, in *Sign
 // All implementations must embed UnimplementedSummaryPeerServiceServer
 // for forward compatibility.
 //
-// SummaryPeerService is on the peer port.
+// SummaryPeerService lets a node collect the other nodes' signatures of summaries and endorsements.
 type SummaryPeerServiceServer interface {
 	// SignSummaries computes the summaries and signs each, unless they differ from a given digest.
 	SignSummaries(context.Context, *SignSummariesRequest) (*SignSummariesResponse, error)

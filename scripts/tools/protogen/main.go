@@ -1,4 +1,4 @@
-// Protogen turns the .proto files of a tree into Go without protoc.
+// Protogen turns the .proto files of a tree into Go and into a reference page, without protoc.
 //
 // It parses the files with protocompile, hands the plugins protoc-gen-go and
 // protoc-gen-go-grpc the request that protoc would have sent them, and writes
@@ -13,6 +13,9 @@
 //	protogen -root proto -plugins bin/tools -check   change nothing, exit 1 if they are not current
 //
 // A generated file whose .proto is gone is removed, or reported by -check.
+//
+// With -reference FILE, it also writes or checks a Markdown page that describes
+// the services, messages and enums. audiences.go orders the services on that page.
 package main
 
 import (
@@ -42,51 +45,77 @@ var plugins = []string{"protoc-gen-go", "protoc-gen-go-grpc"}
 func main() {
 	root := flag.String("root", "proto", "folder that imports are relative to; every .proto below it is compiled")
 	pluginDir := flag.String("plugins", "bin/tools", "folder that holds the plugins")
+	pagePath := flag.String("reference", "", "Markdown file that describes the services; none if empty")
 	check := flag.Bool("check", false, "write nothing, fail if a generated file is missing, old or left over")
 	flag.Parse()
 	if flag.NArg() > 0 {
 		fmt.Fprintln(os.Stderr, "protogen: unexpected argument:", flag.Arg(0))
 		os.Exit(2)
 	}
-	if err := run(*root, *pluginDir, *check); err != nil {
+	if err := run(context.Background(), *root, *pluginDir, *pagePath, *check); err != nil {
 		fmt.Fprintln(os.Stderr, "protogen:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root, pluginDir string, check bool) error {
-	want, err := generate(context.Background(), root, pluginDir)
+func run(ctx context.Context, root, pluginDir, pagePath string, check bool) error {
+	sources, err := readTree(root, ".proto")
 	if err != nil {
 		return err
 	}
+	req, err := compile(ctx, root, slices.Sorted(maps.Keys(sources)))
+	if err != nil {
+		return err
+	}
+	code, err := generate(ctx, pluginDir, req)
+	if err != nil {
+		return err
+	}
+	if err := updateCode(root, code, check); err != nil || pagePath == "" {
+		return err
+	}
+	page, err := reference(req, audiences)
+	if err != nil {
+		return err
+	}
+	return updatePage(pagePath, page, check)
+}
+
+// updateCode makes the Go files below root equal to want. With check, it only reports a difference.
+func updateCode(root string, want map[string][]byte, check bool) error {
 	have, err := readTree(root, ".pb.go")
 	if err != nil {
 		return err
 	}
-	stale := compare(have, want)
-	if check {
-		if len(stale) > 0 {
-			return fmt.Errorf("generated code under %s is not current, run make generate:\n  %s",
-				root, strings.Join(stale, "\n  "))
-		}
-		return nil
+	if !check {
+		return write(root, have, want)
 	}
-	return write(root, have, want)
+	if stale := compare(have, want); len(stale) > 0 {
+		return fmt.Errorf("generated code under %s is not current, run make generate:\n  %s",
+			root, strings.Join(stale, "\n  "))
+	}
+	return nil
+}
+
+// updatePage makes the file at path equal to want. With check, it only reports a difference.
+func updatePage(path string, want []byte, check bool) error {
+	have, err := os.ReadFile(path)
+	switch {
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return err
+	case bytes.Equal(have, want):
+		return nil
+	case check:
+		return fmt.Errorf("%s is not current, run make generate", path)
+	}
+	return os.WriteFile(path, want, 0o644)
 }
 
 // generate returns the content of every Go file that belongs to the .proto
-// files below root, by slash-separated path relative to root.
-func generate(ctx context.Context, root, pluginDir string) (map[string][]byte, error) {
-	sources, err := readTree(root, ".proto")
-	if err != nil {
-		return nil, err
-	}
-	if len(sources) == 0 {
+// files of a request, by slash-separated path relative to their root.
+func generate(ctx context.Context, pluginDir string, req *pluginpb.CodeGeneratorRequest) (map[string][]byte, error) {
+	if len(req.FileToGenerate) == 0 {
 		return nil, nil
-	}
-	req, err := compile(ctx, root, slices.Sorted(maps.Keys(sources)))
-	if err != nil {
-		return nil, err
 	}
 	out := map[string][]byte{}
 	for _, name := range plugins {

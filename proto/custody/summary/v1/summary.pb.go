@@ -733,7 +733,7 @@ func (x *Part) GetScreening() *Screening {
 	return nil
 }
 
-// Grading says whose word the grades and the report number are.
+// Grading says what the grades and the report number rest on.
 type Grading struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Grades        *Word                  `protobuf:"bytes,1,opt,name=grades,proto3" json:"grades,omitempty"`
@@ -1775,7 +1775,8 @@ func (x *Mentions) GetRefinerIds() []string {
 	return nil
 }
 
-// Word says whose word a claim rests on.
+// Word says what a claim rests on: the seller's statement, a filed copy of a document, or an accredited issuer's
+// confirmation.
 type Word struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Basis         Basis                  `protobuf:"varint,1,opt,name=basis,proto3,enum=custody.summary.v1.Basis" json:"basis,omitempty"`
@@ -2189,7 +2190,7 @@ func (x *Chain) GetAcquired() []string {
 	return nil
 }
 
-// Earlier has the owners before the first record, on a supplier's word.
+// Earlier has the owners before the first record, as a supplier states them.
 type Earlier struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Owners        []*Owner               `protobuf:"bytes,1,rep,name=owners,proto3" json:"owners,omitempty"`
@@ -2311,7 +2312,7 @@ type Concern struct {
 	Count         uint64                 `protobuf:"varint,12,opt,name=count,proto3" json:"count,omitempty"`
 	At            uint64                 `protobuf:"varint,13,opt,name=at,proto3" json:"at,omitempty"` // noon UTC of its day, Unix milliseconds
 	Changes       []*Change              `protobuf:"bytes,14,rep,name=changes,proto3" json:"changes,omitempty"`
-	Past          bool                   `protobuf:"varint,15,opt,name=past,proto3" json:"past,omitempty"` // from before the registration, on a supplier's word
+	Past          bool                   `protobuf:"varint,15,opt,name=past,proto3" json:"past,omitempty"` // from before the registration, as a supplier states it
 	Via           string                 `protobuf:"bytes,16,opt,name=via,proto3" json:"via,omitempty"`    // version 2 only: how late news reached the goods
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
