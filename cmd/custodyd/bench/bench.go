@@ -204,9 +204,15 @@ const (
 	nameStated   = "item read with proof, final"
 	nameKept     = "item read again with proof, final"
 	nameAudit    = "audit, entries"
-	namePut      = "etcd: put"
-	nameGet      = "etcd: get, linearizable"
+
+	namePut         = "etcd: put"
+	nameTransaction = "etcd: put, 128 a transaction"
+	nameGet         = "etcd: get, linearizable"
 )
+
+// bulkClients is the number of streams at which each has 128 events in flight. That is as many as the puts
+// in a transaction of etcd, so both systems then have the same number of clients and of unanswered writes.
+const bulkClients = 16
 
 func (b *bencher) loads(etcd *peer) (loads []*load) {
 	add := func(name string, run func(context.Context, int) (round, error), clients ...int) {
@@ -217,8 +223,8 @@ func (b *bencher) loads(etcd *peer) (loads []*load) {
 	all := b.config.Clients
 	middle := all[len(all)/2]
 	add(nameUnary, b.unary, all...)
-	add(nameStreamed, b.streamed, all...)
-	add(nameMix, b.mix, 16)
+	add(nameStreamed, b.streamed, slices.Compact(slices.Sorted(slices.Values(append([]int{bulkClients}, all...))))...)
+	add(nameMix, b.mix, bulkClients)
 	add(nameFinal, b.final, all[:min(2, len(all))]...)
 	add(nameRead, b.repeat(b.read), all...)
 	add(nameProven, b.repeat(b.proven), middle)
@@ -232,9 +238,9 @@ func (b *bencher) loads(etcd *peer) (loads []*load) {
 	return loads
 }
 
-// bases are the loads that final writes and final reads are held against. What the machine does
+// bases are the loads in whose turn final writes, final reads and the trade's mix are measured. What the machine does
 // to a round lasts for seconds, and so does what a store has put off: only neighbours compare.
-var bases = map[string]string{nameFinal: nameUnary, nameStated: nameRead}
+var bases = map[string]string{nameFinal: nameUnary, nameStated: nameRead, nameMix: nameStreamed}
 
 // named gives nil if there is no such load.
 func named(loads []*load, name string, clients int) *load {
@@ -247,7 +253,7 @@ func named(loads []*load, name string, clients int) *load {
 }
 
 // turns groups the loads that run one right after the other, every other round backwards.
-// Those that are compared are neighbours: final writes of committed ones, final reads of etcd's.
+// Those that are compared are neighbours: final writes of committed ones, final reads and the trade's mix of etcd's.
 func turns(loads []*load) (turns [][]*load) {
 	for _, l := range loads {
 		if slices.Contains(loads, l.base) {
@@ -313,7 +319,7 @@ var mixedLoads = []string{nameAudit, nameQuietWrites, nameQuietReads, nameRecall
 // and CPU time counts until the nodes rest again.
 func (b *bencher) runAlone(ctx context.Context, l *load, etcd *peer) (round, error) {
 	nodes := b.pids()
-	if l.name == namePut || l.name == nameGet {
+	if _, isEtcd := etcdOrders[l.name]; isEtcd {
 		nodes = etcd.processes()
 	}
 	before := cpuTime(nodes)
@@ -384,6 +390,7 @@ func (b *bencher) measure(ctx context.Context, etcd *peer, report *Report) error
 			report.Rows = append(report.Rows, summarize(one.name, one.clients, one.rounds))
 		}
 	}
+	report.FloorCPUMicroseconds = floorMicroseconds(named(loads, nameAudit, 1))
 	report.Comparisons, report.Finals = compare(loads), finals(loads)
 	if b.config.Only != "" {
 		return nil

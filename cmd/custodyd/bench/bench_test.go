@@ -127,9 +127,10 @@ func beside() []*load {
 	put1 := &load{name: namePut, clients: 1, rounds: []round{at(100)}}
 	put64 := &load{name: namePut, clients: 64, rounds: []round{at(1000)}}
 	return []*load{
-		{name: nameUnary, clients: 1, rounds: []round{at(90)}, etcd: put1},
+		{name: nameUnary, clients: 1, rounds: []round{at(110)}, etcd: put1},
 		{name: nameUnary, clients: 64, rounds: []round{at(1300)}, etcd: put64},
-		{name: nameStreamed, clients: 1, rounds: []round{at(2500)}},
+		{name: nameStreamed, clients: 1, rounds: []round{at(9000)}},
+		{name: nameStreamed, clients: 16, rounds: []round{at(2500)}, etcd: &load{name: nameTransaction, clients: 16, rounds: []round{at(5000)}}},
 		{name: nameStreamed, clients: 64, rounds: []round{at(1900)}},
 		{name: nameMix, clients: 16, rounds: []round{at(2100)}},
 		{name: nameRead, clients: 64, rounds: []round{at(900)}, etcd: &load{name: nameGet, clients: 64, rounds: []round{at(1000)}}},
@@ -157,11 +158,11 @@ func TestFiguresStandBesideTheirBars(t *testing.T) {
 		measured float64
 		verdict  Verdict
 	}{
-		"signed appends, streamed, the trade's mix":                {2.1, HoldsNot},
-		"signed appends, streamed, registrations only":             {2.5, Holds},
-		"signed appends, one event a call, 1 clients":              {0.9, Holds},
+		"signed appends, streamed, the trade's mix":                {0.42, HoldsNot},
+		"signed appends, streamed, registrations only":             {0.5, HoldsNot},
+		"signed appends, one event a call, 1 clients":              {1.1, Holds},
 		"signed appends, one event a call, 64 clients":             {1.3, Holds},
-		"one client, one event: p50":                               {0.9, Holds},
+		"one client, one event: p50":                               {1.1, Holds},
 		"item read, linearizable, without proof":                   {0.9, HoldsNot},
 		"item read with proof of its last event, linearizable":     {1.1, Holds},
 		"item read as a quorum states it, final":                   {0.45, HoldsNot},
@@ -207,8 +208,10 @@ func TestComparedLoadsRunSideBySide(t *testing.T) {
 		}
 	}
 	committed, reads := named(loads, nameUnary, 64), named(loads, nameRead, 256)
+	streams := named(loads, nameStreamed, bulkClients)
 	for _, pair := range [][2]*load{
 		{named(loads, nameFinal, 64), committed}, {committed, committed.etcd},
+		{streams, streams.etcd}, {streams.etcd, named(loads, nameMix, bulkClients)},
 		{reads, reads.etcd}, {reads.etcd, named(loads, nameStated, 256)},
 	} {
 		if slices.Index(order, pair[0])+1 != slices.Index(order, pair[1]) {
@@ -217,6 +220,41 @@ func TestComparedLoadsRunSideBySide(t *testing.T) {
 	}
 	if alone := turns([]*load{named(loads, nameFinal, 64)}); len(alone) != 1 {
 		t.Errorf("a load that is chosen without its base runs %d times", len(alone))
+	}
+}
+
+func TestWritesAreComparedWithTheirLike(t *testing.T) {
+	want := map[string]string{nameUnary: namePut, nameStreamed: nameTransaction, nameMix: nameTransaction}
+	loads := (&bencher{config: Config{Clients: []int{1, 16, 256}}}).loads(&peer{})
+	got := map[string]string{}
+	for _, c := range compare(loads) {
+		if !slices.Contains(writeLoads, c.Name) {
+			continue
+		}
+		got[c.Name] = c.Etcd
+		if c.Etcd != want[c.Name] {
+			t.Errorf("%s, %d clients, is compared with %s", c.Name, c.Clients, c.Etcd)
+		}
+		if c.Etcd == nameTransaction && streamWindow(c.Clients) != 128 {
+			t.Errorf("%s has %d events in flight for each transaction of 128 puts", c.Name, streamWindow(c.Clients))
+		}
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("compared %v, want %v", got, want)
+	}
+}
+
+func TestFloorIsThreeAuditsOfAnEntry(t *testing.T) {
+	audits := &load{name: nameAudit, clients: 1, rounds: []round{
+		{done: 1000, auditCPU: 90 * ms}, {done: 2000, auditCPU: 100 * ms}, {done: 4000, auditCPU: 160 * ms},
+	}}
+	if floor := floorMicroseconds(audits); floor != 150 {
+		t.Errorf("floor %v, want 3 times 50 µs", floor)
+	}
+	for _, without := range []*load{nil, {rounds: []round{{done: 1000}}}} {
+		if floor := floorMicroseconds(without); floor != 0 {
+			t.Errorf("a floor of %v µs without a measurement", floor)
+		}
 	}
 }
 
@@ -281,7 +319,7 @@ func TestOverloadKeepsWhatIsAccepted(t *testing.T) {
 
 func TestReportNamesWhatItWasMeasuredOn(t *testing.T) {
 	r := reportOf(beside())
-	r.Versions = Versions{Commit: "abc", Go: "go1", Raft: "raft 1", Log: "log 2", Pebble: "v2"}
+	r.Versions = Versions{Commit: "abc", Go: "go1", Raft: "raft 1", Log: "log 2", WAL: "wal 3", Pebble: "v2"}
 	r.CPUs, r.Nodes, r.Fsync, r.EventBytes, r.RoundMs = 2, 3, true, 400, 2000
 	r.Etcd = &Etcd{Etcd: "3.7.3", Raft: "v3", Go: "go1", Nodes: 3}
 	r.Overload = newOverload(64, 640, []round{{took: time.Second, done: 1}}, []round{{took: time.Second, done: 1}})
@@ -289,7 +327,7 @@ func TestReportNamesWhatItWasMeasuredOn(t *testing.T) {
 	r.Logins = []Cost{newCost("append", 1, []round{at(9)}, []round{at(10)})}
 	var table bytes.Buffer
 	r.Text(&table)
-	for _, want := range []string{"3 nodes on 2 cores", "400-byte", "abc", "raft 1", "pebble v2", "etcd 3.7.3", nameStreamed, "2500", "10 kills", "missed", "make bench-growth", "accepted rate kept: 1.00", "of a node: 300 MiB"} {
+	for _, want := range []string{"3 nodes on 2 cores", "400-byte", "abc", "raft 1", "log 2", "wal 3", "pebble v2", "etcd 3.7.3", nameStreamed, "2500", "10 kills", "missed", "make bench-growth", "accepted rate kept: 1.00", "of a node: 300 MiB"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, table.String())
 		}

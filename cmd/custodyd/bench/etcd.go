@@ -92,15 +92,31 @@ func (p *peer) close() error {
 	return p.command.Wait()
 }
 
+// etcdOrders has etcdpeer's name for each of etcd's loads.
+var etcdOrders = map[string]string{namePut: "put", nameTransaction: "transaction", nameGet: "get"}
+
+// counterpart names the load of etcd that does the same as one of ours, or returns "".
+func counterpart(ours string, clients int) string {
+	switch {
+	case ours == nameUnary:
+		return namePut
+	case ours == nameRead:
+		return nameGet
+	case ours == nameStreamed && clients == bulkClients:
+		return nameTransaction
+	}
+	return ""
+}
+
 // beside gives etcd's counterpart of a load, with values as large as the ledger's events;
 // nil if it has none, or without etcd.
 func (p *peer) beside(ours string, clients int, b *bencher) *load {
-	theirs, ok := map[string]struct{ name, order string }{nameUnary: {namePut, "put"}, nameRead: {nameGet, "get"}}[ours]
-	if p == nil || !ok {
+	theirs := counterpart(ours, clients)
+	if p == nil || theirs == "" {
 		return nil
 	}
-	return &load{name: theirs.name, clients: clients, run: func(context.Context, int) (round, error) {
-		return p.measure(order{Load: theirs.order, Clients: clients, RoundMs: b.config.Round.Milliseconds(), ValueBytes: b.eventBytes})
+	return &load{name: theirs, clients: clients, run: func(context.Context, int) (round, error) {
+		return p.measure(order{Load: etcdOrders[theirs], Clients: clients, RoundMs: b.config.Round.Milliseconds(), ValueBytes: b.eventBytes})
 	}}
 }
 

@@ -12,9 +12,11 @@ type Comparison struct {
 	P50  Spread `json:"p50,omitzero"`
 }
 
-// compare sets loads beside etcd's: those that ran in turn, reads with proof of which
-// etcd has no like beside its reads of as many clients, and the best appends and
-// reads of any number.
+// borrowed has the loads that have no counterpart of their own, each with the load whose counterpart it is compared with.
+var borrowed = map[string]string{nameMix: nameStreamed, nameProven: nameRead, nameProof: nameRead, nameStated: nameRead, nameKept: nameRead}
+
+// compare sets each load beside the load of etcd that is most like it and has as many clients: single calls beside puts,
+// streams beside transactions, and reads beside gets. It also compares the best reads of any number of clients.
 func compare(loads []*load) []Comparison {
 	var comparisons []Comparison
 	best := map[string]*load{}
@@ -24,24 +26,16 @@ func compare(loads []*load) []Comparison {
 				best[one.name] = one
 			}
 		}
-		if l.etcd != nil {
-			comparisons = append(comparisons, newComparison(l, l.etcd, l.clients))
+		etcd := l.etcd
+		if lender := named(loads, borrowed[l.name], l.clients); lender != nil {
+			etcd = lender.etcd
+		}
+		if etcd != nil {
+			comparisons = append(comparisons, newComparison(l, etcd, l.clients))
 		}
 	}
-	for _, l := range loads {
-		if l.name != nameProven && l.name != nameProof && l.name != nameStated && l.name != nameKept {
-			continue
-		}
-		for _, other := range loads {
-			if other.etcd != nil && other.etcd.name == nameGet && other.clients == l.clients {
-				comparisons = append(comparisons, newComparison(l, other.etcd, l.clients))
-			}
-		}
-	}
-	for _, pair := range [][2]string{{nameStreamed, namePut}, {nameMix, namePut}, {nameRead, nameGet}} {
-		if ours, etcd := best[pair[0]], best[pair[1]]; ours != nil && etcd != nil {
-			comparisons = append(comparisons, newComparison(ours, etcd, 0))
-		}
+	if ours, etcd := best[nameRead], best[nameGet]; ours != nil && etcd != nil {
+		comparisons = append(comparisons, newComparison(ours, etcd, 0))
 	}
 	return comparisons
 }
@@ -114,13 +108,13 @@ const (
 // figures gives every line of the design's numbers, in its order.
 func figures(r *Report) []Figure {
 	list := []Figure{
-		r.ratio("signed appends, streamed, the trade's mix", nameMix, 0, 3.5, 4.5),
-		r.ratio("signed appends, streamed, registrations only", nameStreamed, 0, 2.5, 4.5),
+		r.ratio("signed appends, streamed, the trade's mix", nameMix, bulkClients, 1, 1.5),
+		r.ratio("signed appends, streamed, registrations only", nameStreamed, bulkClients, 1, 1.5).headline(true),
 	}
 	for _, row := range r.Rows {
 		if row.Name == nameUnary {
 			bar, further := unaryBars(row.Clients)
-			list = append(list, r.ratio(fmt.Sprintf("signed appends, one event a call, %d clients", row.Clients), nameUnary, row.Clients, bar, further).headline(row.Clients == 256))
+			list = append(list, r.ratio(fmt.Sprintf("signed appends, one event a call, %d clients", row.Clients), nameUnary, row.Clients, bar, further).headline(row.Clients == 1 || row.Clients == 256))
 		}
 	}
 	list = append(list,
@@ -150,7 +144,7 @@ func figures(r *Report) []Figure {
 func unaryBars(clients int) (bar, further float64) {
 	switch {
 	case clients < 64:
-		return 0.9, 1.3
+		return 1.1, 1.3
 	case clients < 256:
 		return 1.3, 2
 	}

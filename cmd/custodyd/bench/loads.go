@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -161,7 +162,8 @@ func (b *bencher) auditAt(ctx context.Context, node *localnet.Node) (round, *aud
 		return round{}, nil, err
 	}
 	runtime.GC()
-	begin := time.Now()
+	self := []int{os.Getpid()}
+	begin, cpuBefore := time.Now(), cpuTime(self)
 	auditor := &audit.Auditor{State: state, Sources: []audit.Source{source{c, node.ClientAddress}}}
 	report, err := auditor.Run(ctx)
 	if err != nil {
@@ -170,7 +172,7 @@ func (b *bencher) auditAt(ctx context.Context, node *localnet.Node) (round, *aud
 	if !report.OK() {
 		return round{}, nil, fmt.Errorf("the ledger that was measured does not hold: %v %v", report.Findings(), report.Sources[0].Err)
 	}
-	return round{took: time.Since(begin), done: int(report.Head.Size)}, state, nil
+	return round{took: time.Since(begin), done: int(report.Head.Size), auditCPU: cpuTime(self) - cpuBefore}, state, nil
 }
 
 // source is a node as an auditor reads it.

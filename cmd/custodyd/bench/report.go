@@ -29,6 +29,8 @@ type Report struct {
 	Kills       *Kills       `json:"kills"`
 	Logins      []Cost       `json:"logins,omitempty"`
 	Figures     []Figure     `json:"figures"`
+	// FloorCPUMicroseconds is the CPU time of three audits of an entry; 0 where it is not measured.
+	FloorCPUMicroseconds float64 `json:"floor_cpu_us,omitempty"`
 }
 
 // Row is one kind of load. Rates and latencies are medians over the rounds,
@@ -61,11 +63,24 @@ func summarize(name string, clients int, rounds []round) Row {
 	return row
 }
 
+// floorAudits is the number of nodes, each of which checks every entry as an auditor does.
+const floorAudits = 3
+
+// floorMicroseconds returns the CPU time that the nodes need for an entry before they replicate or store anything.
+// It is 0 if no audit ran, or if the system does not report CPU time.
+func floorMicroseconds(audits *load) float64 {
+	if audits == nil {
+		return 0
+	}
+	perEntry := func(r round) float64 { return float64(r.auditCPU.Microseconds()) / float64(r.done) }
+	return floorAudits * spreadOf(audits.rounds, perEntry).Median
+}
+
 // Text prints the report as tables.
 func (r *Report) Text(w io.Writer) {
 	fmt.Fprintf(w, "%d nodes on %d cores (%s), load on the same machine, which writes to the leader; fsync on, TLS on; %d-byte signed events; rounds of %s\n",
 		r.Nodes, r.CPUs, r.Hardware, r.EventBytes, time.Duration(r.RoundMs)*time.Millisecond)
-	fmt.Fprintf(w, "commit %s, %s, %s, %s, pebble %s\n", r.Commit, r.Go, r.Raft, r.Log, r.Pebble)
+	fmt.Fprintf(w, "commit %s, %s, %s, %s (newest writes), %s, pebble %s\n", r.Commit, r.Go, r.Raft, r.WAL, r.Log, r.Pebble)
 	if r.Etcd != nil {
 		fmt.Fprintf(w, "beside it, in turn: etcd %s (raft %s, %s), %d nodes, fsync on, mutual TLS on, values of as many bytes\n", r.Etcd.Etcd, r.Etcd.Raft, r.Etcd.Go, r.Etcd.Nodes)
 	} else {
@@ -96,19 +111,22 @@ func (r *Report) rows(w io.Writer) {
 		}
 		fmt.Fprintf(w, "%-36s %8d %12.0f %19s %10.2f %10.2f %8d %8s\n", row.Name, row.Clients, row.Rate, span, row.P50Ms, row.P99Ms, row.Failed, cpu)
 	}
+	if r.FloorCPUMicroseconds > 0 {
+		fmt.Fprintf(w, "%-109s %8.0f\n", "floor: three audits of an entry", r.FloorCPUMicroseconds)
+	}
 }
 
 func (r *Report) comparisons(w io.Writer) {
 	if len(r.Comparisons) == 0 {
 		return
 	}
-	heading(w, "ours over etcd's, round by round", "%-36s %-26s %8s %8s %19s %10s", "load", "beside", "clients", "rate", "(lowest–highest)", "p50")
+	heading(w, "ours over etcd's, round by round", "%-36s %-28s %8s %8s %19s %10s", "load", "beside", "clients", "rate", "(lowest–highest)", "p50")
 	for _, c := range r.Comparisons {
 		clients, p50 := fmt.Sprint(c.Clients), fmt.Sprintf("%.2f", c.P50.Median)
 		if c.Clients == 0 {
 			clients, p50 = "best", "–"
 		}
-		fmt.Fprintf(w, "%-36s %-26s %8s %8.2f %19s %10s\n", c.Name, c.Etcd, clients, c.Rate.Median, c.Rate.span("%.2f"), p50)
+		fmt.Fprintf(w, "%-36s %-28s %8s %8.2f %19s %10s\n", c.Name, c.Etcd, clients, c.Rate.Median, c.Rate.span("%.2f"), p50)
 	}
 }
 

@@ -18,6 +18,7 @@ type round struct {
 	failure  string        // what one of the failed was answered; under overload only
 	longest  time.Duration // of any answer; under overload only
 	cpu      time.Duration // of all nodes
+	auditCPU time.Duration // of the auditor; of audits only
 	putOff   time.Duration // CPU time of all nodes from its end until they rest; of compared ledgers only
 	p50, p99 time.Duration // 0 where single calls were not timed
 }

@@ -10,13 +10,14 @@ type Versions struct {
 	Commit string `json:"commit"`
 	Go     string `json:"go"`
 	Raft   string `json:"raft"`
-	Log    string `json:"raft_log"` // what keeps the Raft log
+	Log    string `json:"raft_log"` // what keeps the older entries of the Raft log, and the votes
+	WAL    string `json:"raft_wal"` // what keeps its newest entries
 	Pebble string `json:"pebble"`
 }
 
 // versions reads them from the program itself.
 func versions(config Config) Versions {
-	v := Versions{Commit: config.Commit, Go: runtime.Version(), Raft: "unknown", Log: "unknown", Pebble: "unknown"}
+	v := Versions{Commit: config.Commit, Go: runtime.Version(), Raft: "unknown", Log: "unknown", WAL: "unknown", Pebble: "unknown"}
 	info, err := buildinfo.ReadFile(config.Program)
 	if err == nil {
 		v.Go = info.GoVersion
@@ -26,6 +27,8 @@ func versions(config Config) Versions {
 				v.Raft = dependency.Path + " " + dependency.Version
 			case "github.com/hashicorp/raft-boltdb/v2":
 				v.Log = dependency.Path + " " + dependency.Version
+			case "github.com/hashicorp/raft-wal":
+				v.WAL = dependency.Path + " " + dependency.Version
 			case "github.com/cockroachdb/pebble/v2":
 				v.Pebble = dependency.Version
 			}

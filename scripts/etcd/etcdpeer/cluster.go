@@ -95,6 +95,7 @@ func (n *node) start(program, dir, members string) error {
 		"--client-cert-auth", "--trusted-ca-file", certificate, "--cert-file", certificate, "--key-file", key,
 		"--peer-client-cert-auth", "--peer-trusted-ca-file", certificate, "--peer-cert-file", certificate, "--peer-key-file", key,
 		"--log-level", "warn",
+		"--quota-backend-bytes", "8589934592", // on a fast machine, the transactions fill the default 2 GiB
 	)
 	n.command.Stdout, n.command.Stderr = log, log
 	n.command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a ^C is for this program

@@ -18,16 +18,20 @@ import (
 // the ledger's bench.
 const connectionsMax = 24
 
+// putsPerTransaction is the most operations that etcd allows in a transaction by default.
+const putsPerTransaction = 128
+
 // order is one measurement.
 type order struct {
-	Load    string `json:"load"` // put or get; get is linearizable
+	Load    string `json:"load"` // put, transaction or get; get is linearizable
 	Clients int    `json:"clients"`
 	RoundMs int64  `json:"round_ms"`
 	// ValueBytes is the size of a value put.
 	ValueBytes int `json:"value_bytes"`
 }
 
-// result answers an order. Error is set alone.
+// result answers an order. Error is set alone. For transactions, Done and Failed count the puts in them,
+// and the latencies are those of whole transactions.
 type result struct {
 	Done   int     `json:"done"`
 	Failed int     `json:"failed"`
@@ -50,11 +54,19 @@ func (c *cluster) measure(ctx context.Context, o order) (result, error) {
 		return result{}, fmt.Errorf("an order of %d clients, %d ms and values of %d bytes: expected more than nothing", o.Clients, o.RoundMs, o.ValueBytes)
 	}
 	var call func(context.Context, *clientv3.Client) error
+	operationsPerCall := 1
 	switch o.Load {
 	case "put":
 		value := randomValue(o.ValueBytes)
 		call = func(ctx context.Context, client *clientv3.Client) error {
 			_, err := client.Put(ctx, key(c.puts.Add(1)-1), value)
+			return err
+		}
+	case "transaction":
+		value := randomValue(o.ValueBytes)
+		operationsPerCall = putsPerTransaction
+		call = func(ctx context.Context, client *clientv3.Client) error {
+			_, err := client.Txn(ctx).Then(c.newPuts(value)...).Commit()
 			return err
 		}
 	case "get":
@@ -67,9 +79,22 @@ func (c *cluster) measure(ctx context.Context, o order) (result, error) {
 			return err
 		}
 	default:
-		return result{}, fmt.Errorf("a load %q; there are put and get", o.Load)
+		return result{}, fmt.Errorf("a load %q; there are put, transaction and get", o.Load)
 	}
-	return c.calls(ctx, o, call)
+	r, err := c.calls(ctx, o, call)
+	r.Done *= operationsPerCall
+	r.Failed *= operationsPerCall
+	return r, err
+}
+
+// newPuts returns the operations of one transaction. Each puts the value under a key that was never used.
+func (c *cluster) newPuts(value string) []clientv3.Op {
+	first := c.puts.Add(putsPerTransaction) - putsPerTransaction
+	puts := make([]clientv3.Op, putsPerTransaction)
+	for i := range puts {
+		puts[i] = clientv3.OpPut(key(first+int64(i)), value)
+	}
+	return puts
 }
 
 // calls has each client make one call after the other until the round is over.

@@ -63,6 +63,20 @@ func TestKeysAreDistinctAndOfOneSize(t *testing.T) {
 	}
 }
 
+// Reads choose among the first keys, so transactions must neither repeat nor skip a key.
+func TestTransactionsUseEachKeyOnce(t *testing.T) {
+	var c cluster
+	puts := slices.Concat(c.newPuts("value"), c.newPuts("value"))
+	if len(puts) != 2*putsPerTransaction || c.puts.Load() != int64(len(puts)) {
+		t.Fatalf("%d puts, of which %d are counted", len(puts), c.puts.Load())
+	}
+	for i, put := range puts {
+		if !put.IsPut() || string(put.KeyBytes()) != key(int64(i)) || string(put.ValueBytes()) != "value" {
+			t.Errorf("operation %d: key %q, value %q", i, put.KeyBytes(), put.ValueBytes())
+		}
+	}
+}
+
 // A client trusts what the nodes read from the folder.
 func TestKeyOfARun(t *testing.T) {
 	dir := t.TempDir()

@@ -3,7 +3,7 @@
 // that everybody knows.
 //
 // The nodes listen on 127.0.0.1, clients and peers by mutual TLS with a key that
-// is made for the run, fsync on, everything else as etcd comes. Orders are lines
+// is made for the run, fsync on, with a larger quota, and otherwise as etcd comes. Orders are lines
 // of JSON on standard input, each answered by a line on standard output; the
 // first line, before any order, says what runs. When standard input ends, so do
 // the nodes, and their files are deleted.
