@@ -223,8 +223,10 @@ func (b *Batcher) propose(items []Item) {
 		if b.flying--; b.flying == 0 && lingers && err == nil {
 			b.linger.begin(b.queue.count, len(items), b.endLinger)
 		}
+		if b.queue.count > 0 { // otherwise the next Submit wakes the batcher
+			signal(b.wake)
+		}
 		b.mu.Unlock()
-		signal(b.wake)
 		deliver(items, result, err)
 	})
 }

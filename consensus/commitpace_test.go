@@ -26,29 +26,62 @@ func TestCommitPace(t *testing.T) {
 		{"full commands are not held", []int{paceBytesMax, paceBytesMax, 0}, []uint64{0, 1, 2}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
-				var sent counted
-				var last uint64
-				pipeline := &clamped{AppendPipeline: &sent, sender: &sender{durable: func() uint64 { return last }, answers: newAnswers()},
-					moments: make(map[*raft.AppendEntriesRequest]uint64)}
-				for _, bytes := range c.bytes {
-					q := &raft.AppendEntriesRequest{PrevLogEntry: last, LeaderCommitIndex: last}
-					if bytes > 0 {
-						q.Entries = []*raft.Log{{Data: make([]byte, bytes)}}
-					}
-					if _, err := pipeline.AppendEntries(q, nil); err != nil {
-						t.Fatal(err)
-					}
-					if q.LeaderCommitIndex != last {
-						t.Error("raft's own request was changed")
-					}
-					last += uint64(len(q.Entries))
-					time.Sleep(paceMax / 5)
-				}
-				if !slices.Equal(sent.commits, c.told) {
-					t.Errorf("told commits %v, expected %v", sent.commits, c.told)
-				}
-			})
+			if told := commitsTold(t, paceMax/5, c.bytes); !slices.Equal(told, c.told) {
+				t.Errorf("told commits %v, expected %v", told, c.told)
+			}
 		})
 	}
+}
+
+func TestCommitPaceOfSingleWrites(t *testing.T) {
+	const gap = paceMax / 10
+	const writes = 4 * paceRunMin
+	const event = 400 // bytes
+	idle := make([]int, 2*paceMax/gap)
+
+	told := commitsTold(t, gap, slices.Concat(slices.Repeat([]int{event}, writes), idle))
+	for request, commit := range told[:writes] {
+		delay := time.Duration(uint64(request)-commit) * gap
+		if delay >= paceMax || request < paceRunMin && delay > 0 {
+			t.Errorf("request %d tells commit %d", request, commit)
+		}
+	}
+	if applies := len(slices.Compact(slices.Clone(told[paceRunMin:writes]))); applies > 4 {
+		t.Errorf("the follower applies %d times in a run of writes: %v", applies, told)
+	}
+	if last := told[len(told)-1]; last != writes {
+		t.Errorf("the last commit that is told is %d of %d", last, writes)
+	}
+
+	for request, commit := range commitsTold(t, paceGapMax, slices.Repeat([]int{event}, writes)) {
+		if commit != uint64(request) {
+			t.Errorf("with pauses between the writes, request %d tells commit %d", request, commit)
+		}
+	}
+}
+
+// commitsTold sends one request after each gap, with an entry of the given size or, for 0, with none.
+// It returns the commit index of each request that reached the follower.
+func commitsTold(t *testing.T, gap time.Duration, entryBytes []int) []uint64 {
+	var sent counted
+	racetest.Bubble(t, func(t *testing.T) {
+		var last uint64
+		pipeline := &clamped{AppendPipeline: &sent, sender: &sender{durable: func() uint64 { return last }, answers: newAnswers()},
+			moments: make(map[*raft.AppendEntriesRequest]uint64)}
+		for _, bytes := range entryBytes {
+			q := &raft.AppendEntriesRequest{PrevLogEntry: last, LeaderCommitIndex: last}
+			if bytes > 0 {
+				q.Entries = []*raft.Log{{Data: make([]byte, bytes)}}
+			}
+			if _, err := pipeline.AppendEntries(q, nil); err != nil {
+				t.Fatal(err)
+			}
+			if q.LeaderCommitIndex != last {
+				t.Error("raft's own request was changed")
+			}
+			last += uint64(len(q.Entries))
+			time.Sleep(gap) // virtual time
+		}
+	})
+	return sent.commits
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"google.golang.org/grpc/codes"
 
@@ -24,12 +25,15 @@ type ledgerService struct {
 	workers   *workers     // record the writes of streams
 	trust     bundle.Trust // in the genesis
 	questions questions    // about outside ids
+	openCalls atomic.Int64 // unary writes that are being handled
 	// keyParties has the party of each key of the ledger that has signed here. It never changes.
 	keyParties sync.Map
 }
 
 // Append records one event, and answers when its request says.
 func (s *ledgerService) Append(ctx context.Context, request *custodyv1.AppendRequest) (*custodyv1.AppendResponse, error) {
+	s.openCalls.Add(1)
+	defer s.openCalls.Add(-1)
 	if request.Wait > custodyv1.Wait_WAIT_RECEIVED || request.Wait < 0 {
 		return nil, waitInvalid("wait", fmt.Sprintf("%d is no wait: committed, final or received", request.Wait))
 	}
@@ -62,6 +66,8 @@ func (s *ledgerService) Append(ctx context.Context, request *custodyv1.AppendReq
 // AppendGroup records the events of one group, and answers when its request
 // says.
 func (s *ledgerService) AppendGroup(ctx context.Context, request *custodyv1.AppendGroupRequest) (*custodyv1.AppendGroupResponse, error) {
+	s.openCalls.Add(1)
+	defer s.openCalls.Add(-1)
 	switch request.Wait {
 	case custodyv1.Wait_WAIT_UNSPECIFIED, custodyv1.Wait_WAIT_COMMITTED, custodyv1.Wait_WAIT_FINAL:
 	default:
@@ -170,6 +176,10 @@ func (s *ledgerService) acceptStreamed(requests []*custodyv1.AppendRequest) (*ac
 
 func (s *ledgerService) verify(ctx context.Context, w *accepted) (ledger.Submission, *fault) {
 	defer tracing.Step(ctx, verifyStep)()
+	// The only open write has nobody to share a batch with, so waking a worker would only delay it.
+	if s.openCalls.Load() == 1 {
+		return s.submission(ctx, w, s.verifiers.alone(w.events))
+	}
 	job, err := s.verifiers.calls.verify(ctx, w.events)
 	if err != nil {
 		f, _ := worldly(err, false)

@@ -86,6 +86,13 @@ func (q verifyQueue) verify(ctx context.Context, events []*ledger.Event) (*verif
 	}
 }
 
+// alone checks every signature of the events of one call in the caller's goroutine.
+func (v *verifiers) alone(events []*ledger.Event) *verification {
+	job := &verification{events: events}
+	job.verified, job.rejections, job.fault = v.safely(events)
+	return job
+}
+
 func (v *verifiers) work(q verifyQueue) {
 	for {
 		select {
