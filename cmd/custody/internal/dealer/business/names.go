@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -215,9 +216,31 @@ var ModeTexts = map[custodyv1.Mode]string{
 	custodyv1.Mode_MODE_TITLE:        "as a sale of ownership alone",
 }
 
-// Terms describes the mode, due date and part of an offer.
-func (n Namer) Terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *custodyv1.MatterView) string {
-	text := ModeTexts[mode]
+// Purpose is why goods are sent. The ledger records a return for credit as a sale, so only the book tells them apart.
+type Purpose struct {
+	Mode      custodyv1.Mode
+	ForCredit bool
+}
+
+// PurposeOf returns the purpose of a recorded offer.
+func (s *Business) PurposeOf(offer ledger.EventID, mode custodyv1.Mode) (purpose Purpose, err error) {
+	purpose.Mode = mode
+	if wire.MovesTitle(mode) {
+		purpose.ForCredit, err = s.Book.IsReturnForCredit(offer)
+	}
+	return purpose, err
+}
+
+func (p Purpose) String() string {
+	if p.ForCredit {
+		return "as a return for credit"
+	}
+	return ModeTexts[p.Mode]
+}
+
+// Terms describes the purpose, due date and part of an offer.
+func (n Namer) Terms(purpose Purpose, until time.Time, part *custodyv1.Portion, of *custodyv1.MatterView) string {
+	text := purpose.String()
 	if until.UnixMilli() > 0 {
 		text += " until " + n.Deadline(until)
 	}

@@ -42,11 +42,20 @@ func (s *Reader) Story(f *Record) (story string) {
 	return story
 }
 
+// purposeText says why goods were offered, after a space. It says nothing if the book cannot be read.
+func purposeText(n business.Namer, id ledger.EventID, offer *custodyv1.Offer) string {
+	purpose, err := n.PurposeOf(id, offer.Mode)
+	if err != nil {
+		return ""
+	}
+	return " " + purpose.String()
+}
+
 // ownStep describes an entry that the business signed, or returns "" if the entry is not a movement.
 func ownStep(n business.Namer, f *Record, entry client.Entry, offers map[string]pastOffer) string {
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
-		return "you sent it to " + n.PartyName(wire.PartyID(body.To)) + " " + business.ModeTexts[body.Mode]
+		return "you sent it to " + n.PartyName(wire.PartyID(body.To)) + purposeText(n, entry.Event.ID, body)
 	case *custodyv1.Accept:
 		if mode := offers[string(body.Offer)].GetMode(); (rules.Offer{Mode: mode}).Lends() {
 			return "you received it " + business.ModeTexts[mode] + " from " + n.PartyName(wire.PartyID(body.From))
@@ -89,7 +98,7 @@ func partnersStep(n business.Namer, entry client.Entry, offers map[string]pastOf
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
 		if n.IsMe(body.To) {
-			return partner + " sent it to you " + business.ModeTexts[body.Mode]
+			return partner + " sent it to you" + purposeText(n, entry.Event.ID, body)
 		}
 	case *custodyv1.Withdraw:
 		if n.IsMe(offers[string(body.Offer)].GetTo()) {

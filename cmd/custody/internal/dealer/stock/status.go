@@ -105,7 +105,7 @@ func (item *Item) offerText(offer offerStage) string {
 	names := item.builder
 	receiver := names.PartyName(wire.PartyID(offer.To))
 	due := names.Deadline(time.UnixMilli(int64(offer.ExpiresAtMs)))
-	terms := names.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), offer.Part, item.row.View.GetMatter())
+	terms := names.Terms(offer.purpose, time.UnixMilli(int64(offer.UntilMs)), offer.Part, item.row.View.GetMatter())
 	switch {
 	case offer.lapsed:
 		return fmt.Sprintf("%s did not answer by %s", receiver, due)

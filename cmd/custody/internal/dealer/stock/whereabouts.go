@@ -54,6 +54,7 @@ const (
 // offerStage is an open offer by or to the business.
 type offerStage struct {
 	*custodyv1.OpenOffer
+	purpose  business.Purpose
 	lapsed   bool // nobody answered in time, and the goods never left
 	incoming bool // the business has to answer
 	wasLate  bool // the goods were late even without this offer
@@ -79,9 +80,14 @@ func (b *Builder) locate(item *Item) (err error) {
 		return err
 	}
 	for _, offer := range row.View.OpenOffers {
-		if item.State != Waiting {
-			b.addOffer(item, offer)
+		if item.State == Waiting {
+			break
 		}
+		purpose, err := b.PurposeOf(wire.EventID(offer.EventId), offer.Mode)
+		if err != nil {
+			return err
+		}
+		b.addOffer(item, offer, purpose)
 	}
 	return nil
 }
@@ -207,11 +213,12 @@ func (b *Builder) locateReleased(item *Item) error {
 }
 
 // addOffer changes an item's state by an open offer, if the business has made that offer or has to answer it.
-func (b *Builder) addOffer(item *Item, offer *custodyv1.OpenOffer) {
+func (b *Builder) addOffer(item *Item, offer *custodyv1.OpenOffer, purpose business.Purpose) {
 	due := time.UnixMilli(int64(offer.ExpiresAtMs))
 	isOverdue := offer.Expired || due.Before(b.At)
 	stage := offerStage{
 		OpenOffer: offer,
+		purpose:   purpose,
 		lapsed:    isOverdue && !offer.GoodsLeft,
 		incoming:  b.IsMe(offer.To) && !offer.Declined,
 		wasLate:   item.Late,

@@ -25,6 +25,12 @@ func (r Reversal) Note(offer ledger.EventID) Note {
 	return creditFor.Note(offer, storedReversal{Offer: r.Offer.String(), Whole: r.Whole})
 }
 
+// IsReturnForCredit reports whether an offer, by or to the business, returns goods for credit.
+func (b *Book) IsReturnForCredit(offer ledger.EventID) (bool, error) {
+	note, err := creditFor.Text(b, offer)
+	return note != "", err
+}
+
 // Credit is an accepted return of the goods of a trade, or of a part of them.
 type Credit struct {
 	Amount       money.Price

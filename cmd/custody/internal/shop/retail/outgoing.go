@@ -177,7 +177,7 @@ func (s *Service) addOutgoing(p *planning.Plan, to Sale) (err error) {
 		err = s.addCredit(p, o, to.Part == nil)
 		p.Say("Return", "Returned", "to", o.To, words.After("for a credit of ", s.core.Signs().Price(o.Price)))
 	case book.ForMemo:
-		p.Say("Send", "Sent", "to", o.To, s.core.Namer().Terms(custodyv1.Mode_MODE_MEMO, to.Due, nil, nil), price)
+		p.Say("Send", "Sent", "to", o.To, s.core.Namer().Terms(business.Purpose{Mode: custodyv1.Mode_MODE_MEMO}, to.Due, nil, nil), price)
 	}
 	return err
 }

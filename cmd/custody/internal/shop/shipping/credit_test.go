@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -65,6 +66,10 @@ func TestReturnForCredit(t *testing.T) {
 	seller.CarryOut(seller.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: send(first)}))
 	back := send(first)
 	wantBooks(t, seller, buyer, 300_00, 150_00, 0)
+	for _, side := range []*Shop{seller, buyer} {
+		status := Must(side.Fresh().Stock.Item(first)).Status()
+		WantEqual(t, "the return is named in "+status, strings.Contains(status, business.Purpose{ForCredit: true}.String()), true)
+	}
 	WantEqual(t, "credit", seller.AcceptAll(back).Credit, true)
 	wantBooks(t, seller, buyer, 200_00, 50_00, 0)
 	WantEqual(t, "stock number", Must(seller.Stock.Item(first)).Stock, "N-1")

@@ -30,6 +30,8 @@ type Sending struct {
 	Price    money.Price
 	Invoice  string // of a sale; for the book
 	SplitOff bool   // see LineRequest
+
+	forCredit bool // the sale returns bought goods
 }
 
 // Check returns an error unless the offer has a due date exactly where its mode takes one. PlanOffer calls it too.
@@ -120,7 +122,8 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, p.Goods.Raw())))
 	}
-	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Goods.Raw().View.GetMatter()),
+	purpose := business.Purpose{Mode: o.Mode, ForCredit: o.forCredit}
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(purpose, o.Until, o.Part, p.Goods.Raw().View.GetMatter()),
 		words.After("for ", words.OneLine(s.core.Signs().Price(o.Price))))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt

@@ -86,7 +86,11 @@ func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.Op
 		p.Separates = "missing"
 	}
 	p.Goods.Label = cmp.Or(r.Stock, p.Goods.Label)
-	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Goods.Raw().View.GetMatter()))
+	purpose, err := n.PurposeOf(wire.EventID(offer.EventId), offer.Mode)
+	if err != nil {
+		return err
+	}
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(purpose, time.UnixMilli(int64(offer.UntilMs)), part, p.Goods.Raw().View.GetMatter()))
 	if route := p.Goods.ShortRoute(); route != "" {
 		p.Question = "Route: " + route + ". " + p.Question
 	}

@@ -307,6 +307,7 @@ func (s *Service) planLine(
 		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Goods, o.Part), o.Part, p.Goods.Raw())
 	}
 	o.Price = l.Price
+	o.forCredit = r.reverses != book.Reversal{}
 	if err := s.offer(ctx, n, p, o); err != nil {
 		return nil, err
 	}
