@@ -197,8 +197,19 @@ func TestAloneRolledBackComputer(t *testing.T) {
 	c.wantFiles(before)
 	older.run("book", "status", "--dismiss")
 	older.run("sell", "D-103")
-	if restored := older.restore(c.backup().File); !slices.Equal(restored.EarlierSales, []string{"D-103"}) {
+	if restored := older.restore(c.backup().File); !slices.Equal(restored.EarlierSales, []string{"D-103"}) || restored.EarlierUnread {
 		t.Errorf("restored %+v, want a word of the sale that stays behind", restored)
+	}
+}
+
+func TestAloneRecoverySaysWhatItCouldNotCompare(t *testing.T) {
+	suitetest.NeedLong(t)
+	c := newBackedUpShop(t)
+	good := c.backup().File
+	stopOwnNodes(c.home)
+	editFile(c.book, func(content []byte) { clear(content) })
+	if restored := c.restore(good); restored.EarlierProfile == "" || !restored.EarlierUnread {
+		t.Errorf("restored %+v, want a word of the book that could not be read", restored)
 	}
 }
 

@@ -54,6 +54,8 @@ type Recovered struct {
 	EarlierEnteredAgain []string `json:"earlier_entered_again,omitempty"`
 	// EarlierRecords is what else EarlierProfile has that the restored book lacks.
 	EarlierRecords backup.Lack `json:"earlier_records,omitzero"`
+	// EarlierUnread says that EarlierProfile could not be read in full, so that the three lists above may be incomplete.
+	EarlierUnread bool `json:"earlier_unread,omitzero"`
 	// Unread and Offloaded are backups that may have later records, but could not be compared. See backup.Choice.
 	Unread    []backup.Generation `json:"unread,omitempty"`
 	Offloaded []string            `json:"offloaded,omitempty"`

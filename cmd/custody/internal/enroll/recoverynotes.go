@@ -56,7 +56,9 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 			"unless you already have.", lacking)
 		say(len(r.EarlierSales) > 0, "Until then, sold goods may show as in stock.")
 		say(len(r.EarlierEnteredAgain) > 0, enteredAgainNote, someNames(r.EarlierEnteredAgain))
-		say(r.EarlierProfile != "" && lacking == "", "They may have later changes.")
+		say(r.EarlierUnread, "They could not be read in full, so they may have later sales and changes that are not listed here. "+
+			"Check your invoices since the backup against your sales.")
+		say(r.EarlierProfile != "" && lacking == "" && !r.EarlierUnread, "They may have later changes.")
 		return notes
 	}
 	parts := func(count int) string { return telling.Count(count, "part") + " of the backup" }

@@ -3,6 +3,7 @@ package enroll
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -87,43 +88,44 @@ func lackOf(ctx context.Context, c *client.Client, restored *shop.Service, other
 	})
 }
 
-// compareEarlier notes what only the earlier profile has, as far as that can be read. It is often damaged.
+// compareEarlier notes what only the earlier profile has. That profile is often damaged, so a part of it that cannot be
+// read does not fail the recovery, but sets EarlierUnread.
 func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Service, result *Recovered) error {
 	a := r.account.Fork(account.NoPrompt)
 	defer a.Close()
 	a.Use(r.earlier)
 	earlier, err := openShop(a)
 	if err != nil {
+		result.EarlierUnread = true
 		return nil
 	}
 	defer earlier.Close()
-	_ = earlier.SyncLedger(ctx)
-	sales, err := earlierSales(earlier, restored)
+
+	syncErr := earlier.SyncLedger(ctx)
+	booked, bookedErr := earlier.Lookups.Sales()
+	unbooked, unbookedErr := earlier.MissingSales()
+	inventory, inventoryErr := earlier.Lookups.Inventory()
+	result.EarlierUnread = errors.Join(syncErr, bookedErr, unbookedErr, inventoryErr) != nil
+
+	sales, err := restored.Lookups.Lacks(booked)
 	if err != nil {
 		return err
 	}
-	result.EarlierSales = sales.Missing
+	result.EarlierSales = slices.Concat(sales.Missing, notSoldIn(restored, unbooked))
+	slices.Sort(result.EarlierSales)
 	result.EarlierEnteredAgain = sales.EnteredAgain
-	inventory, _ := earlier.Lookups.Inventory()
 	result.EarlierRecords, err = lackOf(ctx, r.client, restored, inventory)
 	return err
 }
 
-// earlierSales names the sales that only the earlier profile has, in its book or its ledger.
-func earlierSales(earlier, restored *shop.Service) (backup.SalesLack, error) {
-	sales, _ := earlier.Lookups.Sales()
-	lack, err := restored.Lookups.Lacks(sales)
-	if err != nil {
-		return backup.SalesLack{}, err
-	}
-	unbooked, _ := earlier.MissingSales()
-	for _, sold := range unbooked {
-		if now, err := restored.Item(sold.ID); err != nil {
-			lack.Missing = append(lack.Missing, sold.Label)
+// notSoldIn names the sold items that the restored shop does not know as sold.
+func notSoldIn(restored *shop.Service, sold []*stock.Item) (names []string) {
+	for _, item := range sold {
+		if now, err := restored.Item(item.ID); err != nil {
+			names = append(names, item.Label)
 		} else if now.Raw().View.GetCustody().GetOutside() == nil {
-			lack.Missing = append(lack.Missing, cmp.Or(now.Stock, sold.Label))
+			names = append(names, cmp.Or(now.Stock, item.Label))
 		}
 	}
-	slices.Sort(lack.Missing)
-	return lack, nil
+	return names
 }
