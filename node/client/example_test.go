@@ -10,15 +10,20 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Registers a stone, sends it and verifies the receipt: GENESIS KEY BUYER STOCK-NUMBER CARATS
+// Registers a stone, offers it to a buyer, and verifies the receipt.
 func Example() {
-	dealer := must(client.Open(os.Args[1], os.Args[2]))
-	defer dealer.Close()
+	if len(os.Args) != 6 {
+		log.Fatal("expected the arguments GENESIS KEY BUYER STOCK-NUMBER CARATS")
+	}
+	seller := must(client.Open(os.Args[1], os.Args[2]))
+	defer seller.Close()
 	sale := client.Sale(must(ledger.ParsePartyID(os.Args[3])))
-	stone := must(dealer.Register(must(dealer.NaturalDiamond(os.Args[4], os.Args[5]))))
-	must(dealer.Append(context.Background(), stone))
-	offer := must(dealer.Offer(client.RegisteredRef(stone), sale))
-	proof := must(dealer.Record(context.Background(), offer)) // verified against the genesis
+	diamond := must(seller.NaturalDiamond(os.Args[4], os.Args[5]))
+
+	stone := must(seller.Register(diamond))          // signs on this computer
+	must(seller.Append(context.Background(), stone)) // returns when a majority has stored it
+	offer := must(seller.Offer(client.RegisteredRef(stone), sale))
+	proof := must(seller.Record(context.Background(), offer)) // also verifies the nodes' signatures
 	fmt.Println("item", client.RegisteredItem(stone), "is sent: entry", proof.Index, "is final")
 }
 
