@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints and type-checks the check page's modules, the scripts of the shop's page, and the API's example. The modules listed as untyped
+# Lints and type-checks the check page's modules, the scripts of the shop's page, and the examples of both APIs. The modules listed as untyped
 # are older than this check and have no JSDoc types. Do not add to the list.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -11,7 +11,7 @@ for file in ledger/report/check/js/*.js; do
 done
 
 tools=scripts/js/node_modules/.bin
-[ -x $tools/tsc ] && [ -d scripts/js/node_modules/openapi-fetch ] || npm ci --prefix scripts/js --ignore-scripts --no-audit --no-fund
+[ -x $tools/tsc ] && [ -d scripts/js/node_modules/typescript-eslint ] || npm ci --prefix scripts/js --ignore-scripts --no-audit --no-fund
 $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
 
 # tsc follows imports, so it also reports the untyped modules. Only their type errors are ignored: after a syntax
@@ -33,3 +33,9 @@ $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022
 $tools/openapi-typescript cmd/custody/internal/web/api/openapi.json --output scripts/js/generated/api.d.ts >/dev/null
 $tools/eslint --config scripts/js/eslint.config.js scripts/js/story.js
 $tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types scripts/js/story.js
+
+# The build of the gRPC examples generates their types and runs tsc.
+examples=scripts/first/typescript
+[ -d $examples/node_modules/@peculiar/x509 ] || npm ci --prefix $examples --ignore-scripts --no-audit --no-fund
+npm run --silent --prefix $examples build
+$tools/eslint --config scripts/js/eslint.typescript.config.js $examples/*.ts

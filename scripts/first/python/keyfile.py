@@ -12,8 +12,9 @@ from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
 
 def open_key(path, passphrase):
-    """Returns seed and reference_secret in hexadecimal, and party."""
-    armored = json.loads(Path(path).read_bytes())["encrypted"].splitlines()
+    """Returns public_key, seed and reference_secret in hexadecimal, and party."""
+    file = json.loads(Path(path).read_bytes())
+    armored = file["encrypted"].splitlines()
     _, stanza, wrapped, _, payload = base64.b64decode("".join(armored[1:-1])).split(b"\n", 4)
     _, kind, salt, work = stanza.split()
     if kind != b"scrypt" or int(work) > 20:
@@ -23,6 +24,6 @@ def open_key(path, passphrase):
     try:
         file_key = ChaCha20Poly1305(wrapping_key).decrypt(bytes(12), base64.b64decode(wrapped + b"="), None)
         payload_key = HKDF(SHA256(), 32, salt=payload[:16], info=b"payload").derive(file_key)
-        return json.loads(ChaCha20Poly1305(payload_key).decrypt(bytes(11) + b"\x01", payload[16:], None))
+        return file | json.loads(ChaCha20Poly1305(payload_key).decrypt(bytes(11) + b"\x01", payload[16:], None))
     except InvalidTag:
         raise ValueError(f"the passphrase does not open {path}") from None

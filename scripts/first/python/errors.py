@@ -1,0 +1,49 @@
+"""The four kinds of errors. Each kind asks for a different reaction."""
+
+import grpc
+
+import details_pb2
+
+
+class Refused(Exception):
+    """A rule forbids the request. The same request gets the same answer until the ledger changes."""
+
+    def __init__(self, reason, message):
+        super().__init__(f"refused: {reason}: {message}")
+        self.reason = reason
+
+
+class OutcomeUnknown(Exception):
+    """An event may or may not be recorded. Send the same bytes again."""
+
+
+class Unreachable(Exception):
+    """This node cannot serve the request now, and has recorded nothing. Ask another node."""
+
+
+class WrongProof(Exception):
+    """A receipt does not verify. Stop, because a node is faulty or dishonest."""
+
+
+# With these reasons a node says that it cannot serve now. A new connection also cures a login that has ended.
+NOT_SERVING = {"NO_LEADER", "CATCHING_UP", "OVERLOADED", "STOPPING", "DISK_FULL", "LOGIN_ENDED"}
+# With these reasons a node has given up on a request that it may have begun.
+GAVE_UP = {"OUTCOME_UNKNOWN", "DEADLINE", "DATA_FAULT", "NODE_FAULT", "SLOW_READER", "IDLE"}
+
+
+def classify(error: grpc.RpcError):
+    """An error without a reason, such as a timeout or a lost connection, says nothing about the outcome."""
+    reason = reason_of(error)
+    if reason in NOT_SERVING:
+        return Unreachable(f"{reason}: {error.details()}")
+    if reason is None or reason in GAVE_UP:
+        return OutcomeUnknown(f"{reason or error.code().name}: {error.details()}")
+    return Refused(reason, error.details())
+
+
+def reason_of(error):
+    trailer = dict(error.trailing_metadata() or ()).get("grpc-status-details-bin", b"")
+    for detail in details_pb2.Status.FromString(trailer).details:
+        if detail.type_url.endswith("/google.rpc.ErrorInfo"):
+            return details_pb2.ErrorInfo.FromString(detail.value).reason
+    return None
