@@ -53,9 +53,9 @@ release: ## write archives, packages, images, SBOMs and checksums to bin/release
 install-test: ## try archive, package, upgrade and image in a fresh Debian without Go; needs root; MIRROR=URL for its packages
 	@GO=$(GO) scripts/release/install-test.sh
 
-operations-test: ## try runbook, alerts, dashboard, cache, manifests, litewitness and the first programs with the real tools; needs root
+operations-test: ## try runbook, alerts, dashboard, cache, manifests, litewitness and the example clients with the real tools; needs root
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
-	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|CacheInFrontOfAFollower|Litewitness)$$' -operations
+	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|CacheInFrontOfAFollower|Litewitness)$$' -operations
 
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot' -pilot

@@ -33,8 +33,12 @@ func TestAgainstTheDemo(t *testing.T) {
 	in(t).await("the demo does not get to its end", func() bool { return strings.Contains(printed(), "Ctrl-C") })
 	t.Run("dashboard", func(t *testing.T) { in(t).dashboard() })
 	for _, language := range []string{"Go", "TypeScript", "Python"} {
-		t.Run(language, func(t *testing.T) { in(t).firstProgram(language) })
+		t.Run(language, func(t *testing.T) {
+			in(t).firstProgram(language)
+			in(t).dealerProgram(language)
+		})
 	}
+	t.Run("a key of its own", func(t *testing.T) { in(t).keyOfItsOwn() })
 	t.Run("forged receipts", func(t *testing.T) { in(t).forgedReceipts() })
 }
 
@@ -74,21 +78,76 @@ func (d demo) custody(dealer, arguments string) string {
 		"CUSTODY_KEY="+d.dir+"/keys/"+dealer+".key", "CUSTODY_PASSPHRASE_FILE="+d.dir+"/passphrase")
 }
 
+const clientGuide = "docs/developer/clients.md"
+
+// runsFirstProgram finds the command of the guide that stands between a language's build and its dealer's program.
+var runsFirstProgram = regexp.MustCompile(`/(go|first\.js|first\.py) `).MatchString
+
+// builtExamples has the languages whose examples this run of the tests has built.
+var builtExamples = map[string]bool{}
+
+func (n *network) buildAsTheGuideSays(language string) {
+	if !builtExamples[language] {
+		commands := commandsOf(n.t, clientGuide)[language]
+		n.shell(strings.Join(commands[:slices.IndexFunc(commands, runsFirstProgram)], "\n"))
+		builtExamples[language] = true
+	}
+}
+
+// paste runs the client guide's opening commands and then others. Only the demo's folder differs from the reader's.
+func (d demo) paste(commands ...string) string {
+	opening := strings.Join(commandsOf(d.t, clientGuide)[""], "\n")
+	return d.shell(strings.Replace(opening, "demo/env", d.dir+"/env", 1) + "\n" + strings.Join(commands, "\n"))
+}
+
 func (d demo) firstProgram(language string) {
-	manual := commandsOf(d.t, "docs/developer/clients.md")
-	output := d.shell(strings.Join(slices.Concat(manual[""], manual[language]), "\n"), "DEMO="+d.dir)
+	d.buildAsTheGuideSays(language)
+	commands := commandsOf(d.t, clientGuide)[language]
+	command := commands[slices.IndexFunc(commands, runsFirstProgram)]
+	output := d.paste(command)
 	sent := regexp.MustCompile(`item (\w{33}) is sent: entry \d+ is final`).FindStringSubmatch(output)
 	if sent == nil {
 		d.t.Fatal(output)
 	}
 	// The same line of a stock list is the same stone to custody.
-	words := strings.Fields(manual[language][len(manual[language])-1])
+	words := strings.Fields(command)
 	list := filepath.Join(d.t.TempDir(), "stock.csv")
 	d.must(os.WriteFile(list, []byte("Stock #,Weight\n"+strings.Join(words[len(words)-2:], ",")+"\n"), 0o600))
 	if output := d.custody("corner-shop", "import "+list+" --nature natural"); !strings.Contains(output, "already there 1") {
 		d.t.Errorf("custody import does not know the stone again:\n%s", output)
 	}
 	d.custody("north-gems", "receive "+sent[1])
+}
+
+// dealerProgram runs the guide's sale of two stones twice. The second run must find nothing to do.
+func (d demo) dealerProgram(language string) {
+	commands := commandsOf(d.t, clientGuide)[language]
+	commands = commands[slices.IndexFunc(commands, runsFirstProgram)+1:]
+	for _, want := range []int{2, 0} {
+		d.checkSales(d.paste(commands...), want)
+	}
+}
+
+func (d demo) checkSales(output string, want int) {
+	d.t.Helper()
+	for _, step := range []string{"register", "offer", "accept"} {
+		final := regexp.MustCompile(`(?m)^` + step + `-\S+: entry \d+ is final$`)
+		if got := len(final.FindAllString(output, -1)); got != want {
+			d.t.Errorf("%d events of the step %s became final, expected %d:\n%s", got, step, want, output)
+		}
+	}
+}
+
+// keyOfItsOwn shows that the scopes in the guide are enough to sell and to buy. One stone goes in each direction.
+func (d demo) keyOfItsOwn() {
+	d.paste(commandsOf(d.t, clientGuide)["A member's key file"]...)
+	d.checkSales(d.paste(
+		`dealer() { go run ./scripts/first/go/dealer "$1" "$GENESIS" "${@:2}"; }`,
+		`dealer sell "$DEMO/erp.key" "$DEMO/erp" $BUYER <(echo ERP-1,0.40)`,
+		`dealer accept "$BUYER_KEY" "$DEMO/go-buyer" $SELLER`,
+		`dealer sell "$BUYER_KEY" "$DEMO/go-buyer" $SELLER <(echo ERP-2,0.41)`,
+		`dealer accept "$DEMO/erp.key" "$DEMO/erp" $BUYER`,
+	), 2)
 }
 
 // forgedReceipts shows that the verifiers in TypeScript and Python refuse what they must.

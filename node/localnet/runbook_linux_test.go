@@ -26,7 +26,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var operations = flag.Bool("operations", false, "also test alerts, dashboard, cache and first programs, which needs the programs that .ci/run installs")
+var operations = flag.Bool("operations", false, "also test alerts, dashboard, cache and example clients, which needs the programs that .ci/run installs")
 
 func needOperations(t *testing.T) {
 	if !*operations {
