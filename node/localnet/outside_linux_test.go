@@ -141,13 +141,13 @@ func (d demo) checkSales(output string, want int) {
 // keyOfItsOwn shows that the scopes in the guide are enough to sell and to buy. One stone goes in each direction.
 func (d demo) keyOfItsOwn() {
 	d.paste(commandsOf(d.t, clientGuide)["A member's key file"]...)
-	const define = `dealer() { go run ./scripts/first/go/dealer "$1" "$GENESIS" "${@:2}"; }`
-	d.paste(define, `dealer accept "$DEMO/erp.key" "$DEMO/erp" $BUYER`) // the demo leaves an offer open
+	const define = `dealer() { go run ./scripts/first/go/dealer "$1" "$CUSTODY_GENESIS" "${@:2}"; }`
+	d.paste(define, `dealer accept "$DEMO/erp.key" "$DEMO/erp" $BUYER_ID`) // the demo leaves an offer open
 	d.checkSales(d.paste(define,
-		`dealer sell "$DEMO/erp.key" "$DEMO/erp" $BUYER <(echo ERP-1,0.40)`,
-		`dealer accept "$BUYER_KEY" "$DEMO/go-buyer" $SELLER`,
-		`dealer sell "$BUYER_KEY" "$DEMO/go-buyer" $SELLER <(echo ERP-2,0.41)`,
-		`dealer accept "$DEMO/erp.key" "$DEMO/erp" $BUYER`,
+		`dealer sell "$DEMO/erp.key" "$DEMO/erp" $BUYER_ID <(echo ERP-1,0.40)`,
+		`dealer accept "$BUYER_KEY" "$DEMO/go-buyer" $SELLER_ID`,
+		`dealer sell "$BUYER_KEY" "$DEMO/go-buyer" $SELLER_ID <(echo ERP-2,0.41)`,
+		`dealer accept "$DEMO/erp.key" "$DEMO/erp" $BUYER_ID`,
 	), 2)
 }
 
