@@ -72,6 +72,7 @@ func NewDealer(config Config, key keyfile.Key) (*Dealer, error) {
 // which the dealer had before joining. Change the fields that differ, and add a Description.
 //
 // The weight is a decimal number such as "1.01". The stock number is stored only as its [StockReference].
+// The ledger refuses a second live item under the same stock number with [ledger.ReferenceTaken].
 // NaturalDiamond fails if the weight is invalid, the stock number is empty, or the key file has no reference
 // secret.
 func (d *Dealer) NaturalDiamond(stockNumber, carats string) (*custodyv1.ItemRegister, error) {

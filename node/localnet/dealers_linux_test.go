@@ -44,6 +44,7 @@ func TestDealerPrograms(t *testing.T) {
 			m.Nodes()[0].Kill() // the node that every program tries first
 			m.killAtRandom()
 			m.checkRecordedOnce()
+			m.checkOtherValuesAreNotTakenForDone()
 			m.checkRefusal()
 			m.checkUnreachable()
 		})
@@ -231,6 +232,21 @@ func (m *market) readLog() (entries [][]byte) {
 		}) == nil
 	})
 	return entries
+}
+
+// checkOtherValuesAreNotTakenForDone lists a sold stone again with the same outbox: for another buyer, and with another weight.
+func (m *market) checkOtherValuesAreNotTakenForDone() {
+	line := slices.Clone(m.seller.line)
+	defer func() { m.seller.line = line }()
+	m.seller.line[len(line)-2] = m.dealers[2].Party().String()
+	for _, list := range []string{"A/0,1.00\n", "A/1,2.50\n"} {
+		m.must(os.WriteFile(m.dir+"/stock.txt", []byte(list), 0o600))
+		m.seller.start()
+		if exit, _ := errors.AsType[*exec.ExitError](m.seller.wait()); exit == nil || exit.ExitCode() != 1 {
+			m.t.Errorf("for the list %q, the seller ended with %v, expected exit code 1", list, exit)
+		}
+	}
+	m.must(os.Truncate(m.seller.log, 0))
 }
 
 // checkRefusal loses the seller's outbox. The ledger refuses a stone that it has, and the next stone is still sold.

@@ -2230,6 +2230,7 @@ func (RecallGround) EnumDescriptor() ([]byte, []int) {
 }
 
 // SignedEvent is what a client sends. Save it before sending, and send the same bytes again after a timeout.
+// Section 5 of ledger/spec/log.md specifies the bytes that each key signs.
 type SignedEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The encoded Event, exactly as it was signed.

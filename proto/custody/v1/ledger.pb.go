@@ -1938,7 +1938,8 @@ type OpenOffer struct {
 	To          []byte `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
 	Mode        Mode   `protobuf:"varint,4,opt,name=mode,proto3,enum=custody.v1.Mode" json:"mode,omitempty"`
 	ExpiresAtMs uint64 `protobuf:"varint,5,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	GoodsLeft   bool   `protobuf:"varint,6,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`
+	// The sender stated that the goods have been shipped.
+	GoodsLeft bool `protobuf:"varint,6,opt,name=goods_left,json=goodsLeft,proto3" json:"goods_left,omitempty"`
 	// When the goods would be due back.
 	UntilMs uint64 `protobuf:"varint,7,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	// The index of the offer's entry.
@@ -1946,10 +1947,12 @@ type OpenOffer struct {
 	// The receiver declined goods that had been shipped. The offer stays open until the sender withdraws it.
 	Declined bool `protobuf:"varint,9,opt,name=declined,proto3" json:"declined,omitempty"`
 	// Past its expiry at the ledger time of the answer: cannot be accepted any more.
-	Expired       bool     `protobuf:"varint,10,opt,name=expired,proto3" json:"expired,omitempty"`
-	Part          *Portion `protobuf:"bytes,11,opt,name=part,proto3" json:"part,omitempty"` // absent: the whole
-	Agent         []byte   `protobuf:"bytes,12,opt,name=agent,proto3" json:"agent,omitempty"`
-	MayMemoOn     bool     `protobuf:"varint,13,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"`
+	Expired bool     `protobuf:"varint,10,opt,name=expired,proto3" json:"expired,omitempty"`
+	Part    *Portion `protobuf:"bytes,11,opt,name=part,proto3" json:"part,omitempty"` // absent: the whole
+	// A broker, who gets neither custody nor title.
+	Agent []byte `protobuf:"bytes,12,opt,name=agent,proto3" json:"agent,omitempty"`
+	// The receiver of a memo may give the goods on memo to a third party.
+	MayMemoOn     bool `protobuf:"varint,13,opt,name=may_memo_on,json=mayMemoOn,proto3" json:"may_memo_on,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

@@ -15,7 +15,7 @@ from errors import Refused, WrongProof
 from keyfile import open_key
 from nodes import Nodes
 from outbox import Outbox
-from signing import ITEM, Signer, id_text, natural_diamond, parse_party, sale
+from signing import ITEM, PARTY, Signer, id_text, natural_diamond, parse_party, sale
 
 USAGE = """usage, with CUSTODY_PASSPHRASE_FILE set:
   dealer.py sell   GENESIS KEY OUTBOX BUYER STOCK-LIST   register the listed stones and offer them
@@ -44,8 +44,9 @@ def sell(signer, outbox, buyer, list_path):
         number, _, carats = (field.strip() for field in line.partition(","))
         goods = natural_diamond(signer.key, number, carats)
         with outbox.skip_refusal(number):
-            stone = outbox.record(f"register-{number}", lambda: signer.sign(item_register=goods))
-            outbox.record(f"offer-{number}", lambda: signer.sign(offer=sale(stone, buyer)))
+            # A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
+            stone = outbox.record(f"register-{number}-{carats}ct", lambda: signer.sign(item_register=goods))
+            outbox.record(f"offer-{number}-to-{id_text(PARTY, buyer)}", lambda: signer.sign(offer=sale(stone, buyer)))
 
 
 def buy(signer, outbox, nodes, seller, follow):

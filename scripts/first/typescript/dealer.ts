@@ -6,7 +6,7 @@ import type { ItemView__Output } from "./generated/custody/v1/ItemView.js";
 import { openKey } from "./keyfile.js";
 import { Nodes } from "./nodes.js";
 import { Outbox } from "./outbox.js";
-import { idText, ITEM, naturalDiamond, parseParty, sale, Signer } from "./signing.js";
+import { idText, ITEM, naturalDiamond, parseParty, PARTY, sale, Signer } from "./signing.js";
 
 const USAGE = `usage, with CUSTODY_PASSPHRASE_FILE set:
   dealer.js sell   GENESIS KEY OUTBOX BUYER STOCK-LIST   register the listed stones and offer them
@@ -36,10 +36,12 @@ async function main(args: string[], passphrasePath?: string) {
 async function sell(signer: Signer, outbox: Outbox, buyer: Buffer, listPath: string) {
   for (const line of readFileSync(listPath, "utf8").split("\n").filter((line) => line.trim())) {
     const [number, ...rest] = line.split(",").map((field) => field.trim());
-    const goods = naturalDiamond(signer.key, number, rest.join(","));
+    const carats = rest.join(",");
+    const goods = naturalDiamond(signer.key, number, carats);
     await outbox.skipRefusal(number, async () => {
-      const stone = await outbox.record(`register-${number}`, () => signer.sign({ itemRegister: goods }));
-      await outbox.record(`offer-${number}`, () => signer.sign({ offer: sale(stone, buyer) }));
+      // A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
+      const stone = await outbox.record(`register-${number}-${carats}ct`, () => signer.sign({ itemRegister: goods }));
+      await outbox.record(`offer-${number}-to-${idText(PARTY, buyer)}`, () => signer.sign({ offer: sale(stone, buyer) }));
     });
   }
 }

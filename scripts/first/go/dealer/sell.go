@@ -37,13 +37,14 @@ func sellStone(ctx context.Context, dealer *client.Dealer, box *outbox, buyer le
 	if err != nil {
 		return fmt.Errorf("stone %q: %w", number, err)
 	}
-	stone, err := box.record(ctx, "register-"+number, func() (ledger.SignedEvent, error) {
+	// A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
+	stone, err := box.record(ctx, fmt.Sprintf("register-%s-%sct", number, carats), func() (ledger.SignedEvent, error) {
 		return dealer.Register(goods)
 	})
 	if err != nil {
 		return err
 	}
-	_, err = box.record(ctx, "offer-"+number, func() (ledger.SignedEvent, error) {
+	_, err = box.record(ctx, fmt.Sprintf("offer-%s-to-%s", number, buyer), func() (ledger.SignedEvent, error) {
 		return dealer.Offer(client.RegisteredRef(stone), client.Sale(buyer))
 	})
 	return err
