@@ -46,6 +46,14 @@ type Fix struct {
 	RecordOnly bool
 	// Proposed has the sales whose buyers get the fix as a proposal, so that nobody has to tell them.
 	Proposed []ledger.EventID
+
+	// The fields below answer the Questions of an earlier plan. They are ignored if the fix raises no such question.
+
+	Surplus SurplusWay
+	// SurplusOrigin is the origin that the owner states for SurplusAsOwn, typed like the value "origin". Empty is unknown.
+	SurplusOrigin string
+	// WrongInput is the Value of one of MeltQuestion.Inputs, or the stock number of an item that went into the melt.
+	WrongInput string
 }
 
 // PlanFix plans the events that give an item the wanted values. All of them are recorded, or none. It syncs first.
