@@ -154,6 +154,10 @@ chaos-washing: ## search for ways to wash bad news out of goods, for DURATION; A
 chaos-revisions: ## search for amendments that end bad news or widen a document, for DURATION; ARGS='-seed 5' starts at that seed
 	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestRevisionsWashNothing$$' -search $(DURATION) $(ARGS)
 
+.PHONY: chaos-growth
+chaos-growth: ## search for restatements that grow an origin without the mark, for DURATION; ARGS='-seed 5' starts at that seed
+	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestNoOriginGrows$$' -search $(DURATION) $(ARGS)
+
 chaos-privacy: ## search for reads that show a business too much, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./node/api -count 1 -timeout 0 -v -run '^TestNobodySeesMore$$' -search $(DURATION) $(ARGS)
 

@@ -23,8 +23,8 @@ import (
 )
 
 var (
-	searchFor  = flag.Duration("search", 0, "TestRevisionsWashNothing: try random seeds for this long")
-	searchSeed = flag.Uint64("seed", 0, "TestRevisionsWashNothing: the first seed")
+	searchFor  = flag.Duration("search", 0, "TestRevisionsWashNothing and TestNoOriginGrows: try random seeds for this long")
+	searchSeed = flag.Uint64("seed", 0, "TestRevisionsWashNothing and TestNoOriginGrows: the first seed")
 )
 
 // TestRevisionsWashNothing plays random trade, and compares the summaries before and after each revision and undo.
