@@ -180,8 +180,9 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.S
 		r.Owned = append(r.Owned, Owner{Owner: b.who(share.Owner), Parts: share.Parts, Of: of})
 	}
 	for n, part := range parts {
-		r.Parts = append(r.Parts, b.part(part, s.Parts[n], s.Concerns.OfPart(n+1)))
+		r.Parts = append(r.Parts, b.part(part, s, n))
 	}
+	r.OriginNotes = telling.OriginNotesOf(s)
 	for _, c := range i.Claims {
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
@@ -269,8 +270,8 @@ func (p precision) coverage(parts []provenance.Part) []Coverage {
 	return list
 }
 
-func (b *builder) part(p provenance.Part, s summary.Part, concerns summary.Concerns) Part {
-	m := p.Matter
+func (b *builder) part(p provenance.Part, item *summary.Summary, index int) Part {
+	m, s, concerns := p.Matter, item.Parts[index], item.Concerns.OfPart(index+1)
 	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: b.mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(s.Treatments())}
 	if b.names.InWords && !b.restated[p.Item.ID] {
 		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
@@ -279,11 +280,20 @@ func (b *builder) part(p provenance.Part, s summary.Part, concerns summary.Conce
 	r.Unlisted = p.Unlisted
 	r.NatureUnknown = m.NatureUnknown()
 	for k, c := range p.Components {
-		r.Components = append(r.Components, b.component(c, m.Material, concerns))
+		var own summary.Origin
+		var removed telling.RemovedStones
+		if k < len(s.Origins) {
+			own, removed = telling.SplitRemoved(item, index, s.Origins[k])
+		}
+		r.Components = append(r.Components, b.component(c, m.Material, concerns, removed))
 		if b.restated[p.Item.ID] {
-			r.Components[k].restate(b.names.For(m.Material), s.Origins[k])
+			r.Components[k].restate(b.names.For(m.Material), own)
 		} else if o := b.late.of(p, k); o.HasLateNews() {
+			o, _ = telling.SplitRemoved(item, index, o)
 			r.Components[k].addLateNews(b.names.For(m.Material), c, o)
+		}
+		for _, clause := range removed.Clauses() {
+			r.Components[k].Text += "; " + clause
 		}
 	}
 	if len(p.Components) == 0 {
@@ -292,7 +302,7 @@ func (b *builder) part(p provenance.Part, s summary.Part, concerns summary.Conce
 	return r
 }
 
-func (b *builder) component(c provenance.Component, material custodyv1.Material, concerns summary.Concerns) Component {
+func (b *builder) component(c provenance.Component, material custodyv1.Material, concerns summary.Concerns, removed telling.RemovedStones) Component {
 	r := Component{
 		Mass: b.mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
 		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
@@ -301,7 +311,7 @@ func (b *builder) component(c provenance.Component, material custodyv1.Material,
 	}
 	o := c.Origin()
 	o.Warnings = slices.DeleteFunc(o.Warnings, func(w provenance.Warning) bool { return concerns.HasAdopted(summary.OfWarning(w)) })
-	b.addOrigin(&r, o)
+	b.addOrigin(&r, o, removed)
 	if c.Opinion != c.Said().Countries {
 		r.Opinion = strings.Fields(c.Opinion)
 	}

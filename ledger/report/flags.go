@@ -93,6 +93,9 @@ func flagsOf(item ledger.ItemID, s *summary.Summary) (list []Flag) {
 		}
 		list = append(list, Flag{code, about.String(), c.Text})
 	}
+	for _, note := range telling.OriginNotesOf(s).WithCode(telling.StoneChanged) {
+		list = append(list, Flag{string(note.Code), item.String(), note.Text})
+	}
 	for _, part := range s.Parts {
 		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {
 			list = append(list, Flag{FlagDisputed, item.String(), "The origin of the " + telling.QualifiedNoun(part.Matter) + " is disputed."})

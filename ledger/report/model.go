@@ -113,6 +113,9 @@ type Item struct {
 	Corrections   []string   `json:"corrections,omitempty"` // with old and new values
 	Notices       []string   `json:"notices,omitempty"`     // about related goods; they do not count against these
 
+	// OriginNotes has what the fixes in the record mean for the origin and the earlier owners.
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
+
 	// UpstreamChecked: an advisory list, or statements for all ancestors, show what was said of them later.
 	UpstreamChecked bool `json:"upstream_checked"`
 

@@ -39,7 +39,7 @@ type Warning struct {
 	Text  string `json:"text"`
 }
 
-func (b *builder) addOrigin(r *Component, o provenance.Origin) {
+func (b *builder) addOrigin(r *Component, o provenance.Origin, removed telling.RemovedStones) {
 	correction := o.GrownBy()
 	if correction != nil {
 		r.Text += "; according to an owner's correction"
@@ -53,6 +53,9 @@ func (b *builder) addOrigin(r *Component, o provenance.Origin) {
 	r.EverCountries = o.Ever.Countries
 	r.EverProducers = o.Ever.Producers
 	r.EverRefiners = o.Ever.Refiners
+	for _, stone := range removed { // the caller names these countries with their stone
+		o.Ever.Countries = slices.DeleteFunc(slices.Clone(o.Ever.Countries), func(country string) bool { return slices.Contains(stone.Countries, country) })
+	}
 	if earlier := b.names.Earlier(o); earlier != "" {
 		r.Text += "; the record also names " + earlier
 	}

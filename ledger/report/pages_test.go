@@ -34,7 +34,10 @@ func TestPapers(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.Show(page.Bytes())
-		b.Shows(browsertest.HostileShown, "diamond 0.72 ct F VS2", "GIA 2300000017")
+		b.Shows(browsertest.HostileShown, "GIA 2300000017")
+		if name != "certificate" { // that page has the grades in a table
+			b.Shows("diamond 0.72 ct F VS2")
+		}
 		b.Hides(id.String(), shop.ID.String(), " BW ", " BE ", "µg")
 		b.Inspect(name)
 		return b.Print(name, pages)
@@ -72,7 +75,7 @@ func TestPapers(t *testing.T) {
 	link := "https://north.example.org" + ledger.ShareLinkPath + token
 	c := certificate.New(g.Subjects[0], certificate.Details{Letterhead: head, Name: "ring", Buyer: "A Customer", Link: link, LinkExpires: w.Now})
 	printed := show("certificate", 1, c.HTML)
-	b.Shows("Ring, 18K gold, oval diamond 0.72 ct F VS2, GIA 2300000017", "to A Customer", head.Address,
+	b.Shows("Ring with diamond", "Natural diamond 0.72 ct", "Clarity VS2", "GIA 2300000017", "to A Customer", head.Address,
 		"Mined in Botswana", "A Kimberley certificate of Made-up Authority", "not been independently checked", "18K gold 4.20 g Origin unknown")
 
 	label := certificate.Label{StockNumber: browsertest.Hostile, Name: "oval diamond 0.72 ct F VS2", Report: "GIA 2300000017", Link: link}

@@ -136,7 +136,7 @@ func (i Item) text(w io.Writer) {
 		}
 	}
 	more(w, len(i.Parts))
-	notes := slices.Concat(i.Gradings, i.Corrections)
+	notes := slices.Concat(i.OriginNotes.WithCode(telling.Restated).Texts(), i.Gradings, i.Corrections)
 	for _, text := range notes[:min(len(notes), rowsMax)] {
 		p("  %s\n", text)
 	}

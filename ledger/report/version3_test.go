@@ -56,7 +56,7 @@ func TestPapersOfAnEventfulRing(t *testing.T) {
 	ring := g.Item(id)
 	sold := telling.Day(ring.Spans[1].From.RecordedAt)
 	says(t, "certificate", certificateText(ring), "Sold on "+sold, "mined in Peru, confirmed by Example Refinery",
-		"the record also names Botswana", "stop: The associations recalled", "an owner has disclosed what the record left out: laboratory-grown", "parts not listed", "of unknown nature")
+		"the record also names Botswana", "stop: The associations recalled", "corrected from natural to laboratory-grown", "parts not listed", "of unknown nature")
 
 	r := report.New(g, report.Options{})
 	var text strings.Builder

@@ -1,6 +1,7 @@
 package telling
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -18,9 +19,16 @@ func OriginSentence(item *provenance.Item) string { return OriginOf(summary.Of(i
 // come from and who says so. What is unknown is said once, at the end.
 func OriginOf(s *summary.Summary) string { return ShopNotes{}.originOf(s) }
 
-func (n ShopNotes) originOf(s *summary.Summary) string {
+func (n ShopNotes) originOf(s *summary.Summary) string { return originSentence(originGroups(s, n)) }
+
+// OriginNaming is OriginOf for a seller whose law asks for other names of some alloys. rename returns "" for all other parts.
+func (n ShopNotes) OriginNaming(s *summary.Summary, rename func(summary.Part) string) string {
+	return originSentence(renamedGroups(s, func(part summary.Part) string { return cmp.Or(n.CoatingName(s, part), rename(part)) }))
+}
+
+func originSentence(groups []originGroup) string {
 	var clauses, unknown []string
-	for _, g := range originGroups(s, n) {
+	for _, g := range groups {
 		known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
 		findings, found := g.contraryFindings()
 		switch subject := "the " + g.name; {
@@ -30,16 +38,16 @@ func (n ShopNotes) originOf(s *summary.Summary) string {
 				recorded = "some is " + recorded
 			}
 			clauses = append(clauses, "the origin of "+subject+" is disputed: "+List(findings, "and")+
-				", but the record says "+recorded+" ("+whoClause(known)+")"+asides(g.origins, found...))
+				", but the record says "+recorded+" ("+whoClause(known)+")"+g.asides(found...))
 		case len(known) == 0:
-			unknown = append(unknown, subject+asides(g.origins))
+			unknown = append(unknown, subject+g.asides())
 		case len(known) < len(g.origins):
-			clauses = append(clauses, phrase("some of", subject, g.verb(), g.originClause(known))+asides(g.origins))
+			clauses = append(clauses, phrase("some of", subject, g.verb(), g.originClause(known))+g.asides())
 			unknown = append(unknown, "the rest of "+subject)
 		case g.onlyRepeatsNature():
 			clauses = append(clauses, phrase(subject, g.verb(), "grown in a laboratory (country not recorded),", whoClause(known)))
 		default:
-			clauses = append(clauses, phrase(subject, g.verb(), g.originClause(known))+asides(g.origins))
+			clauses = append(clauses, phrase(subject, g.verb(), g.originClause(known))+g.asides())
 		}
 	}
 	if len(unknown) > 0 {
@@ -53,7 +61,7 @@ func (g originGroup) onlyRepeatsNature() bool {
 	saysMore := func(o summary.Origin) bool {
 		return o.Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || o.Countries != "" || o.Disputed
 	}
-	return g.isGrown() && !slices.ContainsFunc(g.origins, saysMore) && asides(g.origins) == ""
+	return g.isGrown() && !slices.ContainsFunc(g.origins, saysMore) && g.asides() == ""
 }
 
 func (g originGroup) isGrown() bool {
@@ -173,8 +181,8 @@ func weakestWord(origins []summary.Origin) (weakest summary.Word) {
 
 // asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before,
 // other than those that the sentence has said.
-func asides(origins []summary.Origin, said ...string) string {
-	if notes := originNotes(origins, said...); len(notes) > 0 {
+func (g originGroup) asides(said ...string) string {
+	if notes := append(originNotes(g.origins, said...), g.removed.Clauses()...); len(notes) > 0 {
 		return " (" + joinCommas(notes) + ")"
 	}
 	return ""

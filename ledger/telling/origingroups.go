@@ -17,6 +17,7 @@ type originGroup struct {
 	parts    []summary.Part
 	origins  []summary.Origin
 	concerns summary.Concerns
+	removed  RemovedStones // their countries are not among those of origins
 }
 
 // toldParts returns the indexes of the parts whose origin a customer reads, in the order of reading.
@@ -37,14 +38,22 @@ func toldParts(s *summary.Summary) []int {
 }
 
 // originGroups leaves out the metals that are only alloyed with the main one.
-func originGroups(s *summary.Summary, notes ShopNotes) (groups []originGroup) {
+func originGroups(s *summary.Summary, notes ShopNotes) []originGroup {
+	return renamedGroups(s, func(part summary.Part) string { return notes.CoatingName(s, part) })
+}
+
+// renamedGroups is originGroups with other names for some parts. rename returns "" for all other parts.
+func renamedGroups(s *summary.Summary, rename func(summary.Part) string) (groups []originGroup) {
 	for _, i := range toldParts(s) {
 		part := s.Parts[i]
 		var origins []summary.Origin
+		var removed RemovedStones
 		key := Noun(part.Matter)
 		for _, o := range part.Origins {
 			if o.Metal == mainMetal(part.Matter).Metal {
-				origins = append(origins, o)
+				own, stones := SplitRemoved(s, i, o)
+				origins = append(origins, own)
+				removed = append(removed, stones...)
 			}
 			if IsStone(part.Matter.Material) {
 				key += fmt.Sprint("/", part.Matter.Nature, o.Kind, o.Countries, o.Level, o.Word.Basis)
@@ -57,11 +66,12 @@ func originGroups(s *summary.Summary, notes ShopNotes) (groups []originGroup) {
 		}
 		groups[at].parts = append(groups[at].parts, part)
 		groups[at].origins = append(groups[at].origins, origins...)
+		groups[at].removed = append(groups[at].removed, removed...)
 		groups[at].concerns = append(groups[at].concerns, s.Concerns.OfPart(i+1)...)
 	}
 	nameGroups(groups)
 	for i, g := range groups {
-		if name := notes.CoatingName(s, g.parts[0]); name != "" {
+		if name := rename(g.parts[0]); name != "" {
 			groups[i].name = name
 		}
 	}

@@ -21,6 +21,18 @@ type OriginRow struct {
 	Notes    string // refiners, contrary findings, and other countries that the record names
 
 	onlyGrown bool
+	ownNotes  string // Notes without the removed stones
+}
+
+// WithoutRemoved returns the row for a paper that names the removed stones elsewhere; see RemovedStonesOf.
+func (r OriginRow) WithoutRemoved() OriginRow {
+	r.Notes = r.ownNotes
+	return r
+}
+
+func (r *OriginRow) setNotes(own []string, removed RemovedStones) {
+	r.ownNotes = joinCommas(own)
+	r.Notes = joinCommas(append(own, removed.Clauses()...))
 }
 
 // OnlyGrown reports whether Place says no more than Material does: that the stone is laboratory-grown.
@@ -62,11 +74,11 @@ func (g originGroup) row(t Tag) OriginRow {
 	r.Parts = strings.Join(parts, "; ")
 	known := slices.DeleteFunc(slices.Clone(g.origins), isUnknown)
 	if len(known) == 0 {
-		r.Notes = joinCommas(originNotes(g.origins))
+		r.setNotes(originNotes(g.origins), g.removed)
 		return r
 	}
 	findings, found := g.contraryFindings()
-	r.Notes = joinCommas(append(findings, originNotes(g.origins, found...)...))
+	r.setNotes(append(findings, originNotes(g.origins, found...)...), g.removed)
 	if r.Place = placeClause(known, g.isGrown()); len(known) < len(g.origins) {
 		r.Place = "some " + r.Place + ", the rest unknown"
 	}

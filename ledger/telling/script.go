@@ -22,7 +22,10 @@ func ScriptTable() json.RawMessage {
 	table, _ := json.Marshal(map[string]any{ // of strings and numbers
 		"codes": codes, "scopes": scopeFormats, "grounds": grounds, "past": pastText, "fields": fieldWords, "gaps": gaps,
 		"ways": viaFormats, "late_past": latePastText, "lacks_late_news": LacksLateNews,
-		"first_recorder": Recorder,
+		"first_recorder": Recorder, "restated": restatedFormat, "stone_changed": stoneChangedFormat, "repeats_max": repeatsMax,
+		"calm": map[string]any{
+			"gain_percent": calmGainPercent, "documents": calmDocuments, "not_common_gems": notCommonGems, "scales": gradeScales,
+		},
 	})
 	return table
 }

@@ -65,6 +65,9 @@ type Certificate struct {
 	Ledger   string              `json:"ledger_fingerprint,omitempty"`
 	Link     string              `json:"link"`
 
+	// OriginNotes has what the fixes in the record mean for the origin.
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
+
 	Concerns   []telling.Concern `json:"concerns"`
 	Notice     string            `json:"notice,omitempty"`     // of a self-kept ledger
 	Advice     string            `json:"advice,omitempty"`     // what to do about stops and warnings
@@ -120,7 +123,7 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 	c := &Certificate{
 		Title: p.Name, Sale: sale(d, soldAt), Origin: p.Origin, Origins: p.Origins, Link: d.Link,
 		Concerns: telling.ConcernsIn(s, s.Concerns.Public()), Treatments: p.Treatments, Route: s.Route(), Checked: "signatures",
-		Care: telling.Care(s), details: d, piece: p,
+		Care: telling.Care(s), OriginNotes: telling.OriginNotesOf(s), details: d, piece: p,
 	}
 	if all := numbers(s); len(all) > 0 && len(telling.StonesOf(s)) < 2 { // else it could not say which stone has the number
 		c.Title += ", " + all[0]
@@ -212,19 +215,35 @@ func objections(concerns summary.Concerns) (list []string) {
 	return slices.Compact(list)
 }
 
-// warnings returns Warnings with their concerns. A later change has no code.
-func (c *Certificate) warnings() (list []telling.Concern) {
+// splitWarnings returns the warnings that raise an alarm, and those that are calm lines in a customer's words.
+func (c *Certificate) splitWarnings() (alarms, calm []telling.Concern) {
+	s := c.piece.Summary
 	for i, text := range c.Warnings {
-		if slices.Contains(c.Warnings[:i], text) { // several parts have the same concern
-			continue
-		}
-		concern := summary.Concern{Rank: summary.Warning}
+		warning := telling.Concern{Concern: summary.Concern{Rank: summary.Warning}, Text: text} // a later change has no code
 		if i < len(c.Concerns) && c.Concerns[i].Rank >= summary.Warning {
-			concern = c.Concerns[i].Concern
+			warning.Concern = c.Concerns[i].Concern
 		}
-		list = append(list, telling.Concern{Concern: concern, Text: text})
+		list := &alarms
+		if telling.IsCalm(s, warning.Concern) {
+			warning.Text = telling.CalmLine(s, warning.Concern, c.details.Country)
+			list = &calm
+		} else if slices.Contains(c.Calm, text) {
+			list = &calm
+		} else if warning.Code == summary.Upgraded && warning.Ground == summary.AfterSale {
+			// The words for this ground speak of a lot, which a customer's piece may never have had.
+			groundless := warning.Concern
+			groundless.Ground = ""
+			warning.Text = telling.Sentence(telling.Qualified(s, summary.Concerns{groundless})[0])
+		}
+		// Several parts may have the same concern.
+		if !slices.ContainsFunc(*list, func(other telling.Concern) bool { return other.Text == warning.Text }) {
+			*list = append(*list, warning)
+		}
 	}
-	return list
+	for _, text := range c.OriginNotes.WithCode(telling.StoneChanged).Texts() {
+		alarms = append(alarms, telling.Concern{Concern: summary.Concern{Rank: summary.Warning}, Text: text})
+	}
+	return alarms, calm
 }
 
 func atMost(list []string, what string) []string {
@@ -244,10 +263,20 @@ func (c *Certificate) Text(w io.Writer) {
 		}
 	}
 	write("", c.Title)
-	for _, concern := range c.warnings() {
-		write("", concern.Ranked())
+	alarms, calm := c.splitWarnings()
+	for _, alarm := range alarms {
+		write("", alarm.Ranked())
 	}
-	write("", c.Listed.String(), c.Advice, c.Sale, c.Origin, c.Notice)
+	write("", c.Listed.String())
+	if len(alarms) > 0 {
+		write("", c.Advice)
+	}
+	write("", c.Sale, c.Origin)
+	write("", c.OriginNotes.WithCode(telling.Restated).Texts()...)
+	for _, line := range calm {
+		write("", line.Text)
+	}
+	write("", c.Notice)
 	write("Treatment: ", c.details.Notes.Treatments(c.piece.Summary))
 	write("", c.Care...)
 	write("Route: ", c.piece.Route)

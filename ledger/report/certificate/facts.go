@@ -22,11 +22,6 @@ func FactsOf(s *summary.Summary) (facts look.Facts) { return FactsIn(s, telling.
 
 // FactsIn is FactsOf with a tag's weights of metal, and its notes.
 func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
-	return factsWith(s, tag, tag.ShopNotes(), look.Facts{{Term: "Treatment", Value: telling.Capital(telling.Treatments(s))}})
-}
-
-// factsWith is FactsIn with the given facts on treatments, of which it leaves out the empty ones.
-func factsWith(s *summary.Summary, tag telling.Tag, words MetalWords, treatments look.Facts) (facts look.Facts) {
 	stones := telling.StonesOf(s)
 	if len(stones) > 0 {
 		facts = stoneFacts(stones[0])
@@ -35,10 +30,8 @@ func factsWith(s *summary.Summary, tag telling.Tag, words MetalWords, treatments
 		}
 		facts.Add("Other stones", otherStones(stones))
 	}
-	for _, fact := range treatments {
-		facts.Add(fact.Term, fact.Value)
-	}
-	facts.Add("Metal", metals(s, tag, words))
+	facts.Add("Treatment", telling.Capital(telling.Treatments(s)))
+	facts.Add("Metal", metals(s, tag))
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
 		facts.Add("Total weight", weightFact(tag, rules.Matter{Mass: s.Matter.Mass}))
 	}
@@ -61,10 +54,11 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 	}
 	facts.Add("Stone", telling.Capital(name)+telling.NatureMark(stone))
 	facts.Add("Shape", telling.Capital(d.GetShape()))
-	if telling.IsUncounted(m) {
-		facts.Add("Number of stones", "Not recorded")
-	}
 	facts.Add("Weight", weightFact(telling.Tag{Total: true, Scale: true}, m))
+	return append(facts, gradeFacts(d)...)
+}
+
+func gradeFacts(d *custodyv1.Description) (facts look.Facts) {
 	facts.Add("Color", telling.Capital(d.GetColour()))
 	facts.Add("Clarity", d.GetClarity())
 	facts.Add("Grade", telling.Grade(d))
@@ -91,7 +85,7 @@ func numbers(s *summary.Summary) []string {
 }
 
 // metals adds up the parts of each alloy. However many alloys there are, it names every plating.
-func metals(s *summary.Summary, tag telling.Tag, words MetalWords) string {
+func metals(s *summary.Summary, tag telling.Tag) string {
 	notes := tag.ShopNotes()
 	var alloys []string
 	masses, unweighed := map[string]uint64{}, map[string]bool{}
@@ -99,7 +93,7 @@ func metals(s *summary.Summary, tag telling.Tag, words MetalWords) string {
 		if notes.IsPlating(s, part) {
 			continue
 		}
-		name := words.MetalName(s, part)
+		name := notes.MetalName(s, part)
 		if !slices.Contains(alloys, name) {
 			alloys = append(alloys, name)
 		}

@@ -28,16 +28,26 @@ func ListingsOf(s *summary.Summary, listed func(summary.Part) []string) (all Lis
 			all = append(all, Listing{Countries: countries, Text: text})
 		}
 	}
-	for _, part := range s.OnePiece().Parts {
+	for index, part := range s.OnePiece().Parts {
 		var asOrigin, onRoute []string
+		var removed telling.RemovedStones
+		origins := make([]summary.Origin, len(part.Origins))
+		for n, origin := range part.Origins {
+			var stones telling.RemovedStones
+			origins[n], stones = telling.SplitRemoved(s, index, origin)
+			removed = append(removed, stones...)
+		}
 		for _, country := range listed(part) {
+			removedAt := slices.IndexFunc(removed, func(stone telling.RemovedStone) bool { return slices.Contains(stone.Countries, country) })
 			isNamed := func(o summary.Origin) bool {
 				return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
 			}
 			isSlip := func(o summary.Origin) bool { return slices.Contains(o.Slips.Countries, country) }
 			switch {
-			case slices.ContainsFunc(part.Origins, isNamed):
+			case slices.ContainsFunc(origins, isNamed):
 				asOrigin = append(asOrigin, country)
+			case removedAt >= 0:
+				add("a removed "+removed[removedAt].Noun+" may be from ", []string{country})
 			case !slices.ContainsFunc(part.Origins, isSlip) || slices.Contains(part.Route.Countries(), country):
 				onRoute = append(onRoute, country)
 			}

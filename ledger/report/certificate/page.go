@@ -17,14 +17,15 @@ type page struct {
 	C *Certificate
 	D Details
 
-	Headline string
-	Metals   string            // below a Headline in the shop's own words, which may lack a plating or a second metal
-	Alarms   []telling.Concern // above the letterhead
-	Sources  []source
-	Facts    look.Facts
-	Settled  []telling.Concern // warnings that only say how the record was put right
-	Notes    []string
-	Site     string
+	Headline    string
+	Metals      string            // below the Headline, which may lack a plating or a second metal
+	Alarms      []telling.Concern // above the letterhead
+	Sources     []source
+	OriginNotes []string // below the Sources
+	Facts       look.Facts
+	Calm        []telling.Concern // warnings that only say how the record was put right
+	Notes       []string
+	Site        string
 }
 
 // source is the materials that have one name and origin.
@@ -36,42 +37,30 @@ type source struct {
 
 // HTML writes one page for A4, Letter and phones that needs nothing else. Many concerns or materials make it longer.
 func (c *Certificate) HTML(w io.Writer) error {
-	p := page{C: c, D: c.details, Headline: c.Title, Sources: c.sources(), Facts: c.particulars()}
-	if isDescriptive := strings.Contains(c.details.Name, " "); isDescriptive {
-		p.Headline = c.details.Name
-		if metals, isPlain := c.details.Words.Metals(c.piece.Summary); !isPlain {
-			p.Metals = metals
-		}
+	p := page{C: c, D: c.details, Headline: c.headline(), Sources: c.sources(), Facts: c.particulars()}
+	if metals, isPlain := c.details.Words.Metals(c.piece.Summary); !isPlain {
+		p.Metals = metals
 	}
-	for _, warning := range c.warnings() {
-		if isSettled(warning.Concern) || slices.Contains(c.Calm, warning.Text) {
-			p.Settled = append(p.Settled, warning)
-		} else {
-			p.Alarms = append(p.Alarms, warning)
-		}
+	p.Alarms, p.Calm = c.splitWarnings()
+	for _, clause := range telling.RemovedStonesOf(c.piece.Summary).Clauses() {
+		p.OriginNotes = append(p.OriginNotes, telling.Capital(clause)+".")
 	}
+	p.OriginNotes = append(p.OriginNotes, c.OriginNotes.WithCode(telling.Restated).Texts()...)
 	p.Notes = slices.DeleteFunc(slices.Clone(c.Notes), func(note string) bool { return slices.Contains(c.inCaveat, note) })
 	_, address, _ := strings.Cut(c.Link, "//")
 	p.Site, _, _ = strings.Cut(address, "/")
 	return look.Render(w, templates(), "certificate", p)
 }
 
-// isSettled reports whether a warning is about a correction that leaves no doubt about the goods.
-func isSettled(c summary.Concern) bool {
-	if c.Code != summary.Upgraded {
-		return c.Code == summary.OriginCorrected || c.Code == summary.Downgraded
-	}
-	// Anybody can check a weight or a karat on the piece itself. A better grade or nature stays an alarm.
-	needsLaboratory := func(change summary.Change) bool {
-		return change.Field != summary.FieldWeight && change.Field != summary.FieldFineness
-	}
-	return c.Ground == summary.AfterDocument && len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, needsLaboratory)
-}
-
 // sources lists the materials. If they are many, those of one kind and origin share a row.
 func (c *Certificate) sources() (rows []source) {
 	materials := recordedMaterials(c.piece.Summary, c.details.Notes, c.details.Words)
+	hasSeveralStones := len(telling.StonesOf(c.piece.Summary)) > 1
 	for _, m := range materials {
+		m.Origin = m.Origin.WithoutRemoved()
+		if hasSeveralStones && m.Origin.Stone { // each stone stands with its own grades and number
+			m.Weight = describeStone(m)
+		}
 		row := source{Material: m, WhoSays: m.whoSays(), Amounts: []string{strings.TrimSpace(m.Name + " " + m.Weight)}}
 		at := slices.IndexFunc(rows, row.isLike)
 		if at < 0 || len(materials) <= partsMax {
@@ -99,17 +88,6 @@ func (s source) isLike(other source) bool {
 	return s.kind() == other.kind() && s.Place() == other.Place() && s.WhoSays == other.WhoSays && s.Remarks() == other.Remarks()
 }
 
-func (c *Certificate) particulars() look.Facts {
-	s := c.piece.Summary
-	facts := factsWith(s, telling.Tag{Scale: true, Notes: c.details.Notes}, c.details.Words, look.Facts{
-		{Term: "Treatment", Value: telling.Capital(c.details.Notes.Treatments(s))},
-		{Term: "Care", Value: strings.Join(c.Care, " ")},
-	})
-	facts.Add("Size of the piece", c.details.Size)
-	facts.Add("Route", telling.Capital(telling.RouteWithoutBusinesses(c.Route)))
-	return facts
-}
-
 // Alarm returns the worst news as a heading, or "" if there is none.
 func (p page) Alarm() string {
 	switch {
@@ -119,6 +97,8 @@ func (p page) Alarm() string {
 		return "Warning: " + p.C.Listed[0].Text
 	case slices.ContainsFunc(p.Sources, func(s source) bool { return s.Origin.Disputed }):
 		return "Warning: the origin is disputed"
+	case len(p.Alarms) > 0 && p.Alarms[0].Code == summary.Upgraded:
+		return "Warning: the description was changed"
 	case len(p.Alarms) > 0:
 		return "Warning: " + cmp.Or(telling.Label(p.Alarms[0].Concern), "please read this first")
 	}
@@ -130,12 +110,23 @@ func (p page) Advice() string { return advice(p.C.piece.Summary) }
 
 // IsCrowded reports whether the page needs smaller headings to fit on one sheet.
 func (p page) IsCrowded() bool {
-	const roomyRowsMax = 3
-	rows := len(p.Sources) + (len(p.Notes)+len(p.Settled))/2 + len(p.C.Care)
+	const roomyRowsMax = 4
+	return p.rows() > roomyRowsMax || p.Alarm() != "" || p.D.Photo.Photo != ""
+}
+
+// IsDense reports whether the page also needs smaller text.
+func (p page) IsDense() bool {
+	const crowdedRowsMax, sourcesMin = 5, 3
+	return len(p.Sources) >= sourcesMin && (p.rows() > crowdedRowsMax || p.Alarm() != "" || p.D.Photo.Photo != "")
+}
+
+// rows estimates the height of the page in rows of materials.
+func (p page) rows() int {
+	rows := len(p.Sources) + (len(p.Notes)+len(p.Calm)+len(p.OriginNotes))/2 + len(p.C.Care)
 	if p.C.Link != "" { // its QR code takes the room of a row
 		rows++
 	}
-	return rows > roomyRowsMax || p.Alarm() != "" || p.D.Photo.Photo != ""
+	return rows
 }
 
 // Caveat returns the one reservation that holds for the whole page.
@@ -161,14 +152,23 @@ var amendedWords = map[summary.Field]string{
 	summary.FieldColor: "color", summary.FieldClarity: "clarity", summary.FieldNumbers: "number",
 }
 
-// Amendments returns one sentence on all slips that were put right, or "". It repeats no wrong value.
+// Amendments returns one sentence on the slips that no warning tells of, or "". It repeats no wrong value.
 func (p page) Amendments() string {
+	s := p.C.piece.Summary
+	var told summary.Changes
+	for _, warning := range slices.Concat(p.Alarms, p.Calm) {
+		told = append(told, telling.CalmChanges(s, warning.Concern)...)
+	}
 	var values []string
-	for _, c := range p.C.piece.Concerns {
+	for _, c := range s.Concerns {
 		if c.Code != summary.Amended || c.Scope != "" {
 			continue
 		}
 		for _, change := range c.Changes {
+			isOrigin := change.Field == summary.FieldCountries || change.Field == summary.FieldOrigin
+			if slices.Contains(told, change) || isOrigin && s.Concerns.Adverse().Has(summary.OriginCorrected) {
+				continue
+			}
 			value := "the " + cmp.Or(amendedWords[change.Field], "description")
 			if change.Field == summary.FieldFineness && change.Of == "gold" {
 				value = "the karat"

@@ -30,6 +30,7 @@ func TestCheckPage(t *testing.T) {
 		"version 3":         testVersion3,
 		"version 4":         testVersion4,
 		"version 5":         testVersion5,
+		"calm links":        testCalmLinks,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,
 		"who says so":       testWhoSaysSo,

@@ -160,6 +160,15 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 	revised := pt.NewVersion5(t)
 	revised.Revised()
 	revisedBand(revised)
+	revised.LateFixes()
+	revised.WithoutGarnet()
+	for _, micrograms := range []uint64{9 * pt.Carat, 1000 * pt.Carat} {
+		revised.BoughtAndFixed(pt.Parcel(200, 10*pt.Carat), pt.Parcel(200, micrograms))
+	}
+	for _, micrograms := range []uint64{5 * pt.Carat, 900_000, 899_000} {
+		revised.ReportedSapphire(false, pt.Gem("sapphire", "round", pt.Mined(micrograms, "LK")))
+		revised.ReportedSapphire(true, pt.Gem("sapphire", "round", pt.Mined(micrograms, "LK")))
+	}
 	for _, item := range revised.Graph().Items {
 		add(summary.Disclose(item))
 	}
@@ -181,6 +190,8 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		if (/undefined|NaN|\[object/.test(view.textContent)) throw new Error(view.textContent);
 		return {
 			Texts: [nameOf(s.goods), summaryTreatments(s), treatmentsForCustomer(s), summaryRoute(s), ...gradingLines(s.goods), ...summaryCorrections(s),
+				...changedStones(s.goods.form === 'piece' && s.goods.count > 1 ? onePiece(s, s.goods.count) : s).map(note => note.text),
+				...[restatedMark(s)].filter(Boolean), ...s.concerns.filter(c => isCalm(s, c)).map(c => calmLine(s, c)),
 				...s.concerns.map(concernText)].map(text => text.replaceAll('\u00a0', ' ')),
 			Origin: materialsOf(s).flatMap(m => [m.name, m.place, ...m.disputed ? ['disputed'] : [m.place && m.who, m.asides, m.alsoNamed]]),
 			Earlier: s.parts.flatMap(part => part.origin).flatMap(o => o.earlier.countries),
@@ -190,6 +201,12 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		s := must(signed.Parse(payloads[i])).Body
 		want := told{Texts: slices.Concat([]string{telling.NameOf(s, ""), telling.Treatments(s), telling.ShopNotes{}.Treatments(s), telling.Route(s.Route())},
 			telling.GradingsOf(s), telling.Names{InWords: true}.CorrectionsOf(s))}
+		for _, note := range telling.OriginNotesOf(s) {
+			want.Texts = append(want.Texts, note.Text)
+		}
+		for _, c := range s.Concerns.Filter(func(c summary.Concern) bool { return telling.IsCalm(s, c) }) {
+			want.Texts = append(want.Texts, telling.CalmLine(s, c, ""))
+		}
 		for _, c := range s.Concerns {
 			want.Texts = append(want.Texts, telling.Sentence(c))
 			want.Ranked = append(want.Ranked, fmt.Sprintf("%s %s", c.Rank, c.Code))
@@ -211,7 +228,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		sentence := telling.OriginOf(s)
 		isExtra := func(clause string) bool { return !strings.Contains(sentence, clause) }
 		isLost := func(words string) bool { return !isExtra(words) && !strings.Contains(fmt.Sprint(got.Origin), words) }
-		if slices.ContainsFunc(got.Origin, isExtra) || slices.ContainsFunc([]string{"disputed", "other accredited"}, isLost) {
+		if slices.ContainsFunc(got.Origin, isExtra) || slices.ContainsFunc([]string{"disputed", "other accredited", "a removed"}, isLost) {
 			t.Errorf("summary %d:\n got %q\nwant %s", i, got.Origin, sentence)
 		}
 	}

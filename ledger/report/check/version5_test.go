@@ -52,3 +52,24 @@ func testVersion5(t *testing.T, b *browsertest.Browser) {
 	open(nil, undone)
 	b.Shows("Not checked", "associations' summary")
 }
+
+// testCalmLinks checks that a customer's link has an alarm exactly if the certificate has one.
+func testCalmLinks(t *testing.T, b *browsertest.Browser) {
+	w := pt.NewVersion5(t)
+	for _, fix := range w.LateFixes() {
+		link := ledger.ShareLink{Item: fix.Ring}
+		token := must(link.Sign(w.ID, fix.Shop.Key))
+		page := LinkedSummarized(w.ID, token, summaryFile(w, fix.Ring), nil, nil, nil)
+		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) { to.Write(page) }))
+		b.Open(server.URL + ledger.ShareLinkPath + token)
+		b.Shows("is genuine")
+		if hasAlarm := browsertest.Eval[bool](b, `() => Boolean(document.querySelector('section.concern'))`); hasAlarm == fix.IsCalm {
+			t.Errorf("%s: want an alarm %v:\n%s", fix.Name, !fix.IsCalm, b.Text())
+		}
+		if fix.Name == "topaz" {
+			b.Shows("topaz, not citrine", "An owner restated these goods")
+			b.Inspect("check-calm")
+		}
+		server.Close()
+	}
+}

@@ -15,7 +15,7 @@ function changeText(change) {
 }
 
 /** @type {(change: Change, value?: string) => string} */
-function changedValue({ of, field }, value) {
+export function changedValue({ of, field }, value) {
   if (!value) return 'not given';
   const values = value.split(' '), n = Number(value);
   switch (field) {

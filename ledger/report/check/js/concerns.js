@@ -1,5 +1,6 @@
 // What speaks against an item, with the codes, ranks and words of ledger/summary and ledger/telling. A test compares them.
 import { foundCountries, isRed, listedItem } from './advice.js';
+import { concernText } from './concerntext.js';
 import { partsOf, upstreamChecked } from './goods.js';
 import { findsOtherNature, objects, statedSource } from './papers.js';
 import { soldWith, stagesOf } from './route.js';
@@ -8,7 +9,7 @@ import { isSlip } from './slip.js';
 import { ISSUER, countriesOf, pastsOf, sourceKey } from './sources.js';
 import { confirmersOf, namesOther } from './standing.js';
 import { papersOfPart, undisclosedTreatments } from './treatments.js';
-import { concernText, qualified } from './words.js';
+import { qualified } from './words.js';
 /** @import { Traveler } from './route.js' */
 /** @import { Advisory, Component, Goods, Issuer, Item, LedgerEvent, Paper, Source, Version, Warning } from './sources.js' */
 /** @import { LotEvent } from './slip.js' */
@@ -88,7 +89,7 @@ export function plainStops(item, since = []) {
 function wordedConcerns(all) {
   const worded = all.map(concern => {
     const { rank = 'warning', order = 0 } = schema.concerns.codes[concern.code] ?? {};
-    const text = /** @type {(concern: Concern) => string} */ (concernText)(concern);
+    const text = concernText(concern);
     return { ...concern, order, rank: concern.scope || concern.slip ? 'note' : rank, text };
   });
   return orderedConcerns(worded);

@@ -2,22 +2,25 @@
 import { compareDocuments, findArchive, openArchive } from './archive.js';
 import { unique } from './bytes.js';
 import { concernsOf, plainStops } from './concerns.js';
+import { concernText } from './concerntext.js';
 import { claimedLedger, verifyDeclaration } from './declaration.js';
 import { drawing, el, facts, fold } from './dom.js';
 import { groupedBy } from './facts.js';
+import { removedClauses, restatedMark, splitRemoved } from './fixes.js';
 import { partsOf, traceGoods } from './goods.js';
 import { fingerprintOf } from './link.js';
 import { recoveriesText } from './piece.js';
 import { routeOf, stagesOf } from './route.js';
 import { schema } from './schema.js';
 import { isSelfKept, selfKeptNotice } from './selfkept.js';
-import { concernCard, listedFileView, paragraphsOf, unlistedFileView } from './summaryview.js';
-import { materialsOf, qualifiedConcern, summaryRoute, summaryTreatments } from './summarywords.js';
+import { concernCard, listedFileView, onePiece, paragraphsOf, unlistedFileView } from './summaryview.js';
+import { changedStones, materialsOf, qualifiedConcern, summaryRoute, summaryTreatments } from './summarywords.js';
 import { band, concernView, headingOf } from './verdict.js';
 import { needsSummary } from './version4.js';
-import { capital, concernText, country, day, listed, nameOf, originLines, phrase, routeText, weight, word } from './words.js';
+import { capital, country, day, listed, nameOf, originLines, phrase, routeText, weight, word } from './words.js';
 /** @import { Declaration, Line } from './declaration.js' */
 /** @import { Facts } from './facts.js' */
+/** @import { RemovedStone } from './fixes.js' */
 /** @import { Summary } from './summarytypes.js' */
 /** @import { Member } from './zip.js' */
 
@@ -27,6 +30,7 @@ import { capital, concernText, country, day, listed, nameOf, originLines, phrase
  * @property {string[]} origins
  * @property {string} route
  * @property {string} [treatments]
+ * @property {string} [mark] of a restatement
  * @property {{code: string, rank: string, text: string}[]} concerns
  * @property {string[]} [countries] among its origins, routes or owners
  */
@@ -64,12 +68,17 @@ function toldBySummary(summary) {
     ...origin.flatMap(o => [...o.countries, ...o.earlier.countries.filter(code => !o.slips.countries.includes(code))]),
     ...Object.values(route).flat(), ...chains.flatMap(chain => chain.earlier.owners).map(owner => owner.country ?? ''),
   ]);
+  const pieces = summary.goods.form === 'piece' ? summary.goods.count : 1, mark = restatedMark(summary);
   return {
     name: phrase(nameOf(summary.goods), summary.portion && '(an offered part of a lot)'),
     origins: materialsOf(summary).map(({ name, place, partial, disputed, who, asides, alsoNamed }) => phrase(`${name}:`, disputed && 'disputed:',
       place ? phrase(partial && 'some', `${place}, ${who}`) : 'unknown', (asides || alsoNamed) && `(${[asides, alsoNamed].filter(Boolean).join(', ')})`)),
     route: summaryRoute(summary), treatments: summaryTreatments(summary), countries,
-    concerns: summary.concerns.map(concern => ({ ...concern, text: concernText(qualifiedConcern(concern, summary.parts)) })),
+    mark,
+    concerns: [
+      ...summary.concerns.map(concern => ({ ...concern, text: concernText(qualifiedConcern(concern, summary.parts)) })),
+      ...changedStones(pieces > 1 ? onePiece(summary, pieces) : summary),
+    ],
   };
 }
 
@@ -163,20 +172,31 @@ function materialWords(code) {
   return [name, ...rest.map(traitOf).filter(Boolean)].join(', ');
 }
 
-/** @type {(total: Facts['totals'][0]) => unknown} */
-function totalRow({ material_code: code, origin_kind: kind, possible_countries: countries, other_countries: others, disputed, mass }) {
+/** @type {(summaries: Summary[]) => RemovedStone[]} Those whose countries the record also names for no remaining part. */
+function removedStonesOf(summaries) {
+  const split = summaries.flatMap(summary => summary.parts.flatMap(part => part.origin.map(origin => splitRemoved(summary, part, origin))));
+  const alsoNamed = new Set(split.flatMap(origin => origin.alsoNamed));
+  return split.flatMap(origin => origin.removed).filter(stone => !stone.countries.some(code => alsoNamed.has(code)));
+}
+
+/** @type {(total: Facts['totals'][0], removedStones: RemovedStone[]) => unknown} */
+function totalRow({ material_code: code, origin_kind: kind, possible_countries: countries, other_countries: named, disputed, mass }, removedStones) {
+  const removed = removedStones.filter(stone => stone.countries.some(other => named.includes(other)));
+  const others = named.filter(other => !removed.some(stone => stone.countries.includes(other)));
   const place = listed(countries.map(country), 'disjunction'), way = kind.endsWith('-in') ? kind.slice(0, -3) : word('OriginKind', kind) ?? kind;
   const origin = kind === 'unknown' ? `unknown${place && `; some of it ${place}`}` : phrase(way, place && `in ${place}`);
   return el('li', el('p', capital(materialWords(code))), el('p', el('b', capital(phrase(disputed && 'disputed:', origin))),
-    el('small', totalWeight(mass, code.split('/')[0])), others.length && el('small', `The record also names ${listed(others.map(country))}`)));
+    el('small', totalWeight(mass, code.split('/')[0])), others.length && el('small', `The record also names ${listed(others.map(country))}`),
+    removedClauses(removed).map(clause => el('small', capital(clause)))));
 }
 
-/** @type {(facts: Facts, alone?: boolean) => unknown} */
-function totalsCard({ totals, gold_refiners: refiners, counts, items }, alone) {
+/** @type {(facts: Facts, summaries: Summary[], alone?: boolean) => unknown} */
+function totalsCard({ totals, gold_refiners: refiners, counts, items }, summaries, alone) {
+  const removedStones = removedStonesOf(summaries);
   const confirmed = items.flatMap(item => item.materials)
     .filter(m => !m.alloying && !m.disputed && m.origin_kind !== 'unknown' && m.basis === 'issuer').length;
   return titledCard('From the signed summaries', 'Totals',
-    el('ul.sources', [...totals].sort((a, b) => a.material_code.localeCompare(b.material_code)).map(totalRow)),
+    el('ul.sources', [...totals].sort((a, b) => a.material_code.localeCompare(b.material_code)).map(total => totalRow(total, removedStones))),
     facts({ 'Gold refiners': paragraphsOf(refiners.map(({ name, mass }) => `${name || 'Not known'}: ${totalWeight(mass, 'metal')}`)) }),
     el('footer', el('small', !alone && `Accredited issuers confirm the origin of ${confirmed} of ${counts.materials} materials. ` +
       "Any other origin is a business's statement. ", 'Metals count by their fine weight.')));
@@ -184,14 +204,17 @@ function totalsCard({ totals, gold_refiners: refiners, counts, items }, alone) {
 
 /** @type {(items: Labeled[]) => unknown} */
 function goodsCard(items) {
-  const [routes, treatments] = /** @type {const} */ (['route', 'treatments']).map(field =>
+  const [routes, treatments, marks] = /** @type {const} */ (['route', 'treatments', 'mark']).map(field =>
     groupedBy(items.filter(item => item[field]), item => item[field])
       .map(group => el('p', capital(group[0][field]), el('small', labelsOf(group)))));
   const notes = sharedConcerns(items, 'note').lines, kinds = groupedBy(items, item => [item.name, item.origins]);
   const rows = kinds.slice(0, goodsShownMax).map(group =>
     el('li', el('p', labelsOf(group)), el('p', capital(group[0].name), group[0].origins.map(text => el('small', capital(text))))));
   return titledCard('From the record', 'Routes and goods',
-    facts({ 'Routes': routes.length ? routes : 'Not recorded', 'Treatments': treatments.length && treatments, 'Notes': notes.length && notes }),
+    facts({
+      'Origin and owners': marks.length && marks, 'Routes': routes.length ? routes : 'Not recorded',
+      'Treatments': treatments.length && treatments, 'Notes': notes.length && notes,
+    }),
     fold('Each item, and who says so', el('ul.sources', rows),
       kinds.length > rows.length && el('small', `This page lists ${rows.length} of ${kinds.length} kinds of goods.`)));
 }
@@ -259,7 +282,7 @@ export async function declarationView(files, trust) {
   })).sort((a, b) => byLabel.compare(a.label, b.label));
   const alerts = alertCards(declaration, items).filter(Boolean);
   if (isSelfKept(declaration.members.name)) {
-    const claims = declarantCards(declaration).at(-1), totals = computed && totalsCard(computed, true);
+    const claims = declarantCards(declaration).at(-1), totals = computed && totalsCard(computed, summaries, true);
     return { elements: selfKeptView(alerts, claims, totals, goodsCard(items), checkedCard(declaration, compared)) };
   }
   const heading = !signature ? 'Unsigned declaration' : differing.length ? 'Declaration not confirmed' : 'Signed declaration';
@@ -269,7 +292,7 @@ export async function declarationView(files, trust) {
       el('article.summary',
         el('div', el('h1.name', heading), el('p.soft', `${itemCount(items.length)}, as recorded on ${day(time)}. Later news is not shown.`,
           !alerts.length && ' No theft, recall or warning was on record.')),
-        alerts, declarantCards(declaration), computed && totalsCard(computed), goodsCard(items), checkedCard(declaration, compared),
+        alerts, declarantCards(declaration), computed && totalsCard(computed, summaries), goodsCard(items), checkedCard(declaration, compared),
         el('p.caveat', 'The associations confirm what was recorded, not that it is true, or that these are all the goods before you.')),
     ],
     findDocument: computed && ((/** @type {string} */ name, /** @type {string} */ hash) => {

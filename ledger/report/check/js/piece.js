@@ -1,6 +1,7 @@
 // What the page shows of one verified item.
 import { hex, unique } from './bytes.js';
 import { concernOf, concernsOf, isAdverse } from './concerns.js';
+import { concernText } from './concerntext.js';
 import { movesTitle, sellsOutside } from './custody.js';
 import { drawing, el, facts, section } from './dom.js';
 import { partsOf, upstreamChecked, upstreamOf, warningsOf, weakest } from './goods.js';
@@ -13,7 +14,7 @@ import { wordOfPaper } from './standing.js';
 import { papersOfPart, treatmentsOf, undisclosedTreatments } from './treatments.js';
 import { concernView, confirmedAt, statusOf } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, numbersOf, originLines, outsiderName, phrase, qualified } from './words.js';
-import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weightTogether, weight } from './words.js';
+import { changesOf, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weightTogether, weight } from './words.js';
 import { lossOf, partLabel, routeText, treatmentWords, whoSays, withArticle, withUnknownTreatments, word } from './words.js';
 
 const drawnMax = 40;

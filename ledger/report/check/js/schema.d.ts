@@ -6,7 +6,16 @@ export const schema: {
   enums: Record<string, Record<number, string> | undefined>;
   karats: Record<number, number | undefined>;
   concerns: {
-    codes: Record<string, { rank: string; order: number; label: string } | undefined>;
+    scopes: Record<string, string>;
+    ways: Record<string, string>;
+    grounds: Record<string, string>;
+    past: string;
+    late_past: string;
+    restated: string;
+    stone_changed: string;
+    repeats_max: number;
+    calm: { gain_percent: number; documents: string[]; not_common_gems: string[]; scales: Record<string, string[]> };
+    codes: Record<string, { rank: string; order: number; label: string; text: string; cases?: Record<string, string> } | undefined>;
     fields: Record<string, string | undefined>;
     gaps: Record<string, string>;
     lacks_late_news: string;

@@ -6,9 +6,12 @@ export type Owner = { role?: string; country?: string };
 export type Chain = { gap?: number; earlier: { owners: Owner[]; unordered?: number }; pooled: Owner[]; owners: Owner[]; acquired: string[] };
 export type Change = { of?: string; field: string; was?: string; now?: string };
 export type Concern = {
-  code: string; rank: string; scope?: string; ground?: string; via?: string; part?: number; detail?: string; found: { countries: string[] };
-  material?: string; changes?: Change[];
+  code: string; rank: string; scope?: string; ground?: string; via?: string; part?: number; detail?: string;
+  found: Finding & { countries: string[] }; was: Finding; material?: string; changes?: Change[]; document?: string; at?: number; past?: number;
 };
+export type Finding = { nature?: string; kind?: string; countries?: string[]; producer?: string; refiner?: string; treatments?: string[] };
+export type Matter = { material?: string; form?: string; nature?: string; species?: string };
+export type Former = { matter: Matter; origin: Origin & { source: { countries?: string } }; on_bill?: number; dates: { begun?: number } };
 
 export interface Origin {
   kind: string;
@@ -29,7 +32,8 @@ export interface Origin {
   downgraded?: number;
   earlier: { countries: string[] };
   slips: { countries: string[] };
-  former: { origin: Origin }[];
+  former: Former[];
+  alternatives: { metal?: string; countries?: string }[];
   late?: number;
   late_countries: string[];
 }
@@ -43,7 +47,9 @@ export interface Part extends Goods {
   fineness_permyriad: number | undefined;
   species?: string;
   stage?: string;
-  screening: { set?: number };
+  line?: number;
+  description: { shape?: string };
+  screening: { set?: number; former_omitted?: number };
   unlisted?: number;
   nature_disputed: number;
   treatments: string[];

@@ -1,15 +1,18 @@
 // What the page shows of verified summaries. Concerns and their ranks are the summary's own.
 import { hex, unique } from './bytes.js';
+import { calmLine, isCalm } from './calm.js';
+import { concernText } from './concerntext.js';
 import { drawing, el, facts, fold } from './dom.js';
+import { restatedMark } from './fixes.js';
 import { fingerprintOf } from './link.js';
 import { ownersCard, roleOf } from './owners.js';
 import { picture, recoveriesText, sellerNote, shopNote } from './piece.js';
 import { schema } from './schema.js';
 import { ISSUER, bases } from './sources.js';
 import { keyedHash } from './summary.js';
-import { materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, treatmentsForCustomer } from './summarywords.js';
+import { changedStones, materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, treatmentsForCustomer } from './summarywords.js';
 import { concernView, endedWords, headingOf } from './verdict.js';
-import { capital, concernText, country, day, documentTitle, gradingLines, listed, nameOf, qualified } from './words.js';
+import { capital, country, day, documentTitle, gradingLines, listed, nameOf, qualified } from './words.js';
 import { numbersOf, partLabel, phrase, stonesOf, weightTogether, weight, withArticle, word } from './words.js';
 /** @import { Concern, Document, Members, Summary } from './summarytypes.js' */
 /** @import { Material } from './summarywords.js' */
@@ -29,7 +32,7 @@ const ofRank = ({ concerns }, rank) => concerns.filter(concern => concern.rank =
 
 /** @type {(summary: Summary) => number} 2 for a stop or an end, 1 for a warning, else 0. */
 const gravity = summary =>
-  ofRank(summary, 'stop').length || summary.status !== 'live' ? 2 : Math.min(ofRank(summary, 'warning').length, 1);
+  ofRank(summary, 'stop').length || summary.status !== 'live' ? 2 : Math.min(ofRank(summary, 'warning').length + changedStones(summary).length, 1);
 
 /** @type {(summaries: Summary[], context: SummaryContext) => unknown[]} */
 export function summariesView(summaries, context) {
@@ -45,7 +48,7 @@ export function summariesView(summaries, context) {
 }
 
 /** @type {(lot: Summary, pieces: number) => Summary} It follows summary.OnePiece. */
-function onePiece(lot, pieces) {
+export function onePiece(lot, pieces) {
   /** @type {(goods: {mass: number, count: number}) => object} */
   const share = ({ mass, count }) =>
     ({ mass: Math.floor(mass / pieces), count: Math.round(count / pieces), ...count % pieces ? { count_basis: 'estimated' } : {} });
@@ -69,9 +72,12 @@ function summaryView(whole, context, heading) {
     goods.form === 'piece' && goods.mass && weight(goods),
     pieces > 1 && `One of ${pieces} equal pieces, which share a record. Its weights are their average.`,
   ];
+  // A link is what a customer opens, so it tells of an honest correction as the certificate does.
+  const calm = link ? ofRank(whole, 'warning').filter(concern => isCalm(whole, concern)) : [], mark = restatedMark(whole);
   return el('article.summary',
     el('div.what', picture(goods, link?.piece), el('div', el(`${heading}.name`, name), el('small', marks.filter(Boolean).join(' · ')))),
-    concernCards(whole), recordCard(summary, context), originCard(materials), disclosureCard(summary), ownersCard(materials),
+    concernCards(whole, calm, changedStones(summary)), recordCard(summary, context), calmCard(whole, calm),
+    originCard(materials, mark), disclosureCard(summary), ownersCard(materials, mark),
     el('p.caveat', el('b', 'Is it this piece? '), 'A genuine record can be shown with another piece. ',
       'Any jeweler can compare the weight, stones and numbers with the piece in your hand.'),
     el('div.card',
@@ -91,17 +97,24 @@ function concernLine(concern, { parts }) {
 export const concernCard = (rank, heading, ...lines) =>
   el(`section.concern.${rank}`, drawing(`icon-${rank}`, 'icon'), el('div', el('h2', heading), ...lines));
 
-/** @type {(summary: Summary) => unknown[]} */
-function concernCards(summary) {
+/** @type {(summary: Summary, calm: Concern[]) => unknown} */
+function calmCard(summary, calm) {
+  const lines = new Map(calm.map(concern => [calmLine(summary, concern), concern]));
+  return calm.length && el('section.card', el('header', el('h2', 'Corrected in the record'),
+    [...lines].map(([text, concern]) => concernView('p', { ...concern, text }))));
+}
+
+/** @type {(summary: Summary, calm: Concern[], changed: {code: string, rank: string, text: string}[]) => unknown[]} */
+function concernCards(summary, calm, changed) {
   const association = `the trade association ${listed(summary.signers, 'disjunction')}`;
   const advice = summary.owner.role === 'consumer' ?
     `If it is yours, ask the shop that sold it. If it is offered to you, first ask ${association}.` :
     `Do not buy, insure or clear it before you have asked ${association}.`;
   const [stops, warnings] = ['stop', 'warning'].map(rank => {
-    const concerns = ofRank(summary, rank);
-    const labels = unique(concerns.map(concern => schema.concerns.codes[concern.code] ? headingOf(concern) : concern.code));
-    return concerns.length && concernCard(rank, `${capital(rank)}: ${listed(labels)}`,
-      concerns.map(concern => concernLine(concern, summary)), rank === 'stop' && el('p', advice));
+    const concerns = ofRank(summary, rank).filter(concern => !calm.includes(concern)), notes = changed.filter(note => note.rank === rank);
+    const labels = unique([...concerns.map(concern => schema.concerns.codes[concern.code] ? headingOf(concern) : concern.code), ...notes.map(headingOf)]);
+    return labels.length && concernCard(rank, `${capital(rank)}: ${listed(labels)}`,
+      concerns.map(concern => concernLine(concern, summary)), notes.map(({ text }) => el('p', text)), rank === 'stop' && el('p', advice));
   });
   const { status, goods: { count, form, material } } = summary, isLot = count > 1 || form === 'bulk' || material === 'metal';
   const end = status !== 'live' && endedWords[status === 'consumed' && isLot ? 'lot' : status];
@@ -148,10 +161,10 @@ function materialRow({ name, parts, place, partial, disputed, word, who, asides,
       alsoNamed && el(namedLate ? 'b.named' : 'small', capital(alsoNamed))));
 }
 
-/** @type {(materials: Material[]) => unknown} */
-function originCard(materials) {
+/** @type {(materials: Material[], mark: string) => unknown} */
+function originCard(materials, mark) {
   return el('section.card',
-    el('header', el('small', 'Where the materials came from'), el('h2', originHeading(materials))),
+    el('header', el('small', 'Where the materials came from'), el('h2', originHeading(materials)), mark && el('p', mark)),
     el('ul.sources', materials.map(materialRow)),
     materials.some(({ place, who }) => place && who.includes('the seller')) && el('footer', el('small', sellerNote)));
 }

@@ -1,6 +1,7 @@
 // A signed summary in the words of ledger/telling. A test compares them.
 import { sum, unique } from './bytes.js';
 import { changesText } from './changes.js';
+import { changesUnderReport, removedClauses, splitRemoved } from './fixes.js';
 import { schema } from './schema.js';
 import { COPY, SELLER, sortedSet } from './sources.js';
 import { country, day, groupNames, isStone, kindWord, listed, noun, partLabel, phrase, qualified } from './words.js';
@@ -26,7 +27,8 @@ import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTre
 const isKnownOrigin = ({ kind }) => kind !== 'unknown' && kind !== 'grandfathered';
 
 /** @type {(summary: Summary) => Material[]} Stones come first, the largest first. */
-export function materialsOf({ goods, parts: all, concerns }) {
+export function materialsOf(summary) {
+  const { goods, parts: all, concerns } = summary;
   /** @type {Map<string, Part[]>} */
   const groups = new Map();
   const rest = all.filter(part => !isStone(part)).sort((a, b) => (a.unlisted ?? 0) - (b.unlisted ?? 0) || b.mass - a.mass);
@@ -42,12 +44,13 @@ export function materialsOf({ goods, parts: all, concerns }) {
     const known = origins.filter(isKnownOrigin), word = weakestWord(known);
     const own = concerns.filter(({ part }) => !part || parts.some(({ position }) => position === part));
     const corrected = known.some(o => o.downgraded) && known.some(o => o.level === 'stated');
-    const others = otherCountries(origins);
+    const split = parts.flatMap(part => sourcesOf(part).map((/** @type {Origin} */ origin) => ({ origin, ...splitRemoved(summary, part, origin) })));
+    const others = otherCountries(split);
     return {
       name: names[i], parts, word, place: placeClause(known, parts[0].nature === 'lab_grown'), partial: known.length < origins.length,
       disputed: known.some(o => o.disputed) || own.some(concern => namesOtherCountry(concern, known)),
       who: corrected ? "according to an owner's correction" : whoSaysOrigins(word, known), asides: originAsides(origins),
-      alsoNamed: others.length ? `the record also names ${listed(others.map(country))}` : '',
+      alsoNamed: [...others.length ? [`the record also names ${listed(others.map(country))}`] : [], ...removedClauses(split.flatMap(s => s.removed))].join(', '),
       namedLate: origins.some(o => o.late_countries.some(code => others.includes(code))),
       sorted: own.some(({ code }) => code === 'sorted'),
     };
@@ -87,10 +90,10 @@ function weakestWord(origins) {
   };
 }
 
-/** @type {(origins: Origin[]) => string[]} The countries that the record names beside the place. */
-function otherCountries(origins) {
-  const said = origins.filter(isKnownOrigin).flatMap(o => o.countries);
-  const told = origins.flatMap(o => [...o.countries, ...o.earlier.countries.filter(code => !o.slips.countries.includes(code))]);
+/** @type {(split: {origin: Origin, alsoNamed: string[]}[]) => string[]} The countries that the record names beside the place. */
+function otherCountries(split) {
+  const said = split.map(({ origin }) => origin).filter(isKnownOrigin).flatMap(o => o.countries);
+  const told = split.flatMap(({ origin, alsoNamed }) => [...origin.countries, ...alsoNamed]);
   return unique(told.filter(code => !said.includes(code)));
 }
 
@@ -132,7 +135,7 @@ export const summaryRoute = ({ parts }) => routeText(Object.entries(routeLeads)
   .map(([field, lead]) => [lead, sortedSet(parts.flatMap(part => part.route[field]))]).filter(([, codes]) => codes.length));
 
 /** @type {(parts: Part[], material?: string) => string | undefined} Adds the natures that a material has in some parts. */
-function qualifiedIn(parts, material) {
+export function qualifiedIn(parts, material) {
   const isOfIt = (/** @type {Part} */ part) =>
     isStone(part) && material === (part.material === 'gem' && noun({ ...part, count: 1 }) !== 'stone' ? noun({ ...part, count: 1 }) : part.material);
   return listed(unique(parts.filter(isOfIt).map(part => qualified(part, material))), 'disjunction') || material;
@@ -154,3 +157,9 @@ export function summaryCorrections({ parts, corrections, corrections_omitted: om
     phrase('Corrected', of && `for the ${qualifiedIn(parts, of)} that went into it,`, `on ${day(at)}: ${changesText(qualifiedChanges(parts, changes))}.`)));
   return omitted ? [...lines, `The record has ${omitted} earlier correction${omitted > 1 ? 's' : ''}.`] : lines;
 }
+
+/** @type {(summary: Summary) => {code: string, rank: string, text: string}[]} The warnings of telling.OriginNotesOf. */
+export const changedStones = summary => summary.parts.flatMap(part => {
+  const values = [qualified(part), changesText(qualifiedChanges([part], changesUnderReport(summary, part)))];
+  return values[1] ? { code: 'stone-changed', rank: 'warning', text: schema.concerns.stone_changed.replace(/%s/g, () => values.shift() ?? '') } : [];
+});

@@ -10,7 +10,7 @@ import { ISSUER } from './sources.js';
 import { capital, day, listed, sourcesOf } from './words.js';
 
 /** A heading is the label of its concern, unless that would claim more than a report. */
-const reportedHeadings = { 'stolen': 'reported stolen', 'stolen-number': 'number reported stolen', 'lost': 'reported lost' };
+const reportedHeadings = { 'stone-changed': 'the report may be of another stone', 'stolen': 'reported stolen', 'stolen-number': 'number reported stolen', 'lost': 'reported lost' };
 
 /** @type {(concern: {code: string, via?: string}) => string} */
 export const headingOf = ({ code, via }) =>

@@ -1,7 +1,6 @@
 // Goods, origins and events in a customer's words. A test holds `nameOf` against ledger/telling.
 import { foundCountries } from './advice.js';
 import { sum, unique } from './bytes.js';
-import { changesText } from './changes.js';
 import { partsOf } from './goods.js';
 import { findsOtherNature } from './papers.js';
 import { saidOf } from './reports.js';
@@ -341,32 +340,6 @@ export const treatmentWords = codes => listed(codes.map(code => schema.treatment
 export const routeText = route => route
   .filter(([lead, codes]) => lead !== replacedLead || codes.some(code => !route.some(([other, named]) => other !== lead && named.includes(code))))
   .map(([lead, countries]) => `${lead} ${listed(countries.map(country))}`).join('; ');
-
-function findingText({ nature, kind, countries = [], producer, refiner, treatments = [] } = {}) {
-  const place = listed(countries.map(country), 'disjunction') || word('OriginKind', kind);
-  const names = [producer && `produced by ${producer}`, refiner && `refined by ${refiner}`];
-  return [word('Nature', nature), place, ...names, treatmentWords(treatments)].filter(Boolean).join(', ');
-}
-
-/** Returns the sentence of a concern, from the table of ledger/telling. */
-export function concernText(concern) {
-  const { code, rank = 'warning', scope, via, material, ground = '', detail = '', issuers = [], found, was, count, changes = [] } = concern;
-  const { paper, document = paper?.body.kind, at, time = at, later } = concern, { codes, scopes, grounds, past } = schema.concerns;
-  const known = Object.hasOwn(codes, code) ? codes[code] : { label: code, text: `a ${rank} that this program does not know ({label})` };
-  const { ways, late_past: latePast } = schema.concerns, isRecorders = via === 'first-recorder';
-  const { text, cases } = concern.past ? { text: isRecorders ? latePast : past } : known;
-  const values = {
-    ground: grounds[ground] ?? ground.replaceAll('_', '-'), detail, document: withArticle(word('DocumentKind', document) ?? 'document'),
-    issuers: accredited(issuers), found: findingText(found), was: findingText(was), day: time && day(time),
-    stones: count && `${count} ${count > 1 ? 'stones' : 'stone'}`, count: String(count ?? 0), label: known.label, changes: changesText(changes),
-    month: /^\d{4}-(0[1-9]|1[0-2])$/.test(detail) && day(Date.parse(detail)).replace(/^\d+\s/, ''),
-  };
-  const fill = (_, before = '', optional, after = '', name = optional) => values[name] ? before + values[name] + after : '';
-  const chosen = !ground && !detail && cases?.bare || cases?.[ground] || cases?.[`:${detail}`] || text;
-  const framed = (formats, key, inner) => Object.hasOwn(formats, key) ? formats[key].replace('%s', () => inner) : inner;
-  const clause = framed(scopes, scope, framed(ways, via, chosen.replace(/\[([^{]*)\{(\w+)\}([^\]]*)\]|\{(\w+)\}/g, fill)));
-  return `${capital(phrase(material && `${material}:`, clause, later && 'after the last entry shown'))}.`;
-}
 
 export const outsiderName = release => `${release.reason === 'consumer' ? 'a private customer' : 'a non-member'} in ${country(release.country)}`;
 

@@ -1,0 +1,115 @@
+// Which warnings a customer reads as a calm line, as on the certificate. A test compares this with telling.IsCalm and CalmLine.
+import { sum, unique } from './bytes.js';
+import { changedValue } from './changes.js';
+import { findingText } from './concerntext.js';
+import { codesIn, concernsOfPart, isAmendment, materialOf, monthText, revisedMonth, stoneMaterial } from './fixes.js';
+import { schema } from './schema.js';
+import { qualifiedIn } from './summarywords.js';
+import { capital, day, word } from './words.js';
+/** @import { Change, Concern, Summary } from './summarytypes.js' */
+
+/** @type {(summary: Summary, concern: Concern) => boolean} */
+export function isCalm(summary, concern) {
+  const { code, rank, via, past, scope, ground, document = '' } = concern;
+  if (rank === 'stop' || via || past || scope) return false;
+  if (code === 'document-withdrawn') return ground === 'mistake' && schema.concerns.calm.documents.includes(document);
+  return code === 'upgraded' ? isCalmUpgrade(summary, concern) : code === 'origin-corrected' || code === 'downgraded';
+}
+
+/** @type {(summary: Summary, concern: Concern) => Concern[]} */
+const concernsBeside = ({ concerns }, { part }) => part ? concernsOfPart(concerns, part) : concerns;
+
+/** @type {(changes: Change[] | undefined, change: Change) => boolean} */
+const hasChange = (changes = [], change) => changes.some(other => JSON.stringify(other) === JSON.stringify(change));
+
+/** @type {(summary: Summary, upgrade: Concern) => Change[][]} The changes of each fix that may have raised the warning. */
+const fixesBehind = (summary, upgrade) => concernsBeside(summary, upgrade)
+  .filter(note => isAmendment(note) && note.detail === upgrade.detail && note.at === upgrade.at)
+  .map(note => note.changes ?? []).filter(changes => upgrade.changes?.every(change => hasChange(changes, change)));
+
+/** @type {(material?: string) => boolean} */
+const isMetalName = material => material === 'metal' || material !== 'other' && Boolean(word('Metal', material));
+
+/** @type {(material?: string) => boolean} */
+const isCommonGem = (material = '') => !isMetalName(material) && !schema.concerns.calm.not_common_gems.includes(material);
+
+/** @type {(summary: Summary, concern: Concern) => boolean} */
+function isCalmUpgrade(summary, concern) {
+  const { changes = [], ground } = concern, beside = concernsBeside(summary, concern), fixes = fixesBehind(summary, concern);
+  const repeats = beside.filter(({ code, part }) => code === 'upgraded' && (!part || part === concern.part));
+  if (!changes.length || ground === 'border' || repeats.length >= schema.concerns.repeats_max) return false;
+  const holdsForFixes = (/** @type {(fix: Change[]) => boolean} */ holds) => fixes.length > 0 && fixes.every(holds);
+  return changes.every(change => {
+    switch (change.field) {
+      case 'weight': return isSmallGain(beside, change) || isMetalName(change.of) && holdsForFixes(onlyMovesWeightToMetal);
+      case 'fineness': return ground === 'document';
+      case 'material':
+        return isCommonGem(change.was) && isCommonGem(change.now) && !mayConcealWeight(summary, change) &&
+          holdsForFixes(fix => !fix.some(other => other.of === change.of && mayImprove(other)));
+      default: return false;
+    }
+  });
+}
+
+/** @type {(concerns: Concern[], gain: Change) => boolean} */
+function isSmallGain(concerns, gain) {
+  const shown = concerns.flatMap(({ changes }) => changes ?? []).filter(({ field, of, was }) => field === 'weight' && of === gain.of && was);
+  const lowest = Math.min(...[gain, ...shown].map(({ was }) => Number(was) || 0));
+  return 100 * (Number(gain.now) || 0) <= (100 + schema.concerns.calm.gain_percent) * lowest;
+}
+
+/** @type {(fix: Change[]) => boolean} */
+const onlyMovesWeightToMetal = fix => sum(fix.map(({ field, of, was, now }) => {
+  const gain = field === 'weight' && of && Number(now) - Number(was) || 0;
+  return isMetalName(of) ? Math.max(0, gain) : gain;
+})) <= 0;
+
+/** @type {(summary: Summary, change: Change) => boolean} A signed summary hides the weights of a loose parcel. */
+const mayConcealWeight = ({ parts }, { was, now }) => parts.some(part => !part.line && part.form !== 'single' && materialOf(part) === now ||
+  part.origin.flatMap(o => o.former).some(({ on_bill: onBill, matter }) => !onBill && matter.form !== 'single' && stoneMaterial(matter) === was));
+
+/** @type {(change: Change) => boolean} */
+function mayImprove({ field, was, now }) {
+  if (field === 'treatments') return now === 'N' || codesIn(was).some(code => code !== 'N' && !codesIn(now).includes(code));
+  if (!was || !now) return false;
+  if (field === 'weight') return Number(now) > Number(was);
+  const { scales } = schema.concerns.calm;
+  return Object.hasOwn(scales, field) && (!scales[field].includes(was) || scales[field].indexOf(now) < scales[field].indexOf(was));
+}
+
+/** @type {(summary: Summary, concern: Concern) => {note: Concern, change: Change} | undefined} */
+const downgradeIn = (summary, concern) => concernsBeside(summary, concern).filter(isAmendment)
+  .flatMap(note => (note.changes ?? []).map(change => ({ note, change })))
+  .find(({ change: { field, was, now } }) => field === 'nature' && now && now === concern.found.nature ||
+    field === 'treatments' && concern.found.treatments?.some(code => codesIn(now).includes(code) && !codesIn(was).includes(code)));
+
+/** @type {(summary: Summary, change: Change) => string} */
+function correctedValue({ parts }, change) {
+  const { field, of, was, now } = change;
+  if (field === 'material') return `the stone is ${qualifiedIn(parts, now)}, not ${was}`;
+  const verb = field === 'weight' ? 'weighs' : 'is';
+  return `the ${qualifiedIn(parts, of) ?? 'piece'} ${verb} ${changedValue(change, now)}, not ${changedValue(change, was)}`;
+}
+
+/** @type {(summary: Summary, concern: Concern) => string} */
+export function calmLine(summary, concern) {
+  const { code, part, material, was, found, changes = [] } = concern;
+  const ofMaterial = material ? ` of the ${qualifiedIn(part ? [summary.parts[part - 1]] : summary.parts, material)}` : '';
+  let dated = concern, clause;
+  if (code === 'origin-corrected') {
+    clause = `the origin${ofMaterial} was corrected from ${findingText(was) || 'unknown'} to ${findingText(found) || 'unknown'}`;
+  } else if (code === 'document-withdrawn') {
+    const document = concern.document === 'invoice' ? 'an invoice in the record' : "a supplier's statement on the origin";
+    clause = `${document}${ofMaterial} was withdrawn, because it had been filed by mistake`;
+  } else if (code === 'downgraded') {
+    const fix = downgradeIn(summary, concern), from = fix ? fix.change.was && changedValue(fix.change, fix.change.was) : found.nature && 'natural';
+    dated = fix?.note ?? concern;
+    clause = `the description${ofMaterial} was corrected${from ? ` from ${from}` : ''} to ${findingText(found)}`;
+  } else {
+    const told = (fixesBehind(summary, concern)[0] ?? changes)
+      .filter(change => hasChange(changes, change) || change.field === 'weight' && change.was && change.now);
+    clause = `the record was corrected: ${unique(told.map(change => correctedValue(summary, change))).join('; ')}`;
+  }
+  const when = dated.at ? `on ${day(dated.at)}, ` : revisedMonth(dated) ? `in ${monthText(revisedMonth(dated))}, ` : '';
+  return `${capital(when + clause)}.`;
+}
