@@ -169,7 +169,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust anchor.Trust,
 
 func (r *bundleResult) addConcerns(item *format.ItemReport, concerns summary.Concerns) {
 	r.Concerns.Add(item.Item, concerns)
-	for _, text := range item.Warnings {
+	for _, text := range slices.Concat(item.Warnings, item.OriginNotes.WithCode(telling.StoneChanged).Texts()) {
 		r.Attention = append(r.Attention, attention{item.Item, text})
 	}
 	for _, c := range concerns {

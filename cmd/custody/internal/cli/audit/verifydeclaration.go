@@ -118,6 +118,8 @@ type declaredItem struct {
 	Label      string        `json:"label"`
 	Treatments string        `json:"treatments_in_words,omitempty"`
 	Route      summary.Route `json:"route"`
+
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 }
 
 // verify writes the recomputed files to the folder out, unless that is "".
@@ -149,7 +151,7 @@ func (files *declarationFiles) verify(ctx context.Context, trust anchor.Trust, o
 	r.Release = p.Release()
 	r.Statements = p.Statements
 	for _, item := range p.Items {
-		r.Items = append(r.Items, declaredItem{item.ID, item.Label, item.Treatments, item.Route})
+		r.Items = append(r.Items, declaredItem{item.ID, item.Label, item.Treatments, item.Route, item.OriginNotes})
 	}
 	if err := files.compare(p, r); err != nil {
 		return nil, err

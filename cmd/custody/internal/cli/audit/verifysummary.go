@@ -50,6 +50,8 @@ type summarizedItem struct {
 	Root       string             `json:"root"`
 	Summary    *summary.Summary   `json:"summary"`
 	Body       format.SummaryBody `json:"body"`
+
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 }
 
 func verifySummaries(file []byte, trust anchor.Trust, documents checkedFiles) (cli.Result, error) {
@@ -70,6 +72,7 @@ func verifySummaries(file []byte, trust anchor.Trust, documents checkedFiles) (c
 			Item: s.Item.String(), Portion: s.Portion, Goods: telling.NameOf(s.Body, "") + telling.NatureMark(s.Body.Parts...),
 			Origin: telling.OriginOf(s.Body), Treatments: telling.Treatments(s.Body),
 			At: s.At, CutOff: s.CutOff, Size: s.Size, Root: s.Root.String(), Summary: s.Body, Body: format.BodyOf(s),
+			OriginNotes: telling.OriginNotesOf(s.Body),
 		}
 		for _, signature := range s.Signatures {
 			item.SignedBy = append(item.SignedBy, members.Policy.Nodes[signature.Node].Association)
@@ -108,6 +111,9 @@ func (r *summaryResult) findAttention() {
 		r.Attention = append(r.Attention, attention{c.Item, c.Ranked()})
 	}
 	for _, i := range r.Items {
+		for _, text := range i.OriginNotes.WithCode(telling.StoneChanged).Texts() {
+			r.Attention = append(r.Attention, attention{i.Item, "warning: " + text})
+		}
 		if text, ended := endWords[i.Summary.Status]; ended {
 			r.Attention = append(r.Attention, attention{i.Item, text})
 		}
@@ -165,6 +171,7 @@ func (i summarizedItem) write(w io.Writer) {
 	row("number", telling.NumbersOf(s.Numbers)...)
 	row("tariff code", s.HSCode)
 	row("origin", i.Origin)
+	row("restated", i.OriginNotes.WithCode(telling.Restated).Texts()...)
 	row("treatments", i.Treatments)
 	row("grading", telling.GradingsOf(s)...)
 	row("route", telling.Route(s.Route()))

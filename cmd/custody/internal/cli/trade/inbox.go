@@ -121,15 +121,16 @@ func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
 }
 
 type inboxLine struct {
-	Number     int               `json:"number,omitempty"`
-	Kind       stock.Kind        `json:"kind"`
-	Item       string            `json:"item"`
-	Offer      string            `json:"offer,omitempty"`
-	Concerns   []telling.Concern `json:"concerns"`
-	Treatments string            `json:"treatments_in_words,omitempty"`
-	Route      summary.Route     `json:"route"`
-	Alerts     []string          `json:"alerts,omitempty"`
-	Remarks    []string          `json:"remarks,omitempty"`
+	Number      int                 `json:"number,omitempty"`
+	Kind        stock.Kind          `json:"kind"`
+	Item        string              `json:"item"`
+	Offer       string              `json:"offer,omitempty"`
+	Concerns    []telling.Concern   `json:"concerns"`
+	Treatments  string              `json:"treatments_in_words,omitempty"`
+	Route       summary.Route       `json:"route"`
+	Alerts      []string            `json:"alerts,omitempty"`
+	Remarks     []string            `json:"remarks,omitempty"`
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 	lineResult
 	line    *stock.Item
 	urgency stock.Urgency
@@ -142,6 +143,7 @@ func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
 	}
 	l.Standing = n.Text
 	l.urgency = n.Urgency
+	l.OriginNotes = n.OriginNotes()
 	if n.Offer != (ledger.EventID{}) {
 		l.Offer = n.Offer.String()
 	}

@@ -145,6 +145,9 @@ func writeLineDetails(w io.Writer, l *shipping.ShipmentLine, planned bool) {
 		detail("", format.Ranked(c))
 	}
 	detail("origin of ", strings.Join(l.Origin, "; "))
+	for _, note := range l.OriginNotes {
+		detail(note.Rank.String()+": ", note.Text)
+	}
 	detail("screening: ", l.Screening)
 	detail("", l.Caveat)
 	detail("", l.Credited)

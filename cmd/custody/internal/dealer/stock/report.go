@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -93,4 +94,12 @@ func (item *Item) GoodsWithSetItems() Goods {
 		})
 	}
 	return Goods{goods}
+}
+
+// OriginNotes returns what the fixes in the record mean for the origin. It returns nil unless the item is described.
+func (item *Item) OriginNotes() telling.OriginNotes {
+	if item == nil || item.recorded == nil {
+		return nil
+	}
+	return telling.OriginNotesOf(item.recorded.Summary)
 }

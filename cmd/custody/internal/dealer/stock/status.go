@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -126,13 +127,14 @@ func (item *Item) Standing() string {
 	return text
 }
 
-// Disclosed words what a list says beside the status. It names treatments only of goods that wait for an answer.
+// Disclosed words what a list says beside the status. It names treatments and origin notes only of goods that wait for an answer.
 func (item *Item) Disclosed() string {
-	treatments := ""
+	var treatments, fixes string
 	if item.State == Waiting {
 		treatments = words.After("treatments: ", item.Treatments())
+		fixes = strings.Join(item.OriginNotes().Texts(), " ")
 	}
-	return words.Join("; ", format.Concerns(item.Shown()), treatments, item.ShortRoute())
+	return words.Join("; ", format.Concerns(item.Shown()), treatments, item.ShortRoute(), fixes)
 }
 
 // ShortRoute words the route for a list. Only goods that wait for an answer name the countries of businesses.

@@ -65,7 +65,7 @@ func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice strin
 	if c.reduced || c.gemsDiffer {
 		p.Name = name
 	}
-	texts := append(slices.Clone(p.Warnings), p.Origin)
+	texts := slices.Concat(p.Warnings, []string{p.Origin}, telling.OriginNotesOf(s).Texts())
 	if telling.RestsOnSeller(s) {
 		texts = append(texts, telling.SellerLegend)
 	}

@@ -71,6 +71,9 @@ func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*
 		return nil, err
 	}
 	listed.warnOfFigures(p)
+	for _, text := range p.Goods.OriginNotes().Texts() {
+		p.Warn(business.Warning{Code: RecordRestated, Routine: true, Message: p.Goods.Title() + ": " + text})
+	}
 	if !r.Screened && p.Obstacle == nil {
 		s.screening.ScreenReceipt(ctx, p, r.Screen)
 	}

@@ -29,6 +29,7 @@ const (
 	NoPrice         fault.Code = "no-price"
 	MixedCurrencies fault.Code = "mixed-currencies"
 	NoManifest      fault.Code = "no-manifest"
+	RecordRestated  fault.Code = "record-restated"
 	NumberUsed                 = planning.NumberUsed
 	PriceChanged    fault.Code = "price-changed"
 )

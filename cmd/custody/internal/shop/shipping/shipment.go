@@ -134,6 +134,8 @@ type ShipmentLine struct {
 	Alerts   []string          `json:"alerts,omitempty"` // Concerns as text
 	Concerns []telling.Concern `json:"concerns"`
 	Route    summary.Route     `json:"route"`
+	// OriginNotes has what the fixes in the record mean for the origin and the earlier owners.
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 	// Shown are the stops and warnings among Concerns, private ones included, for wording.
 	Shown summary.Concerns `json:"-"`
 	// Listed is the sentence of stock.Watch on the goods. Service.MarkListed sets it.
@@ -487,6 +489,7 @@ func (l *ShipmentLine) describe(line *stock.Item, part *custodyv1.Portion) {
 	l.Report = line.Report
 	l.Treatments = line.Treatments()
 	l.Route = line.Route
+	l.OriginNotes = line.OriginNotes()
 	l.Divisible = line.Raw().View.GetMatter() != nil && isDivisible(line.Raw().View.Matter)
 	var goods *summary.Summary
 	if line.RawSummary() != nil {

@@ -265,6 +265,7 @@ func (r *planner) describe(d *Declaration, item *declaration.Item) *Line {
 		identity: d.Ledger + " " + item.ID, from: d, item: item, invoice: cmp.Or(r.Invoice, d.Declarant.Shipment.Invoice),
 		SupplierStock: words.OneLine(item.Label), facts: matching.OfSummary(goods), gist: gistOf(goods),
 	}
+	l.Remarks = item.OriginNotes.Texts()
 	if r.hasBadNews(goods) {
 		l.badNews = badNewsOf(goods)
 	}

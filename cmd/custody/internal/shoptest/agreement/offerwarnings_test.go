@@ -1,7 +1,6 @@
 package agreement
 
 import (
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -110,18 +109,7 @@ func TestEarlierReleaseAcceptsOffersWithWarnings(t *testing.T) {
 	w := newWorldOn(t, ledger.RulesVersion5, true)
 	buyer := w.admit("Example Latecomer", custodyv1.Role_ROLE_RETAILER)
 	w.equip(buyer)
-	released := func(args ...string) string {
-		t.Helper()
-		command := exec.CommandContext(t.Context(), program, append(args, "--passphrase-file", buyer.file("", passphrase))...)
-		for name, value := range buyer.environment() {
-			command.Env = append(command.Env, name+"="+value)
-		}
-		output, err := command.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", args, err, output)
-		}
-		return string(output)
-	}
+	released := func(args ...string) string { t.Helper(); return runReleased(t, program, buyer, args...) }
 	released("login")
 	released("inbox")
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": buyer})

@@ -492,7 +492,8 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 			browser.Shows("on this summary")
 			page := browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`)
 			check(t, "check page", describes|origins, inHTML(page, "body"), g)
-			if bad := len(g.adverse()) > 0 && !g.private; bad != strings.Contains(page, `class="concern `) {
+			tellsOfIt := strings.Contains(page, `class="concern `) || strings.Contains(page, "Corrected in the record")
+			if bad := len(g.adverse()) > 0 && !g.private; bad != tellsOfIt {
 				t.Errorf("check page verdict: %s: has an alert: %t", g, !bad)
 			}
 		}

@@ -185,6 +185,7 @@ func (w PaperWords) PieceOf(s *summary.Summary, own, home string) telling.Piece 
 	if !slices.ContainsFunc(s.Parts, needsOtherName) {
 		return piece
 	}
+	piece.Origin = w.OriginNaming(s, func(part summary.Part) string { return alloyOf(part.Matter).name() })
 	if s.Matter.Form != custodyv1.Form_FORM_PIECE {
 		piece.Name = PaperAlloyName(s.Parts[0].Matter, telling.Tag{Scale: true})
 		return piece

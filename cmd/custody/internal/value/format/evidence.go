@@ -37,6 +37,7 @@ func (r *ItemReport) AddSummary(s *summary.Summary) {
 	}
 	r.summary = s
 	r.Chains = Chains(s)
+	r.OriginNotes = telling.OriginNotesOf(s)
 	r.natureMark = telling.NatureMark(s.Parts...)
 }
 

@@ -57,6 +57,9 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
+	// OriginNotes has what the fixes in the record mean for the origin and the earlier owners.
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
+
 	// FromLot is set if the item was accepted as a part of a lot.
 	FromLot *FromLot `json:"from_lot,omitempty"`
 
@@ -249,6 +252,9 @@ func (r *ItemReport) write(w io.Writer, details bool) {
 	for _, c := range concerns.Adverse() {
 		adverse = words.AppendOnce(adverse, fmt.Sprintf("  %-14s %s\n", c.Rank, telling.Clause(c)))
 	}
+	for _, text := range r.OriginNotes.WithCode(telling.StoneChanged).Texts() {
+		adverse = append(adverse, fmt.Sprintf("  %-14s %s\n", summary.Warning, text))
+	}
 	fmt.Fprint(w, strings.Join(adverse, ""))
 	fmt.Fprintf(w, "  goods          %s%s\n", r.Goods, r.natureMark)
 	if details || r.partsText == nil {
@@ -283,6 +289,9 @@ func (r *ItemReport) write(w io.Writer, details bool) {
 	}
 	for _, text := range r.Chains {
 		fmt.Fprintf(w, "  owners         %s\n", text)
+	}
+	for _, text := range r.OriginNotes.WithCode(telling.Restated).Texts() {
+		fmt.Fprintf(w, "  restated       %s\n", text)
 	}
 	for _, text := range slices.Concat(r.corrections, telling.Clauses(concerns.Notes())) {
 		fmt.Fprintf(w, "  note           %s\n", text)

@@ -48,12 +48,29 @@ func (item *Item) warnings() (list []Cause) {
 			list = append(list, Cause{Code: report.FlagDisputed, Rank: summary.Warning, Text: text})
 		}
 	}
-	return slices.Concat(list, item.ownWarnings, item.corrections)
+	return slices.Concat(list, item.ownWarnings, item.corrections, item.originCauses(telling.StoneChanged))
 }
 
-// Details returns the concerns of the item, the warnings from the declarant's word, and then its corrections.
+// originCauses returns the item's origin notes of one code.
+func (item *Item) originCauses(code telling.OriginNoteCode) (list []Cause) {
+	for _, note := range item.OriginNotes.WithCode(code) {
+		list = append(list, Cause{Code: string(note.Code), Rank: note.Rank, Text: note.Text})
+	}
+	return list
+}
+
+// ownersOf returns the owners of a material, followed by the mark if the earlier owners do not stand behind it.
+func (item *Item) ownersOf(m *Material, owners []string) []string {
+	if !m.isRestated {
+		return owners
+	}
+	return slices.Concat(owners, item.OriginNotes.WithCode(telling.Restated).Texts())
+}
+
+// Details returns the concerns of the item, the warnings from the declarant's word, its corrections and its origin notes.
 func (item *Item) Details() []Cause {
-	return slices.Concat(causesOf(withoutMirrored(item.Concerns)), item.ownWarnings, item.corrections)
+	return slices.Concat(causesOf(withoutMirrored(item.Concerns)), item.ownWarnings, item.corrections,
+		item.originCauses(telling.StoneChanged), item.originCauses(telling.Restated))
 }
 
 // withoutMirrored leaves out each concern that repeats an earlier disagreement of two documents with the sides exchanged.

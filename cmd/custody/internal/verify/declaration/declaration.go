@@ -101,6 +101,8 @@ type Item struct {
 	Concerns   []telling.Concern `json:"concerns"`
 	Treatments string            `json:"treatments_in_words,omitempty"`
 	Route      summary.Route     `json:"route"`
+	// OriginNotes are no facts of SPEC.md 23.5, since earlier releases do not compute them.
+	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 
 	id                ledger.ItemID
 	goods             *summary.Summary // see summary
@@ -148,6 +150,8 @@ type Material struct {
 	hasContraryReply bool
 
 	part       int             // index in the summary
+	isRestated bool            // see telling.IsRestated
+	plainName  string          // Material for the document
 	mixed      bool            // the part has lots of several origins, so that its summary does not say who supplied this one
 	owners     []string        // see ownerLines; shared
 	correction *summary.Change // the declarant's, of the undocumented countries
@@ -208,6 +212,8 @@ type Origin struct {
 
 	// ofAlloy marks a lesser metal of an alloy that has only the origin that was stated for the alloy as a whole.
 	ofAlloy bool
+	// unattributed is Text without the removed stones that its other countries belong to. It is "" if there are none.
+	unattributed string
 }
 
 const (
@@ -270,6 +276,7 @@ type Total struct {
 
 	unit       custodyv1.Material
 	answers    contraryAnswers
+	plainName  string
 	alloyLines int // that have only the origin of their alloy
 }
 

@@ -186,6 +186,7 @@ func newItem(id ledger.ItemID, s *summary.Summary) (*Item, error) {
 		Route: s.Route(), endsAtSale: s.EndsAtSale, lateNews: s.LateNews, allLateNews: !s.LacksLateNews(),
 	}
 	item.worded = withoutMirrored(telling.Concerns(telling.ConcernsOf(s)))
+	item.OriginNotes = telling.OriginNotesOf(s)
 	item.route = telling.Route(item.Route)
 	item.addMaterials(s)
 	return item, nil

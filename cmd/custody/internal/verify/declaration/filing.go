@@ -27,13 +27,14 @@ type filing struct {
 
 	Sources []*sourceRow   // nil if there are too many, as are Chains and Routes
 	Sums    []*materialSum // in their place
+	Unknown []*materialSum // the sums of which no origin is known at all; they share one paragraph
 	Chains  []*lineRow[chain]
 
 	Goods                    []goodsRow
 	Tariff, MadeIn, Quantity goodsColumn
 	Weight, OwnWeight        Mass // as recorded, and as the declarant corrects it
 
-	Alarms, Countries, Listed, Routes, Missing, Notes []*lineRow[Cause]
+	Alarms, Countries, Listed, Routes, Missing, Notes, Restated []*lineRow[Cause]
 }
 
 // CorrectsFigures reports whether the declarant corrects a karat or a weight.
@@ -115,10 +116,11 @@ func newFiling(d *Declaration) *filing {
 		Heading: d.Declarant.ShipmentFacts(),
 	}
 	if f.Sources = ifFew(sourceRows(d.Items)); f.Sources == nil {
-		f.Sums = materialSums(d.Totals)
+		f.Sums, f.Unknown = materialSums(d.Totals)
 	}
 	f.Countries = lineRows(d.Items, (*Item).sanctionedCountries)
 	f.Listed = lineRows(d.Items, (*Item).listedSources)
+	f.Restated = lineRows(d.Items, func(i *Item) []Cause { return i.originCauses(telling.Restated) })
 	f.Chains = ifFew(lineRows(d.Items, f.chainsOf))
 	f.Routes = ifFew(lineRows(d.Items, (*Item).routes))
 	causes := lineRows(d.Items, func(i *Item) []Cause { return i.printedCauses(d.Declarant.For) })
@@ -211,7 +213,7 @@ func ifFew[T any](rows []T) []T {
 
 // printedCauses spares a customer the sales that were entered by mistake, which changed neither origin nor value.
 func (item *Item) printedCauses(to Destination) []Cause {
-	all := slices.Concat(causesOf(item.worded), item.ownWarnings, item.corrections, item.againstStatements)
+	all := slices.Concat(causesOf(item.worded), item.ownWarnings, item.corrections, item.originCauses(telling.StoneChanged), item.againstStatements)
 	return slices.DeleteFunc(all, func(c Cause) bool {
 		return to == Customer && c.Code == string(summary.SaleVoided) && c.Rank < summary.Warning
 	})
@@ -327,7 +329,7 @@ func keyOf(value any) [3]string {
 
 func sourceOf(m *Material) source {
 	s := source{
-		Material: m.Material + m.natureMark, Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
+		Material: cmp.Or(m.plainName, m.Material) + m.natureMark, Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
 		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed || m.answers != nil, Kimberley: m.kimberley,
 	}
 	if m.WhoSays == telling.Seller { // who need not be the invoice's
@@ -373,7 +375,7 @@ func (f *filing) chainsOf(item *Item) (chains []chain) {
 			named.Bought = slices.DeleteFunc(slices.Clone(m.Bought), Purchase.hasStandIn)
 			owners = named.ownerLines()
 		}
-		chains = append(chains, chain{item.distinctName(m), owners})
+		chains = append(chains, chain{item.distinctName(m), item.ownersOf(m, owners)})
 	}
 	return chains
 }

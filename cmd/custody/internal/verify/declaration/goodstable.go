@@ -209,10 +209,12 @@ type materialSum struct {
 	Origins  []*Total
 }
 
-func materialSums(totals []*Total) (sums []*materialSum) {
-	for _, t := range totals {
-		if len(sums) == 0 || sums[len(sums)-1].Material != t.Material {
-			sums = append(sums, &materialSum{Material: t.Material})
+// materialSums returns the sums that have something to say of an origin, and then those of wholly unknown origin.
+func materialSums(totals []*Total) (stated, unstated []*materialSum) {
+	var sums []*materialSum
+	for n, t := range totals {
+		if n == 0 || totals[n-1].Material != t.Material {
+			sums = append(sums, &materialSum{Material: cmp.Or(t.plainName, t.Material)})
 		}
 		sum := sums[len(sums)-1]
 		sum.Mass.add(t.Mass, t.unit)
@@ -220,6 +222,11 @@ func materialSums(totals []*Total) (sums []*materialSum) {
 	}
 	for _, sum := range sums {
 		slices.SortStableFunc(sum.Origins, func(a, b *Total) int { return cmp.Compare(b.Mass.Micrograms, a.Mass.Micrograms) })
+		if slices.ContainsFunc(sum.Origins, func(t *Total) bool { return t.Disputed || t.OriginText() != unknown }) {
+			stated = append(stated, sum)
+		} else {
+			unstated = append(unstated, sum)
+		}
 	}
-	return sums
+	return stated, unstated
 }

@@ -37,10 +37,14 @@ func (item *Item) addMaterials(s *summary.Summary) {
 				m.Particulars = new(*blank.Particulars)
 			}
 			m.addOrigin(o, otherNature(s, n, o))
+			m.attributeRemoved(telling.SplitRemoved(s, n, o))
+			m.isRestated = telling.IsRestated(s, n, o)
 			m.listed = listedNames(part, o)
 			if !m.Unknown() && alloy.RepeatsOrigin(o, part.Origins) {
 				m.ofAlloy = true
-				m.Text = alloy.NotKnownSeparately + "; the alloy is recorded as " + m.Text
+				const lead = alloy.NotKnownSeparately + "; the alloy is recorded as "
+				m.Text = lead + m.Text
+				m.unattributed = words.After(lead, m.unattributed)
 			}
 			if telling.MayBePlatingOf(s, part) {
 				m.Material = telling.PossiblyPlating
@@ -57,7 +61,8 @@ func newMaterial(s *summary.Summary, index int) *Material {
 	matter := part.Matter
 	return &Material{
 		part: index, Line: part.Line, Part: partName(s, part),
-		Material: materialName(matter), Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
+		Material: materialName(matter), plainName: plainGemName(matter),
+		Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
 		Particulars: &Particulars{
 			unasked: !isAsked(matter), cultivated: MayBeCultivated(matter), Treatments: part.Treatments(),
 			Unlisted: part.Unlisted, unit: matter.Material, Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
@@ -107,6 +112,16 @@ func (m *Material) addOrigin(o summary.Origin, otherNature bool) {
 	} else if o.ReportedMonth != 0 {
 		m.ReportedOn = dayOf(o.ReportedMonth)[:len(monthLayout)]
 	}
+}
+
+// attributeRemoved names the other countries with the removed stones that had them. It changes only words: the fact
+// Others keeps those countries. own is the origin without them.
+func (m *Material) attributeRemoved(own summary.Origin, removed telling.RemovedStones) {
+	if len(removed) == 0 || m.Disputed {
+		return
+	}
+	m.unattributed = m.Text
+	m.Text = strings.Join(append([]string{originOf(own, false).Text}, removed.Clauses()...), "; ")
 }
 
 // MayBeCultivated reports whether matter was grown, or may have been farmed.

@@ -65,6 +65,21 @@ func materialName(m rules.Matter) string {
 	return telling.Material(m)
 }
 
+// plainGemName is materialName in a jeweler's words: a gem is polished unless it is called rough. It returns "" for
+// other materials, since customs does ask whether a diamond is polished.
+func plainGemName(m rules.Matter) string {
+	if m.Material != custodyv1.Material_MATERIAL_GEM {
+		return ""
+	}
+	if m.Stage == custodyv1.Stage_STAGE_POLISHED {
+		m.Stage = 0
+	}
+	if m.Species == "other" {
+		return materialName(m) + " (kind not recorded)"
+	}
+	return materialName(m)
+}
+
 // sayer says on whose word or copy an origin rests.
 func (m *Material) sayer(declarant string) string {
 	if m.word.Basis == provenance.BasisNone {

@@ -52,13 +52,16 @@ func totals(items []*Item) []*Total {
 	for m := range materials(items) {
 		key := totalKey(m.Code, m.Origin)
 		if sums[key] == nil {
-			sums[key] = &Total{Material: m.Material, Code: m.Code, Origin: m.Origin, unit: m.unit}
+			sums[key] = &Total{Material: m.Material, Code: m.Code, Origin: m.Origin, unit: m.unit, plainName: m.plainName}
 		}
 		sums[key].Lines++
 		if m.ofAlloy {
 			sums[key].alloyLines++
 		} else if sums[key].ofAlloy {
 			sums[key].Origin = m.Origin
+		}
+		if total := sums[key]; total.ofAlloy == m.ofAlloy && total.Text != m.Text { // not all lines lost the same stone
+			total.Text = cmp.Or(total.unattributed, total.Text)
 		}
 		if m.correction != nil {
 			sums[key].Corrected++

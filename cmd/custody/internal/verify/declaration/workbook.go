@@ -135,15 +135,15 @@ func (d *Declaration) materialRows(yield func([]string) bool) {
 				adverse = append(adverse, c.Ranked())
 			}
 		}
-		for _, c := range item.ownWarnings {
+		for _, c := range slices.Concat(item.ownWarnings, item.originCauses(telling.StoneChanged)) {
 			adverse = append(adverse, telling.Capital(c.Rank.String())+": "+c.Text)
 		}
 		for _, m := range item.Materials {
 			number, unit := amount(m.Mass, m.unit)
 			row = append(row[:0],
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.OriginText(), m.countryCodes(),
-				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.owners, "\n"), item.ID,
-				telling.TreatmentWords(m.Treatments), m.route.String(), strings.Join(adverse, "\n"),
+				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(item.ownersOf(m, m.owners), "\n"),
+				item.ID, telling.TreatmentWords(m.Treatments), m.route.String(), strings.Join(adverse, "\n"),
 			)
 			if !yield(row) {
 				return

@@ -35,6 +35,7 @@ type Item struct {
 	Treatments  string             `json:"treatments,omitempty"`
 	Route       summary.Route      `json:"route"`
 	Concerns    []Concern          `json:"concerns" doc:"The most serious first."`
+	OriginNotes []OriginNote       `json:"origin_notes,omitempty" doc:"Show them beside the origin and the owners."`
 	Listed      string             `json:"listed,omitempty" doc:"What the import rules that the business follows have against a country or name that was stated for it. Trade then stops with goods-listed."`
 	Status      string             `json:"status,omitempty" doc:"Where it is, in words. Needs the scope prices."`
 	Price       string             `json:"price,omitempty" doc:"The asking price. Needs the scope prices."`
@@ -55,6 +56,17 @@ func newConcern(c stock.ItemConcern) Concern {
 	return Concern{c.Item, string(c.Code), c.Rank.String(), c.Part, c.Text, c.Private()}
 }
 
+// OriginNote says what a fix in the record means for the origin of goods.
+type OriginNote struct {
+	Code string `json:"code" doc:"restated or stone-changed, as in docs/reference/concerns.md. Treat an unknown one by its rank."`
+	Rank string `json:"rank" enum:"warning,note"`
+	Text string `json:"text"`
+}
+
+func newOriginNote(note telling.OriginNote) OriginNote {
+	return OriginNote{string(note.Code), note.Rank.String(), note.Text}
+}
+
 // newItem takes a described line.
 func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 	if !c.isCurrent() {
@@ -65,7 +77,8 @@ func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 		Item: l.ID.String(), Stock: l.Stock, Name: l.Name, Description: l.Specs(), Report: l.Report,
 		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, SaleLost: l.LostSale != nil, Due: l.Due.UTC(),
 		Parts: s.PartDetails(), Treatments: l.Treatments(), Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
-		Listed: watch.Summary(l.Summary), Status: private(c, l.Status()), Price: private(c, l.Price.String()),
+		OriginNotes: mapped(l.OriginNotes(), newOriginNote),
+		Listed:      watch.Summary(l.Summary), Status: private(c, l.Status()), Price: private(c, l.Price.String()),
 	}
 	if s.LacksRecordedPart {
 		for i := range item.Concerns {

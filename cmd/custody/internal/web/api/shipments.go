@@ -49,6 +49,7 @@ type ShipmentLine struct {
 	Route       summary.Route `json:"route"`
 	Concerns    []Concern     `json:"concerns"`
 	Origins     []string      `json:"origins,omitempty" doc:"Of each material, if the line waits for this business and the shipment is read alone."`
+	OriginNotes []OriginNote  `json:"origin_notes,omitempty" doc:"Show them beside the origin and the owners."`
 	Screening   string        `json:"screening,omitempty" doc:"The verdict, likewise."`
 	Price       string        `json:"price,omitempty" doc:"Of the whole line. Needs the scope prices."`
 }
@@ -66,7 +67,7 @@ func (c *call) newShipment(sh *shipping.Shipment) Shipment {
 			Item: l.Item.String(), Label: l.Label, SenderStock: l.SenderStock, Description: cmp.Or(l.NamedGoods, l.Goods), Report: l.Report,
 			Amended: l.Amended,
 			State:   string(l.State), Treatments: l.Treatments, Route: l.Route, Concerns: c.concernsOf(l.Item.String(), l.Concerns),
-			Origins: l.Origin, Screening: l.Screening, Price: private(c, l.Price.String()),
+			Origins: l.Origin, OriginNotes: mapped(l.OriginNotes, newOriginNote), Screening: l.Screening, Price: private(c, l.Price.String()),
 		}
 		if l.Received != (ledger.ItemID{}) {
 			line.Received = l.Received.String()

@@ -55,6 +55,7 @@ type itemPage struct {
 	Heading                      string
 	Origin                       string
 	Origins                      []telling.OriginRow
+	OriginNotes                  telling.OriginNotes
 	Drawing                      chainDrawing
 	Chains                       []string
 	Evidence, Holders, Documents look.Facts
@@ -213,6 +214,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	}
 	p.Origin = telling.OriginOf(s)
 	p.Origins = v.InUnit().OriginRows(s)
+	p.OriginNotes = telling.OriginNotesOf(known.Summary)
 	p.Drawing = drawChain(s)
 	p.Chains = format.Chains(s)
 	p.IsSigned = r.Signed != nil

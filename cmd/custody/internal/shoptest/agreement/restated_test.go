@@ -1,0 +1,107 @@
+package agreement
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	checkpage "github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// releaseWithoutMark is 0.6.0, which multiplies bought goods without a question, and prints no mark.
+const releaseWithoutMark = "4746d3ee"
+
+const restatedMark = "Earlier owners may have had less, or other goods."
+
+// runReleased runs a command of an earlier release for a business.
+func runReleased(t *testing.T, program string, b *company, args ...string) string {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, append(args, "--passphrase-file", b.file("", passphrase))...)
+	for name, value := range b.environment() {
+		command.Env = append(command.Env, name+"="+value)
+	}
+	output, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", args, err, output)
+	}
+	return string(output)
+}
+
+func TestParcelThatAnEarlierReleaseMultipliedHasTheMark(t *testing.T) {
+	suitetest.NeedLong(t)
+	for _, confidential := range []bool{true, false} {
+		t.Run(fmt.Sprint("confidential=", confidential), func(t *testing.T) { checkMultipliedParcel(t, confidential) })
+	}
+}
+
+func checkMultipliedParcel(t *testing.T, confidential bool) {
+	program := programtest.Released(t, releaseWithoutMark, "custody")
+	w := newWorldOn(t, ledger.RulesVersion5, confidential)
+	trader := w.admit("Example Trader", custodyv1.Role_ROLE_DEALER)
+	w.equip(trader)
+	released := func(args ...string) { t.Helper(); runReleased(t, program, trader, args...) }
+	released("login")
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "trader": trader, "buyer": w.holder})
+	p.playAll("as buyer", "inbox")
+
+	// The trader buys two parcels of 10 ct. It multiplies one, lowers the weight of the other, and offers half of each.
+	for _, c := range []struct {
+		stock, weight, count, half string
+		isMarked                   bool
+	}{{"GROWN", "1000ct", "20000", "500ct/10000", true}, {"HONEST", "9ct", "200", "4.5ct/100", false}} {
+		p.playAll("as owner",
+			"register --stock "+c.stock+" --carat 10 --pieces 200 --nature natural --origin CA --acquired bought-from-non-member --yes",
+			"send "+c.stock+" --to {trader} --mode sale --price 900EUR --yes")
+		parcel := p.expand("{"+c.stock+"}", "")
+		released("receive", parcel, "--stock", c.stock, "--yes")
+		released("correct", c.stock, "--set", "weight="+c.weight, "--set", "count="+c.count, "--yes")
+		released("shipment", "send", c.stock+"=5000EUR", "--part", c.stock+"="+c.half, "--to", p.expand("{buyer}", ""), "--number", "I-"+c.stock, "--yes")
+
+		demand := func(output, text string) {
+			t.Helper()
+			if strings.Contains(strings.Join(strings.Fields(text), " "), restatedMark) != c.isMarked {
+				t.Errorf("%s, %s: want the mark %v:\n%s", c.stock, output, c.isMarked, text)
+			}
+		}
+		read := func(lines ...string) {
+			t.Helper()
+			for _, line := range lines {
+				try(t, line, func() { demand(line, p.output(line)) })
+			}
+		}
+		p.play("as buyer")
+		read("inbox", "inbox -o json", "shipment show I-"+c.stock, "shipment show I-"+c.stock+" -o json", "receive "+parcel+" --dry-run", "show "+parcel)
+		shipment := decode[struct{ ID string }](p.json("shipment", "show", "I-"+c.stock)).ID
+		read("page shipment/"+shipment, "api shipments/"+shipment)
+
+		p.play("shipment accept I-" + c.stock + " --yes")
+		lines := decode[struct{ Lines []struct{ Received string } }](p.json("shipment", "show", "I-"+c.stock)).Lines
+		bought := lines[0].Received
+		read("show "+bought, "show "+bought+" -o json", "page item/"+bought, "api items/"+bought,
+			"paper certificate "+bought, "paper certificate "+bought+" --html {out}.html")
+		if !confidential {
+			read("report " + bought)
+		}
+
+		folder := p.path("")
+		p.types("declare", bought, "--out", folder)
+		demand("declaration", string(must(os.ReadFile(filepath.Join(folder, "declaration.html")))))
+		demand("verify", p.types("verify", folder))
+		demand("verify in JSON", p.json("verify", folder))
+		runReleased(t, program, trader, "verify", folder) // the facts are still those that the release computes
+
+		browser := browsertest.New(t)
+		browser.Show(checkpage.Offline(w.net.LedgerID()))
+		browser.Choose("Proof file", "proof.zip", must(os.ReadFile(filepath.Join(folder, "proof.zip"))))
+		browser.Shows("Signed declaration")
+		demand("check page", browser.Text())
+	}
+}
