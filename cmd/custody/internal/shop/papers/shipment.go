@@ -39,6 +39,7 @@ type shipmentPage struct {
 	Printed []*printedLine
 	Today   string
 	Notice  string // of a self-kept ledger
+	Locale  format.Locale
 }
 
 type printedLine struct {
@@ -89,7 +90,8 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 	if err != nil {
 		return nil, err
 	}
-	page := &shipmentPage{Sheet: sheet, Today: s.core.Locale().Day(s.core.Now()), Notice: s.notice()}
+	page := &shipmentPage{Sheet: sheet, Today: s.core.Locale().Day(s.core.Now()), Notice: s.notice(), Locale: s.core.Locale()}
+	page.explainSign()
 	var ids []ledger.ItemID
 	for _, row := range sheet.Rows {
 		ids = append(ids, row.Subject, row.Item)
@@ -123,6 +125,20 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 		}
 	}
 	return warnings, look.Render(w, shipmentTemplates(), "shipment", page)
+}
+
+// explainSign names the currency of amounts that are printed with a sign. A reader abroad may have another dollar.
+func (p *shipmentPage) explainSign() {
+	var names []string
+	hasSign := false
+	for _, total := range p.Totals {
+		name := p.Locale.CurrencyName(total.Currency())
+		names = append(names, name)
+		hasSign = hasSign || name != total.Currency()
+	}
+	if hasSign {
+		p.Facts.Add("Currency", telling.List(names, "and"))
+	}
 }
 
 // describeLine fills in what the line's record says.

@@ -155,13 +155,31 @@ type PaperWords struct{ telling.ShopNotes }
 
 // MetalName names a part of metal: "14K gold", "800 silver", "silver plating".
 func (w PaperWords) MetalName(s *summary.Summary, part summary.Part) string {
+	if isFineGold(s) {
+		return telling.AlloyName(part.Matter)
+	}
 	return cmp.Or(alloyOf(part.Matter).name(), w.ShopNotes.MetalName(s, part))
+}
+
+// fineGoldMin is the least fineness of the gold that the trade sells by its fineness and not by karats, in parts of 10,000.
+const fineGoldMin = 9900
+
+// isFineGold reports whether goods are a bar or grain of fine gold, and so no jewelry.
+func isFineGold(s *summary.Summary) bool {
+	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(s.Parts) != 1 {
+		return false
+	}
+	shares := sharesOf(s.Parts[0].Matter)
+	return len(shares) > 0 && shares[0].metal == custodyv1.Metal_METAL_GOLD && shares[0].parts >= fineGoldMin
 }
 
 func needsOtherName(part summary.Part) bool { return alloyOf(part.Matter).name() != "" }
 
 // Metals names every metal of goods, and then their platings. isPlain is true if a shop's own name can stand without them.
 func (w PaperWords) Metals(s *summary.Summary) (text string, isPlain bool) {
+	if isFineGold(s) && w.Plated(s) == "" {
+		return w.MetalName(s, s.Parts[0]), true
+	}
 	if !slices.ContainsFunc(s.Parts, needsOtherName) {
 		return w.ShopNotes.Metals(s)
 	}

@@ -68,3 +68,24 @@ func TestNoNameOverstatesSilverOrPlatinum(t *testing.T) {
 		}
 	}
 }
+
+func TestFineGoldHasNoMadeUpKarat(t *testing.T) {
+	for _, c := range []struct {
+		form     custodyv1.Form
+		fineness uint32
+		want     string
+	}{
+		{custodyv1.Form_FORM_SINGLE, 9950, "gold 995"},
+		{custodyv1.Form_FORM_BULK, 9900, "gold 990"},
+		{custodyv1.Form_FORM_SINGLE, 9990, "24K gold"},
+		{custodyv1.Form_FORM_PART, 9000, "21.6K gold (900)"},
+		{custodyv1.Form_FORM_PIECE, 9950, "23.8K gold (995)"}, // jewelry needs a karat
+	} {
+		goods := ringOf(rules.Matter{Metal: custodyv1.Metal_METAL_GOLD, Fineness: c.fineness})
+		goods.Matter.Form = c.form
+		all, _ := PaperWords{}.Metals(goods)
+		if one := (PaperWords{}).MetalName(goods, goods.Parts[0]); one != c.want || all != c.want {
+			t.Errorf("%v of %d is called %q and %q, want %q", c.form, c.fineness, one, all, c.want)
+		}
+	}
+}

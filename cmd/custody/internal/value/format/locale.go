@@ -76,6 +76,14 @@ func (l Locale) Money(price string) string {
 	return sign + whole + cents + m[4]
 }
 
+// CurrencyName returns a currency's code, followed by the sign that Money writes for it, if there is one: "USD ($)".
+func (l Locale) CurrencyName(code string) string {
+	if sign := currencySigns[l]; sign != "" && code == l.Currency() {
+		return code + " (" + sign + ")"
+	}
+	return code
+}
+
 // Totals is Money for a sum in each of several currencies.
 func (l Locale) Totals(amounts []string) string {
 	texts := make([]string, len(amounts))
