@@ -144,7 +144,7 @@ func writeLineDetails(w io.Writer, l *shipping.ShipmentLine, planned bool) {
 	for _, c := range l.Shown {
 		detail("", format.Ranked(c))
 	}
-	detail("origin of ", strings.Join(l.Origin, "; "))
+	detail("origin of ", strings.Join(l.OriginForPeople, "; "))
 	for _, note := range l.OriginNotes {
 		detail(note.Rank.String()+": ", note.Text)
 	}

@@ -79,6 +79,7 @@ func (r *Screening) sentences() string {
 // Delivered is the screening of one line of a delivery. It is zero if the line was not screened.
 type Delivered struct {
 	Origin          []string
+	OriginForPeople []string // with rounded weights
 	Verdict, Caveat string
 }
 
@@ -110,7 +111,9 @@ func (s *Service) ScreenDelivery(
 	lines = make([]Delivered, len(plans))
 	for _, item := range r.Items {
 		i := item.position
-		if lines[i].Origin = item.Origin(); !with.IsSetUp() {
+		lines[i].Origin = item.Origin()
+		lines[i].OriginForPeople = item.OriginForPeople()
+		if !with.IsSetUp() {
 			continue
 		}
 		lines[i].Verdict = item.Verdict.String()

@@ -8,9 +8,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Screening is the result for several items.
@@ -82,7 +85,23 @@ func (i ScreenedItem) IfLoose() string {
 }
 
 // Origin says where each material came from, and who says so.
-func (i ScreenedItem) Origin() (origins []string) {
+func (i ScreenedItem) Origin() []string {
+	return i.origin(func(c screen.ReportComponent) string { return c.What })
+}
+
+// OriginForPeople is Origin with grams as on a price tag.
+func (i ScreenedItem) OriginForPeople() []string { return i.origin(withTagWeight) }
+
+// withTagWeight returns the What of a component with its grams rounded. A report has the weight only as a part of What.
+func withTagWeight(c screen.ReportComponent) string {
+	mass, err := typedgoods.Weighed(strings.TrimPrefix(c.What, c.Material+", "))
+	if err != nil || mass.Unit != custodyv1.Unit_UNIT_GRAM {
+		return c.What
+	}
+	return c.Material + ", " + format.Weight(mass.Micrograms, custodyv1.Material_MATERIAL_METAL)
+}
+
+func (i ScreenedItem) origin(what func(screen.ReportComponent) string) (origins []string) {
 	for _, c := range i.Components {
 		origin := ": " + c.OriginText()
 		if c.Unknown {
@@ -91,7 +110,7 @@ func (i ScreenedItem) Origin() (origins []string) {
 		if i.Offered != "" || i.isCorrected { // What has the recorded weight of the whole item
 			origins = words.AppendOnce(origins, c.Material+origin)
 		} else {
-			origins = append(origins, c.What+origin)
+			origins = append(origins, what(c)+origin)
 		}
 	}
 	if i.Offered != "" && len(origins) > 0 {

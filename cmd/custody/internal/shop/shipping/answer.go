@@ -293,6 +293,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		screened, warnings := s.screening.ScreenDelivery(ctx, plans, withOrigin)
 		for i, found := range screened {
 			lines[i].Origin = found.Origin
+			lines[i].OriginForPeople = found.OriginForPeople
 			lines[i].Screening = found.Verdict
 			lines[i].Caveat = found.Caveat
 		}

@@ -140,11 +140,12 @@ type ShipmentLine struct {
 	Shown summary.Concerns `json:"-"`
 	// Listed is the sentence of stock.Watch on the goods. Service.MarkListed sets it.
 	Listed string `json:"-"`
-	// Service.Incoming sets the next four, for open lines.
-	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
-	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
-	Caveat    string   `json:"caveat,omitempty"`    // about incomplete lists
-	NextStock string   `json:"next_stock,omitempty"`
+	// Service.Incoming sets the next five, for open lines.
+	Origin          []string `json:"origin,omitempty"`    // of each material, with who says so
+	OriginForPeople []string `json:"-"`                   // Origin with rounded weights
+	Screening       string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
+	Caveat          string   `json:"caveat,omitempty"`    // about incomplete lists
+	NextStock       string   `json:"next_stock,omitempty"`
 
 	reverses ledger.EventID // the sale that a line of a return for credit reverses
 	offer    *book.Offer    // nil for a non-member
