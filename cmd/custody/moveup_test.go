@@ -52,8 +52,7 @@ func TestMovingUpOnThePage(t *testing.T) {
 	shop.doubleClick()
 
 	shop.Click("Stock", "Band", "Fix a mistake")
-	shop.pick("Move up to newer rules, so that I can fix every value", "yes")
-	shop.Click("Continue")
+	shop.Click("Move up to newer rules, so that I can fix every value")
 	c.wantRules(ledger.RulesVersion4)
 	shop.Click("Yes")
 	shop.comesTo("You can now fix every value")

@@ -34,9 +34,8 @@ func (d *slipDay) sizesTheWrongRing() {
 func (d *slipDay) undoesTheSizing() {
 	d.Open(d.shop.Address + "item/" + d.shop.id("S-1"))
 	d.press("Fix a mistake")
-	d.fill("Undo: Bench work (size): S-1", "yes")
 	d.Inspect("fix-after-sizing")
-	d.press("Continue", "Yes, undo it")
+	d.press("Undo: Bench work (size): S-1", "Yes, undo it")
 }
 
 func (d *slipDay) hasTheEarlierWeight() {

@@ -40,7 +40,7 @@ func TestPageCorrectsMisreadOrigins(t *testing.T) {
 	shop.comesTo("Correct them")
 	shop.Inspect("misread-origins")
 	shop.Click("Check the origin")
-	shop.pick("I know that the recorded origin is true", "yes")
+	shop.Check("I know that the recorded origin is true")
 	shop.Click("Continue", "Today", "Correct them", "Show them")
 	shop.Shows("India")
 	shop.Click("Yes")

@@ -94,7 +94,7 @@ func (m *shopMonth) answerUnderWrongName() {
 	c := m.shop
 	c.Open(c.address + "do/answer?supplier=Example+Gems&material=diamond")
 	c.enter("Country of mining", "Peru")
-	c.pick("There is none", "yes")
+	c.press("#f-by-phone")
 	c.finishes("Look at it", "Record ")
 }
 

@@ -331,7 +331,7 @@ func (d *officeDay) vote() {
 	}
 	takenOut := "Node " + d.net.Nodes()[1].Member.Node + " is taken out"
 	propose := func() {
-		d.Fill("Remove only its node", "yes")
+		d.Check("Remove only its node")
 		d.Click("Continue")
 		d.Shows(takenOut, "Afterwards 1 of 1")
 		d.sign("Sign")

@@ -79,7 +79,7 @@ func TestSuppliersPage(t *testing.T) {
 
 	b.Click("Back to suppliers", "Type an answer for gold")
 	b.Fill("Source", "recycled")
-	b.Fill("It also holds", "yes")
+	b.Check("It also holds")
 	b.Choose("The supplier's letter", "letter.txt", []byte("A made-up letter."))
 	b.Inspect("shop-typed-answer")
 	b.Click("Look at it", "Record 2 origins")

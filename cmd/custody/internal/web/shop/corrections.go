@@ -42,7 +42,7 @@ var correctionForms = []*form{
 
 // valueFields has the values whose name is not enough for a label.
 var valueFields = map[string]site.Field{
-	"material":        {Label: "metal or stone", Example: "gold 14k"},
+	"material":        {Label: "metal or stone", Example: "14K gold"},
 	"weight":          {Example: "4.2g or 1ct"},
 	"count":           {Label: "how many"},
 	"colour":          {Label: "color"},
@@ -80,7 +80,13 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
-	f.Note = cmp.Or(fixable.Limit, words.Join(" ", f.Note, fixable.Hint))
+	if f.Parts, err = v.setItemsOf(f.Line); err != nil {
+		return err
+	}
+	if f.Parts == nil { // the links to the parts replace the hint on how to find them
+		f.Note = words.Join(" ", f.Note, fixable.Hint)
+	}
+	f.Note = cmp.Or(fixable.Limit, f.Note)
 	f.URLEncoded = true
 	offered := onlyFields(fixFields(f.Line), fixable.Has)
 	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
@@ -96,8 +102,8 @@ func fitFix(v *visit, f *filled) error {
 	case err != nil:
 		return err
 	case work != nil && v.Dealer.Undo.Has(work.ID):
-		f.Fields = slices.Insert(f.Fields, 0, site.Field{Name: "undo-work", Label: "Undo: " + work.Text, Choices: []string{"false", "true"}, Wide: true})
-	case len(offered) == 0 && moveUp == nil && v.R.Method == http.MethodGet:
+		f.Fields = slices.Insert(f.Fields, 0, site.Field{Name: "undo-work", Label: "Undo: " + work.Text, Type: "button"})
+	case len(offered) == 0 && moveUp == nil && f.Parts == nil && v.R.Method == http.MethodGet:
 		return fault.New(registry.NotFixable, "", "%s", fixable.Limit)
 	}
 	if len(lot.Unsold) > 0 && len(offered) > 0 {
@@ -120,15 +126,36 @@ func fitFix(v *visit, f *filled) error {
 	if v.R.Method != http.MethodGet {
 		return nil
 	}
-	f.Values = fixable.Values
-	shown := url.Values{}
-	for name, value := range f.Values {
-		if value != "" && fixable.Has(name) {
-			shown.Set(name, words.OneLine(value))
+	f.Values = map[string]string{}
+	shown := shownValues{url.Values{}}
+	for name, value := range fixable.Values {
+		if fixable.Has(name) {
+			f.Values[name] = shown.show(name, value, v.InUnit())
 		}
 	}
 	f.Values["shown"] = shown.Encode()
 	return nil
+}
+
+// setItemsOf returns the parts of a piece that have records of their own. It returns nil for a piece that a member has
+// bought, because a fix then goes to that member as one proposal.
+func (v *visit) setItemsOf(piece *stock.Item) (parts []*namedItem, err error) {
+	if !piece.HasSetItems() {
+		return nil, nil
+	}
+	if piece.State == stock.Gone && v.Dealer.KnownOnVersion5() {
+		if isSold, err := v.Dealer.Proposals.IsSold(v.R.Context(), piece.ID); isSold || err != nil {
+			return nil, err
+		}
+	}
+	for _, id := range piece.SetItems() {
+		part, err := v.Dealer.Item(id)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, namedIn(v.InUnit(), part))
+	}
+	return parts, nil
 }
 
 // onlyFields returns the wanted fields, without the folds and headings that are left empty.
@@ -161,10 +188,14 @@ func fixFields(item *stock.Item) []site.Field {
 	}
 	fields := []site.Field{{Name: "count", Label: "Equal pieces"}, {Name: "weight", Label: "Weight of one piece", Example: "4.2g"}}
 	for i, material := range materials {
-		fields = append(fields, site.Field{Type: "heading", Label: fmt.Sprintf("Part %d, in one piece", i+1)})
+		heading := fmt.Sprintf("Part %d", i+1)
+		if g.GetCount() > 1 {
+			heading += ", in one piece"
+		}
+		fields = append(fields, site.Field{Type: "heading", Label: heading})
 		fields = append(fields, matterFields(i+1, material)...)
 		fields = append(fields, site.Field{
-			Name: typedgoods.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Choices: []string{"false", "true"},
+			Name: typedgoods.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Type: "button",
 		})
 	}
 	var added []site.Field
@@ -220,17 +251,18 @@ func undoLastWork(t *task, changed typedgoods.Values) error {
 }
 
 func fixMistake(t *task) error {
-	shown, err := url.ParseQuery(t.Values["shown"])
+	carried, err := url.ParseQuery(t.Values["shown"])
 	if err != nil {
 		return site.ErrNoPage
 	}
+	shown := shownValues{carried}
 	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", Sold: t.Values["sold"] == "true", NewID: true}
 	for _, field := range fixFields(t.Line) {
 		value := t.Values[field.Name]
 		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
 			fix.Values[prefix+"material"] = ""
-		} else if !isDrop && value != shown.Get(field.Name) {
-			fix.Values[field.Name] = value
+		} else if changed, isChanged := shown.change(field.Name, value); isChanged && !isDrop {
+			fix.Values[field.Name] = changed
 		}
 	}
 	if t.Values["move-up"] == "true" {
@@ -239,7 +271,7 @@ func fixMistake(t *task) error {
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
-	done, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Proposals.PlanFix(t.Ctx, t.target(), fix) })
+	done, err := t.fix(func() (*planning.Batch, error) { return t.planFix(&fix) })
 	if err != nil {
 		return err
 	}

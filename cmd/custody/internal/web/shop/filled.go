@@ -22,6 +22,7 @@ type subject struct {
 	form     *form
 	Line     *stock.Item // nil if the form is about no item
 	Shipping []shippingRow
+	Parts    []*namedItem // the items that are set in Line; only Fix a mistake has them
 }
 
 func (f *form) shown() site.Form {

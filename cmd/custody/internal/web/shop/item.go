@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"html/template"
 	"maps"
 	"slices"
 	"strings"
@@ -27,7 +26,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -185,6 +183,12 @@ func notes(l *stock.Item) (facts look.Facts) {
 	return facts
 }
 
+// checkedTexts says in a shop's words what was verified of a record.
+var checkedTexts = map[proof.Basis]string{
+	proof.BySignatures: "The signatures on this record are valid.",
+	proof.ByEntries:    "Each entry of this record was checked, but later news of its lot may be missing.",
+}
+
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	known := p.VerifiedSummary(r)
 	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
@@ -218,7 +222,8 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	p.Drawing = drawChain(s)
 	p.Chains = format.Chains(s)
 	p.IsSigned = r.Signed != nil
-	if p.Checked = r.Basis().Text() + "."; p.IsSigned && s.LacksLateNews() { // the other basis says so itself
+	p.Checked = checkedTexts[r.Basis()]
+	if p.IsSigned && s.LacksLateNews() { // the other basis says so itself
 		p.Checked += " " + telling.LacksLateNews
 	}
 	if r.Entries != nil {
@@ -287,14 +292,6 @@ func (v *visit) sendSummary() error {
 		return err
 	}
 	return v.Download("goods"+signed.Extension, "application/octet-stream", file)
-}
-
-func pictureOf(l *stock.Item) look.Picture {
-	if l.HasPicture {
-		return look.Picture{Photo: template.URL("photo/" + l.ID.String())}
-	}
-	g := l.Goods
-	return look.Drawn(rules.Matter{Material: g.GetMaterial(), Stage: g.GetStage(), Count: g.GetCount()}, g.GetDescription().GetShape(), l.Name)
 }
 
 func (v *visit) sendPhoto() error {

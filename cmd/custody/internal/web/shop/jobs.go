@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // work is the shop's part of a job.
@@ -57,6 +58,7 @@ type prompt struct {
 	Error string // about the last answer
 
 	Choice   *choice
+	Fix      *fixQuestion
 	Grid     *gridPrompt
 	Columns  *columnsPrompt
 	Doubt    *stockimport.Change
@@ -127,6 +129,7 @@ type jobPage struct {
 	Form filled // with the item as it is now
 	// SoldParts replaces the form's item after a sale whose pieces came from several items.
 	SoldParts []*stock.Item
+	Unit      telling.Tag // of the shop
 }
 
 func (v *visit) showJob() error {
@@ -135,7 +138,7 @@ func (v *visit) showJob() error {
 		return err
 	}
 	w := j.Work.(*work)
-	p := jobPage{JobPage: v.FollowJob(j)}
+	p := jobPage{JobPage: v.FollowJob(j), Unit: v.InUnit()}
 	if g := promptOf(p.Progress).Grid; g != nil && !v.Phone {
 		return v.showGrid(j.ID, g)
 	}

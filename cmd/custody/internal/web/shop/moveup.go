@@ -16,7 +16,7 @@ func (v *visit) moveUpFields() ([]site.Field, error) {
 		return nil, err
 	}
 	const label = "Move up to newer rules, so that I can fix every value"
-	return []site.Field{{Name: "move-up", Label: label, Choices: []string{"false", "true"}, Wide: true}}, nil
+	return []site.Field{{Name: "move-up", Label: label, Type: "button"}}, nil
 }
 
 // moveUp is a choice of Fix a mistake that goes with no other.

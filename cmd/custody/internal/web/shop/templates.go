@@ -44,6 +44,7 @@ func parseTemplates(l format.Locale, o offer) *template.Template {
 	maps.Copy(funcs, scopeFuncs(o))
 	funcs["goodsStyle"] = func() template.CSS { return template.CSS(goodsStyle) }
 	funcs["label"] = telling.Label
+	funcs["named"] = namedIn
 	return site.ParseTemplates(l, funcs, assets)
 }
 

@@ -24,7 +24,7 @@ type Field struct {
 	Name, Label, Example string
 	// Type is that of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests
 	// the address book; or "carried", hidden and never set by a link. "heading", "fold" and "end-fold" only lay out others.
-	// "paragraphs" is a text that keeps its line breaks.
+	// "paragraphs" is a text that keeps its line breaks. "button" submits the form, and has the value "true" if it did.
 	Type           string
 	Choices        []string
 	Required, Wide bool
@@ -53,6 +53,11 @@ func (f Field) checkLength(value string) error {
 		return fmt.Errorf("expected at most %d bytes", f.bytesMax())
 	}
 	return nil
+}
+
+// IsCheckbox reports whether the field is an optional yes or no. Its first choice is the default.
+func (f Field) IsCheckbox() bool {
+	return !f.Required && len(f.Choices) == 2 && slices.Contains(f.Choices, "true") && slices.Contains(f.Choices, "false")
 }
 
 // Shown is how a choice reads.
@@ -86,6 +91,11 @@ func choiceName(code string) string {
 		}
 	}
 	return name.String()
+}
+
+// HasButtonFields reports whether other buttons come before the form's own Button.
+func (f Form) HasButtonFields() bool {
+	return slices.ContainsFunc(f.Fields, func(field Field) bool { return field.Type == "button" })
 }
 
 func (f Form) isMoney(name string) bool {

@@ -1,0 +1,69 @@
+package shop
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+// surplusOriginField is the field in which the person states the origin of a surplus.
+const surplusOriginField = "surplus-origin"
+
+// fixQuestion is one of registry.Questions, as the page asks it.
+type fixQuestion struct {
+	Question string
+	Choices  []registry.Choice
+	// OriginFor is the Value of the choice that takes an origin, or "". Origin is what was typed for it so far.
+	OriginFor, Origin string
+}
+
+// planFix plans a fix, and asks the person each question that the plan leaves open. The answers stay in fix.
+func (t *task) planFix(fix *registry.Fix) (*planning.Batch, error) {
+	var surplus *registry.SurplusQuestion // the last one asked
+	for {
+		b, err := t.Dealer.Proposals.PlanFix(t.Ctx, t.target(), *fix)
+		switch open := registry.QuestionsOf(b); {
+		case err != nil:
+			problem := t.server.Explain(err)
+			if surplus == nil || problem.Field != surplusOriginField {
+				return nil, err
+			}
+			err = t.askSurplus(surplus, fix, problem.String())
+		case open.Melt != nil:
+			fix.WrongInput, _, err = t.choose(fixQuestion{Question: open.Melt.Question, Choices: open.Melt.Inputs}, "")
+		case open.Surplus != nil:
+			surplus = open.Surplus
+			err = t.askSurplus(surplus, fix, "")
+		default:
+			return b, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (t *task) askSurplus(q *registry.SurplusQuestion, fix *registry.Fix, problem string) error {
+	asked := fixQuestion{Question: q.Question, Choices: q.Ways, OriginFor: string(registry.SurplusAsOwn), Origin: fix.SurplusOrigin}
+	way, origin, err := t.choose(asked, problem)
+	fix.Surplus = registry.SurplusWay(way)
+	fix.SurplusOrigin = origin
+	return err
+}
+
+// choose asks a question, and returns the Value of the choice. Any other answer declines the fix.
+func (t *task) choose(q fixQuestion, problem string) (value, origin string, err error) {
+	answer, err := t.ask(t.Ctx, prompt{Fix: &q, Error: problem})
+	value = answer.Get("answer")
+	if !slices.ContainsFunc(q.Choices, func(c registry.Choice) bool { return c.Value == value }) {
+		return "", "", cmp.Or(err, site.ErrDeclined)
+	}
+	if value == q.OriginFor {
+		origin = words.OneLine(answer.Get(surplusOriginField))
+	}
+	return value, origin, nil
+}
