@@ -1,11 +1,13 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -22,11 +24,17 @@ func newPennyweightShop(t *testing.T) pennyweightShop {
 	d.Audit()
 	d.net = pageLedgerOn(t, 1, ledger.RulesVersion5)
 	shop := newPageMember(t, d.net, 0, "Example Jewelers", "US", custodyv1.Role_ROLE_RETAILER)
+	owner := book.Owner{Ledger: d.net.LedgerID(), Party: shop.author.Party()}
+	private := sure(book.Open(shop.types("book", "path"), owner))
+	sure(0, errors.Join(private.SetBusiness(book.Business{Name: "Example Jewelers", Country: "US"}), private.Close()))
 	shop.file("list.csv", `SKU,Description,Metal,Gross Wt (dwt),Dia Wt,Dia Pcs,Supplier,Price
 R-1,Solitaire ring,14KW,2.1,0.71,1,Example Imports,1995
 B-1,6mm comfort fit sz 10,14KY,5.8,,,Example Findings,1295
 B-2,3mm flat sz 7,14KY,2.9,,,Example Findings,850
 M-1,Four prong mounting,14KY,1.9,,,Example Findings,400
+N-1,Rope chain,14KY,4.4,,,Example Findings,990
+N-2,Box chain,14KY,3.3,,,Example Findings,750
+N-3,Cable chain,14KY,2.6,,,Example Findings,590
 `)
 	shop.says("import list.csv --nature natural --currency USD --acquired bought-from-non-member --confirm-materials --yes")
 	shop.open("--passphrase-file=passphrase")
@@ -77,15 +85,28 @@ func TestFixFormSpeaksTheShopsLanguage(t *testing.T) {
 	shop.says("inbox")
 	shop.signs("assemble", "parts=M-1&stock=C-1&name=Custom+ring&item="+shop.id("D-1"))
 	d.Click("Stock")
+	d.Inspect("fix-stock")
 	d.Shows("14K gold · diamond 0.72 ct · 1.99 dwt")
 	d.Hides("piece of", "Piece of")
-	d.Inspect("fix-stock")
 	drawings := `() => [...document.querySelectorAll('tbody .cut use')].map(use => use.getAttribute('href')).join(' ')`
-	wantText(t, browsertest.Eval[string](d.Browser, drawings), "#cut-band #cut-band #cut-ring #cut-band")
+	wantText(t, browsertest.Eval[string](d.Browser, drawings), "#cut-band #cut-band #cut-ring #cut-links #cut-links #cut-links #cut-band")
 	d.Click("Custom ring", "Fix a mistake")
 	d.Inspect("fix-made")
 	d.Click("Fix D-1")
 	d.wantField("weight", "0.72 ct")
+
+	// A warning is ordinary text, on the item and on its forms.
+	band := shop.id("B-2")
+	shop.says(`sell B-2 --to "Customer A" --yes`)
+	shop.says(`correct %s --set "1.material=platinum 950" --yes`, band)
+	for name, path := range map[string]string{"fix-warned-item": "item/", "fix-warned-form": "do/fix?item="} {
+		d.Open(shop.Address + path + band)
+		d.Inspect(name)
+		weight := `() => getComputedStyle(document.querySelector('[data-rank=warning] > :last-child')).fontWeight`
+		if got := browsertest.Eval[string](d.Browser, weight); got != "400" {
+			t.Errorf("%s: the warning has the font weight %s", name, got)
+		}
+	}
 	d.Click("Today")
 	d.Inspect("fix-today")
 }
