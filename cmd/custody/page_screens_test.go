@@ -207,7 +207,7 @@ func (s *screenTour) sell() {
 	s.shop.post("do/rules", "rules=us-russian-diamonds")
 	s.Open(s.shop.Address + "stock-take")
 	s.Type("D-1\rwrong\r")
-	s.shop.looksFor(s.Browser, "By material and weight")
+	s.shop.looksFor(s.Browser, "Origin of my stock")
 	s.Unfold()
 }
 
