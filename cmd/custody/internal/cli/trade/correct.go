@@ -27,6 +27,9 @@ func Correct(a *cli.App) *cobra.Command {
 a sale too, and 'custody undo --fix ITEM' takes it back. Under older rules, your book keeps
 a lower karat that no entry can record; after the vote, --kept puts it on the record.
 
+A terminal asks how to record more of bought goods, and which input gave a melt its wrong
+karat. A script answers with --surplus and --wrong-input, or else gets a warning.
+
 Loose goods and each part of a piece have material, weight, count, nature, stage, treatments,
 origin, mine, producer, refiner, refiner-id, shape, colour, clarity, cut, length, width,
 height, depth, table, growth and grade. A part has its number first, as in 2.nature, and the

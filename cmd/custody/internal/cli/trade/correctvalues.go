@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,9 +33,17 @@ func (f *fixFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.Lot, "lot", false, "with --set: also fix your other unsold items of the same lot")
 	cmd.Flags().BoolVar(&f.Sold, "sold", false, "with --set: also fix the items of the same lot that you sold; members get a proposal")
 	cmd.Flags().BoolVar(&f.NewID, "new-id", false, "with --set: void the item and register it anew, if the rules have no other way")
+	cmd.Flags().StringVar((*string)(&f.Surplus), "surplus", "",
+		"with --set: the `way` to add to bought goods; own registers the surplus as a new item, and record fixes the record")
+	cmd.Flags().StringVar(&f.SurplusOrigin, "surplus-origin", "", "with --surplus own: the `origin` of the new item (default unknown)")
+	cmd.Flags().StringVar(&f.WrongInput, "wrong-input", "",
+		"with --set: the stock number or origin of the `input` that gave a melt its wrong karat, or all")
 }
 
-func (f *fixFlags) given() bool { return f.list || f.set != nil || f.Lot || f.Sold || f.NewID }
+func (f *fixFlags) given() bool {
+	hasAnswer := f.Surplus != "" || f.SurplusOrigin != "" || f.WrongInput != ""
+	return f.list || f.set != nil || f.Lot || f.Sold || f.NewID || hasAnswer
+}
 
 func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item string) error {
 	for _, name := range append([]string{"nature", "treatments", "line"}, correctionFlags...) {
@@ -61,12 +70,58 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 		return err
 	}
 	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
-		b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
-		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" {
-			err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)
+		for {
+			b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
+			if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" && !slices.Contains(answerFlags, invalid.Field) {
+				err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)
+			}
+			questions := registry.QuestionsOf(b)
+			asks := a.Interactive() && !action.Yes && !a.DryRun
+			if err != nil || !asks || questions == (registry.Questions{}) {
+				return b, err
+			}
+			if err := f.ask(a, questions); err != nil {
+				return nil, err
+			}
 		}
-		return b, err
 	})
+}
+
+// answerFlags are the flags that answer registry.Questions.
+var answerFlags = []string{"surplus", "surplus-origin", "wrong-input"}
+
+// ask has a person answer the first open question.
+func (f *fixFlags) ask(a *cli.App, questions registry.Questions) (err error) {
+	if melt := questions.Melt; melt != nil {
+		f.WrongInput, err = askChoice(a, melt.Question, melt.Inputs)
+		return err
+	}
+	way, err := askChoice(a, questions.Surplus.Question, questions.Surplus.Ways)
+	if err != nil {
+		return err
+	}
+	f.Surplus = registry.SurplusWay(way)
+	if f.Surplus == registry.SurplusAsOwn && questions.Surplus.TakesOrigin {
+		f.SurplusOrigin, err = a.Ask("Where does the surplus come from? Give a country, or press Enter if you do not know", "")
+	}
+	return err
+}
+
+// askChoice lists some choices, and asks until a person gives the number of one. It returns that choice's value.
+func askChoice(a *cli.App, question string, choices []registry.Choice) (string, error) {
+	fmt.Fprintln(a.Err, question)
+	for i, choice := range choices {
+		fmt.Fprintf(a.Err, "  %d. %s. %s\n", i+1, choice.Label, choice.Detail)
+	}
+	for {
+		answer, err := a.Ask("Type the number of your choice", "")
+		if err != nil {
+			return "", err
+		}
+		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(choices) {
+			return choices[n-1].Value, nil
+		}
+	}
 }
 
 func showValues(a *cli.App, item string) error {

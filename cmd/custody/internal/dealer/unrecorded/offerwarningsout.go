@@ -82,6 +82,8 @@ func (p *snapshot) concernsForOffer(offered OfferedGoods) (summary.Concerns, err
 	}
 	concerns := summary.List(slices.Concat(noted[offered.Item], unrecorded[offered.Item])...)
 	concerns = concerns.Filter(func(c summary.Concern) bool { return !c.Corrects() || !IsFigure(c.Changes[0]) })
+	// An OfferWarning has no cause for a number that was taken back, and a receiver would blame a supplier's answer.
+	concerns = concerns.Filter(func(c summary.Concern) bool { return c.Code != summary.StolenNumber })
 	if !offered.IsPart || !p.hasProposals {
 		return concerns, nil
 	}

@@ -19,6 +19,7 @@ type snapshot struct {
 	objections     map[records.PartPlace]summary.Concerns      // see readObjections
 	listedNames    map[records.PartPlace][]book.ContraryAnswer // see readListedNames
 	received       []receivedWarning
+	stolenNumbers  map[ledger.ItemID][]string // see readStolenNumbers
 	unmatched      func() (map[ledger.ItemID]Suspects, error)
 	hasProposals   bool
 	answers        func() (map[ledger.ItemID]summary.Concerns, error)
@@ -49,6 +50,9 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	if now.received, err = readReceivedWarnings(s.Book); err != nil {
 		return nil, err
 	}
+	if now.stolenNumbers, err = readStolenNumbers(s.Book); err != nil {
+		return nil, err
+	}
 	if now.hasProposals, err = s.HasProposals(); err != nil {
 		return nil, err
 	}
@@ -64,8 +68,8 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	return now, nil
 }
 
-// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals, corrections
-// or warnings that came with offers.
+// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals, corrections,
+// former stolen numbers or warnings that came with offers.
 func (s *Finder) MayHaveConcerns() (bool, error) {
 	now, err := s.snapshot()
 	if err != nil {
@@ -75,7 +79,7 @@ func (s *Finder) MayHaveConcerns() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return now.setup.Screens || now.hasProposals || len(now.objections)+len(now.received)+len(corrected.concerns) > 0, nil
+	return now.setup.Screens || now.hasProposals || len(now.objections)+len(now.received)+len(now.stolenNumbers)+len(corrected.concerns) > 0, nil
 }
 
 // NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
@@ -100,7 +104,7 @@ func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 // findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
 func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 	corrected, err := p.corrections()
-	if err != nil || len(p.setup.Suppliers)+len(p.objections)+len(p.received) == 0 && !p.hasProposals {
+	if err != nil || len(p.setup.Suppliers)+len(p.objections)+len(p.received)+len(p.stolenNumbers) == 0 && !p.hasProposals {
 		return corrected.concerns, err
 	}
 	answers, err := p.answers()
@@ -122,6 +126,9 @@ func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 				all[item] = all[item].With(summary.Concern{Code: summary.SupplierListed, Detail: name})
 			}
 		}
+	}
+	if err := p.addStolenNumbers(all); err != nil {
+		return nil, err
 	}
 	return all, p.addReceived(all, summary.SupplierListed)
 }

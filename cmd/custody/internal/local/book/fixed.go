@@ -17,6 +17,21 @@ func (b *Book) FixedNote(item ledger.ItemID, wrong *custodyv1.ItemRegister) (Not
 	return fixed.Note(item, append(all, encoded)), cmp.Or(readErr, err)
 }
 
+// GoodsBeforeFix returns the goods that the step's restatement has replaced, or nil if the step does not have them.
+func (s Step) GoodsBeforeFix() (*custodyv1.ItemRegister, error) {
+	for _, e := range s.Edits {
+		if e.Slot != fixed.Slot(s.Item) {
+			continue
+		}
+		versions, err := decodeJSON[[][]byte](e.Now)
+		if err != nil || len(versions) == 0 {
+			return nil, err
+		}
+		return Recorded{Goods: versions[len(versions)-1]}.Decode()
+	}
+	return nil, nil
+}
+
 // WrongGoods returns what fixed items, and the parts that were split off them since, were recorded as before.
 func (b *Book) WrongGoods() (map[ledger.ItemID][]*custodyv1.ItemRegister, error) {
 	notes, err := fixed.All(b)

@@ -68,6 +68,8 @@ const (
 	// Grades is the description of the parcel out of which the item was received, since a node shows none for such a
 	// part.
 	Grades NoteKind[ledger.ItemID, string] = "grades"
+	// FormerStolenNumbers has the numbers of stolen goods that a fix or an undo has taken off the item's record.
+	FormerStolenNumbers NoteKind[ledger.ItemID, []string] = "former stolen numbers"
 	// itemFile is "linked" while a file belongs to an item.
 	itemFile NoteKind[ItemAndFile, string] = "item file"
 	// DocumentKind is the kind of document under which the ledger has a file.
@@ -130,7 +132,7 @@ const (
 	CorrectionsRecorded NoteKind[ledger.ItemID, uint64] = "corrections recorded"
 	// fixed has the item's encoded goods before each fix.
 	fixed NoteKind[ledger.ItemID, [][]byte] = "fixed"
-	// BeforeAdoption is the fingerprint of the goods that the item's last adoption of a proposal has replaced.
+	// BeforeAdoption is a fingerprint of goods that only earlier releases write and read.
 	BeforeAdoption NoteKind[ledger.ItemID, string] = "before adoption"
 	// ReceivedProposal is a correction that a supplier has proposed.
 	ReceivedProposal FeatureNote[ProposalID] = "proposal received" // unrecorded.Received

@@ -63,6 +63,9 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 		}
 		p.Warn(business.Warning{Code: OldNumberStays, Routine: true, Message: text})
 	}
+	if err := s.warnOfGainedNumbers(ctx, &record{Plan: p}, p.Goods.Raw().Goods.GetOutsideIds(), body.OutsideIds); err != nil {
+		return nil, err
+	}
 	return p, s.core.FitRules(ctx, body)
 }
 

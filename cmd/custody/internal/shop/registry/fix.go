@@ -62,6 +62,12 @@ type Fix struct {
 // mildest events: fill-in, downgrade and correction, else an amendment, else a new registration. Where none of those
 // can lower a fineness, the book keeps the correction.
 func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning.Batch, error) {
+	switch {
+	case f.Surplus != "" && f.Surplus != SurplusAsOwn && f.Surplus != SurplusOnRecord:
+		return nil, fault.New(fault.Invalid, "surplus", "%.40q: expected %s or %s", f.Surplus, SurplusAsOwn, SurplusOnRecord)
+	case f.SurplusOrigin != "" && f.Surplus != SurplusAsOwn:
+		return nil, fault.New(fault.Invalid, "surplus-origin", "only a surplus that you register as your own goods has an origin of its own; leave it out")
+	}
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -120,6 +126,7 @@ func (s *Service) fixBatch(ctx context.Context, fixed []*record, warnings []busi
 		}
 	}
 	b.Action.Question, b.Action.Text = describeFixes(fixed)
+	b.Action.Source = fixed[0].questions
 	return b, nil
 }
 
@@ -135,7 +142,7 @@ type itemFix struct {
 // fixItem returns no plans if the book keeps the whole fix.
 func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*planning.Plan, err error) {
 	if r.revises {
-		return s.revise(ctx, r, f.Values, lot)
+		return s.revise(ctx, r, f, lot)
 	}
 	if !s.mayFix(r.Goods.Raw().View) {
 		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Goods.Title(), r.Goods.Status())
@@ -210,7 +217,7 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 		return nil, err
 	}
 	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Goods: x.signed})
-	if err := s.refileAnswers(x); err != nil {
+	if err := s.refileAnswers(x, x.amendment()); err != nil {
 		return nil, err
 	}
 	if err := s.core.Stock.Describe(lot.Unsold...); err != nil {
@@ -258,8 +265,14 @@ func checkWanted(goods *custodyv1.ItemRegister) error {
 func (s *Service) prepare(ctx context.Context, x *itemFix) error {
 	note, err := s.book.FixedNote(x.Item, x.goods)
 	x.Change().Notes = []book.Note{note}
-	if err != nil || x.sealed { // a lookup would tell the node a sealed number
+	if err != nil {
 		return err
+	}
+	if err := s.warnOfStolenNumbers(ctx, x.record, x.signed.OutsideIds, false); err != nil {
+		return err
+	}
+	if x.sealed { // a lookup would tell the node a sealed number
+		return nil
 	}
 	x.Duplicates, err = s.core.Records.Duplicates(ctx, x.Item, newNumbers(x.public, x.signed))
 	x.WarnOfDuplicates()

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -22,9 +23,29 @@ func (x *itemFix) onlyRestamps() bool {
 	return !slices.ContainsFunc(x.changes, func(c summary.Change) bool { return c.Field != summary.FieldFineness && c.Field != summary.FieldAlloy })
 }
 
-// refileAnswers files the business's suppliers' answers again after an amendment of the fineness, which they are not about.
-func (s *Service) refileAnswers(x *itemFix) error {
-	if !x.onlyRestamps() {
+// followsStones reports whether a line of the old bill is calculated metal that gets heavier only because the piece
+// keeps its weight while other parts get lighter.
+func (x *itemFix) followsStones(amendment *provenance.Amendment, oldLine int) bool {
+	const calculated = custodyv1.MassBasis_MASS_BASIS_CALCULATED
+	keepsTotal := x.public.Count == x.signed.Count && x.public.Mass.GetMicrograms() == x.signed.Mass.GetMicrograms()
+	if !keepsTotal || oldLine < 1 || oldLine > len(x.public.Bill) || amendment.LineAfter(oldLine) == 0 {
+		return false
+	}
+	newLine := amendment.LineAfter(oldLine)
+	was, now := x.public.Bill[oldLine-1], x.signed.Bill[newLine-1]
+	isCalculated := was.Mass.GetBasis() == calculated && now.Mass.GetBasis() == calculated
+	if was.Material != custodyv1.Material_MATERIAL_METAL || !isCalculated || now.Mass.Micrograms <= was.Mass.Micrograms {
+		return false
+	}
+	isOtherSource := func(c *custodyv1.OriginComponent) bool { return weightOfSource(was.Origin, c) == 0 }
+	return !slices.ContainsFunc(typedgoods.MainSources(now), isOtherSource)
+}
+
+// refileAnswers files the business's suppliers' answers again if an amendment ends them by a change that they are not
+// about: that of calculated metal which follows the stones or, before rules version 5, that of a fineness.
+func (s *Service) refileAnswers(x *itemFix, amendment *provenance.Amendment) error {
+	isStillTrue := func(line int) bool { return !x.revises && x.onlyRestamps() || x.followsStones(amendment, line) }
+	if !slices.ContainsFunc(x.Goods.RawSummary().Places, func(p records.PartPlace) bool { return isStillTrue(int(p.Line)) }) {
 		return nil
 	}
 	filings, filingsErr := s.book.FiledAnswers()
@@ -40,11 +61,17 @@ func (s *Service) refileAnswers(x *itemFix) error {
 	for _, f := range slices.Backward(filings) {
 		line := f.Attest.BillLine
 		at := slices.Index(x.Goods.RawSummary().Places, records.PartPlace{Item: x.Item, Line: line})
-		if f.Withdrawn || f.Attest.Part != nil || !slices.Contains(lot, wire.ItemID(f.Attest.Item)) || x.refiled[line] ||
-			at < 0 || x.amendment().Keeps(int(line)) || !stillGives(f.Attest, x.Goods.RawSummary().Parts[at]) {
+		isOfPart := !f.Withdrawn && f.Attest.Part == nil && slices.Contains(lot, wire.ItemID(f.Attest.Item)) && at >= 0
+		if !isOfPart || x.refiled[line] || amendment.KeepsOriginOf(int(line)) {
+			continue
+		}
+		if !isStillTrue(int(line)) || !stillGives(f.Attest, x.Goods.RawSummary().Parts[at]) {
 			continue
 		}
 		again := proto.CloneOf(f.Attest)
+		if line > 0 {
+			again.BillLine = uint32(amendment.LineAfter(int(line)))
+		}
 		if again.Item = x.Item[:]; again.Past != nil { // its concerns stay anyway, unless they were dismissed
 			again.Past.Concerns = nil
 		}
@@ -59,7 +86,9 @@ func (s *Service) refileAnswers(x *itemFix) error {
 		x.refiled[line] = true
 	}
 	if len(x.refiled) > 0 {
-		x.Note("The supplier's answer on its origin is filed again.")
+		const remark = "The supplier's answer on its origin is filed again."
+		x.Note(remark)
+		x.remarks = append(x.remarks, remark)
 	}
 	return nil
 }

@@ -1,14 +1,10 @@
 package registry
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -19,8 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -140,79 +134,16 @@ func (s *Service) planAdoption(
 	if r.sharesPieceWith(undos) {
 		return nil, errSamePiece
 	}
-	if !r.sharesPieceWith(planned) {
-		if err := s.undoAdoption(r, values); err != nil || r.plans != nil {
-			return r, err
-		}
-	}
+	r.followsFixInPiece = r.sharesPieceWith(planned)
 
 	lot, err := s.LotOf(item)
 	if err != nil {
 		return nil, err
 	}
-	if r.plans, err = s.revise(ctx, r, values, lot); err != nil {
+	if r.plans, err = s.revise(ctx, r, Fix{Values: values}, lot); err != nil {
 		return nil, err
 	}
-	r.NoteUntilUndone(book.BeforeAdoption.Note(item, fingerprint(r.goods)), "")
 	return r, nil
-}
-
-// undoAdoption plans a true undo if some values only take back the item's last adoption, as after a withdrawal.
-// A second restatement could leave a lasting warning. For other values, the record gets no plans.
-func (s *Service) undoAdoption(r *record, values typedgoods.Values) error {
-	view := r.Goods.Raw().View
-	if !view.Undoable {
-		return nil
-	}
-	actions, err := s.book.ActionsOn(book.RestateAction, r.Item)
-	if err != nil || len(actions) == 0 {
-		return err
-	}
-	steps, err := s.book.Steps(actions[0].ID)
-	if err != nil {
-		return err
-	}
-	wanted, dropped, err := typedgoods.Restate(r.goods, values, r.setMasses())
-	if err != nil {
-		return err
-	}
-	replacedWanted := func(e book.Edit) bool { return e.Kind == book.BeforeAdoption.Kind() && e.Now == fingerprint(wanted) }
-	at := slices.IndexFunc(steps, func(step book.Step) bool {
-		return bytes.Equal(step.Event[:], view.Prev) && slices.ContainsFunc(step.Edits, replacedWanted)
-	})
-	if at < 0 {
-		return nil
-	}
-	if err := s.checkRevisable(r); err != nil {
-		return err
-	}
-
-	x := &itemFix{record: r, wanted: wanted, changes: summary.ChangesOf(provenance.PreviewRevision(r.goods, wanted, dropped))}
-	x.describe()
-	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Revision: r.revision(custodyv1.RevisionKind_REVISION_KIND_UNDO)})
-	r.plans = []*planning.Plan{r.Plan}
-
-	// Restore the book, and mark the step as package undo would.
-	notes := []book.Note{book.Undone.Note(actions[0].ID+" "+steps[at].Key(), true)}
-	if len(steps) == 1 {
-		notes = append(notes, book.Undone.Note(actions[0].ID, true))
-	}
-	for _, e := range steps[at].Edits {
-		notes = append(notes, e.Slot.Note(e.Was))
-	}
-	r.Change().Notes = notes
-	return nil
-}
-
-// fingerprint is equal for goods with the same values. It ignores the order of lines, since a dropped line comes back
-// as the last one.
-func fingerprint(goods *custodyv1.ItemRegister) string {
-	text := func(line *custodyv1.BillLine) string {
-		return book.JSONText(typedgoods.ValuesOf(&custodyv1.ItemRegister{Form: goods.Form, Bill: []*custodyv1.BillLine{line}}))
-	}
-	sorted := proto.CloneOf(derived(goods))
-	slices.SortFunc(sorted.Bill, func(a, b *custodyv1.BillLine) int { return cmp.Compare(text(a), text(b)) })
-	return business.Digest(book.JSONText(typedgoods.ValuesOf(sorted)))
 }
 
 // CheckValues returns an error if no owner could give goods some values. setItems is as for typedgoods.Restate.

@@ -98,7 +98,7 @@ func (s *Service) keepKarats(ctx context.Context, r *record, values typedgoods.V
 				"so your book keeps the correction. Your papers give the correction as your own statement." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")}}
 		}
 	}
-	r.change = strings.Join(inTradeWords(changes), "; ")
+	r.change = strings.Join(r.inTradeWords(changes), "; ")
 	return values, nil
 }
 

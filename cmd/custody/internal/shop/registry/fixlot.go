@@ -66,6 +66,7 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 	if len(f.Values) == 0 {
 		return nil, nil, nil
 	}
+	f.Surplus, f.SurplusOrigin = SurplusOnRecord, "" // only the item itself can have a surplus of its own
 	siblings := lot.Unsold
 	if f.Sold {
 		siblings = slices.Concat(siblings, lot.WithCustomers)

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -25,8 +24,9 @@ import (
 )
 
 func (x *itemFix) describe() {
-	clauses := inTradeWords(x.changes)
-	was, now := typedgoods.ValuesOf(x.goods), typedgoods.ValuesOf(x.wanted)
+	clauses := x.inTradeWords(x.changes)
+	was, now := x.spokenValues(x.goods), x.spokenValues(x.wanted)
+	was["weight"], now["weight"] = x.weights(weightOfOne(x.goods), weightOfOne(x.wanted), x.wanted.Material)
 	var unsaid []string
 	saysGross := slices.ContainsFunc(x.changes, func(c summary.Change) bool { return c.Field == summary.FieldWeight && c.Of == "" })
 	if len(clauses) == 0 {
@@ -41,14 +41,14 @@ func (x *itemFix) describe() {
 	}
 	x.change = strings.Join(clauses, "; ")
 	x.SayOf("Fix", "Fixed", x.Goods.Label+": "+x.change)
-	result := records.Unregistered(x.wanted).Stone
-	if len(x.Goods.Raw().View.Matter.GetChildren()) == 0 && result != x.Goods.Description {
-		x.result = result
+	if len(x.Goods.Raw().View.Matter.GetChildren()) == 0 && records.Unregistered(x.wanted).Stone != x.Goods.Description {
+		x.result = x.nameOf(x.wanted)
 	}
 }
 
-// inTradeWords is like telling.Amended, with gold in karats and the country in which goods were farmed or grown.
-func inTradeWords(changes summary.Changes) []string {
+// inTradeWords is like telling.Amended, with gold in karats, metal in the shop's unit, and the country in which goods
+// were farmed or grown.
+func (r *record) inTradeWords(changes summary.Changes) []string {
 	karats := func(permyriad string) int {
 		n, _ := strconv.ParseUint(permyriad, 10, 64)
 		return telling.Karats[n/10]
@@ -60,6 +60,11 @@ func inTradeWords(changes summary.Changes) []string {
 		switch {
 		case c.Field == summary.FieldFineness && c.Of == "gold" && sameMetal && was > 0 && now > 0 && was != now:
 			clauses[i] = fmt.Sprintf("gold was %dK, now %dK", was, now)
+		case isWeightOfMetal(c) && r.weighsInPennyweights():
+			from, _ := strconv.ParseUint(c.Was, 10, 64)
+			to, _ := strconv.ParseUint(c.Now, 10, 64)
+			wasText, nowText := r.weights(from, to, custodyv1.Material_MATERIAL_METAL)
+			clauses[i] = words.Join(" ", c.Of, "weight was", cmp.Or(wasText, "not given")+", now", cmp.Or(nowText, "not given"))
 		case c.Field == summary.FieldCountries && c.Now != "" && i > 0 && changes[i-1].Of == c.Of:
 			if start, ok := strings.CutSuffix(clauses[i-1], "a named country"); ok {
 				clauses[i-1] = start + telling.Names{InWords: true}.Countries(c.Now, "or")
@@ -67,6 +72,12 @@ func inTradeWords(changes summary.Changes) []string {
 		}
 	}
 	return clauses
+}
+
+// isWeightOfMetal reports whether a change is of the weight of a metal, or of a whole piece.
+func isWeightOfMetal(c summary.Change) bool {
+	isMetal := c.Of == "" || c.Of == "metal" || slices.Contains(words.All[custodyv1.Metal](), c.Of)
+	return isMetal && (c.Field == summary.FieldWeight || c.Field == summary.FieldTotalWeight)
 }
 
 // labelsMax is how many items a sentence about a lot names.
@@ -98,7 +109,16 @@ func describeFixes(fixed []*record) (question, done string) {
 	if len(fixed) == 1 && fixed[0].result != "" {
 		question += " It becomes: " + fixed[0].result + "."
 	}
-	if !slices.ContainsFunc(fixed, func(r *record) bool { return !r.harmless }) {
+	var remarks, thefts []string
+	for _, r := range fixed {
+		for _, remark := range r.remarks {
+			remarks = words.AppendOnce(remarks, remark)
+		}
+		thefts = append(thefts, r.thefts...)
+	}
+	question = words.Join(" ", question, strings.Join(remarks, " "))
+	done = words.Join("\n", done, strings.Join(thefts, "\n"))
+	if thefts == nil && !slices.ContainsFunc(fixed, func(r *record) bool { return !r.harmless || r.isMarked }) {
 		question += " This shows in the history, and adds no warning."
 	}
 	return words.Join(" ", question, undoText(fixed)), done
@@ -196,7 +216,7 @@ func (x *itemFix) warnOfAmendment(lot *Lot) {
 	marked := slices.DeleteFunc(slices.Clone(x.changes), func(c summary.Change) bool {
 		return !c.Upgrade && (c.Field != summary.FieldCountries || c.Was == "" || c.Now == "")
 	})
-	x.warnIfLasting(lot, strings.Join(inTradeWords(marked), "; "))
+	x.warnIfLasting(lot, strings.Join(x.inTradeWords(marked), "; "))
 }
 
 func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {

@@ -40,6 +40,8 @@ type SurplusQuestion struct {
 	Question string
 	// Ways are for Fix.Surplus. SurplusAsOwn comes first, and is left out if the surplus cannot be an item of its own.
 	Ways []Choice
+	// TakesOrigin says that SurplusAsOwn goes with a Fix.SurplusOrigin. Pieces of several parts have no single origin.
+	TakesOrigin bool
 }
 
 // SurplusWay says how a fix records more goods than their earlier owners had.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -33,13 +35,23 @@ type record struct {
 	revises bool                  // rules version 5 is in force
 	pieces  []*custodyv1.ItemView // around the item, the innermost first; only if revises is set
 
+	shopUnit func() format.MetalUnit
+	// followsFixInPiece says that the batch has an earlier event in the item's piece, which rules out an undo.
+	followsFixInPiece bool
+
 	// These are set once its fix is planned.
 	plans          []*planning.Plan
 	kept           []book.Note // corrections that only the book has
 	keptWarnings   []business.Warning
 	change, result string
 	harmless       bool // buyers get no warning
+	isMarked       bool // readers are told that earlier owners may have had less
 	undoable       bool
+	remarks        []string // sentences for the preview
+	thefts         []string // sentences for the result
+	questions      Questions
+	surplus        *planning.Plan // registers what the item does not get; see SurplusAsOwn
+	surplusChange  string
 }
 
 // Values returns the present values of an item, for a Fix.
@@ -60,7 +72,7 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 	if t.Prev != (ledger.EventID{}) && !bytes.Equal(t.Prev[:], v.Prev) {
 		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Goods.Title() + " has changed since it was shown"}
 	}
-	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
+	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v)), shopUnit: sync.OnceValue(s.core.Stock.MetalUnit)}
 	if r.revises, err = s.core.OnVersion5(ctx); err != nil {
 		return nil, err
 	}
@@ -150,6 +162,18 @@ func fillPlaces(g, from *custodyv1.ItemRegister) {
 	for i, place := range typedgoods.Places(g) {
 		*place = cmp.Or(*place, *typedgoods.Places(from)[i])
 	}
+}
+
+// draft is what an item is to become under rules version 5.
+type draft struct {
+	values  typedgoods.Values
+	goods   *custodyv1.ItemRegister
+	dropped []*custodyv1.DroppedLine
+}
+
+func (r *record) draftOf(values typedgoods.Values) (*draft, error) {
+	goods, dropped, err := typedgoods.Restate(r.goods, values, r.setMasses())
+	return &draft{values: values, goods: goods, dropped: dropped}, err
 }
 
 func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {

@@ -83,7 +83,7 @@ func (s *Service) withdrawKept(r *record) {
 			r.kept = append(r.kept, confirmed.Note(r.Item))
 		}
 	}
-	r.change = strings.Join(inTradeWords(summary.Compare(r.told(), r.goods)), "; ")
+	r.change = strings.Join(r.inTradeWords(summary.Compare(r.told(), r.goods)), "; ")
 	r.change = cmp.Or(r.change, "the record stands as it is")
 }
 
@@ -197,7 +197,7 @@ func (s *Service) planKeptOf(ctx context.Context, item *stock.Item, planned []*r
 	if err != nil {
 		return nil, err
 	}
-	r.plans, err = s.revise(ctx, r, nil, lot)
+	r.plans, err = s.revise(ctx, r, Fix{}, lot)
 	return r, err
 }
 

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -124,8 +123,9 @@ func (s *Service) checkRevisable(r *record) error {
 	return nil
 }
 
-// revise is fixItem under rules version 5. It also records the corrections that the book has kept of the item.
-func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values, lot *Lot) ([]*planning.Plan, error) {
+// revise is fixItem under rules version 5. Every fix takes this path, whether a person, a list or a supplier gave its
+// values. It also records the corrections that the book has kept of the item.
+func (s *Service) revise(ctx context.Context, r *record, f Fix, lot *Lot) ([]*planning.Plan, error) {
 	if err := s.checkRevisable(r); err != nil {
 		return nil, err
 	}
@@ -134,23 +134,51 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Concern != nil && w.Concern.Corrects() })
 
 	// Work out the goods as they should be.
-	values, endsKept := r.withKeptValues(typed)
-	wanted, dropped, err := typedgoods.Restate(r.goods, values, r.setMasses())
+	values, endsKept := r.withKeptValues(f.Values)
+	d, err := r.draftOf(values)
 	if invalid, ok := errors.AsType[*fault.Error](err); ok && r.Goods.HasSetItems() {
 		return nil, fault.New(invalid.Code, invalid.Field, "%w. %s", invalid.Err, s.setItemsHint(r))
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := s.core.FitRules(ctx, wanted); err != nil {
+	if err := s.settleMelt(ctx, r, d, f.WrongInput); err != nil {
+		return nil, err
+	}
+	if !endsKept {
+		if isUndo, err := s.undoIfRestoring(ctx, r, d); isUndo || err != nil {
+			return []*planning.Plan{r.Plan}, err
+		}
+	}
+	if d, err = s.settleSurplus(ctx, r, d, f); err != nil {
+		return nil, err
+	}
+
+	// If a new item gets the surplus, the item itself may need no event.
+	plans, err := s.reviseTo(ctx, r, d, endsKept, lot)
+	switch {
+	case r.surplus == nil:
+		return plans, err
+	case fault.CodeOf(err) == NothingToFix:
+		r.harmless = true
+	case err != nil:
+		return nil, err
+	}
+	r.change, r.result, r.undoable = words.Join("; ", r.change, r.surplusChange), "", false
+	return append(plans, r.surplus), nil
+}
+
+// reviseTo plans the mildest events that turn the item into a draft.
+func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bool, lot *Lot) ([]*planning.Plan, error) {
+	if err := s.core.FitRules(ctx, d.goods); err != nil {
 		return nil, err
 	}
 	present, err := r.edit(r.public, nil)
 	if err != nil {
 		return nil, err
 	}
-	x := &itemFix{record: r, wanted: wanted}
-	if x.signed, err = r.toSign(wanted); err != nil {
+	x := &itemFix{record: r, wanted: d.goods}
+	if x.signed, err = r.toSign(d.goods); err != nil {
 		return nil, err
 	}
 	if sameGoods(present, x.signed) {
@@ -160,7 +188,7 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 		}
 		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Goods.Label)
 	}
-	x.changes = summary.ChangesOf(provenance.PreviewRevision(r.goods, wanted, dropped))
+	x.changes = summary.ChangesOf(provenance.PreviewRevision(r.goods, d.goods, d.dropped))
 	x.describe()
 	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Concern != nil && x.ends(*w.Concern) })
 	if err := s.prepare(ctx, x); err != nil {
@@ -168,7 +196,7 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 	}
 
 	// Two older events leave every document in force, so they go first.
-	if dropped == nil && !endsKept {
+	if d.dropped == nil && !endsKept {
 		if body := s.onlyFillsIn(x, present); body != nil {
 			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
 		}
@@ -176,13 +204,18 @@ func (s *Service) revise(ctx context.Context, r *record, typed typedgoods.Values
 			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
 		}
 	}
-	if err := s.restate(ctx, x, dropped, lot); err != nil {
+	if estimate := s.beforeRecount(x); estimate != nil {
+		err = s.recount(ctx, x, present, estimate, lot)
+	} else {
+		err = s.restate(ctx, x, d.dropped, lot)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if endsKept {
 		x.Change().Notes = append(x.Change().Notes, s.recordedNote(r))
 	}
-	x.dropNamesOfNewGems(values)
+	x.dropNamesOfNewGems(d.values)
 	return []*planning.Plan{r.Plan}, s.restoreNotesOnUndo(r.Plan)
 }
 
@@ -234,9 +267,13 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 	revision := x.revision(custodyv1.RevisionKind_REVISION_KIND_RESTATE)
 	revision.Dropped = dropped
 	x.SetBody(&custodyv1.Amend{Item: x.Ref(), Goods: x.signed, Revision: revision})
-	x.undoable = true
+	preview := provenance.PreviewRevision(x.public, x.signed, dropped)
+	if err := s.refileAnswers(x, preview); err != nil {
+		return err
+	}
+	x.undoable = len(x.refiled) == 0
 
-	x.warnOfLapsing(provenance.PreviewRevision(x.public, x.signed, dropped))
+	x.warnOfLapsing(preview)
 	x.warnOfRestatement(lot)
 	x.warnIfPublished()
 	if !x.Goods.NameSurvives(x.wanted) {
@@ -270,6 +307,7 @@ func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
 		}
 		for _, d := range part.Documents {
 			switch {
+			case isAnswer(d) && x.refiled[uint32(line)]:
 			case !preview.KeepsOriginOf(line):
 				lost = words.AppendOnce(lost, documentName(d, part))
 			case !isAnswer(d):
@@ -292,7 +330,7 @@ func (x *itemFix) warnOfRestatement(lot *Lot) {
 			marked = append(marked, c)
 		}
 	}
-	change := strings.Join(inTradeWords(marked), "; ")
+	change := strings.Join(x.inTradeWords(marked), "; ")
 	onlyGainsWeight := marked != nil && !slices.ContainsFunc(marked, func(c summary.Change) bool { return c.Field != summary.FieldWeight })
 	if onlyGainsWeight && x.goods.Form == custodyv1.Form_FORM_PIECE && !x.Goods.Raw().View.Amendable {
 		x.warn(LastingWarning, "buyers will see a lasting warning, unless this only takes back your last sizing: "+change)
@@ -328,31 +366,4 @@ func (s *Service) restoreNotesOnUndo(p *planning.Plan) error {
 		p.NoteUntilUndone(note, before)
 	}
 	return nil
-}
-
-// ErrChangedSinceFix is returned by PlanUndo once anything else was recorded about the item or its piece.
-var ErrChangedSinceFix = errors.New("the goods were moved, changed or given a document since this fix; fix the value again instead")
-
-// PlanUndo plans to take back the restatement of an item. The plan is nil if the ledger has that undo already.
-func (s *Service) PlanUndo(ctx context.Context, item ledger.ItemID, restatement ledger.EventID) (*planning.Plan, error) {
-	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
-	if err != nil {
-		return nil, err
-	}
-	for _, entry := range p.Record().History {
-		if wire.IsUndo(entry.Event.Body) && entry.Event.Items[0].Prev == restatement {
-			return nil, nil
-		}
-	}
-	view := p.Goods.Raw().View
-	if !view.Undoable || !bytes.Equal(view.Prev, restatement[:]) {
-		return nil, ErrChangedSinceFix
-	}
-	r := &record{Plan: p}
-	if r.pieces, err = s.piecesAround(ctx, view); err != nil {
-		return nil, err
-	}
-	p.Say("Undo the fix of", "Undid the fix of")
-	p.SetBody(&custodyv1.Amend{Item: p.Ref(), Revision: r.revision(custodyv1.RevisionKind_REVISION_KIND_UNDO)})
-	return p, nil
 }

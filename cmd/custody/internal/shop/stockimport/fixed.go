@@ -46,10 +46,39 @@ func (t traits) isPartOf(lot traits) bool {
 	return fewer && t.weightless() == lot.weightless()
 }
 
+// addEarlierParcels links each fixed parcel of stones to the parcels that had its stock number before stones were taken
+// out. A list that nobody has updated still has their count and weight.
+func (x *index) addEarlierParcels(b *book.Book) error {
+	fixed := fixedOnes(x.items)
+	if len(fixed) == 0 {
+		return nil
+	}
+	splits, err := b.Splits()
+	if err != nil {
+		return err
+	}
+	for _, k := range fixed {
+		for _, split := range splits.Of(k.ID) {
+			for _, earlier := range x.byID.find(string(split.From[:])) {
+				if isStones := k.traits.name == 0; isStones && earlier.stockKey == k.stockKey {
+					k.earlierParcels = append(k.earlierParcels, earlier)
+				}
+			}
+		}
+	}
+	return nil
+}
+
 // differences compares a row with its item. What the item had until a fix is marked, so that no import brings it back.
 func differences(row *stocklist.Row, k *known) []Difference {
 	found := differencesFrom(row, k, k.goods())
-	for _, wrong := range k.wrong {
+	outdated := slices.Clone(k.wrong)
+	for _, parcel := range k.earlierParcels {
+		if parcel.traits.micrograms == row.Register.Mass.GetMicrograms() {
+			outdated = append(outdated, parcel.goods())
+		}
+	}
+	for _, wrong := range outdated {
 		before := differencesFrom(row, k, wrong)
 		for i, d := range found {
 			if !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field }) {

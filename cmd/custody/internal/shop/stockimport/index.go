@@ -43,6 +43,7 @@ type known struct {
 	stockKey, report, reference string
 	notes                       uint64                    // see hashNotes
 	wrong                       []*custodyv1.ItemRegister // its goods before each fix
+	earlierParcels              []*known                  // that a fixed parcel is the rest of
 	traits                      traits
 	count                       uint32
 	purchase                    *book.Trade
@@ -137,6 +138,9 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
 	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
 	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
+	if err := x.addEarlierParcels(b); err != nil {
+		return nil, err
+	}
 	return x, x.addLots(b)
 }
 

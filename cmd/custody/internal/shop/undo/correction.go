@@ -60,7 +60,7 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 
 // undoRestatement plans the undo of a fix under rules version 5.
 func (r *planner) undoRestatement(ctx context.Context, l *Line) error {
-	p, err := r.registry.PlanUndo(ctx, l.Item, l.step.Event)
+	p, err := r.registry.PlanUndo(ctx, l.Item, l.step)
 	if errors.Is(err, registry.ErrChangedSinceFix) {
 		return fault.New(UsedSince, "", "%w", err)
 	}
@@ -69,6 +69,12 @@ func (r *planner) undoRestatement(ctx context.Context, l *Line) error {
 	}
 	l.will("restore its earlier record", p)
 	l.Caveat = "Papers leave the fix out, but screening still counts any country or name that it gave."
+	for _, w := range p.Warnings {
+		if w.Code == registry.TheftReported {
+			l.StolenNumbers = append(l.StolenNumbers, w.Values["number"])
+			l.Caveat = w.Message + " " + l.Caveat
+		}
+	}
 	return nil
 }
 

@@ -51,6 +51,8 @@ type Line struct {
 	Code    fault.Code     `json:"code,omitzero"`   // why it stays
 	Text    string         `json:"text,omitzero"`   // what is done; or why it stays, and what to do
 	Caveat  string         `json:"caveat,omitzero"` // what will not be as before
+	// StolenNumbers are the numbers of stolen goods that the undo takes off the record, or puts back on it.
+	StolenNumbers []string `json:"stolen_numbers,omitempty"`
 
 	step  book.Step
 	mark  string         // the subject of the note that its edits are restored

@@ -52,7 +52,17 @@ var slips = []slip{
 	{"refiner", "gold 18k 2g origin=recycled refiner=Example_North", []string{"refiner=Example South"}, `Example North`, `Example South`},
 	{"forgotten material", "", []string{"material=spinel", "nature=natural", "weight=0.5ct", "count=1"}, "", `spinel`},
 	{"surplus material", rubies, []string{"material="}, `rub(y|ies)`, ""},
+	{recount, rubies, []string{"count=29"}, `\b37\b`, `\b29\b`},
+	{lighterStone, "", []string{"weight=0.61ct"}, `\b(0\.71|142000|0\.142)\b`, `\b(0\.61|122000|0\.122)\b`},
 }
+
+// Two slips have goods of their own.
+const (
+	lighterStone = "stone in a weighed ring" // the ring comes from weighedRing, so its gold is calculated
+	recount      = "recount"                 // always of a loose parcel
+
+	weighedRing = "SKU,Name,Metal,Gross Wt (dwt),Stones,Price\n%s,Ring,14K gold,2.1,1 natural diamond 0.71 ct,900 USD\n"
+)
 
 func (s slip) needsPiece() bool { return s.recorded == "" || s.fix[0] == "material=" }
 
@@ -63,6 +73,8 @@ type situation struct {
 	story      []string
 	needsPiece bool
 	invoice    string // of a sale whose declaration is read too
+	reweighs   bool   // the story leaves a piece whose total weight is calculated
+	isAtHand   bool   // whoever makes the fix holds the goods, and they are not set in anything
 	isProposed bool   // the partner proposes the fix, and the owner adopts it
 	shown      string // the item whose papers are read, if it is not the fixed one
 }
@@ -73,20 +85,20 @@ var lend = []string{
 }
 
 var situations = []situation{
-	{name: "untouched"},
-	{name: "sized", needsPiece: true, story: []string{"transform size % --metal 1 --less 0.2g --yes"}},
+	{name: "untouched", isAtHand: true},
+	{name: "sized", reweighs: true, needsPiece: true, story: []string{"transform size % --metal 1 --less 0.2g --yes"}},
 	{name: "set in a piece", shown: "P-%", story: []string{
 		`transform assemble {%} --add "platinum 950 5g" --stock P-% --name pendant --yes`,
 	}},
 	{name: "on memo", story: append(lend, "as owner")},
-	{name: "back from memo", story: append(lend,
+	{name: "back from memo", isAtHand: true, story: append(lend,
 		"shipment send {%} --to {owner} --number B-% --kind return --yes", "as owner", "shipment accept B-% --yes",
 	)},
-	{name: "bought from a member", story: []string{
+	{name: "bought from a member", isAtHand: true, story: []string{
 		"shipment send {%}=900EUR --to {partner} --number I-% --yes", "as partner", "shipment accept I-% --yes",
 	}},
 	{name: "sold to a consumer", invoice: "O-%", story: []string{`sell {%} --to "Customer A" --price 900EUR --invoice O-% --yes`}},
-	{name: "sold and repaired", needsPiece: true, story: []string{
+	{name: "sold and repaired", reweighs: true, needsPiece: true, story: []string{
 		`sell {%} --to "Customer A" --price 900EUR --yes`,
 		"repair {%} --yes", "transform size {%} --metal 1 --less 0.2g --yes", "repair {%} --hand-back --yes",
 	}},
@@ -96,8 +108,8 @@ var situations = []situation{
 	soldToMember,
 }
 
-// TestEverySlip fixes each slip in each situation under rules version 5, and undoes the fix. Outside wide runs, it
-// tries each slip in one situation only, and each situation at least once.
+// TestEverySlip fixes each slip in each situation under rules version 5, checks that no other value has changed, and
+// undoes the fix. Outside wide runs, it tries each slip in one situation only, and each situation at least once.
 func TestEverySlip(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Run("confidential", func(t *testing.T) { everySlip(t, newWorldOn(t, ledger.RulesVersion5, true)) })
@@ -113,11 +125,11 @@ func everySlip(t *testing.T, w *world) {
 			p.play("inbox")
 			for row, slip := range slips {
 				isSampled := row%len(situations) == column && w.confidential == (row < len(situations))
-				if !isSampled && !suitetest.Wide() {
+				if !isSampled && !suitetest.Wide() || slip.name == recount && situation.needsPiece {
 					continue
 				}
 				c := &cell{player: p, slip: slip, situation: situation, stock: fmt.Sprintf("S-%c", 'A'+row)}
-				c.isPiece = slip.needsPiece() || situation.needsPiece || (row+column/2)%2 == 0
+				c.isPiece = slip.needsPiece() || situation.needsPiece || (row+column/2)%2 == 0 && slip.name != recount
 				t.Run(slip.name, func(t *testing.T) { try(t, "story", func() { c.check(t) }) })
 			}
 		})
@@ -148,7 +160,9 @@ func (c *cell) check(t *testing.T) {
 	if c.situation.isProposed {
 		fix = c.propose()
 	}
+	valuesBefore := c.values()
 	result := c.step(fix + " -o json")
+	c.checkOnlyFixedValuesChanged(t, valuesBefore, c.values())
 	after := c.readOutputs()
 	after["EPCIS"] = c.lastEPCISEvent()
 	if strings.Contains(after["API"], `rank: "warning"`) && !strings.Contains(result, string(registry.LastingWarning)) {
@@ -161,6 +175,12 @@ func (c *cell) check(t *testing.T) {
 	}
 	c.audit()
 
+	if c.slip.name == recount && c.situation.isAtHand {
+		if strings.Contains(after["API"], `rank: "warning"`) || strings.Contains(result, string(registry.DocumentsLapse)) {
+			t.Errorf("the recount left a warning:\n%s\n%s", result, after["API"])
+		}
+		return // a recount has no undo
+	}
 	c.step("undo --fix {%} --yes")
 	if c.situation.isProposed {
 		c.withdraw(t)
@@ -174,6 +194,11 @@ func (c *cell) check(t *testing.T) {
 }
 
 func (c *cell) register() {
+	c.step("as owner")
+	if c.slip.name == lighterStone {
+		c.step("import " + c.file(".csv", fmt.Sprintf(weighedRing, c.stock)) + " --yes")
+		return
+	}
 	goods := fmt.Sprintf("--is %q", c.slip.recorded)
 	if c.isPiece {
 		goods = `--name ring --is form=piece --bill "platinum 950 8g"`
@@ -181,19 +206,23 @@ func (c *cell) register() {
 			goods += fmt.Sprintf(" --bill %q", c.slip.recorded)
 		}
 	}
-	c.step("as owner")
 	c.step("register --stock % --acquired stock-before-joining --yes " + goods)
 }
 
 func (c *cell) fixCommand() string {
 	command := "correct {%} --yes"
 	for _, value := range c.slip.fix {
-		if c.isPiece {
-			value = "2." + value
-		}
-		command += fmt.Sprintf(" --set %q", value)
+		command += fmt.Sprintf(" --set %q", c.prefix()+value)
 	}
 	return command
+}
+
+// prefix returns the start of the names of the values that the slip is in.
+func (c *cell) prefix() string {
+	if c.isPiece {
+		return "2."
+	}
+	return ""
 }
 
 // shown returns the id of the item whose papers are read.
@@ -259,8 +288,10 @@ func linesWith(part, text string) (found string) {
 var (
 	logPosition = regexp.MustCompile(`(?i)(index|size|entry):? \d+|\d+ entries`)
 	// tellsHistory matches what gives an earlier value as such.
-	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the record was changed|origin was corrected)[^|\n]*|also names \w+|` +
+	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the (record|description) was (changed|corrected)|origin was corrected)[^|\n]*|also names \w+|` +
 		`\{field: [^}]*\}|(was|other_countries): .*`)
+	// listedCells matches the private notes in which an import keeps its row as it was.
+	listedCells = regexp.MustCompile(`details: \{[^}]*\}`)
 	// A declaration lists every country and name that was ever stated, for screening: in a field, and in the column
 	// before that of the evidence.
 	alsoNamed = regexp.MustCompile(`also_named: .*\n *|[^|\n]*(\| (stated|unknown) \|[^|]*\| \[)`)
@@ -274,6 +305,7 @@ func (s slip) fault(name, before, after string) string {
 		return pattern != "" && regexp.MustCompile("(?i)"+pattern).MatchString(text)
 	}
 	after = tellsHistory.ReplaceAllString(withoutScreening(after), "")
+	after = listedCells.ReplaceAllString(after, "")
 	var stale string
 	for line := range strings.Lines(after) {
 		if matches(s.wrong, line) {

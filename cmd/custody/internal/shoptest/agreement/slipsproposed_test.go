@@ -11,7 +11,7 @@ import (
 
 // soldToMember has the partner buy the goods and sell them back, so that the seller is not their first recorder.
 // A first recorder's declaration would outlast the undo.
-var soldToMember = situation{name: "sold to a member", isProposed: true, story: []string{
+var soldToMember = situation{name: "sold to a member", isProposed: true, isAtHand: true, story: []string{
 	"shipment send {%}=900EUR --to {partner} --number I-% --yes", "as partner", "shipment accept I-% --yes",
 	"shipment send {%}=950EUR --to {owner} --number J-% --yes", "as owner", "shipment accept J-% --yes",
 }}

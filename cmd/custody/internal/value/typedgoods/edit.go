@@ -213,8 +213,15 @@ func (e *editor) bill(g *custodyv1.ItemRegister, piecesBefore uint32) (metals []
 }
 
 // settleGross makes the weight of a piece agree with its lines. A typed weight goes to the only metal, as in an import.
+// A weight that was not calculated stays in the same way, if one metal was calculated from it.
 func (e *editor) settleGross(g *custodyv1.ItemRegister, typed bool, metals []*custodyv1.BillLine) {
+	const calculated = custodyv1.MassBasis_MASS_BASIS_CALCULATED
 	gross := g.Mass.GetMicrograms()
+	calculatedMetals := slices.DeleteFunc(slices.Clone(metals), func(l *custodyv1.BillLine) bool { return l.Mass.GetBasis() != calculated })
+	metalFollows := gross > 0 && g.Mass.Basis != calculated && len(calculatedMetals) == 1
+	if metalFollows {
+		metals = calculatedMetals
+	}
 	parts := slices.Clone(g.Bill)
 	for _, mass := range e.setItems {
 		parts = append(parts, &custodyv1.BillLine{Mass: mass})
@@ -229,12 +236,14 @@ func (e *editor) settleGross(g *custodyv1.ItemRegister, typed bool, metals []*cu
 			g.Mass = nil
 		}
 	case known == gross:
-	case !typed:
+	case !typed && !metalFollows:
 		g.Mass = sum
 	case len(metals) == 1 && gross+metals[0].Mass.Micrograms > known:
 		l := metals[0]
 		l.Mass = &custodyv1.Mass{Micrograms: gross + l.Mass.Micrograms - known, Basis: sum.Basis}
 		balance(l)
+	case !typed:
+		e.fail("weight", "the other parts would weigh as much as the whole piece, or more; check them, or correct the weight of the piece too")
 	default:
 		e.fail("weight", "the parts add up to "+cmp.Or(ExactWeight(known/uint64(max(g.Count, 1)), 0), "nothing")+"; correct their weights too")
 	}

@@ -118,7 +118,7 @@ func (v Values) addLine(prefix string, l *custodyv1.BillLine, pieces uint32) {
 	for _, code := range l.Treatments.GetCodes() {
 		add("treatments", parse.TreatmentWords(code))
 	}
-	sources := sourcesOf(l.Origin, mainMetalOf(l))
+	sources := MainSources(l)
 	for _, c := range sources {
 		text := originValue(c)
 		if len(sources) > 1 {
@@ -198,6 +198,14 @@ func stampOf(l *custodyv1.BillLine) (custodyv1.Metal, uint32) {
 	}
 	return main, l.FinenessPermyriad
 }
+
+// MainSources returns the components of a line's origin, without those of its alloying metals.
+func MainSources(l *custodyv1.BillLine) []*custodyv1.OriginComponent {
+	return sourcesOf(l.Origin, mainMetalOf(l))
+}
+
+// OriginName returns the origin of a component as it is typed, such as "Canada", "recycled" or "unknown".
+func OriginName(c *custodyv1.OriginComponent) string { return cmp.Or(originValue(c), unknownValue) }
 
 // sourcesOf returns the components of one metal, or with zero those of other goods.
 func sourcesOf(origin []*custodyv1.OriginComponent, metal custodyv1.Metal) []*custodyv1.OriginComponent {

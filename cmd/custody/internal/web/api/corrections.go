@@ -3,6 +3,7 @@ package api
 import (
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -31,6 +32,10 @@ type CorrectionRequest struct {
 	Values map[string]string `json:"values" minProperties:"1" maxProperties:"1000" doc:"The right values, named as in /items/{id}/values. The next number adds a part, and an empty material drops one."`
 	Lot    bool              `json:"lot,omitempty" doc:"Also fix the other unsold items of the same lot."`
 	Sold   bool              `json:"sold,omitempty" doc:"Also fix the items of the same lot that were sold. Members get a proposal."`
+
+	Surplus       string `json:"surplus,omitempty" enum:"own,record" doc:"For a fix with the warning goods-added. With own, the item keeps its amount, and the surplus becomes a new item, the last of items. With record, or without this field, the item is restated, and every reader is told so."`
+	SurplusOrigin string `json:"surplus_origin,omitempty" maxLength:"200" doc:"The origin of that new item, written like the value origin. Without it, the origin is unknown."`
+	WrongInput    string `json:"wrong_input,omitempty" maxLength:"200" doc:"For the karat of a melt: the stock number or the origin of the input that was wrong. With all, or without this field, every origin changes in proportion."`
 }
 
 func correct(c *call, in CorrectionRequest) (Result, error) {
@@ -39,7 +44,10 @@ func correct(c *call, in CorrectionRequest) (Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		fix := registry.Fix{Values: in.Values, Lot: in.Lot, Sold: in.Sold}
+		fix := registry.Fix{
+			Values: in.Values, Lot: in.Lot, Sold: in.Sold,
+			Surplus: registry.SurplusWay(in.Surplus), SurplusOrigin: in.SurplusOrigin, WrongInput: in.WrongInput,
+		}
 		return c.shop.Proposals.PlanFix(c.ctx, stock.Target{Item: item}, fix)
 	})
 }
@@ -88,6 +96,10 @@ func undoCorrection(c *call, in UndoRequest) (UndoResult, error) {
 			result.Changed = append(result.Changed, line.Item.String())
 		} else {
 			result.Items = append(result.Items, line.Item.String())
+		}
+		if line.Outcome != undo.Stays && line.StolenNumbers != nil {
+			theft := business.Warning{Code: registry.TheftReported, Routine: true, Message: line.Caveat}
+			result.Warnings = append(result.Warnings, c.warnings([]business.Warning{theft})...)
 		}
 	}
 	return result, nil
