@@ -48,7 +48,10 @@ func (t *task) planFix(fix *registry.Fix) (*planning.Batch, error) {
 }
 
 func (t *task) askSurplus(q *registry.SurplusQuestion, fix *registry.Fix, problem string) error {
-	asked := fixQuestion{Question: q.Question, Choices: q.Ways, OriginFor: string(registry.SurplusAsOwn), Origin: fix.SurplusOrigin}
+	asked := fixQuestion{Question: q.Question, Choices: q.Ways, Origin: fix.SurplusOrigin}
+	if q.TakesOrigin {
+		asked.OriginFor = string(registry.SurplusAsOwn)
+	}
 	way, origin, err := t.choose(asked, problem)
 	fix.Surplus = registry.SurplusWay(way)
 	fix.SurplusOrigin = origin
