@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -33,6 +34,11 @@ func runReleased(t *testing.T, program string, b *company, args ...string) strin
 		t.Fatalf("%s: %v\n%s", args, err, output)
 	}
 	return string(output)
+}
+
+type shownShipment struct {
+	ID    string
+	Lines []struct{ Item, Received ledger.ItemID }
 }
 
 func TestParcelThatAnEarlierReleaseMultipliedHasTheMark(t *testing.T) {
@@ -78,13 +84,14 @@ func checkMultipliedParcel(t *testing.T, confidential bool) {
 			}
 		}
 		p.play("as buyer")
-		read("inbox", "inbox -o json", "shipment show I-"+c.stock, "shipment show I-"+c.stock+" -o json", "receive "+parcel+" --dry-run", "show "+parcel)
-		shipment := decode[struct{ ID string }](p.json("shipment", "show", "I-"+c.stock)).ID
-		read("page shipment/"+shipment, "api shipments/"+shipment)
+		read("inbox", "inbox -o json", "shipment show I-"+c.stock, "shipment show I-"+c.stock+" -o json")
+		offer := decode[shownShipment](p.json("shipment", "show", "I-"+c.stock))
+		offered := offer.Lines[0].Item.String()
+		read("receive "+offered+" --dry-run", "show "+offered, "page shipment/"+offer.ID, "api shipments/"+offer.ID)
 
 		p.play("shipment accept I-" + c.stock + " --yes")
-		lines := decode[struct{ Lines []struct{ Received string } }](p.json("shipment", "show", "I-"+c.stock)).Lines
-		bought := lines[0].Received
+		accepted := decode[shownShipment](p.json("shipment", "show", "I-"+c.stock)).Lines[0]
+		bought := cmp.Or(accepted.Received, accepted.Item).String()
 		read("show "+bought, "show "+bought+" -o json", "page item/"+bought, "api items/"+bought,
 			"paper certificate "+bought, "paper certificate "+bought+" --html {out}.html")
 		if !confidential {
