@@ -295,7 +295,7 @@ func (d *shopDay) printCertificate() {
 	d.Click("Save", "Print certificate")
 	d.Inspect("shop-paper")
 	d.Click("Open")
-	d.Shows("Corner Shop", "1 Example Street", "Oval diamond 0.72 ct F VS2, GIA 2300000017", browsertest.HostileShown)
+	d.Shows("Corner Shop", "1 Example Street", "Natural diamond 0.72 ct", "Clarity VS2", "GIA 2300000017", browsertest.HostileShown)
 	d.Print("shop-certificate", 1)
 
 	// The link names the shop's association, and a rival association's node answers it too.
