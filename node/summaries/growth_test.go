@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -94,25 +95,18 @@ func weightsOf(summaries ...*summary.Summary) shownWeights {
 	shown := shownWeights{producerWeights{}, producerWeights{}}
 	for _, s := range summaries {
 		for p, part := range s.Parts {
-			for o, origin := range part.Origins {
+			for _, origin := range part.Origins {
 				if origin.Producer == "" {
 					continue
 				}
 				shown.all[origin.Producer] += origin.Micrograms
-				if !isMarked(s, p, o) {
+				if !telling.IsRestated(s, p, origin) {
 					shown.unmarked[origin.Producer] += origin.Micrograms
 				}
 			}
 		}
 	}
 	return shown
-}
-
-func isMarked(s *summary.Summary, p, o int) bool {
-	part := s.Parts[p]
-	ended := slices.ContainsFunc(part.Origins[o].Former, func(f summary.Former) bool { return f.Dates.Begun != 0 })
-	byOwner := slices.ContainsFunc(s.Concerns, func(c summary.Concern) bool { return c.Code == summary.Amended && c.Ground == summary.ByOwner })
-	return ended && byOwner || part.Screening.FormerOmitted
 }
 
 // growthHistory is a revisionHistory that keeps account of the weight that each producer may have.
@@ -133,6 +127,9 @@ func (h *growthHistory) play(steps int) {
 	}
 	for range steps {
 		pick(h.lateHistory, h.registerNamed, h.step, h.step, h.step, h.step, h.handle, h.weigh, h.cut, h.grow, h.grow, h.grow, h.undo)()
+		if h.oneIn(10) { // readers tell restatements from other amendments by their month
+			h.Now += 20 * pt.Day
+		}
 	}
 }
 
