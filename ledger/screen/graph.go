@@ -56,6 +56,8 @@ type ComponentResult struct {
 	Reasons  []Reason
 	// Loose is the verdict on a set stone as if it were loose, if that is worse; Reasons then has its reasons too.
 	Loose Verdict
+	// MetalMicrograms is the weight that What gives, if the component is a weighed metal.
+	MetalMicrograms uint64
 }
 
 // Moved is the verdict on an item at one of its movements: whether the rule file hit it

@@ -52,6 +52,8 @@ type ReportComponent struct {
 	Covered   bool             `json:"covered"`
 	NoRule    bool             `json:"no_rule,omitempty"`
 	Reasons   []ReportReason   `json:"reasons,omitempty"`
+	// MetalMicrograms lets a reader round the weight in What.
+	MetalMicrograms uint64 `json:"-"`
 }
 
 // ReportReason is a Reason.
@@ -181,7 +183,7 @@ func components(r Result) []ReportComponent {
 		rc := ReportComponent{
 			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Material: c.Material, Unknown: c.Unknown,
 			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Producer: c.Producer, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
-			NoRule: c.NoRule,
+			NoRule: c.NoRule, MetalMicrograms: c.MetalMicrograms,
 		}
 		for _, reason := range c.Reasons {
 			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews, Loose: reason.Loose}

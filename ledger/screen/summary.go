@@ -138,7 +138,7 @@ func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) Comp
 	c := ComponentResult{
 		Line: part.Line, What: what(part.Matter, o), Material: telling.Material(part.Matter, o.Metal),
 		Origin: originText(o), Unknown: o.Unknown(), SaysSo: telling.WhoSaysOfOrigin(o), Producer: producer,
-		Verdict: j.verdict, Covered: j.covered, Reasons: j.reasons, Loose: j.loose,
+		Verdict: j.verdict, Covered: j.covered, Reasons: j.reasons, Loose: j.loose, MetalMicrograms: metalMicrograms(part.Matter, o),
 	}
 	c.NoRule = len(s.policy.Rules) > 0 && !j.ruled && j.loose == Clear
 	if !o.Unknown() {
@@ -149,6 +149,13 @@ func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) Comp
 
 func what(m rules.Matter, o summary.Origin) string {
 	return telling.Material(m, o.Metal) + ", " + telling.GoodsWeight(o.Micrograms, m.Material)
+}
+
+func metalMicrograms(m rules.Matter, o summary.Origin) uint64 {
+	if m.Material != custodyv1.Material_MATERIAL_METAL {
+		return 0
+	}
+	return o.Micrograms
 }
 
 const whileLoose = " while loose"

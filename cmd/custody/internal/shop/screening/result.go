@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -92,13 +91,12 @@ func (i ScreenedItem) Origin() []string {
 // OriginForPeople is Origin with grams as on a price tag.
 func (i ScreenedItem) OriginForPeople() []string { return i.origin(withTagWeight) }
 
-// withTagWeight returns the What of a component with its grams rounded. A report has the weight only as a part of What.
+// withTagWeight names a component as its What does, with the grams of a metal rounded.
 func withTagWeight(c screen.ReportComponent) string {
-	mass, err := typedgoods.Weighed(strings.TrimPrefix(c.What, c.Material+", "))
-	if err != nil || mass.Unit != custodyv1.Unit_UNIT_GRAM {
+	if c.MetalMicrograms == 0 {
 		return c.What
 	}
-	return c.Material + ", " + format.Weight(mass.Micrograms, custodyv1.Material_MATERIAL_METAL)
+	return c.Material + ", " + format.Weight(c.MetalMicrograms, custodyv1.Material_MATERIAL_METAL)
 }
 
 func (i ScreenedItem) origin(what func(screen.ReportComponent) string) (origins []string) {
