@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -117,6 +118,9 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 	d.Notes.Gold = cmp.Or(d.Notes.Gold, d.Layer)
 	if d.Words == nil {
 		d.Words = d.Notes
+	}
+	if plated := d.Notes.Plated(d.Summary); plated != "" { // a supplier's name ends with it, and the metals follow the name
+		d.Name = strings.TrimSuffix(d.Name, ", "+plated)
 	}
 	p := d.Words.PieceOf(d.Summary, d.Name, d.Country)
 	s, concerns := p.Summary, p.Concerns

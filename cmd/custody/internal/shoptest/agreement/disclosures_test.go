@@ -87,7 +87,8 @@ func disclosures(t *testing.T, w *world) {
 		p.playAll("as buyer", "inbox", "shipment accept I-RHODIUM --yes")
 		certificate := buyer.path(".html")
 		buyer.types("paper", "certificate", p.expand("{RHODIUM}", ""), "--html", certificate, buyer.siteFlag())
-		disclosureRow{stock: "RHODIUM"}.check(t, "buyer's certificate", textOfPaper(read(certificate)), "rhodium plating")
+		once := disclosureRow{stock: "RHODIUM", never: `rhodium plated\s+14K gold`}
+		once.check(t, "buyer's certificate", textOfPaper(read(certificate)), "14K gold, rhodium plated")
 	})
 }
 

@@ -199,7 +199,7 @@ func TestInvoicesKeepTheSellersWord(t *testing.T) {
 	// The buyer's own papers on the ring, whose gold alone was said to be from Peru.
 	ring, file, folder := p.expand("{SIZED}", ""), p.path(".html"), p.path("")
 	p.types("paper", "certificate", ring, p.siteFlag(), "--html", file)
-	wantRow(t, textsOf(read(file), "dd"), "ctw;", "4 natural diamonds", "natural 4")
+	wantRow(t, []string{textOfPaper(read(file))}, "Certificate", "4 natural diamonds", "natural 4")
 	wantRow(t, []string{p.play("page do/certificate?item={SIZED}")}, "QR code", "confidential", "open ledger")
 	p.types("declare", ring, "--for=US", "--out", folder)
 	wantRow(t, tableRows(read(folder, "declaration.html"), "materials"), "other metal", "not known separately", "seller")
