@@ -35,7 +35,7 @@ def main(command, genesis_path, key_path, folder, partner, list_path=None):
     else:
         buy(signer, outbox, nodes, parse_party(partner), follow=command == "follow")
     if outbox.refusals:
-        sys.exit(f"refused events: {outbox.refusals}; they stay in {folder}, and the next run sends them again")
+        sys.exit(f"refused events: {outbox.refusals}; they stay in {folder}, and a run with the same values sends them again")
 
 
 def sell(signer, outbox, buyer, list_path):

@@ -28,7 +28,7 @@ async function main(args: string[], passphrasePath?: string) {
   else await buy(signer, outbox, nodes, parseParty(partner), command === "follow");
   nodes.close();
   if (outbox.refusals > 0) {
-    throw new Error(`refused events: ${outbox.refusals}; they stay in ${folder}, and the next run sends them again`);
+    throw new Error(`refused events: ${outbox.refusals}; they stay in ${folder}, and a run with the same values sends them again`);
   }
 }
 

@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string) error {
 		err = buy(ctx, dealer, box, partner, command == "follow")
 	}
 	if err == nil && box.refusals > 0 {
-		return fmt.Errorf("refused events: %d; they stay in %s, and the next run sends them again", box.refusals, folder)
+		return fmt.Errorf("refused events: %d; they stay in %s, and a run with the same values sends them again", box.refusals, folder)
 	}
 	return err
 }
