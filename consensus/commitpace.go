@@ -9,10 +9,9 @@ import (
 const (
 	// paceBytesMin is about a dozen events. A request with as many bytes comes from a busy leader.
 	paceBytesMin = 4 << 10
-	// A leader is also busy after paceRunMin requests with entries that followed each other within paceGapMax, as when
-	// one client writes without a pause. The few writes of a single sale stay below that number.
+	// A leader is also busy after a run of paceRunMin requests with entries, as when one client writes without a pause.
+	// The few writes of a single sale stay below that number.
 	paceRunMin = 8
-	paceGapMax = 10 * time.Millisecond
 	// paceBytesMax is from where on a larger apply saves little more.
 	paceBytesMax = BatchBytesTarget / 2
 	// paceMax is how much later a follower of a busy leader may hear of a commit.
@@ -25,28 +24,23 @@ const (
 // brings the commit index along ([Node.learn]). The zero value holds nothing.
 type commitPace struct {
 	hold commitHold
-	run  requestRun
+	run  int // requests with entries since the last endRun
 }
 
 // commitHold is one period during which the follower hears of no new commit.
 type commitHold struct {
-	until  time.Time
-	commit uint64 // the commit index to tell until then
-	bytes  int    // of the entries since it was first told
+	until    time.Time
+	commit   uint64 // the commit index to tell until then
+	bytes    int    // of the entries since it was first told
+	isForRun bool   // it was begun by a run of small requests, and ends with that run
 }
 
-// requestRun counts the requests with entries since the last pause of paceGapMax.
-type requestRun struct {
-	length int
-	last   time.Time
-}
-
-func (r *requestRun) add(now time.Time) {
-	if now.Sub(r.last) >= paceGapMax {
-		r.length = 0
+// endRun starts the count of requests anew, and releases what was held back for the run.
+func (p *commitPace) endRun() {
+	p.run = 0
+	if p.hold.isForRun {
+		p.hold = commitHold{}
 	}
-	r.length++
-	r.last = now
 }
 
 // limit gives a request as it is to be sent now. raft asks again every commitTimeout, so
@@ -57,16 +51,18 @@ func (p *commitPace) limit(q *raft.AppendEntriesRequest, now time.Time) *raft.Ap
 		bytes += len(l.Data)
 	}
 	if bytes > 0 {
-		p.run.add(now)
+		p.run++
+	} else { // raft sends an empty request after a pause of commitTimeout
+		p.endRun()
 	}
 	if p.hold.bytes += bytes; now.Before(p.hold.until) && p.hold.bytes < paceBytesMax {
 		return committedUpTo(q, p.hold.commit)
 	}
 	p.hold = commitHold{}
-	continuesLongRun := bytes > 0 && p.run.length >= paceRunMin
-	busy := bytes >= paceBytesMin || continuesLongRun
-	if busy && bytes < paceBytesMax {
-		p.hold = commitHold{until: now.Add(paceMax), commit: q.LeaderCommitIndex, bytes: bytes}
+	isLarge := bytes >= paceBytesMin
+	isBusy := isLarge || p.run >= paceRunMin
+	if isBusy && bytes < paceBytesMax {
+		p.hold = commitHold{until: now.Add(paceMax), commit: q.LeaderCommitIndex, bytes: bytes, isForRun: !isLarge}
 	}
 	return q
 }

@@ -37,9 +37,8 @@ func TestCommitPaceOfSingleWrites(t *testing.T) {
 	const gap = paceMax / 10
 	const writes = 4 * paceRunMin
 	const event = 400 // bytes
-	idle := make([]int, 2*paceMax/gap)
 
-	told := commitsTold(t, gap, slices.Concat(slices.Repeat([]int{event}, writes), idle))
+	told := commitsTold(t, gap, append(slices.Repeat([]int{event}, writes), 0))
 	for request, commit := range told[:writes] {
 		delay := time.Duration(uint64(request)-commit) * gap
 		if delay >= paceMax || request < paceRunMin && delay > 0 {
@@ -50,15 +49,18 @@ func TestCommitPaceOfSingleWrites(t *testing.T) {
 		t.Errorf("the follower applies %d times in a run of writes: %v", applies, told)
 	}
 	if last := told[len(told)-1]; last != writes {
-		t.Errorf("the last commit that is told is %d of %d", last, writes)
+		t.Errorf("the first request after the run tells commit %d of %d", last, writes)
 	}
 
-	for request, commit := range commitsTold(t, paceGapMax, slices.Repeat([]int{event}, writes)) {
+	for request, commit := range commitsTold(t, gap, slices.Repeat([]int{event, checkpointBytes}, writes)) {
 		if commit != uint64(request) {
-			t.Errorf("with pauses between the writes, request %d tells commit %d", request, commit)
+			t.Errorf("with a checkpoint after each write, request %d tells commit %d", request, commit)
 		}
 	}
 }
+
+// checkpointBytes is the size that commitsTold takes for a command of Node.Propose.
+const checkpointBytes = 777
 
 // commitsTold sends one request after each gap, with an entry of the given size or, for 0, with none.
 // It returns the commit index of each request that reached the follower.
@@ -72,6 +74,9 @@ func commitsTold(t *testing.T, gap time.Duration, entryBytes []int) []uint64 {
 			q := &raft.AppendEntriesRequest{PrevLogEntry: last, LeaderCommitIndex: last}
 			if bytes > 0 {
 				q.Entries = []*raft.Log{{Data: make([]byte, bytes)}}
+			}
+			if bytes == checkpointBytes {
+				pipeline.sender.proposedAlone.Add(1)
 			}
 			if _, err := pipeline.AppendEntries(q, nil); err != nil {
 				t.Fatal(err)

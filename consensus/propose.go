@@ -23,6 +23,9 @@ type Proposal struct {
 // ErrStopped nothing was proposed. ErrOutcomeUnknown, also when ctx ends,
 // says that the command may be committed now, later or never.
 func (n *Node) Propose(ctx context.Context, command []byte) (any, error) {
+	// Such a command is mostly a final checkpoint. While clients wait for those, the followers must apply each write
+	// in order to sign it, and a commit index that is held back would only make them ask for it.
+	n.transport.proposedAlone.Add(1)
 	p, err := n.Begin(command)
 	if err != nil {
 		return nil, err

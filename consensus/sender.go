@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,10 +18,15 @@ type sender struct {
 	answers          *answers
 	admission        Admission
 	heartbeatTimeout time.Duration
+	// proposedAlone counts the calls of Node.Propose. Each ends a run of small requests, see commitPace.
+	proposedAlone atomic.Uint64
 }
 
 func newSender(g *gate, c Config, durable func() uint64) *sender {
-	return &sender{&heartbeatRouter{gate: g}, durable, newAnswers(), c.Admission, c.HeartbeatTimeout}
+	return &sender{
+		heartbeatRouter: &heartbeatRouter{gate: g}, durable: durable, answers: newAnswers(),
+		admission: c.Admission, heartbeatTimeout: c.HeartbeatTimeout,
+	}
 }
 
 func (s *sender) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
@@ -48,6 +54,7 @@ type clamped struct {
 	told   uint64    // commit index of the last one that was sent
 	sent   time.Time
 	pace   commitPace
+	alone  uint64 // sender.proposedAlone at the last request
 
 	to      raft.ServerID
 	mu      sync.Mutex
@@ -60,6 +67,10 @@ func (c *clamped) AppendEntries(q *raft.AppendEntriesRequest, a *raft.AppendEntr
 	}
 	if err := c.sender.withhold(c.to, q.Entries...); err != nil {
 		return nil, err
+	}
+	if alone := c.sender.proposedAlone.Load(); alone != c.alone {
+		c.alone = alone
+		c.pace.endRun()
 	}
 	now := time.Now()
 	q = c.pace.limit(c.sender.clamp(q), now)
