@@ -2,8 +2,11 @@ package report_test
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
@@ -44,6 +47,39 @@ func TestOnlyProminentFixesGetABanner(t *testing.T) {
 	}
 }
 
+func TestFixOfTheNatureCorrectsNoOrigin(t *testing.T) {
+	w := pt.NewVersion5(t)
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "US")
+	ringWith := func(nature custodyv1.Nature, gold ...*custodyv1.OriginComponent) *custodyv1.ItemRegister {
+		origin := pt.Unknown(pt.Carat)
+		if nature == custodyv1.Nature_NATURE_LAB_GROWN {
+			origin.Kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+		}
+		return pt.Piece(pt.GoldLine(4*pt.Gram, gold...), pt.DiamondLine(pt.Carat, nature, origin))
+	}
+	const natural, grown = custodyv1.Nature_NATURE_NATURAL, custodyv1.Nature_NATURE_LAB_GROWN
+	for name, c := range map[string]struct {
+		was, now       *custodyv1.ItemRegister
+		correctsOrigin bool
+	}{
+		"to natural":         {ringWith(grown), ringWith(natural), false},
+		"to grown":           {ringWith(natural), ringWith(grown), false},
+		"and the gold's too": {ringWith(grown, pt.Recycled(0)), ringWith(natural), true},
+	} {
+		for _, isSold := range []bool{false, true} {
+			ring := w.Make(shop, proto.CloneOf(c.was))[0]
+			if isSold {
+				w.Do(shop, w.Sale(ring, "US"))
+			}
+			w.Do(shop, w.Revision(ring, c.now))
+			footnote := regexp.MustCompile(`[^>]* corrected in the record before`).Find(certificatePage(t, w, ring))
+			if bytes.Contains(footnote, []byte("origin")) != c.correctsOrigin {
+				t.Errorf("%s, sold %v: the footnote is %q", name, isSold, footnote)
+			}
+		}
+	}
+}
+
 func TestCertificateStatesEachFactOnce(t *testing.T) {
 	b := browsertest.New(t)
 	w := pt.NewVersion5(t)
@@ -71,7 +107,7 @@ func TestCertificateStatesEachFactOnce(t *testing.T) {
 		"halo":      {w.Make(shop, halo)[0], []string{"1.00 ct", "0.25 ct", "VS1", "18K", "not listed"}},
 		"calm":      {fixed["topaz"], []string{"citrine", "2.00 ct", "corrected", "An owner restated"}},
 		"banner":    {fixed["sapphire"], []string{"citrine", "2.00 ct", "Warning"}},
-		"removed":   {w.WithoutGarnet(), []string{"Kenya", "removed garnet"}},
+		"removed":   {w.WithoutGarnet(), []string{"Kenya", "garnet removed from the record"}},
 	} {
 		b.Show(certificatePage(t, w, c.id))
 		text := b.Text()

@@ -39,6 +39,23 @@ func TestCalmAndProminentFixes(t *testing.T) {
 	}
 }
 
+func TestWeightsOfACalmLine(t *testing.T) {
+	for _, c := range []struct{ of, was, now, want string }{
+		{"gold", "4621039", "4641039", "4.64 g, not 4.62 g"},
+		{"gold", "4410004", "4510004", "4.51 g, not 4.41 g"}, // the new weight is 2.9 dwt
+		{"gold", "4640000", "4641039", "4.641 g, not 4.640 g"},
+		{"gold", "4640000", "4640001", "4.640001 g, not 4.640000 g"},
+		{"diamond", "180000", "183900", "0.91 ct, not 0.90 ct"},
+		{"diamond", "180000", "181900", "0.909 ct, not 0.900 ct"},
+	} {
+		change := summary.Change{Of: c.of, Field: summary.FieldWeight, Was: c.was, Now: c.now, Upgrade: true}
+		s := &summary.Summary{Concerns: summary.List(summary.Concern{Code: summary.Upgraded, Changes: summary.Changes{change}})}
+		if line := telling.CalmLine(s, s.Concerns[0], "US"); !strings.HasSuffix(line, " weighs "+c.want+".") {
+			t.Errorf("%q lacks %q", line, c.want)
+		}
+	}
+}
+
 func TestCalmConcerns(t *testing.T) {
 	finer := summary.Changes{{Of: "gold", Field: summary.FieldFineness, Was: "5850", Now: "7500", Upgrade: true}}
 	heavier := summary.Changes{{Of: "gold", Field: summary.FieldWeight, Was: "1000", Now: "1010", Upgrade: true}}

@@ -2,10 +2,12 @@ package telling
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // CalmLine words a concern of which IsCalm is true for a customer. It gives the old value, the new value and the date,
@@ -52,6 +54,15 @@ func CalmLine(s *summary.Summary, c summary.Concern, home string) string {
 	return Capital(clause) + "."
 }
 
+// WithoutLot returns a prominent concern as it is worded for a customer. The words for some grounds of an upgrade speak
+// of a lot, which a customer's piece may never have had. The result is only for wording.
+func WithoutLot(c summary.Concern) summary.Concern {
+	if c.Code == summary.Upgraded && (c.Ground == summary.AfterSale || c.Ground == summary.AfterSplit) {
+		c.Ground = ""
+	}
+	return c
+}
+
 // CalmChanges returns the changes that CalmLine tells of. Beside the upgrades of a fix, they include its other weights,
 // which explain why a metal became heavier.
 func CalmChanges(s *summary.Summary, c summary.Concern) summary.Changes {
@@ -93,10 +104,38 @@ func correctedValue(s *summary.Summary, change summary.Change) string {
 	if change.Field == summary.FieldMaterial {
 		return "the stone is " + qualifiedIn(s, 0, change.Now) + ", not " + change.Was
 	}
-	verb := " is "
+	subject := "the " + cmp.Or(qualifiedIn(s, 0, change.Of), "piece")
 	if change.Field == summary.FieldWeight {
-		verb = " weighs "
+		now, was := correctedWeights(change)
+		return subject + " weighs " + now + ", not " + was
 	}
-	subject := cmp.Or(qualifiedIn(s, 0, change.Of), "piece")
-	return "the " + subject + verb + changedValue(change, change.Now) + ", not " + changedValue(change, change.Was)
+	return subject + " is " + changedValue(change, change.Now) + ", not " + changedValue(change, change.Was)
+}
+
+// correctedWeights writes both weights of a change in grams or in carats, as ScaleWeight does. They get more decimals
+// only if they would otherwise look equal.
+func correctedWeights(change summary.Change) (now, was string) {
+	material := custodyv1.Material_MATERIAL_GEM
+	if change.Of == "" || change.Of == "metal" || enumOf[custodyv1.Metal](change.Of) != 0 {
+		material = custodyv1.Material_MATERIAL_METAL
+	}
+	newMass, oldMass := numberOf(change.Now), numberOf(change.Was)
+	now, was = ScaleWeight(newMass, material), ScaleWeight(oldMass, material)
+	for decimals := 3; now == was && newMass != oldMass && decimals <= 6; decimals++ {
+		now, was = weightWithDecimals(newMass, material, decimals), weightWithDecimals(oldMass, material, decimals)
+	}
+	return now, was
+}
+
+// weightWithDecimals writes a mass with up to six decimals. As in ScaleWeight, grams are rounded and carats are cut.
+func weightWithDecimals(micrograms uint64, material custodyv1.Material, decimals int) string {
+	step := uint64(1_000_000)
+	for range decimals {
+		step /= 10
+	}
+	unit, millionths := "g", micrograms+step/2
+	if IsStone(material) {
+		unit, millionths = "ct", 5*micrograms
+	}
+	return fmt.Sprintf("%d.%0*d %s", millionths/1_000_000, decimals, millionths%1_000_000/step, unit)
 }

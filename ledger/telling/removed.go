@@ -14,9 +14,14 @@ type RemovedStone struct {
 	Countries []string
 }
 
-// Clause words the stone: "a removed topaz was recorded as from Brazil".
+// Subject names the stone so that nobody thinks that it was taken out of the piece: "a topaz removed from the record".
+func (r RemovedStone) Subject() string {
+	return vocabulary.WithArticle(r.Noun) + " removed from the record"
+}
+
+// Clause words the stone: "a topaz removed from the record had been listed as from Brazil".
 func (r RemovedStone) Clause() string {
-	return vocabulary.WithArticle("removed "+r.Noun) + " was recorded as from " + Names{InWords: true}.Countries(phrase(r.Countries...), "or")
+	return r.Subject() + " had been listed as from " + Names{InWords: true}.Countries(phrase(r.Countries...), "or")
 }
 
 // RemovedStones is a list of removed stones.

@@ -136,6 +136,8 @@ func (w *World) LateFixes() (all []LateFix) {
 	add("another origin", true, plain, func(_, stone *custodyv1.BillLine) { stone.Origin[0].Countries = []string{"ZM"} })
 	add("a disclosed treatment", true, treated("N"), treated("H"))
 	add("5% heavier", true, plain, stoneOf(420_000))
+	add("a trace heavier", true, plain, both(stoneOf(400_300), goldOf(2*Gram+1600)))
+	add("gold in pennyweights", true, plain, goldOf(2_021_726))
 	add("over 5% heavier", false, plain, stoneOf(420_001))
 	add("4% heavier twice", false, plain, stoneOf(416_000), stoneOf(432_000))
 	add("seven small raises", true, plain, eightRaises[:7]...)

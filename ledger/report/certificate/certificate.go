@@ -233,11 +233,8 @@ func (c *Certificate) splitWarnings() (alarms, calm []telling.Concern) {
 			list = &calm
 		} else if slices.Contains(c.Calm, text) {
 			list = &calm
-		} else if warning.Code == summary.Upgraded && warning.Ground == summary.AfterSale {
-			// The words for this ground speak of a lot, which a customer's piece may never have had.
-			groundless := warning.Concern
-			groundless.Ground = ""
-			warning.Text = telling.Sentence(telling.Qualified(s, summary.Concerns{groundless})[0])
+		} else if plain := telling.WithoutLot(warning.Concern); plain.Ground != warning.Ground {
+			warning.Text = telling.Sentence(telling.Qualified(s, summary.Concerns{plain})[0])
 		}
 		// Several parts may have the same concern.
 		if !slices.ContainsFunc(*list, func(other telling.Concern) bool { return other.Text == warning.Text }) {

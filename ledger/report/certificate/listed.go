@@ -47,7 +47,7 @@ func ListingsOf(s *summary.Summary, listed func(summary.Part) []string) (all Lis
 			case slices.ContainsFunc(origins, isNamed):
 				asOrigin = append(asOrigin, country)
 			case removedAt >= 0:
-				add("a removed "+removed[removedAt].Noun+" may be from ", []string{country})
+				add(removed[removedAt].Subject()+" may be from ", []string{country})
 			case !slices.ContainsFunc(part.Origins, isSlip) || slices.Contains(part.Route.Countries(), country):
 				onRoute = append(onRoute, country)
 			}

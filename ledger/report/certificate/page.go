@@ -166,7 +166,8 @@ func (p page) Amendments() string {
 		}
 		for _, change := range c.Changes {
 			isOrigin := change.Field == summary.FieldCountries || change.Field == summary.FieldOrigin
-			if slices.Contains(told, change) || isOrigin && s.Concerns.Adverse().Has(summary.OriginCorrected) {
+			isTold := slices.Contains(told, change) || isOrigin && s.Concerns.Adverse().Has(summary.OriginCorrected)
+			if isTold || followsNature(change, c.Changes) {
 				continue
 			}
 			value := "the " + cmp.Or(amendedWords[change.Field], "description")
@@ -186,4 +187,13 @@ func (p page) Amendments() string {
 		verb = " were"
 	}
 	return telling.Capital(telling.List(values, "and")) + verb + " corrected in the record before this certificate was issued."
+}
+
+// followsNature reports whether a change is one of the kind of origin, such as from "laboratory-grown" to "mined", and
+// only follows from the nature that the same fix gave the material.
+func followsNature(change summary.Change, fix summary.Changes) bool {
+	isNotNatural := func(nature string) bool { return nature != "" && nature != "natural" }
+	return change.Field == summary.FieldOrigin && slices.ContainsFunc(fix, func(other summary.Change) bool {
+		return other.Field == summary.FieldNature && other.Of == change.Of && (isNotNatural(other.Was) || isNotNatural(other.Now))
+	})
 }

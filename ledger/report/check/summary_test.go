@@ -228,7 +228,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		sentence := telling.OriginOf(s)
 		isExtra := func(clause string) bool { return !strings.Contains(sentence, clause) }
 		isLost := func(words string) bool { return !isExtra(words) && !strings.Contains(fmt.Sprint(got.Origin), words) }
-		if slices.ContainsFunc(got.Origin, isExtra) || slices.ContainsFunc([]string{"disputed", "other accredited", "a removed"}, isLost) {
+		if slices.ContainsFunc(got.Origin, isExtra) || slices.ContainsFunc([]string{"disputed", "other accredited", "removed from the record"}, isLost) {
 			t.Errorf("summary %d:\n got %q\nwant %s", i, got.Origin, sentence)
 		}
 	}

@@ -66,6 +66,10 @@ func testCalmLinks(t *testing.T, b *browsertest.Browser) {
 		if hasAlarm := browsertest.Eval[bool](b, `() => Boolean(document.querySelector('section.concern'))`); hasAlarm == fix.IsCalm {
 			t.Errorf("%s: want an alarm %v:\n%s", fix.Name, !fix.IsCalm, b.Text())
 		}
+		b.Hides("upgraded", "its lot")
+		if !fix.IsCalm {
+			b.Shows("Warning: the description was changed")
+		}
 		if fix.Name == "topaz" {
 			b.Shows("topaz, not citrine", "An owner restated these goods")
 			b.Inspect("check-calm")

@@ -57,8 +57,16 @@ func (d *Document) addGoods(item Goods) {
 	}
 	d.Concerns.AddIn(id, s, s.Concerns.Public())
 	worded := telling.ConcernsOf(s).Adverse()
+	isForCustomer := d.goesToCustomer(item)
 	for i, c := range s.Concerns.Public().Adverse() {
-		d.Points = append(d.Points, Point{id, c, subjects[c.Part], telling.Clause(worded[i])})
+		if isForCustomer {
+			worded[i] = telling.WithoutLot(worded[i])
+		}
+		point := Point{id, c, subjects[c.Part], telling.Clause(worded[i])}
+		if isForCustomer && telling.IsCalm(s, c) {
+			d.addCalm(point, whole.Subject, telling.CalmLine(s, c, d.countries[d.details.From]))
+		}
+		d.Points = append(d.Points, point)
 	}
 }
 

@@ -35,10 +35,14 @@ func (d *Document) HTML(w io.Writer) error {
 		Sides                 []side
 		Stopped, Warned, Foot string
 		Remarks               []string
+		Calm                  []calmLine
+		Alarms                []Point
 		HowToFile             string
 	}{Document: d, Letterhead: d.details.Letterhead, Below: d.Fields[d.signing():], Warned: warned, Foot: d.foot()}
 	view.Stopped = d.stopped()
 	view.Remarks = d.remarks()
+	view.Calm = d.calmLines()
+	view.Alarms = d.alarms()
 	view.HowToFile = HowToFile(d.Kind.Destination())
 	for _, f := range d.Fields[:d.signing()] {
 		role, label, ofParty := strings.Cut(f.Label, ": ")

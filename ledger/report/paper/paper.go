@@ -86,6 +86,7 @@ type Document struct {
 	countries map[ledger.PartyID]string
 	goods     []goods
 	parts     []part
+	calm      []calmLine
 }
 
 // Field is one thing to be said. An empty value is a blank to be filled in by hand.

@@ -25,6 +25,9 @@ func (p Point) Filed() bool { return p.Rank >= summary.Warning }
 // OfForm reports whether the form raises the point, and not the summary.
 func (p Point) OfForm() bool { return facts[p.Code] != "" || advice[p.Code] != "" }
 
+// key is equal for points that repeat each other.
+func (p Point) key() string { return fmt.Sprint(p.Item, p.Concern) }
+
 // String returns the clause with its subject.
 func (p Point) String() string {
 	if p.Subject == "" {
@@ -136,7 +139,7 @@ func (d *Document) orderPoints() {
 	slices.SortStableFunc(d.Points, func(a, b Point) int { return cmp.Compare(b.Rank, a.Rank) })
 	seen := map[string]bool{}
 	d.Points = slices.DeleteFunc(d.Points, func(p Point) bool {
-		key := fmt.Sprint(p.Item, p.Concern)
+		key := p.key()
 		repeated := seen[key]
 		seen[key] = true
 		return repeated

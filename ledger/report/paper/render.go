@@ -86,7 +86,10 @@ func (d *Document) Text(w io.Writer) {
 	for _, remark := range d.remarks() {
 		fmt.Fprintln(w, remark)
 	}
-	writePoints(w, warned, d.Filed())
+	for _, line := range d.calmLines() {
+		fmt.Fprintln(w, line.Sentence)
+	}
+	writePoints(w, warned, d.alarms())
 	fmt.Fprintln(w)
 	fields(w, d.Fields[split:])
 	fmt.Fprintf(w, "\n%s\n", d.foot())

@@ -5,7 +5,7 @@ import { findingText } from './concerntext.js';
 import { codesIn, concernsOfPart, isAmendment, materialOf, monthText, revisedMonth, stoneMaterial } from './fixes.js';
 import { schema } from './schema.js';
 import { qualifiedIn } from './summarywords.js';
-import { capital, day, word } from './words.js';
+import { capital, day, metricWeight, word } from './words.js';
 /** @import { Change, Concern, Summary } from './summarytypes.js' */
 
 /** @type {(summary: Summary, concern: Concern) => boolean} */
@@ -87,9 +87,25 @@ const downgradeIn = (summary, concern) => concernsBeside(summary, concern).filte
 function correctedValue({ parts }, change) {
   const { field, of, was, now } = change;
   if (field === 'material') return `the stone is ${qualifiedIn(parts, now)}, not ${was}`;
-  const verb = field === 'weight' ? 'weighs' : 'is';
-  return `the ${qualifiedIn(parts, of) ?? 'piece'} ${verb} ${changedValue(change, now)}, not ${changedValue(change, was)}`;
+  const subject = `the ${qualifiedIn(parts, of) ?? 'piece'}`;
+  if (field === 'weight') return `${subject} weighs ${correctedWeights(change).join(', not ')}`;
+  return `${subject} is ${changedValue(change, now)}, not ${changedValue(change, was)}`;
 }
+
+/** @type {(change: Change) => string[]} The new and the old weight, with more decimals only if they would look equal. */
+function correctedWeights({ of, was, now }) {
+  const isMetal = !of || of === 'metal' || Boolean(word('Metal', of)), masses = [Number(now) || 0, Number(was) || 0];
+  let texts = masses.map(mass => metricWeight({ mass, material: isMetal ? 'metal' : 'gem' }));
+  for (let decimals = 3; texts[0] === texts[1] && masses[0] !== masses[1] && decimals <= 6; decimals++) {
+    const step = 10 ** (6 - decimals), steps = masses.map(mass => isMetal ? Math.round(mass / step) : Math.floor(5 * mass / step));
+    texts = steps.map(count => `${(count / 10 ** decimals).toFixed(decimals)} ${isMetal ? 'g' : 'ct'}`);
+  }
+  return texts;
+}
+
+/** @type {(concern: Concern) => Concern} Drops a ground whose words speak of a lot, as telling.WithoutLot does. */
+export const withoutLot = concern =>
+  concern.code === 'upgraded' && ['sale', 'split'].includes(concern.ground ?? '') ? { ...concern, ground: '' } : concern;
 
 /** @type {(summary: Summary, concern: Concern) => string} */
 export function calmLine(summary, concern) {

@@ -1,7 +1,7 @@
 // What the fixes in a summary mean for its origins, as in ledger/telling. A test compares them.
 import { unique } from './bytes.js';
 import { schema } from './schema.js';
-import { country, day, isStone, listed, mainMetal, qualified } from './words.js';
+import { country, day, isStone, listed, mainMetal, qualified, withArticle } from './words.js';
 /** @import { Change, Concern, Matter, Origin, Part, Summary } from './summarytypes.js' */
 
 /** @type {(goods: Matter) => string | undefined} It follows summary.MaterialOf for stones. */
@@ -92,7 +92,8 @@ export function splitRemoved(summary, part, origin) {
     const countries = codesIn(source.countries);
     if (!onBill || !isStone(matter) || !dropped.some(({ was }) => was === stoneMaterial(matter)) || !countries.some(isInherited)) return [];
     const stone = qualified({ ...matter, nature_unknown: !matter.nature, description: { species: matter.species } });
-    return { countries, clause: `a removed ${stone} was recorded as from ${listed(countries.map(country), 'disjunction')}` };
+    const subject = `${withArticle(stone)} removed from the record`;
+    return { countries, clause: `${subject} had been listed as from ${listed(countries.map(country), 'disjunction')}` };
   });
   return { alsoNamed: named.filter(code => !isInherited(code) || !removed.some(stone => stone.countries.includes(code))), removed };
 }

@@ -1,6 +1,6 @@
 // What the page shows of verified summaries. Concerns and their ranks are the summary's own.
 import { hex, unique } from './bytes.js';
-import { calmLine, isCalm } from './calm.js';
+import { calmLine, isCalm, withoutLot } from './calm.js';
 import { concernText } from './concerntext.js';
 import { drawing, el, facts, fold } from './dom.js';
 import { restatedMark } from './fixes.js';
@@ -76,7 +76,7 @@ function summaryView(whole, context, heading) {
   const calm = link ? ofRank(whole, 'warning').filter(concern => isCalm(whole, concern)) : [], mark = restatedMark(whole);
   return el('article.summary',
     el('div.what', picture(goods, link?.piece), el('div', el(`${heading}.name`, name), el('small', marks.filter(Boolean).join(' · ')))),
-    concernCards(whole, calm, changedStones(summary)), recordCard(summary, context), calmCard(whole, calm),
+    concernCards(whole, calm, changedStones(summary), Boolean(link)), recordCard(summary, context), calmCard(whole, calm),
     originCard(materials, mark), disclosureCard(summary), ownersCard(materials, mark),
     el('p.caveat', el('b', 'Is it this piece? '), 'A genuine record can be shown with another piece. ',
       'Any jeweler can compare the weight, stones and numbers with the piece in your hand.'),
@@ -104,17 +104,23 @@ function calmCard(summary, calm) {
     [...lines].map(([text, concern]) => concernView('p', { ...concern, text }))));
 }
 
-/** @type {(summary: Summary, calm: Concern[], changed: {code: string, rank: string, text: string}[]) => unknown[]} */
-function concernCards(summary, calm, changed) {
+/** @type {(summary: Summary, calm: Concern[], changed: {code: string, rank: string, text: string}[], isLink: boolean) => unknown[]} */
+function concernCards(summary, calm, changed, isLink) {
   const association = `the trade association ${listed(summary.signers, 'disjunction')}`;
   const advice = summary.owner.role === 'consumer' ?
     `If it is yours, ask the shop that sold it. If it is offered to you, first ask ${association}.` :
     `Do not buy, insure or clear it before you have asked ${association}.`;
+  /** @type {(concern: Concern) => string} To a customer, "upgraded" would sound like good news. */
+  const labelOf = concern => {
+    if (isLink && concern.code === 'upgraded') return 'the description was changed';
+    return schema.concerns.codes[concern.code] ? headingOf(concern) : concern.code;
+  };
   const [stops, warnings] = ['stop', 'warning'].map(rank => {
     const concerns = ofRank(summary, rank).filter(concern => !calm.includes(concern)), notes = changed.filter(note => note.rank === rank);
-    const labels = unique([...concerns.map(concern => schema.concerns.codes[concern.code] ? headingOf(concern) : concern.code), ...notes.map(headingOf)]);
+    const labels = unique([...concerns.map(labelOf), ...notes.map(headingOf)]);
     return labels.length && concernCard(rank, `${capital(rank)}: ${listed(labels)}`,
-      concerns.map(concern => concernLine(concern, summary)), notes.map(({ text }) => el('p', text)), rank === 'stop' && el('p', advice));
+      concerns.map(concern => concernLine(isLink ? withoutLot(concern) : concern, summary)),
+      notes.map(({ text }) => el('p', text)), rank === 'stop' && el('p', advice));
   });
   const { status, goods: { count, form, material } } = summary, isLot = count > 1 || form === 'bulk' || material === 'metal';
   const end = status !== 'live' && endedWords[status === 'consumed' && isLot ? 'lot' : status];

@@ -118,8 +118,13 @@ function troyWeight(micrograms) {
 
 /** A weight as a scale shows it. It follows telling.ScaleWeight. */
 export function weight(goods) {
+  return !isStone(goods) && goods.mass && troyWeight(goods.mass) ? tagWeight(goods) : metricWeight(goods);
+}
+
+/** @type {(goods: {mass?: number, material?: string}) => string} Like weight, but always in grams or carats. */
+export function metricWeight(goods) {
+  if (!goods.mass) return tagWeight(goods);
   const stone = isStone(goods);
-  if (!goods.mass || !stone && troyWeight(goods.mass)) return tagWeight(goods);
   const millionths = goods.mass * (stone ? 5 : 1);
   const atLimit = step => stone && millionths % step && [500000, 1000000].includes(millionths - millionths % step);
   const step = [10000, 1000, 100, 10].find(step => millionths >= 10 * step && !atLimit(step)) ?? 1;
