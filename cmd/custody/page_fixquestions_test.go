@@ -1,6 +1,11 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+)
 
 func TestFixAsksAboutASurplus(t *testing.T) {
 	t.Parallel()
@@ -33,6 +38,23 @@ func TestFixAsksAboutASurplus(t *testing.T) {
 	d.fill("Weight", "12 ct")
 	d.Click("Continue", "Fix the record", "Yes")
 	wantText(t, d.shop.says("correct P-2 --values"), "weight=12 ct")
+}
+
+func TestTerminalAsksAgainForTheOriginOfASurplus(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	n := pageLedgerOn(t, 1, ledger.RulesVersion5)
+	seller, shop := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 0, "Corner Shop")
+	seller.says("register --carat 10 --pieces 100 --nature natural --origin BW --acquired produced --stock P-1")
+	id := seller.id("P-1")
+	seller.says("send %s --to %s --mode sale --yes", id, shop.author.Party())
+	shop.says("receive %s --stock P-1 --yes", id)
+
+	d := newDesktop(t)
+	d.dir, d.env = shop.home, append(d.env, shop.env...)
+	d.types("custody correct P-1 --set weight=12ct --passphrase-file passphrase",
+		"number of your choice: => 1", "come from.*: => Nowhere", "come from.*: => Canada", `Fix P-1.*\] => y`)
+	wantText(t, shop.says("correct P-1-EXTRA --values"), "weight=2 ct", "origin=Canada")
 }
 
 func TestFixAsksWhichInputOfAMeltWasWrong(t *testing.T) {

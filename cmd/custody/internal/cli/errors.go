@@ -89,6 +89,9 @@ func (a *App) reportOf(err error) errorReport {
 				f.Sentence = f.Happened
 				f.Message = f.Happened
 			}
+			if refused.Reason == ledger.DifferenceTooLarge { // the ledger's sentence goes on to speak of a loss, even after a gain
+				f.Sentence = "Scales do not differ by so much."
+			}
 		}
 		if hint := missingDocumentHints[refused.Field]; refused.Reason == ledger.MissingField && hint != "" {
 			f.Hint = hint

@@ -25,6 +25,8 @@ type fixFlags struct {
 	registry.Fix
 	set  []string
 	list bool
+
+	hasAskedOrigin bool // SurplusOrigin is the answer to a question, and not the value of a flag
 }
 
 func (f *fixFlags) add(cmd *cobra.Command) {
@@ -72,7 +74,15 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
 		for {
 			b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
-			if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" && !slices.Contains(answerFlags, invalid.Field) {
+			invalid, isFault := errors.AsType[*fault.Error](err)
+			if isFault && invalid.Field == "surplus-origin" && f.hasAskedOrigin {
+				fmt.Fprintf(a.Err, "That is no origin of these goods: %v.\n", invalid.Err)
+				if err := f.askOrigin(a); err != nil {
+					return nil, err
+				}
+				continue
+			}
+			if isFault && invalid.Field != "" && !slices.Contains(answerFlags, invalid.Field) {
 				err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)
 			}
 			questions := registry.QuestionsOf(b)
@@ -102,8 +112,14 @@ func (f *fixFlags) ask(a *cli.App, questions registry.Questions) (err error) {
 	}
 	f.Surplus = registry.SurplusWay(way)
 	if f.Surplus == registry.SurplusAsOwn && questions.Surplus.TakesOrigin {
-		f.SurplusOrigin, err = a.Ask("Where does the surplus come from? Give a country, or press Enter if you do not know", "")
+		return f.askOrigin(a)
 	}
+	return nil
+}
+
+func (f *fixFlags) askOrigin(a *cli.App) (err error) {
+	f.hasAskedOrigin = true
+	f.SurplusOrigin, err = a.Ask("Where does the surplus come from? Give a country, or press Enter if you do not know", "")
 	return err
 }
 

@@ -75,7 +75,7 @@ For a whole invoice or memo, use 'custody shipment send --non-member'.`,
 	reasons := append(words.All[custodyv1.OutsideReason](), "return", "scrap")
 	cli.Parsed(cmd, &reason, parseReason, "reason", "why, as a `word`: "+telling.List(reasons, "or"))
 	_ = cmd.RegisterFlagCompletionFunc("reason", cobra.FixedCompletions(reasons, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	cli.Parsed(cmd, &flags.Part, typedgoods.PortionOrCount, "part", "the `amount` that goes, if not all: 20g, 2.5ct/10, or a number of equal pieces")
+	cli.Parsed(cmd, &flags.Part, typedgoods.PortionOrCount, "part", "the `amount` that goes, if not all: 20g, 2.5ct/10, or a number of equal pieces. Weigh the part: its weight is signed as weighed")
 	cli.OpeningsFlag(cmd, &flags.Openings)
 	cli.Require(cmd, "country", "reason")
 	return flags.AddFlags(a, cmd)

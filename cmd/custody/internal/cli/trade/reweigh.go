@@ -1,12 +1,22 @@
 package trade
 
 import (
+	"context"
+	"errors"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Reweigh is 'custody reweigh'.
@@ -17,9 +27,15 @@ func Reweigh(a *cli.App) *cobra.Command {
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *shop.Service) cli.Planner[workshop.Weighing] { return s.Workshop.PlanReweigh }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"Item %s is weighed again.")
+			var planned *planning.Plan
+			planner := func(s *shop.Service) cli.Planner[workshop.Weighing] {
+				return func(ctx context.Context, t stock.Target, w workshop.Weighing) (_ *planning.Plan, err error) {
+					planned, err = s.Workshop.PlanReweigh(ctx, t, w)
+					return planned, err
+				}
+			}
+			err := cli.Perform(a, &action, args[0], planner, request, "Item %s is weighed again.")
+			return explainGain(err, planned, request)
 		},
 	}
 	cli.Parsed(cmd, &request.Mass, typedgoods.Weighed, "mass", "what the scales show, with its unit")
@@ -27,4 +43,23 @@ func Reweigh(a *cli.App) *cobra.Command {
 	cli.Require(cmd, "mass")
 	action.Add(cmd)
 	return action.AddRequestFlags(a, cmd)
+}
+
+// explainGain rewords the refusal of a weight that is too high, since the ledger's own words speak of a loss.
+// It returns any other error as it is.
+func explainGain(err error, p *planning.Plan, w workshop.Weighing) error {
+	refused, ok := errors.AsType[*client.Refused](err)
+	if !ok || p == nil || refused.Reason != ledger.DifferenceTooLarge || !strings.HasSuffix(refused.Field, ".mass") {
+		return err
+	}
+	if !w.IsGainFor(p) {
+		return err
+	}
+	what := p.Goods.Title() + " weighs more than its record says, and scales do not add so much."
+	reworded := *refused
+	reworded.Message = what
+	return &cli.ExitError{
+		Code: cli.ExitCode(err), Err: business.NewRefusal(&reworded, fault.Invalid, what),
+		Hint: "Weigh again. If the recorded weight is wrong, fix it with 'custody correct ITEM --set weight=WEIGHT'.",
+	}
 }

@@ -74,7 +74,7 @@ func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 	f := cmd.Flags()
 	flags.to.add(cmd)
 	cli.Parsed(cmd, &flags.terms.ExpiresAt, a.Deadline, "expires", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
-	cli.Parsed(cmd, &flags.terms.Part, typedgoods.PortionOrCount, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count; of equal pieces, their number")
+	cli.Parsed(cmd, &flags.terms.Part, typedgoods.PortionOrCount, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count; of equal pieces, their number. Weigh the part: if it is split off, its weight is signed as weighed")
 	f.BoolVar(&flags.terms.GoodsLeft, "goods-left", false, "the goods have left already")
 	flags.Add(cmd)
 	flags.AddFlags(a, cmd)

@@ -78,7 +78,7 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 	cli.Parsed(cmd, &flags.request.Until, a.DueDate, "until", "last `day` of a memo or service, such as 2027-01-31, or 5d")
 	f.StringVar(&flags.list, "list", "", "CSV `file` or workbook with a line in each row")
 	f.StringVar(&flags.price, "price", "", "`price` of each line that has none, such as 900USD/ct")
-	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated")
+	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated. Weigh the part: if it is split off, its weight is signed as weighed")
 	flags.split.add(cmd, "unless the lot is named by its id")
 	f.StringArrayVar(&flags.with, "with", nil, "a `document` that goes too, as 'custody files' names it; may be repeated")
 	f.StringArrayVar(&flags.without, "without", nil, "a laboratory `report` that stays here; may be repeated")

@@ -153,6 +153,8 @@ func (r actionList) Text(w io.Writer) {
 			text += " (undone)"
 		} else if action.Partly {
 			text += " (partly undone)"
+		} else if action.Final != "" {
+			text += " (cannot be undone)"
 		}
 		fmt.Fprintln(w, words.Join("  ", action.ID, action.Day(), text))
 	}

@@ -143,6 +143,11 @@ func (r *Request) logSteps(ctx context.Context, plans []*Plan) {
 		switch verb {
 		case book.Worked:
 			step = p.workStep(made, step.Event)
+		case book.Restated:
+			step.Recount = slices.ContainsFunc(p.then, func(next *Plan) bool {
+				_, isCounting := next.body.(*custodyv1.Reweigh)
+				return isCounting
+			})
 		case book.Filed:
 			step.Item = wire.ItemID(p.body.(*custodyv1.Attest).Item)
 		case book.Parted:

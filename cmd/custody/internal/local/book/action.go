@@ -68,6 +68,8 @@ type Step struct {
 	Work    *Work          `json:"work,omitzero"`
 	// Before has the values that reverse a correction.
 	Before map[string]string `json:"before,omitzero"`
+	// Recount says that a new count was recorded together with a restatement, which rules out its undo.
+	Recount bool `json:"recount,omitzero"`
 }
 
 // Key identifies a step within its action.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -24,7 +23,7 @@ import (
 )
 
 func (x *itemFix) describe() {
-	clauses := x.inTradeWords(x.changes)
+	clauses := x.inTradeWords(x.withKnownTotals())
 	was, now := x.spokenValues(x.goods), x.spokenValues(x.wanted)
 	was["weight"], now["weight"] = x.weights(weightOfOne(x.goods), weightOfOne(x.wanted), x.wanted.Material)
 	var unsaid []string
@@ -44,40 +43,6 @@ func (x *itemFix) describe() {
 	if len(x.Goods.Raw().View.Matter.GetChildren()) == 0 && records.Unregistered(x.wanted).Stone != x.Goods.Description {
 		x.result = x.nameOf(x.wanted)
 	}
-}
-
-// inTradeWords is like telling.Amended, with gold in karats, metal in the shop's unit, and the country in which goods
-// were farmed or grown.
-func (r *record) inTradeWords(changes summary.Changes) []string {
-	karats := func(permyriad string) int {
-		n, _ := strconv.ParseUint(permyriad, 10, 64)
-		return telling.Karats[n/10]
-	}
-	clauses := telling.Amended(changes)
-	for i, c := range changes {
-		was, now := karats(c.Was), karats(c.Now)
-		sameMetal := !slices.ContainsFunc(changes, func(d summary.Change) bool { return d.Of == c.Of && d.Field == summary.FieldMaterial })
-		switch {
-		case c.Field == summary.FieldFineness && c.Of == "gold" && sameMetal && was > 0 && now > 0 && was != now:
-			clauses[i] = fmt.Sprintf("gold was %dK, now %dK", was, now)
-		case isWeightOfMetal(c) && r.weighsInPennyweights():
-			from, _ := strconv.ParseUint(c.Was, 10, 64)
-			to, _ := strconv.ParseUint(c.Now, 10, 64)
-			wasText, nowText := r.weights(from, to, custodyv1.Material_MATERIAL_METAL)
-			clauses[i] = words.Join(" ", c.Of, "weight was", cmp.Or(wasText, "not given")+", now", cmp.Or(nowText, "not given"))
-		case c.Field == summary.FieldCountries && c.Now != "" && i > 0 && changes[i-1].Of == c.Of:
-			if start, ok := strings.CutSuffix(clauses[i-1], "a named country"); ok {
-				clauses[i-1] = start + telling.Names{InWords: true}.Countries(c.Now, "or")
-			}
-		}
-	}
-	return clauses
-}
-
-// isWeightOfMetal reports whether a change is of the weight of a metal, or of a whole piece.
-func isWeightOfMetal(c summary.Change) bool {
-	isMetal := c.Of == "" || c.Of == "metal" || slices.Contains(words.All[custodyv1.Metal](), c.Of)
-	return isMetal && (c.Field == summary.FieldWeight || c.Field == summary.FieldTotalWeight)
 }
 
 // labelsMax is how many items a sentence about a lot names.
@@ -216,7 +181,7 @@ func (x *itemFix) warnOfAmendment(lot *Lot) {
 	marked := slices.DeleteFunc(slices.Clone(x.changes), func(c summary.Change) bool {
 		return !c.Upgrade && (c.Field != summary.FieldCountries || c.Was == "" || c.Now == "")
 	})
-	x.warnIfLasting(lot, strings.Join(x.inTradeWords(marked), "; "))
+	x.warnIfLasting(lot, strings.Join(x.inTradeWords(marked), "; "), "")
 }
 
 func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
@@ -233,11 +198,12 @@ func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
 			warnOfWeights(x.Plan, body)
 		}
 	}
-	x.warnIfLasting(lot, strings.Join(marked, "; "))
+	x.warnIfLasting(lot, strings.Join(marked, "; "), "")
 }
 
 // warnIfLasting says whether buyers get a warning about a change, as they do once somebody may have relied on the lot.
-func (x *itemFix) warnIfLasting(lot *Lot, change string) {
+// look is from lookOfWarning, or "".
+func (x *itemFix) warnIfLasting(lot *Lot, change, look string) {
 	v := x.Goods.Raw().View
 	hasDocuments := slices.ContainsFunc(x.Goods.RawSummary().Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
 	hasPast := v.Registration == nil || !x.Goods.RawSummary().Current || slices.ContainsFunc(x.Record().History, func(e client.Entry) bool {
@@ -249,9 +215,9 @@ func (x *itemFix) warnIfLasting(lot *Lot, change string) {
 	})
 	switch {
 	case change != "" && (len(lot.Sold) > 0 || hasDocuments || !v.Amendable):
-		x.warn(LastingWarning, "buyers of this item will see a lasting warning, since others may have relied on the record: "+change)
+		x.warn(LastingWarning, "buyers of this item will see a lasting warning, since others may have relied on the record: "+change+words.After(". ", look))
 	case change != "" && (hasPast || len(x.Goods.Concerns) > 0):
-		x.warn(LastingWarning, "buyers may see a lasting warning, unless the record shows them that nobody relied on it: "+change)
+		x.warn(LastingWarning, "buyers may see a lasting warning, unless the record shows them that nobody relied on it: "+change+words.After(". ", look))
 	default:
 		x.harmless = true
 	}

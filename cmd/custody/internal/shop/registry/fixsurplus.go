@@ -46,8 +46,7 @@ func (s *Service) settleSurplus(ctx context.Context, r *record, d *draft, f Fix)
 		return parts.kept, err
 	}
 
-	mark := fmt.Sprintf("Every reader will see: “An owner restated these goods in %s. Earlier owners may have had less, or other goods.”",
-		s.core.Now().UTC().Format("January 2006"))
+	mark := s.markSentence()
 	message := r.Goods.Label + ": this adds to goods that others have owned before you (" + added + "). " + mark
 	if f.Surplus == "" {
 		question := &SurplusQuestion{

@@ -83,6 +83,9 @@ func (s *Service) undoIfRestoring(ctx context.Context, r *record, d *draft) (boo
 
 	x := &itemFix{record: r, wanted: d.goods, changes: summary.ChangesOf(provenance.PreviewRevision(r.goods, d.goods, d.dropped))}
 	x.describe()
+	ends := func(c summary.Concern) bool { return isTakenBack(c, steps[at].Event, x.changes) }
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Concern != nil && ends(*w.Concern) })
+	r.Concerns = slices.DeleteFunc(r.Concerns, func(c stock.ItemConcern) bool { return ends(c.Concern.Concern) })
 	r.remarks = append(r.remarks, "This takes back the last fix, so buyers see no warning about that fix.")
 	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Revision: r.revision(custodyv1.RevisionKind_REVISION_KIND_UNDO)})
 
@@ -96,6 +99,32 @@ func (s *Service) undoIfRestoring(ctx context.Context, r *record, d *draft) (boo
 	}
 	r.Change().Notes = notes
 	return true, s.warnOfRestoredNumbers(ctx, r, steps[at], before)
+}
+
+// isTakenBack reports whether a concern is the warning of a fix, and so ends with the undo that makes some changes.
+func isTakenBack(c summary.Concern, fix ledger.EventID, undo summary.Changes) bool {
+	if c.Code != summary.Upgraded && c.Code != summary.OriginCorrected && c.Code != summary.Downgraded {
+		return false
+	}
+	if c.Cause.Event != (ledger.EventID{}) {
+		return c.Cause.Event == fix
+	}
+
+	// A signed summary names no events, so the values must show it.
+	reverses := func(made summary.Change) bool {
+		return slices.ContainsFunc(undo, func(back summary.Change) bool {
+			return back.Field == made.Field && back.Was == made.Now && back.Now == made.Was
+		})
+	}
+	if c.Code == summary.Upgraded {
+		return len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, func(made summary.Change) bool { return !reverses(made) })
+	}
+	return slices.ContainsFunc(undo, func(back summary.Change) bool {
+		raised, ok := retractionOf(summary.Change{Field: back.Field, Was: back.Now, Now: back.Was})
+		return ok && raised.Code == c.Code && raised.Found.Nature == c.Found.Nature &&
+			slices.Equal(raised.Found.Treatments, c.Found.Treatments) && slices.Equal(raised.Found.Countries, c.Found.Countries) &&
+			slices.Equal(raised.Was.Countries, c.Was.Countries)
+	})
 }
 
 // warnOfRestoredNumbers is warnOfStolenNumbers for the undo of a step. before is nil if the step lacks the earlier goods.

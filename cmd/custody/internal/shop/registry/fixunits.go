@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -37,7 +38,23 @@ func (r *record) weights(was, now uint64, material custodyv1.Material) (string, 
 	if from, to := r.weight(was, material), r.weight(now, material); from != to || was == now {
 		return from, to
 	}
-	return typedgoods.ExactWeight(was, material), typedgoods.ExactWeight(now, material)
+	return r.finerWeights(was, now, material)
+}
+
+// finerWeights writes two weights in the shop's unit, with the fewest decimals from three on that tell them apart.
+func (r *record) finerWeights(was, now uint64, material custodyv1.Material) (from, to string) {
+	const decimalsMax = 7 // a microgram shows in every unit
+	unit, micrograms := "g", 1e6
+	if telling.IsStone(material) {
+		unit, micrograms = "ct", 200_000
+	} else if r.unit() == format.Pennyweights {
+		unit, micrograms = "dwt", format.MicrogramsPerPennyweight
+	}
+	for decimals := 3; from == to && decimals <= decimalsMax; decimals++ {
+		from = fmt.Sprintf("%.*f %s", decimals, float64(was)/micrograms, unit)
+		to = fmt.Sprintf("%.*f %s", decimals, float64(now)/micrograms, unit)
+	}
+	return from, to
 }
 
 // shares lists the origins of a line's stones or main metal, each with its weight in one of some equal pieces.

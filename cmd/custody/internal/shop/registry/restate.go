@@ -274,7 +274,14 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 	x.undoable = len(x.refiled) == 0
 
 	x.warnOfLapsing(preview)
-	x.warnOfRestatement(lot)
+	look, err := s.lookOfWarning(ctx, x, preview)
+	if err != nil {
+		return err
+	}
+	x.warnOfRestatement(lot, look)
+	if !x.isMarked && endsAnOrigin(preview) {
+		x.remarks = append(x.remarks, s.markSentence())
+	}
 	x.warnIfPublished()
 	if !x.Goods.NameSurvives(x.wanted) {
 		x.warn(NameOutdated, fmt.Sprintf("its name %q no longer fits, so papers leave it out; change the name", x.Goods.Name))
@@ -322,7 +329,7 @@ func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
 }
 
 // warnOfRestatement says whether buyers will see a warning about the fix.
-func (x *itemFix) warnOfRestatement(lot *Lot) {
+func (x *itemFix) warnOfRestatement(lot *Lot, look string) {
 	var marked summary.Changes
 	for _, c := range x.changes {
 		replacesCountry := c.Field == summary.FieldCountries && c.Was != "" && c.Now != ""
@@ -333,10 +340,10 @@ func (x *itemFix) warnOfRestatement(lot *Lot) {
 	change := strings.Join(x.inTradeWords(marked), "; ")
 	onlyGainsWeight := marked != nil && !slices.ContainsFunc(marked, func(c summary.Change) bool { return c.Field != summary.FieldWeight })
 	if onlyGainsWeight && x.goods.Form == custodyv1.Form_FORM_PIECE && !x.Goods.Raw().View.Amendable {
-		x.warn(LastingWarning, "buyers will see a lasting warning, unless this only takes back your last sizing: "+change)
+		x.warn(LastingWarning, "buyers will see a lasting warning, unless this only takes back your last sizing: "+change+words.After(". ", look))
 		return
 	}
-	x.warnIfLasting(lot, change)
+	x.warnIfLasting(lot, change, look)
 }
 
 // dropNamesOfNewGems has the book forget the shop's names of gems if the fix adds a gem that the ledger calls "other".

@@ -27,6 +27,8 @@ type Action struct {
 	Undone bool   `json:"undone"`
 	// Partly means that an undo was interrupted, or left lines.
 	Partly bool `json:"partly_undone,omitzero"`
+	// Final says why the action can never be undone. Only Recent sets it.
+	Final string `json:"final,omitzero"`
 
 	steps  []book.Step
 	logged bool // otherwise it is derived from what the book has now
@@ -52,6 +54,9 @@ func (s *Service) logged(kind book.ActionKind, limit int) ([]*Action, error) {
 		}
 		if isCopy {
 			continue
+		}
+		if a.Final, err = s.whyFinal(a); err != nil {
+			return nil, err
 		}
 		if a.Items > 0 || a.Kind == book.OrdersAction || slices.ContainsFunc(a.steps, isWorthShowing) {
 			all = append(all, a)

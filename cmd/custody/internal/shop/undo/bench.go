@@ -23,6 +23,11 @@ var nextSteps = map[book.Finality]string{
 	book.Unlisted:   "its record did not list all its parts. Make a piece of the parts, and type in the others",
 }
 
+// finalWork returns the refusal to undo a task that is final.
+func finalWork(w *book.Work) error {
+	return fault.New(NoReversal, "", "%s", cmp.Or(nextSteps[w.Final], "a newer version of this program did this; update the program"))
+}
+
 // workOf returns the step of an action that is a task at the bench, or a zero step.
 func workOf(steps []book.Step) book.Step {
 	if at := slices.IndexFunc(steps, func(step book.Step) bool { return step.Work != nil }); at >= 0 {
@@ -50,7 +55,7 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 	case r.marks[done.Subject]:
 		return nil
 	case w.Final != "":
-		return fault.New(NoReversal, "", "%s", cmp.Or(nextSteps[w.Final], "a newer version of this program did this; update the program"))
+		return finalWork(w)
 	}
 	p, notes, err := r.workshop.PlanReversal(ctx, l.Item, *w)
 	if errors.Is(err, workshop.ErrWorkedSince) {

@@ -83,6 +83,7 @@ var (
 		"If the answer is wrong, undo it in the list of suppliers' answers, and then fix the value again")
 	errFixesInOnePiece = fault.New(NoReversal, "",
 		"several parts of one piece were fixed together, which cannot be undone; fix the values again instead")
+	errRecount = fault.New(NoReversal, "", "a recount is recorded as a new count, which no undo takes back; fix the count again instead")
 )
 
 // finalSteps returns, by event, why steps of a fix stay because the ledger could take back only some of them.
@@ -93,6 +94,10 @@ func (s *Service) finalSteps(steps []book.Step) (map[ledger.EventID]error, error
 	for _, step := range steps {
 		if hasAnswer {
 			final[step.Event] = errFixWithAnswer
+			continue
+		}
+		if step.Recount {
+			final[step.Event] = errRecount
 			continue
 		}
 		_, piece, err := s.core.Unrecorded.LastRecord(step.Item)
@@ -108,6 +113,21 @@ func (s *Service) finalSteps(steps []book.Step) (map[ledger.EventID]error, error
 		lastIn[piece.ID] = step.Event
 	}
 	return final, nil
+}
+
+// whyFinal says why no step of an action could ever be undone. It returns "" for any other action.
+func (s *Service) whyFinal(a *Action) (string, error) {
+	if work := workOf(a.steps).Work; work != nil && work.Final != "" {
+		return finalWork(work).Error(), nil
+	}
+	if a.Kind != book.RestateAction || len(a.steps) == 0 {
+		return "", nil
+	}
+	final, err := s.finalSteps(a.steps)
+	if err != nil || slices.ContainsFunc(a.steps, func(step book.Step) bool { return final[step.Event] == nil }) {
+		return "", err
+	}
+	return final[a.steps[0].Event].Error(), nil
 }
 
 // LastFix returns the action of the last fix that restated an item, or anything that is set in it. That action may be

@@ -20,6 +20,11 @@ type Weighing struct {
 	Count uint32 // zero: as before
 }
 
+// IsGainFor reports whether the weighing is above the recorded weight of a plan's goods.
+func (w Weighing) IsGainFor(p *planning.Plan) bool {
+	return w.Mass.GetMicrograms() > p.Goods.Raw().View.GetMatter().GetMicrograms()
+}
+
 // PlanReweigh plans a new weight for an item.
 func (s *Service) PlanReweigh(ctx context.Context, t stock.Target, w Weighing) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)

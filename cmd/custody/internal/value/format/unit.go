@@ -17,7 +17,8 @@ const (
 	Pennyweights MetalUnit = "dwt"
 )
 
-const microgramsPerPennyweight = 1_555_173.84
+// MicrogramsPerPennyweight is the exact weight of 1 dwt.
+const MicrogramsPerPennyweight = 1_555_173.84
 
 // barPennyweightsMin is 30 troy ounces. A heavier bar keeps its ounces in a shop that weighs in pennyweights.
 const barPennyweightsMin = 600
@@ -26,7 +27,7 @@ const barPennyweightsMin = 600
 func (u MetalUnit) Tag() telling.Tag { return telling.Tag{Metal: u.weight} }
 
 func (u MetalUnit) weight(micrograms uint64) string {
-	troy, pennyweights := telling.TroyWeight(micrograms), float64(micrograms)/microgramsPerPennyweight
+	troy, pennyweights := telling.TroyWeight(micrograms), float64(micrograms)/MicrogramsPerPennyweight
 	switch {
 	case u == Pennyweights && strings.HasSuffix(troy, string(u)), u == Pennyweights && troy != "" && pennyweights >= barPennyweightsMin:
 		return troy
