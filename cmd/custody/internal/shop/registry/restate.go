@@ -164,7 +164,9 @@ func (s *Service) revise(ctx context.Context, r *record, f Fix, lot *Lot) ([]*pl
 	case err != nil:
 		return nil, err
 	}
-	r.change, r.result, r.undoable = words.Join("; ", r.change, r.surplusChange), "", false
+	r.change = words.Join("; ", r.change, r.surplusChange)
+	r.result = ""
+	r.undoable = false
 	return append(plans, r.surplus), nil
 }
 

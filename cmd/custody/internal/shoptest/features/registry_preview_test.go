@@ -81,6 +81,7 @@ func TestPreviewForetellsReaders(t *testing.T) {
 		{citrine, "", "weight", "2.2ct", "banner"},
 		{citrine, "", "weight", "1.9ct", ""},
 		{citrine, "", "origin", "Zambia", "calm"},
+		{citrine, "", "origin", "unknown", ""},
 		{citrine, "", "treatments", "heated", "calm"},
 		{"material=diamond nature=laboratory-grown stage=polished mass=1ct", "", "nature", "natural", "banner"},
 		{diamond + "mass=1ct", "", "nature", "laboratory-grown", "calm"},
@@ -108,10 +109,13 @@ func TestPreviewForetellsReaders(t *testing.T) {
 				isMarked = isMarked || slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return telling.IsRestated(s, n, o) })
 			}
 			WantEqual(t, what+": foretold mark", strings.Contains(batch.Action.Question, "An owner restated"), isMarked)
+			warnings := s.Concerns.Adverse()
+			if len(warnings) > 0 && !batchWarns(batch, registry.LastingWarning) {
+				t.Errorf("%s: the preview did not tell of the warnings %v", what, warnings)
+			}
 			if c.look == "" {
 				continue
 			}
-			warnings := s.Concerns.Adverse()
 			isProminent := slices.ContainsFunc(warnings, func(w summary.Concern) bool { return !telling.IsCalm(s, w) })
 			WantEqual(t, what+": has a warning", len(warnings) > 0, true)
 			WantEqual(t, what+": prominent", isProminent, c.look == "banner")
