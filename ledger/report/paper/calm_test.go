@@ -16,6 +16,7 @@ func TestOnlyACustomersFormIsCalm(t *testing.T) {
 	dealer := w.Admit(custodyv1.Role_ROLE_DEALER, "US")
 	fixes := w.LateFixes()
 	g := w.Graph()
+	notes := 0
 	for _, fix := range fixes {
 		ring := g.Item(fix.Ring)
 		s := summary.Of(ring)
@@ -51,6 +52,14 @@ func TestOnlyACustomersFormIsCalm(t *testing.T) {
 					t.Errorf("%s, %s: want calm %v:\n%s", fix.Name, name, isCalm, text.String())
 				}
 			}
+			for _, note := range telling.OriginNotesOf(s) {
+				notes++
+				for _, output := range []string{page.String(), text.String()} {
+					if goesToBuyer := c.kind != USJewelry; goesToBuyer && !strings.Contains(output, note.Text) {
+						t.Errorf("%s, %s: the note %s is missing:\n%s", fix.Name, name, note.Code, text.String())
+					}
+				}
+			}
 			for _, concern := range s.Concerns.Adverse() {
 				hasLine := telling.IsCalm(s, concern) && strings.Contains(text.String(), telling.CalmLine(s, concern, ""))
 				if hasLine != (c.isForCustomer && telling.IsCalm(s, concern)) {
@@ -61,5 +70,8 @@ func TestOnlyACustomersFormIsCalm(t *testing.T) {
 				}
 			}
 		}
+	}
+	if notes == 0 {
+		t.Error("no fix left the mark of a restatement")
 	}
 }
