@@ -207,7 +207,11 @@ func TestAloneRecoverySaysWhatItCouldNotCompare(t *testing.T) {
 	c := newBackedUpShop(t)
 	good := c.backup().File
 	stopOwnNodes(c.home)
-	editFile(c.book, func(content []byte) { clear(content) })
+	editFile(c.book, func(content []byte) {
+		const pageBytes = 4096
+		page := 1 + bytes.Index(content[pageBytes:], []byte("Customer A"))/pageBytes
+		clear(content[page*pageBytes:][:pageBytes])
+	})
 	if restored := c.restore(good); restored.EarlierProfile == "" || !restored.EarlierUnread {
 		t.Errorf("restored %+v, want a word of the book that could not be read", restored)
 	}

@@ -20,7 +20,7 @@ func (d *slipDay) fixesTheMetal() {
 }
 
 func (d *slipDay) hasTheRightMetal() {
-	d.papersSay("L-1", "silver", "18K")
+	d.papersSay("L-1", "ilver", "18K") // a certificate begins the word with a capital
 	d.historyHas("L-1", 2)
 	wantText(d.t, d.shop.says("correct L-1 --set count=3"), "Fixed L-1")
 }
