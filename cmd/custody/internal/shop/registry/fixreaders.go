@@ -23,7 +23,7 @@ const (
 
 // markSentence tells of the mark that a restatement leaves; see telling.IsRestated.
 func (s *Service) markSentence() string {
-	return fmt.Sprintf("Every reader will see: “An owner restated these goods in %s. Earlier owners may have had less, or other goods.”",
+	return fmt.Sprintf("Certificates and declarations will say: “An owner restated these goods in %s. Earlier owners may have had less, or other goods.”",
 		s.core.Now().UTC().Format("January 2006"))
 }
 
