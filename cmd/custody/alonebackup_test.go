@@ -204,16 +204,23 @@ func TestAloneRolledBackComputer(t *testing.T) {
 
 func TestAloneRecoverySaysWhatItCouldNotCompare(t *testing.T) {
 	suitetest.NeedLong(t)
-	c := newBackedUpShop(t)
-	good := c.backup().File
-	stopOwnNodes(c.home)
-	editFile(c.book, func(content []byte) {
-		const pageBytes = 4096
-		page := 1 + bytes.Index(content[pageBytes:], []byte("Customer A"))/pageBytes
-		clear(content[page*pageBytes:][:pageBytes])
-	})
-	if restored := c.restore(good); restored.EarlierProfile == "" || !restored.EarlierUnread {
-		t.Errorf("restored %+v, want a word of the book that could not be read", restored)
+	for name, damage := range map[string]func(content []byte){
+		"the whole file": func(content []byte) { clear(content) },
+		"one page": func(content []byte) {
+			const pageBytes = 4096
+			page := 1 + bytes.Index(content[pageBytes:], []byte("Customer A"))/pageBytes
+			clear(content[page*pageBytes:][:pageBytes])
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newBackedUpShop(t)
+			good := c.backup().File
+			stopOwnNodes(c.home)
+			editFile(c.book, damage)
+			if restored := c.restore(good); restored.EarlierProfile == "" || !restored.EarlierUnread {
+				t.Errorf("restored %+v, want a word of the book that could not be read", restored)
+			}
+		})
 	}
 }
 

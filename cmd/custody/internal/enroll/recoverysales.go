@@ -105,7 +105,8 @@ func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Servic
 	booked, bookedErr := earlier.Lookups.Sales()
 	unbooked, unbookedErr := earlier.MissingSales()
 	inventory, inventoryErr := earlier.Lookups.Inventory()
-	result.EarlierUnread = errors.Join(syncErr, bookedErr, unbookedErr, inventoryErr) != nil
+	openErr := earlier.Storage.Unusable() // an empty book stands in for a file that does not open
+	result.EarlierUnread = errors.Join(openErr, syncErr, bookedErr, unbookedErr, inventoryErr) != nil
 
 	sales, err := restored.Lookups.Lacks(booked)
 	if err != nil {
