@@ -61,6 +61,7 @@ type World struct {
 // New founds a ledger, whose genesis the edits may change; the backend is closed with the test.
 func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 	tb.Helper()
+	forgetCleanupsAtEnd(tb)
 	w := &World{TB: tb, random: mathrand.NewChaCha8(sha256.Sum256([]byte(tb.Name()))), parties: map[ledger.PartyID]sign.PrivateKey{}, backups: map[ledger.PartyID]sign.PrivateKey{}}
 	l := ledgertest.New(tb, len(nodeNames), func(g *ledger.Genesis) {
 		g.Name = "ledger.example.org/test"
@@ -83,6 +84,18 @@ func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 	w.mailRoot = tb.TempDir()
 	w.Backend = newBackend(tb, l.File)
 	return w
+}
+
+// forgetCleanupsAtEnd frees what a test's later cleanups refer to, which for each world is a store of many megabytes.
+// Package testing keeps a parallel test until the last one has ended, and with it the array of the cleanups that have
+// run. Empty cleanups overwrite that array.
+func forgetCleanupsAtEnd(tb testing.TB) {
+	const mostCleanups = 256
+	tb.Cleanup(func() {
+		for range mostCleanups {
+			tb.Cleanup(func() {})
+		}
+	})
 }
 
 func newCertificate(tb testing.TB) (tls.Certificate, string) {
