@@ -172,7 +172,8 @@ func (d *Described) places() [3]*string {
 	return [...]*string{&d.ProcessedIn, &d.CustomsOrigin, &d.ExportedFrom}
 }
 
-// carryAmended derives the components of an amended version. What is not kept begins anew.
+// carryAmended derives the components of an amended version. A part that keeps its origin is made of its earlier state.
+// Any other part begins like a registered one, and inherits the history of the replaced parts.
 func (v *version) carryAmended(a *Amendment) {
 	before := v.from[0]
 	var kept []Component
@@ -193,12 +194,13 @@ func (v *version) carryAmended(a *Amendment) {
 		v.noteRevised(a)
 	}
 
+	// Find the replaced parts, and the heirs of their history.
 	replaced := slices.DeleteFunc(before.parts(), a.keepsOld)
 	heirs := slices.DeleteFunc(v.parts(), a.keepsNew)
 	if len(replaced) > 0 && (len(heirs) == 0 || heirs[0].Unlisted) { // lines were only dropped
 		heirs = v.parts()
 	}
-	if len(replaced) > 0 && len(heirs) == 0 { // only set items remain
+	if len(replaced) > 0 && len(heirs) == 0 { // only set items remain; see placePasts
 		v.unplaced = []badPast{a.badPast(before, replaced, nil)}
 		return
 	}
@@ -207,7 +209,7 @@ func (v *version) carryAmended(a *Amendment) {
 		a.badPast(before, replaced, heirs).passTo(heirs)
 		return
 	}
-	for len(heirs) > 0 { // no line became another material, so each material keeps its own past
+	for len(heirs) > 0 { // no line became another material, so an heir inherits only from its own material
 		first := heirs[0]
 		isOther := func(p Part) bool { return !sameMaterial(p.Matter, first.Matter) }
 		alike := slices.DeleteFunc(slices.Clone(heirs), isOther)
@@ -220,9 +222,11 @@ func sameMaterial(x, y rules.Matter) bool {
 	return x.Material == y.Material && x.Species == y.Species && MainMetal(x) == MainMetal(y)
 }
 
-// badPast is what replaced parts pass on, as one component.
+// badPast is a replaced history: the history of the parts that an amendment replaced, collected in one component. It
+// counts against its heirs, and never in their favor.
 type badPast struct{ Component }
 
+// passTo makes the replaced history that of each component of the heirs.
 func (past badPast) passTo(heirs []Part) {
 	for _, heir := range heirs {
 		for n := range heir.Components {
@@ -233,7 +237,7 @@ func (past badPast) passTo(heirs []Part) {
 	}
 }
 
-// takeDoubts gives a component the disputes, amendments and other origins of a past.
+// takeDoubts copies the disputed flag, the amendments and the alternative origins of a replaced history to a component.
 func (c *Component) takeDoubts(past badPast) {
 	c.Disputed = c.Disputed || past.Disputed
 	c.amendments = joined(c.amendments, past.amendments)
@@ -259,6 +263,8 @@ func withoutRepeats[T comparable](list []T) []T {
 	})
 }
 
+// badPast collects the history of the replaced parts. Each of their origins that no heir records becomes an alternative
+// origin.
 func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 	stillRecorded := map[rules.Source]bool{}
 	for _, heir := range heirs {

@@ -17,7 +17,8 @@ var ErrNoSubject = errors.New("provenance: no such goods at that entry")
 
 // AsOf returns an item with the matter, parts and owners that it had after an entry, and with all that is known of
 // that matter today. With portion, the entry is an offer of a part of the item, and the result is that part.
-// Later revisions are left out, except that a sale to a non-member has those of its seller until the goods are worked on.
+// Later restatements are left out, with one exception: the view of a sale to a non-member has the seller's
+// restatements, up to the next work on the goods.
 // The result is a view: Graph.Item still returns the item as it is today.
 func (g *Graph) AsOf(id ledger.ItemID, index uint64, portion bool) (*Item, error) {
 	item := g.items[id]
@@ -49,12 +50,12 @@ func (i *Item) addChildren(index, horizon uint64) {
 	}
 }
 
-// revisionHorizon returns the last entry whose revision shows in the view of an earlier entry. That is the earlier
-// entry itself if no revision does.
+// revisionHorizon returns the horizon of a view with the cut-off index: the last later restatement or undo that the
+// view shows. If the view shows none, the horizon is the cut-off (SPEC.md, section 22.11).
 func (i *Item) revisionHorizon(index uint64) uint64 {
 	horizon := index
 	for n, e := range i.EventsFrom(index + 1) {
-		undoesShown := n == 0 && e.IsUndo() // the view has the restatement already
+		undoesShown := n == 0 && e.IsUndo() // the undone restatement is part of the view, so its undo must be too
 		if undoesShown || isRevision(e) && i.soldOutsideBy(e.Party, index) {
 			horizon = e.Index
 			continue
@@ -69,8 +70,9 @@ func (i *Item) revisionHorizon(index uint64) uint64 {
 
 // soldOutsideBy reports whether an entry is the sale of the item to a non-member by a party that was its only owner.
 //
-// No other entry may show later revisions. Whoever still answers for goods gets a view of their last entry, so a view
-// of an earlier entry is read by a business that has no part in them anymore, such as the seller at an acceptance.
+// Only the view of such a sale may show later restatements. A party that is still responsible for goods gets a view of
+// their last entry. So any other earlier view is read by a business that no longer has a part in the goods, such as a
+// former owner.
 func (i *Item) soldOutsideBy(party ledger.PartyID, index uint64) bool {
 	spans := i.graph.Holders(i)
 	at := slices.IndexFunc(spans, func(s Span) bool { return s.From.Index == index })
@@ -86,9 +88,10 @@ func (i *Item) EndsWithSaleBy(party ledger.PartyID) bool {
 	return i.end != 0 && i.soldOutsideBy(party, i.end-1)
 }
 
+// isRevision reports whether an event is a restatement or an undo.
 func isRevision(e *Event) bool { return e.amendment.IsRevision() || e.IsUndo() }
 
-// NextRevision returns the first revision after an entry of the item or of anything set in it, or nil.
+// NextRevision returns the first restatement after an entry, of the item or of anything set in it, or nil.
 func (i *Item) NextRevision(index uint64) *Event {
 	for _, e := range i.EventsFrom(index + 1) {
 		if e.amendment.IsRevision() {
@@ -127,7 +130,7 @@ func (i *Item) lastEvent(index uint64) *Event {
 	return i.Events[len(i.Events)-len(i.EventsFrom(index+1))-1]
 }
 
-// asOf returns a view of the item without its children. The view has the revisions up to the horizon.
+// asOf returns a view of the item without its children. The view has the restatements up to the horizon.
 func (i *Item) asOf(index, horizon uint64) *Item {
 	then := *i
 	then.end = index + 1

@@ -51,7 +51,7 @@ func sameGrades(a, b *custodyv1.Description) bool {
 
 // regradedSince reports whether the grades differ from those at an entry.
 func (i *Item) regradedSince(index uint64) bool {
-	// A document can outlast a revision of the grades. The index 0 stands for no document.
+	// A document can outlast a restatement of the grades. The index 0 stands for no document.
 	revision := i.AmendedAfter(index)
 	isRevised := index > 0 && revision.IsRevision()
 	for _, c := range i.Corrected() {

@@ -14,7 +14,7 @@ type Fix struct {
 	OfLot         bool   // see Amendment.SpeaksOfLot
 }
 
-// Fixes returns the item's fixes, by entry. It leaves out undone revisions, and downgrades of a set item.
+// Fixes returns the item's fixes, by entry. It leaves out undone restatements, and downgrades that name a set item.
 func (i *Item) Fixes() (list []Fix) {
 	for _, a := range i.Amendments {
 		list = append(list, Fix{a.Event, a.Before, a.After, a.SpeaksOfLot()})

@@ -34,7 +34,7 @@ type LotNews struct {
 	Head  *Item // set by the graph
 	// Since is the entry that first named them. Until is that which took the last of those back as a mistake, or 0.
 	Since, Until uint64
-	// Undone means that only revisions named them, which were all undone.
+	// Undone means that only restatements stated these names, and that all of those restatements were undone.
 	Undone bool
 
 	// The rest is zero unless a document finds against the record.
@@ -168,7 +168,7 @@ func (i *Item) takeLateDocuments(news LateNews) {
 		})
 		for _, a := range documents {
 			a.fate = freeze(news.Fate(a.Index))
-			a.followBack(max(lastIn(had, a.Index), i.lastRevisedBy(party, a.Index))) // a seller may revise after the sale
+			a.followBack(max(lastIn(had, a.Index), i.lastRevisedBy(party, a.Index))) // a seller may restate after the sale
 		}
 	}
 }

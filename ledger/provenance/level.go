@@ -42,9 +42,10 @@ type support struct {
 	superseded *support
 	amendment  *Amendment
 	replaced   []Part
-	// originOnly means that only the documents below that outlast a revision still count.
+	// originOnly means that a restatement changed the part here, but kept its origin. Of the earlier documents, only
+	// those that outlastsRevision accepts still count.
 	originOnly bool
-	// own is the support of a set item's component without the past of its piece; see partsWithPasts.
+	// own is the support of a set item's component without the replaced histories of its piece; see partsWithPasts.
 	own *support
 
 	// late is the late news that begins here, and sortedFrom leads to all of a mixed lot that this was sorted out of.

@@ -123,8 +123,8 @@ func (p Part) ListedBy() (event *Event) {
 }
 
 // Filed returns the documents on a line, or on its whole piece, since [Part.ListedBy]. For other parts it returns those
-// on the whole item since its last amendment. They are ordered by entry, and need not stand. A revision that keeps
-// the origin ends only the documents that measure the part.
+// on the whole item since its last amendment. They are ordered by entry, and need not stand. A restatement that
+// keeps the origin ends only the documents about the part's identity, weight or fineness.
 func (p Part) Filed() (list []*Attestation) {
 	if p.Line == 0 {
 		for _, a := range p.Item.Attestations {

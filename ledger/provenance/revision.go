@@ -10,21 +10,22 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file decides what a revision, the amendment of rules version 5, costs each part (SPEC.md, section 19.12).
+// This file decides which documents each part keeps in a restatement (SPEC.md, section 19.12). The names in the code
+// call a restatement a revision.
 
-// revised is what a revision has beyond a plain amendment.
+// revised holds the values that a restatement has and a plain amendment lacks.
 type revised struct {
-	oldLines []int // the number before the revision of each line that continues, ascending
+	oldLines []int // the old number of each line that was not dropped, ascending
 	// effects has the effect on the goods as a whole, followed by the effect on each line of the old bill.
 	effects []effect
 
-	// A preview lacks the fields below.
-	described     Described // the item's own description before the revision, which an undo restores
+	// Only a recorded restatement has the fields below. The result of PreviewRevision lacks them.
+	described     Described // the item's own description before the restatement, which an undo restores
 	undoneBy      *Event
 	hadOtherOwner bool
 }
 
-// effect is what a revision does to the documents of a part. A greater effect keeps more.
+// effect is what a restatement does to the documents of a part. A greater effect keeps more documents.
 type effect uint8
 
 const (
@@ -33,7 +34,8 @@ const (
 	keepsAllDocuments
 )
 
-// PreviewRevision returns the amendment that a revision would make. It has no Event. The bills leave out set items.
+// PreviewRevision returns the amendment that a restatement would make. The amendment has no Event. The bills of before
+// and after leave out set items.
 func PreviewRevision(before, after *custodyv1.ItemRegister, dropped []*custodyv1.DroppedLine) *Amendment {
 	return RevisionBetween(RecordOf(before), RecordOf(after), dropped)
 }
@@ -53,22 +55,25 @@ func RevisionBetween(before, after Record, dropped []*custodyv1.DroppedLine) *Am
 	return a
 }
 
-// IsRevision reports whether the amendment is one of rules version 5.
+// IsRevision reports whether the amendment is a restatement, and not a plain amendment. The receiver may be nil.
 func (a *Amendment) IsRevision() bool { return a != nil && a.revised != nil }
 
-// IsUndone reports whether the amendment is a revision that was undone. Its values then count only in screening.
+// IsUndone reports whether the amendment is a restatement that was undone. The values that it stated then count only in
+// screening.
 func (a *Amendment) IsUndone() bool { return a.IsRevision() && a.revised.undoneBy != nil }
 
-// HadOtherOwner reports whether anybody but the party of a revision had owned the item by then, or the goods that the
-// item was parted from.
+// HadOtherOwner reports whether the amendment is a restatement of goods that somebody other than the restating party
+// had owned before. Owners of the goods that the item was parted from count too.
 func (a *Amendment) HadOtherOwner() bool { return a.IsRevision() && a.revised.hadOtherOwner }
 
-// SpeaksOfLot reports whether a recorded amendment warns the other goods of its lot. A revision does that only if
-// the lot's registrant made it on goods that never had another owner.
+// SpeaksOfLot reports whether a recorded amendment can raise warnings for the other goods of its registered lot. A
+// restatement can do so only if the goods never had another owner, because a buyer must have no say in other buyers'
+// records.
 func (a *Amendment) SpeaksOfLot() bool { return a.Event.Named[0].Lot != nil && !a.HadOtherOwner() }
 
-// StaysWithinOwnLoss reports whether a recorded revision directly follows its party's loss of metal from a line, under
-// the same owners, and makes neither a line nor the piece heavier than before that loss.
+// StaysWithinOwnLoss reports whether a recorded restatement only takes back weight that its own party had recorded as
+// lost, as after sizing a ring. The loss must have made the item's previous version, and the owners must not have
+// changed since. Neither a line nor the piece may become heavier than it was before the loss.
 func (a *Amendment) StaysWithinOwnLoss() bool {
 	item := a.Event.Named[0]
 	work := item.versionAt(a.Event.Index - 1).event
@@ -96,8 +101,9 @@ func (a *Amendment) KeepsOriginOf(oldLine int) bool {
 	return a.effectOn(oldLine) >= keepsOriginDocuments
 }
 
-// LeavesUnchanged reports whether a part keeps all its documents. oldLine is as for KeepsOriginOf. That includes
-// a part with a further treatment, and an item with another description, as after a downgrade or a correction.
+// LeavesUnchanged reports whether a part keeps all its documents. oldLine is as for KeepsOriginOf. A part that only
+// gains a treatment counts as unchanged, and so does an item that only gets another description. A downgrade or a
+// correction could make those changes, and would end no document either.
 func (a *Amendment) LeavesUnchanged(oldLine int) bool {
 	return a.effectOn(oldLine) == keepsAllDocuments
 }
@@ -118,7 +124,7 @@ func (a *Amendment) LineAfter(oldLine int) int {
 	return oldLine
 }
 
-// lineBefore returns the old number of a line of the new bill, or 0 if a revision added the line.
+// lineBefore returns the old number of a line of the new bill, or 0 if a restatement added the line.
 func (a *Amendment) lineBefore(newLine int) int {
 	switch {
 	case !a.IsRevision():
@@ -129,6 +135,8 @@ func (a *Amendment) lineBefore(newLine int) int {
 	return a.revised.oldLines[newLine-1]
 }
 
+// effectOn returns the effect on a line of the old bill or, for 0, on the goods as a whole. A plain amendment keeps
+// only the documents of lines that stay the same, at the same position.
 func (a *Amendment) effectOn(oldLine int) effect {
 	switch {
 	case a.IsRevision() && oldLine >= 0 && oldLine < len(a.revised.effects):
@@ -139,10 +147,11 @@ func (a *Amendment) effectOn(oldLine int) effect {
 	return endsDocuments
 }
 
+// effectOnLine returns the effect of a restatement on a line that is not dropped.
 func (a *Amendment) effectOnLine(oldLine, newLine int) effect {
 	before, after := a.Before.Matter, a.After.Matter
 	was := before.Bill[oldLine-1]
-	if was.Mass == 0 && after.Count > max(before.Count, 1) { // more pieces have more of an unweighed material
+	if was.Mass == 0 && after.Count > max(before.Count, 1) { // more pieces would hold more of the unweighed material
 		return endsDocuments
 	}
 	e := effectOnMatter(was, after.Bill[newLine-1])
@@ -184,12 +193,13 @@ func (a *Amendment) keepsReportNumbers() bool {
 	return true
 }
 
-// effectOnMatter compares loose goods, or a line, before and after a revision.
+// effectOnMatter compares loose goods, or a line, before and after a restatement.
 func effectOnMatter(before, after rules.Matter) effect {
 	isSameKind := sameMaterial(before, after) && before.Nature == after.Nature && before.Stage == after.Stage
 	if !isSameKind || !onlyAddsTreatments(before, after) || !keepsSources(before, after) || coversMore(before, after) {
 		return endsDocuments
 	}
+	// The origin is kept. The other documents are kept too if nothing but the components and treatments differs.
 	before.Origin = after.Origin
 	before.Treatments = after.Treatments
 	if sameLine(before, after) {
@@ -206,8 +216,9 @@ func onlyAddsTreatments(before, after rules.Matter) bool {
 	return slices.Equal(before.Treatments, after.Treatments) || isTreated && !slices.ContainsFunc(before.Treatments, isLost)
 }
 
-// keepsSources reports whether a part has the same sources as before, and none of them gains weight. An unknown
-// origin counts as a source, because a supplier's answer may fill it in. That of an alloying metal does not.
+// keepsSources reports whether a part has the same sources as before, and none of them gains weight. An unknown origin
+// counts as a source, because a supplier's answer may fill it in later. The unknown origin of an alloying metal does
+// not count.
 func keepsSources(before, after rules.Matter) bool {
 	old, now := documentable(before), documentable(after)
 	var gained uint64
@@ -218,7 +229,8 @@ func keepsSources(before, after rules.Matter) bool {
 		}
 		gained += c.Micrograms - min(c.Micrograms, old[at].Micrograms)
 	}
-	// After a reweighing, the goods may weigh more than their sources. A revision has to apportion that difference.
+	// After a reweighing, the goods may weigh more than their sources. A restatement has to give that surplus to
+	// some source, so such a gain is allowed.
 	surplus := before.Mass - min(before.Mass, before.Book())
 	return len(old) == len(now) && (before.Unweighed() || gained <= surplus)
 }
@@ -289,7 +301,8 @@ func isMeasurement(claim custodyv1.Claim) bool {
 	return claim == custodyv1.Claim_CLAIM_IDENTITY || claim == custodyv1.Claim_CLAIM_MASS || claim == custodyv1.Claim_CLAIM_FINENESS
 }
 
-// outlastsRevision reports whether a document goes on counting for a part that keeps only its origin documents.
+// outlastsRevision reports whether a document still counts for a part that a restatement changed, but that keeps its
+// origin.
 func outlastsRevision(document *custodyv1.Attest) bool {
 	isAboutOrigin := func(c *custodyv1.ClaimMade) bool { return c.Claim == claimOrigin || c.Claim == claimProducer }
 	return slices.ContainsFunc(document.Claims, isAboutOrigin) || !measures(document)

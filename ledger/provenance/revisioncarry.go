@@ -8,19 +8,20 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file carries documents and history through a revision, and through its undo.
+// This file carries documents and history through a restatement, and through its undo (SPEC.md, section 19.12). The
+// glossary in doc.go explains "replaced history", which the names in the code call a past.
 
-// IsUndo reports whether the event takes a revision back.
+// IsUndo reports whether the event takes a restatement back.
 func (e *Event) IsUndo() bool {
 	body, _ := e.Body.(*custodyv1.Amend)
 	return body.GetRevision().GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO
 }
 
-// Undone returns the item's revisions that were undone, by entry. They are not among its Amendments.
+// Undone returns the item's restatements that were undone, by entry. They are not among its Amendments.
 func (i *Item) Undone() []*Amendment { return i.undone }
 
-// undo restores the description of an item whose earlier matter is already entered. The rules accept an undo only
-// directly after the item's restatement.
+// undo restores the description of an item, and moves its last restatement from Amendments to Undone. The builder has
+// already restored the item's matter. The rules accept an undo only directly after the item's restatement.
 func (i *Item) undo(event *Event) {
 	last := len(i.Amendments) - 1
 	a := i.Amendments[last]
@@ -34,7 +35,8 @@ func (i *Item) undo(event *Event) {
 	}
 }
 
-// lastRevisedBy returns the entry of a party's last revision of the item before another entry, or 0.
+// lastRevisedBy returns the entry of a party's last restatement of the item before another entry, or 0. Undone
+// restatements do not count.
 func (i *Item) lastRevisedBy(party ledger.PartyID, before uint64) uint64 {
 	for _, a := range slices.Backward(i.Amendments) {
 		if a.IsRevision() && a.Event.Party == party && a.Event.Index < before {
@@ -53,7 +55,8 @@ func (i *Item) partedFrom() *Item {
 	return i.MadeBy.Named[0]
 }
 
-// hadOwnerOtherThan reports whether anybody else owned the item before an entry, or its goods before they were parted.
+// hadOwnerOtherThan reports whether anybody but the party owned a share of the item before an entry. Owners of the
+// goods that the item was parted from count too, up to the parting.
 func (i *Item) hadOwnerOtherThan(party ledger.PartyID, until uint64) bool {
 	for at := i; at != nil; at = at.partedFrom() {
 		for _, span := range i.graph.Holders(at) {
@@ -66,7 +69,7 @@ func (i *Item) hadOwnerOtherThan(party ledger.PartyID, until uint64) bool {
 	return false
 }
 
-// oldPart returns the part among old that a part of the revised goods continues; ok is false for an added part.
+// oldPart returns the part among old that continues as p after the restatement. ok is false if the restatement added p.
 func (a *Amendment) oldPart(p Part, old []Part) (_ Part, ok bool) {
 	line := a.lineBefore(p.Line)
 	at := slices.IndexFunc(old, func(o Part) bool { return o.Line == line && o.Unlisted == p.Unlisted })
@@ -76,7 +79,8 @@ func (a *Amendment) oldPart(p Part, old []Part) (_ Part, ok bool) {
 	return old[at], true
 }
 
-// noteRevised adds the revision to the history of each part that it changes, but that keeps its origin.
+// noteRevised adds the restatement to the history of each part that it changes, but that keeps its origin. Such a part
+// is still made of its earlier state, so the replaced history only has to name the restatement and the old part.
 func (v *version) noteRevised(a *Amendment) {
 	before := v.from[0].parts()
 	for _, p := range v.parts() {
@@ -93,14 +97,15 @@ func (v *version) noteRevised(a *Amendment) {
 	}
 }
 
-// noteUndone keeps the values of an undone revision in the history of the restored parts, for screening.
+// noteUndone keeps the values that an undone restatement stated in the history of the restored parts, so that screening
+// still sees them. The receiver is the version that the undo made.
 func (v *version) noteUndone() {
 	a := v.undoes.amendment
 	restored := v.parts()
 	var added []Part
 	for _, p := range v.undoes.parts() {
 		switch old, continues := a.oldPart(p, restored); {
-		case p.Unlisted || a.keepsNew(p): // it stated nothing that the restored part lacks
+		case p.Unlisted || a.keepsNew(p): // the restatement gave this part no source that the restored part lacks
 		case continues:
 			past := a.undonePast([]Part{p})
 			for _, c := range p.Components {
@@ -113,19 +118,21 @@ func (v *version) noteUndone() {
 			added = append(added, p)
 		}
 	}
+	// No restored part corresponds to a line that the restatement added, so placePasts gives its history to all parts.
 	if len(added) > 0 {
 		v.unplaced = append(v.unplaced, a.undonePast(added))
 	}
 }
 
-// emptyPast returns a past that has only the amendment, and the parts that it replaced.
+// emptyPast returns a replaced history that names the amendment and the parts that it replaced, but does not yet lead
+// to the sources and documents of those parts.
 func (a *Amendment) emptyPast(replaced []Part) badPast {
 	past := Component{support: &support{amendment: a, replaced: replaced}}
 	past.addAmendments(a)
 	return badPast{past}
 }
 
-// undonePast returns a past with the sources of some parts as an undone revision stated them.
+// undonePast returns a replaced history that has only the sources which an undone restatement stated for some parts.
 func (a *Amendment) undonePast(stated []Part) badPast {
 	past := a.emptyPast(stated)
 	for _, p := range stated {
@@ -136,7 +143,8 @@ func (a *Amendment) undonePast(stated []Part) badPast {
 	return past
 }
 
-// addTo is like passTo, for parts that may have another past from the same event.
+// addTo gives a replaced history to each component of the heirs. Unlike passTo, addTo keeps any replaced history that
+// the same event has already given them.
 func (past badPast) addTo(heirs []Part) {
 	for _, heir := range heirs {
 		for n := range heir.Components {
@@ -150,8 +158,9 @@ func (c *Component) addPast(past badPast) {
 	c.takeDoubts(past)
 }
 
-// takeLateDoubts gives a component the dispute and the other origins of some late documents, which may be nil.
-// Otherwise a buyer could soften the verdict on a supplier's late answer by revising the goods.
+// takeLateDoubts copies the disputed flag and the alternative origins that late documents gave a replaced component.
+// from may be nil. Without this step, a buyer could restate the goods to get a milder screening verdict on a supplier's
+// late answer.
 func (c *Component) takeLateDoubts(from *lateOrigin) {
 	if from == nil {
 		return
@@ -166,8 +175,13 @@ func (c *Component) takeLateDoubts(from *lateOrigin) {
 	c.late = &late
 }
 
-// placePasts hands the pasts that belong to no particular part to all parts of the version. A piece that consists
-// only of set items has no such part. It keeps those pasts until it has one, and lends them to its set items for good.
+// placePasts gives each replaced history that has no heir yet, which is listed in v.unplaced, to all parts of the
+// version.
+//
+// A piece that consists only of set items has no part of its own. Its replaced histories then stay in v.unplaced, from
+// version to version, until the piece gets a part. They are also added to v.lent, which never shrinks. Whenever set
+// items are read as parts of this piece, partsWithPasts adds the histories in v.lent to them. So dropping the last line
+// of a piece ends no warning.
 func (v *version) placePasts() {
 	added := v.unplaced
 	if len(v.from) > 0 && len(v.from[0].lent) > 0 {
@@ -187,7 +201,9 @@ func (v *version) placePasts() {
 	v.unplaced = nil
 }
 
-// partsWithPasts returns the parts of the items set in a piece, with the pasts that the piece lends them.
+// partsWithPasts returns the parts of the items that are set in a piece, each with the replaced histories that
+// placePasts listed for them. The components are copies, so a set item that is read by itself does not have those
+// histories.
 func (i *Item) partsWithPasts() (parts []Part) {
 	for _, child := range i.Children {
 		parts = append(parts, child.Parts()...)
@@ -207,7 +223,8 @@ func (i *Item) partsWithPasts() (parts []Part) {
 	return parts
 }
 
-// KeepsDates reports whether the dates and locations from before the amendment still count for the part.
+// KeepsDates reports whether the dates and locations from before the amendment still count for the part. They do if the
+// part kept its origin, or if the amendment was undone.
 func (f Former) KeepsDates() bool { return f.Amendment.IsUndone() || f.Amendment.keepsOld(f.Part) }
 
 // AmendedLine names a part by its line before an amendment. The line 0 stands for all of the goods.
@@ -216,8 +233,9 @@ type AmendedLine struct {
 	Line      int
 }
 
-// Continued returns the parts that this part continues, or was made of, across amendments. The other replaced parts
-// in its history only share their bad news with it.
+// Continued returns, for each amendment that the material of this part went through, the line that the material was in
+// before that amendment. The history of the part may have further replaced parts. The part has inherited their
+// warnings, but does not consist of their material.
 func (p Part) Continued() (list []AmendedLine) {
 	type place struct {
 		*version
@@ -249,7 +267,8 @@ func (p Part) Continued() (list []AmendedLine) {
 	return list
 }
 
-// lineInLot returns the number that a line would have if no revision had dropped a line before it.
+// lineInLot returns the number that a line would have if no line had ever been dropped or removed from the item. Until
+// the item is first restated, lineInLot returns the present number (SPEC.md, section 24.7).
 func (v *version) lineInLot(line int) int {
 	if !slices.ContainsFunc(v.item.Amendments, func(a *Amendment) bool { return a.IsRevision() && a.Event.Index <= v.event.Index }) {
 		return line

@@ -28,7 +28,8 @@ func (finder *SlipFinder) Of(c Component) Mentions {
 		return Mentions{}
 	}
 	firm := finder.firm(slipVisit{c.support, false}, true)
-	// A document on a whole piece may name the country of another line. That makes no undone value firm.
+	// A document on a whole piece may name the country of another line. If only an undone restatement stated that
+	// country for this component, the country must stay a slip.
 	if slices.ContainsFunc(c.digest().amended, func(at *support) bool { return at.amendment.IsUndone() }) {
 		firm = firm.without(firm.without(c.everWithoutUndone()))
 	}
@@ -83,7 +84,7 @@ func (finder *SlipFinder) firm(top slipVisit, sharesPast bool) (firm Mentions) {
 	return firm
 }
 
-// everWithoutUndone returns what was ever stated about the component, other than by a revision that was undone.
+// everWithoutUndone returns what was ever stated about the component, other than by a restatement that was undone.
 func (c Component) everWithoutUndone() Mentions {
 	var standing []*support
 	c.support.walk(func(at *support) {

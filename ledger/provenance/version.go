@@ -17,9 +17,9 @@ type version struct {
 	refiner string // the accredited name of the party that refined it
 
 	amendment *Amendment // that made it; nil for the pieces around an amended item
-	undoes    *version   // the version whose revision it takes back
-	unplaced  []badPast  // see placePasts
-	lent      []badPast  // likewise
+	undoes    *version   // for the version of an undo: the version that the undone restatement made
+	unplaced  []badPast  // replaced histories that have no heir yet; see placePasts
+	lent      []badPast  // replaced histories that the set items have as parts of this piece; see placePasts
 
 	descriptions []*custodyv1.Description // of the lines of its bill
 	attestations []*Attestation           // about the item while it was so
@@ -57,7 +57,7 @@ func newVersion(item *Item, matter rules.Matter, event *Event) *version {
 		case *custodyv1.Correct:
 			v.flow = flowCorrected
 		case *custodyv1.Amend:
-			if event.IsUndo() { // the goods continue from before the revision
+			if event.IsUndo() { // the goods continue from before the restatement
 				v.from = item.current().from
 			}
 		}

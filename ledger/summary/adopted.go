@@ -8,8 +8,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// dropAdopted removes the findings that a revision has put on the record (SPEC.md, section 22.11). It has to come last,
-// because earlier views and later records of the goods, which may have the old value, still get those findings.
+// dropAdopted removes each finding that a restatement has made the record agree with (SPEC.md, section 22.11). It must
+// run after all concerns are collected, and only for the summary's own item. Earlier views and later records of the
+// goods may still have the old value, and must still get the finding.
 func (a *assessment) dropAdopted() {
 	a.found = slices.DeleteFunc(a.found, func(c Concern) bool {
 		isFinding := (c.Code == NatureFound || c.Code == OriginFound) && !c.Past
@@ -26,7 +27,8 @@ func (a *assessment) dropAdopted() {
 	})
 }
 
-// hasAdopted reports whether a revision has made the part's record agree with a finding. Making a value unknown does not.
+// hasAdopted reports whether a restatement has made the part's record agree with a finding. Making a value unknown is
+// not agreement.
 func (r record) hasAdopted(f Finding) bool {
 	present := r.revised.traits
 	if f.Nature != "" {
@@ -69,7 +71,7 @@ func (r record) hasAdopted(f Finding) bool {
 	return len(f.Countries) == 0 || slices.Equal(countries, f.Countries) || becameGrown && len(countries) == 0
 }
 
-// hasRevised reports whether a revision changed one of some fields of the part itself, or of what it was made of.
+// hasRevised reports whether a restatement changed one of the fields, in the part itself or in what it was made of.
 func (r record) hasRevised(fields ...Field) bool {
 	isMeant := func(c Change) bool { return slices.Contains(fields, c.Field) }
 	return slices.ContainsFunc(r.revised.own, func(e *edit) bool {
@@ -84,10 +86,10 @@ func (r record) disputesOrigin(concerns Concerns) bool {
 	})
 }
 
-// IsRestatement reports whether the concern is the note of a revision.
+// IsRestatement reports whether the concern is the note of a restatement.
 func (c Concern) IsRestatement() bool { return c.Code == Amended && c.Ground == ByOwner }
 
-// HasAdopted reports whether the concerns of a summary lack the finding of an advisory, because a revision has put
+// HasAdopted reports whether the concerns of a summary lack the finding of an advisory, because a restatement has put
 // that finding on the record. Advisory lists keep such findings. The summary must not be older than the advisory.
 func (list Concerns) HasAdopted(advised Concern) bool {
 	fields := []Field{FieldNature}

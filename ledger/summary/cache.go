@@ -41,7 +41,7 @@ type Cache struct {
 	histories memo[*editPath, editHistory]
 	shared    memo[changesID, Changes]
 	upgrades  memo[changesID, Changes]
-	stale     memo[[2]*provenance.Amendment, Changes] // of an amendment of the lot, before a revision
+	stale     memo[[2]*provenance.Amendment, Changes] // results of staleBefore, by amendment and restatement
 
 	limited bool // the summaries are to be signed
 }

@@ -8,32 +8,34 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// earlierGoodsMax bounds the replaced records of a part that the news of other goods is compared with.
+// earlierGoodsMax bounds the earlier goods of a part. Findings on other goods are compared with each of them.
 const earlierGoodsMax = 64
 
-// revisedPart is what amendments did to a part. It is zero unless the part's history has a revision.
+// revisedPart is what amendments did to a part. It is zero unless the part's history has a restatement.
 type revisedPart struct {
-	traits traits // of today
+	traits traits // the part's present values
 	editHistory
-	own    []*edit  // of the parts that it continues, or was made of
-	stated []traits // today's, and those that revisions gave the part itself
+	own    []*edit  // the edits that the part descends from
+	stated []traits // the present values, and the values after each restatement among own
 
 	adoptedOrigin bool // dropAdopted has removed a finding on its origin
 }
 
-// sharedChangesMax bounds the changes of one field that raise a warning for parts which only share their history.
+// sharedChangesMax bounds the changes of one field that warn a part which does not descend from their edits.
 const sharedChangesMax = 16
 
-// editHistory is all edits in the history of a part that were not undone. Lines that were amended together share one.
+// editHistory has all edits in the history of a part, except undone ones. Lines that were amended together share one
+// editHistory.
 type editHistory struct {
-	edits   map[provenance.AmendedLine][]*edit // the line 0 has all edits of its amendment
-	made    map[*edit][]madeChange             // a change that no later edit refills has no Now
-	shared  []madeChange                       // those that warn every part
-	earlier []rules.Matter                     // the different goods that revisions replaced
-	gained  bool                               // a revision gave the part matter that its earlier owners did not record
+	edits   map[provenance.AmendedLine][]*edit // the key with line 0 has all edits of its amendment
+	made    map[*edit][]madeChange             // Now is empty if no later edit gave the field a value
+	shared  []madeChange                       // the changes that warn every part with this history
+	earlier []rules.Matter                     // the earlier goods: the different parts that restatements replaced
+	gained  bool                               // a restatement added material that earlier owners did not record
 }
 
-// editPath identifies a list of replacements.
+// editPath is a list of replacements, linked from the last to the first. The cache keeps one pointer for each list, so
+// the pointer serves as the key of an editHistory.
 type editPath struct {
 	before *editPath
 	last   provenance.Replacement
@@ -43,11 +45,12 @@ type editPath struct {
 type edit struct {
 	provenance.Former
 	before, after traits        // after is nil if the part was dropped
-	became        *rules.Matter // likewise
+	became        *rules.Matter // nil if the part was dropped
 	changes       Changes
-	continued     []provenance.AmendedLine // by the part before the amendment
+	continued     []provenance.AmendedLine // the earlier edits that the edited part descends from
 }
 
+// readRevisions collects the edits in the part's history, and finds those that the part descends from.
 func (r record) readRevisions() (p revisedPart) {
 	if !slices.ContainsFunc(r.history.Amendments, (*provenance.Amendment).IsRevision) {
 		return p
@@ -80,6 +83,8 @@ func sortEdits(edits []*edit) []*edit {
 	return slices.Compact(edits)
 }
 
+// readEdits makes an edit of each part that some replacements replaced. It skips unlisted parts and undone
+// restatements.
 func (cache *Cache) readEdits(path *editPath) editHistory {
 	var edits []*edit
 	for ; path != nil; path = path.before {
@@ -110,7 +115,9 @@ func (cache *Cache) readEdits(path *editPath) editHistory {
 	return h
 }
 
-// sharedChanges returns the first different changes of each field that can raise a warning. It counts upgrades apart.
+// sharedChanges returns the changes that also warn the parts which only share their history: retractions, and refills
+// that are upgrades, by exposed amendments. Each field has a separate limit for retractions, for upgrades, and for
+// changes that are both.
 func (cache *Cache) sharedChanges(edits []*edit, made map[*edit][]madeChange) (list []madeChange) {
 	type kind struct {
 		field              Field
@@ -139,6 +146,7 @@ func (cache *Cache) editOf(old provenance.Former) *edit {
 	return cache.edits.get(key, func(provenance.AmendedLine) *edit { return newEdit(old) })
 }
 
+// newEdit compares a replaced part with the part that it continues as, if there is one.
 func newEdit(old provenance.Former) *edit {
 	a := old.Amendment
 	e := &edit{Former: old, before: traitsOfPart(a.Before, old.Line), continued: old.Continued()}
@@ -163,15 +171,16 @@ func newEdit(old provenance.Former) *edit {
 	return e
 }
 
-// madeChange is a change to a known value, with the amendment that answers for it.
+// madeChange is a change of an edit, with the amendment for which the change raises its warnings.
 type madeChange struct {
 	Change
 	by       *provenance.Amendment
-	isRefill bool // the value was unknown in between
+	isRefill bool // the value was unknown between Was and Now
 }
 
-// madeChanges returns the changes that may warn the part, perhaps twice. A value that a revision made unknown, and that
-// no later edit gave, is compared with the part's own. For a plain amendment, see record.refilled.
+// madeChanges returns the changes that may warn the part. The list may have repeats. If a restatement made a value
+// unknown, and no later edit gave a new value, the old value is compared with the part's present value. record.refilled
+// does the same for a plain amendment.
 func (r record) madeChanges() []madeChange {
 	list, present := slices.Clone(r.revised.shared), r.revised.traits
 	for _, e := range r.revised.own {
@@ -186,10 +195,10 @@ func (r record) madeChanges() []madeChange {
 	return list
 }
 
-// madeChangesOf returns the changes of the revisions among some edits. A value that any amendment made unknown is
-// compared with the next value that an edit gave the part.
+// madeChangesOf returns, for each edit, the changes that a restatement made. If any amendment, even a plain one, made a
+// value unknown and a later edit has a new value, the result has the refill from the old value to the new one.
 func madeChangesOf(edits []*edit) map[*edit][]madeChange {
-	later := map[provenance.AmendedLine][]*edit{} // the edits that continue a line of an amendment
+	later := map[provenance.AmendedLine][]*edit{} // for each amended line, the later edits that descend from it
 	for _, e := range edits {
 		for _, at := range e.continued {
 			later[at] = append(later[at], e)
@@ -214,8 +223,9 @@ func madeChangesOf(edits []*edit) map[*edit][]madeChange {
 	return made
 }
 
-// nextValue returns the value that follows one which the edit made unknown, or "". The edit's own amendment answers
-// for a value that a specify filled in.
+// nextValue returns the first value that later edits have for a field which this edit made unknown, or "". by is the
+// amendment that gave the value. If an event between the edits filled the value in, such as a specify, by is this
+// edit's own amendment.
 func (e *edit) nextValue(blanked Change, later []*edit) (value string, by *provenance.Amendment) {
 	for _, next := range later {
 		if !next.before.has(FieldMaterial, blanked.Of) {

@@ -4,12 +4,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
-// This file keeps the warnings of an amendment up to date when its party fixes the goods again (SPEC.md, section 22.11).
+// This file updates the warning that an amendment raises for other goods, after the amendment's party has fixed the
+// amended goods again (SPEC.md, section 22.11).
 
-// followedChanges are the changes of an amendment, with the values that its follow-ups have left.
+// followedChanges are the changes of an amendment, updated to the values that its follow-ups gave.
 type followedChanges struct {
 	changes Changes
-	// sequels has the step to the latest value for each change that keeps its own, because that is bad news.
+	// sequels has the second change that follows some of the changes in a warning. If a change ends at an adverse
+	// value, its sequel leads from that value to the latest one. If its line was dropped since, the sequel is the drop.
 	sequels map[Change]Change
 }
 
@@ -53,7 +55,8 @@ func (cache *Cache) followChanges(first *provenance.Amendment) followedChanges {
 	return f
 }
 
-// addLatest adds a change with its latest value, or with the first value since then that is bad news.
+// addLatest adds a change whose new value is the latest value of its field, unless that is the old value again. If the
+// field had an adverse value in between, the change ends at the first such value instead, and gets a sequel.
 func (cache *Cache) addLatest(f *followedChanges, c Change, part *followedPart) {
 	changeTo := func(state traits) Change {
 		if state.has(c.Field, c.Now) {
@@ -79,7 +82,8 @@ func (cache *Cache) addLatest(f *followedChanges, c Change, part *followedPart) 
 	}
 }
 
-// hidesBadNews reports whether other goods must still be told of the value that a follow-up replaced.
+// hidesBadNews reports whether a value that a follow-up replaced is adverse, so that other goods must still be told of
+// it. sequel is the change from that value to the latest value.
 func (cache *Cache) hidesBadNews(sequel Change, latest traits) bool {
 	if sequel.Was == "" || sequel.Now == "" {
 		return sequel.Now == ""

@@ -20,8 +20,8 @@ type Former struct {
 	OnBill   bool         `json:"on_bill,omitempty"`
 	Unlisted bool         `json:"unlisted,omitempty"`
 	Tariff   Tariff       `json:"tariff,omitzero"`
-	// Dates has the month of the amendment, and the evidence filed since. After a revision that kept the origin or
-	// was undone, it has all evidence, and the month of the last other amendment.
+	// Dates has the month of the amendment, and the evidence filed since. After a restatement that kept the origin
+	// or was undone, it has all evidence, and the month of the last amendment that did neither.
 	Dates Dates `json:"dates"`
 	// Partly means that the amended goods were since mixed with others.
 	Partly bool `json:"partly,omitempty"`
@@ -178,8 +178,9 @@ func (cache *Cache) addsNothing(old provenance.Former) bool {
 	return LargestStone(old.Matter, old.Matter.Mass).coarse() == LargestStone(*became, became.Mass).coarse()
 }
 
-// formerStone returns the size of the largest stone of a replaced component. After a revision, a signed summary has
-// the exact weight only of the reader's own single stone, since other weights could give away the size of a lot.
+// formerStone returns the size of the largest stone of a replaced component. After a restatement, a signed summary has
+// the exact weight only for a line or a single stone of the reader's own item. Other weights could disclose the size of
+// somebody else's goods.
 func (r record) formerStone(old provenance.Former, micrograms uint64) Size {
 	const point, carat = 2_000, 200_000
 	size := LargestStone(old.Matter, micrograms)
@@ -192,7 +193,7 @@ func (r record) formerStone(old provenance.Former, micrograms uint64) Size {
 }
 
 // WithCountries returns the replaced record with every country that was ever stated for the part as it is today.
-// Otherwise an owner could first revise a stone to below the size of a ban, and then give it the banned origin.
+// Otherwise an owner could first restate a stone to below the size of a ban, and then give it the banned origin.
 func (f Former) WithCountries(part rules.Matter, present Origin) Former {
 	countries := union(present.Earlier.Countries, strings.Fields(present.Countries)...)
 	sources := append([]rules.Source{present.Source}, present.Alternatives...)

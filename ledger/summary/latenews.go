@@ -172,7 +172,7 @@ func (news *lateNews) add(c Concern, via Via) {
 }
 
 // lateNames takes a mistake for a slip unless the goods were sold, or were somebody else's, while it stood.
-// An undone revision is always a slip.
+// An undone restatement is always a slip.
 func (r record) lateNames(h *lateHistory, sales func() []uint64) lateNames {
 	names := lateNames{firm: []provenance.Mentions{h.firm}}
 	for _, s := range h.mistakes {

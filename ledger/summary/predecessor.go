@@ -30,7 +30,7 @@ type earlierRecord struct {
 type earlierPart struct {
 	material     string
 	isMetal      bool
-	isRevised    bool // it has only what was said after a revision; see unrevised
+	isRevised    bool // it has only what was said after a restatement; see unrevised
 	origins      []earlierOrigin
 	predecessors []predecessor
 }
@@ -57,7 +57,7 @@ func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
 			earlier.parts = append(earlier.parts, p)
 		}
 		earlier.concerns = List(a.found...).Adverse().Filter(func(c Concern) bool {
-			// A revision that adopts a finding turns it into a downgrade, which must pass on in the finding's place.
+			// A restatement that agrees with a finding may end it, and raises Downgraded. That warning must pass on instead.
 			replacesFinding := c.Code == Downgraded && slices.ContainsFunc(records, record.isRevised)
 			return c.isFinding() || replacesFinding || c.Code.Rank() == Stop
 		})
@@ -74,7 +74,7 @@ func (c Concern) isFinding() bool {
 // inherit adds what passes to a part from its predecessors, and from theirs.
 func (r *record) inherit() {
 	seen := make(map[predecessor]bool, len(r.late.predecessors))
-	// A revision of the part's material ends nothing that the part has inherited.
+	// Restating the part as another material must not end what it inherits, so its earlier goods are matched too.
 	goods := append([]rules.Matter{r.Matter}, r.revised.earlier...)
 	for open := slices.Clone(r.late.predecessors); len(open) > 0; open = open[1:] {
 		p := open[0]

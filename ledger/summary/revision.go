@@ -10,9 +10,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file has the concerns that goods get from their own revisions (SPEC.md, section 22.11).
+// This file has the concerns that goods get from their own restatements (SPEC.md, section 22.11).
 
-// ByOwner is the ground of Amended for a revision, which any owner or the seller of the goods may have made.
+// ByOwner is the ground of Amended for a restatement, which any owner or the seller of the goods may have made.
 const ByOwner = "owner"
 
 // afterWork is the exposure of goods that were worked on. Their concern has no ground.
@@ -20,7 +20,7 @@ const afterWork = "work"
 
 const monthLayout = "2006-01"
 
-// RevisedMonth returns the start of the month of the revision that raised the concern, in Unix milliseconds. It
+// RevisedMonth returns the start of the month of the restatement that raised the concern, in Unix milliseconds. It
 // returns 0 for all other concerns. The month stands in Detail, because readers take At for a day.
 func (c Concern) RevisedMonth() uint64 {
 	if c.Code != Amended && c.Code != Upgraded && c.Code != OriginCorrected {
@@ -37,7 +37,7 @@ func monthOfRevision(revision *provenance.Amendment) string {
 	return time.UnixMilli(int64(revision.Event.RecordedAt)).UTC().Format(monthLayout)
 }
 
-// addPieceRevisions adds the revisions of a piece, and of the pieces set in it, as concerns of the whole item.
+// addPieceRevisions adds the restatements of a piece, and of the pieces set in it, as concerns of the whole item.
 func (a *assessment) addPieceRevisions(piece *provenance.Item) {
 	if !isPiece(piece.Matter) {
 		return
@@ -52,7 +52,7 @@ func (a *assessment) addPieceRevisions(piece *provenance.Item) {
 	}
 }
 
-// addRevisions adds the revisions in the history of a part.
+// addRevisions adds the concerns of the restatements in the history of a part.
 func (a *assessment) addRevisions(part int, r record) {
 	if !r.isRevised() {
 		return
@@ -81,8 +81,8 @@ func (a *assessment) addRevisions(part int, r record) {
 	}
 }
 
-// addRevision adds the note of a revision and the warning of its upgrades. It returns the changes that the reader of
-// an item may see.
+// addRevision adds the note of a restatement and the warning of its upgrades. It returns the changes that the summary's
+// reader may see.
 func (a *assessment) addRevision(part int, item *provenance.Item, revision *provenance.Amendment) Changes {
 	changes := a.cache.changes.get(revision, ChangesOf)
 	if id := revision.Event.Named[0].ID; id != item.ID && id != a.item.ID {
@@ -100,7 +100,7 @@ func (a *assessment) addUpgrades(part int, amendment *provenance.Amendment, upgr
 		return
 	}
 	c := Concern{Code: Upgraded, Ground: a.cache.exposures.get(event, exposure), Detail: monthOfRevision(amendment), Changes: upgrades}
-	// The registrant's correction of grades raises no warning, so the same revision raises none.
+	// The registrant could correct the grades without a warning, so a restatement that does no more gets only a note.
 	onlyCorrects := isAmendable(event) && !amendment.HadOtherOwner() && amendment.LeavesUnchanged(0)
 	raisesOnlyWeight := !slices.ContainsFunc(upgrades, func(c Change) bool { return c.Field != FieldWeight })
 	takesBackSizing := raisesOnlyWeight && amendment.StaysWithinOwnLoss()
@@ -116,7 +116,8 @@ func (a *assessment) addUpgrades(part int, amendment *provenance.Amendment, upgr
 	a.add(part, c, event)
 }
 
-// retraction returns the warning of a change that takes back a country, or does what a downgrade does.
+// retraction returns the warning of a change that replaces a country, takes back the nature "natural", or adds a
+// treatment. ok is false for any other change.
 func (made madeChange) retraction() (c Concern, ok bool) {
 	amendment, change := made.by, made.Change
 	was, now := strings.Fields(change.Was), strings.Fields(change.Now)
@@ -134,7 +135,7 @@ func (made madeChange) retraction() (c Concern, ok bool) {
 	return c, true
 }
 
-// addRetraction warns of a retraction by an exposed amendment.
+// addRetraction adds the warning of a retraction, if somebody may have relied on the record before its amendment.
 func (a *assessment) addRetraction(part int, r record, made madeChange) {
 	amendment, change := made.by, made.Change
 	c, ok := made.retraction()
@@ -151,12 +152,13 @@ func (a *assessment) addRetraction(part int, r record, made madeChange) {
 	}
 }
 
-// isRevised reports whether the part's history has a revision, even an undone one.
+// isRevised reports whether the part's history has a restatement, even an undone one.
 func (r record) isRevised() bool {
 	return r.revised.traits != nil
 }
 
-// gainsMatter reports whether a revision gave the part matter that its earlier owners did not record.
+// gainsMatter reports whether the edit gave the part more or other material than its earlier owners had recorded. The
+// chain of owners then has a gap. Goods that are still amendable have no earlier owners to contradict.
 func (e *edit) gainsMatter() bool {
 	switch {
 	case isAmendable(e.Amendment.Event) || e.KeepsDates():
@@ -184,7 +186,8 @@ func isAmendable(event *provenance.Event) bool {
 	return slices.ContainsFunc(event.Changes.Items, func(i rules.Item) bool { return i.ID == event.Named[0].ID && i.Amendable })
 }
 
-// exposureOfItem is exposureBy for a revision of goods that are not amendable. It reads no other goods of the lot.
+// exposureOfItem is exposureBy for a restatement of goods that are not amendable. It looks only at the item and its
+// ancestors, and not at other goods of the registered lot.
 func exposureOfItem(revision *provenance.Amendment, isReliedOn func(*provenance.Attestation) bool) string {
 	item := revision.Event.Named[0]
 	isWorked, isDivided := item.Lot == nil, !item.Begins()

@@ -10,11 +10,13 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// This file keeps a revision from ending the warnings that other goods raise, and from reaching goods that it is not
-// about (SPEC.md, section 22.11).
+// This file has two jobs (SPEC.md, sections 22.11 and 24.7). A restatement must not end a warning that other goods
+// raise, unless it agrees with that warning. A restatement must also not change, or disclose anything to, the summaries
+// of former owners and of later records.
 
-// despiteRevisions returns what some news says against the part or else against a record that a revision of the part
-// replaced. So a revision ends a warning only by adopting what the warning says.
+// despiteRevisions calls news, which tests whether an event or a finding raises a concern for a part. If it raises none
+// for the part as recorded today, it is tried on each of the part's earlier goods. So an owner cannot end a warning by
+// restating a diamond as a sapphire, but only by accepting the value that the warning gives.
 func (r record) despiteRevisions(news func(record) (Concern, bool)) (Concern, bool) {
 	if c, ok := news(r); ok || !r.isRevised() {
 		return c, ok
@@ -45,8 +47,12 @@ func (t traits) adopts(c Change) bool {
 	return t != nil && t.has(c.Field, c.Now)
 }
 
-// evaded returns the changes of a lot's amendment that were stale until a later owner's revision of the part, which
-// did not adopt them.
+// evaded returns the changes of an amendment in the part's registered lot that must still warn the part, although a
+// later owner has restated the part since. Those are the changes whose old value the goods had just before such a
+// restatement. A change no longer warns once a restatement has given the goods its new value.
+//
+// For example, a dealer amends the rest of a lot from Botswana to Russia. A buyer of that lot then restates its own
+// share from Botswana to Canada. The buyer's goods no longer have the old value, but they keep the warning.
 func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, changes Changes) (stale Changes) {
 	for _, stage := range r.stages {
 		for _, revision := range stage.amendments() {
@@ -68,7 +74,8 @@ func (a *assessment) evaded(r record, s stage, amendment *provenance.Amendment, 
 	return stale
 }
 
-// goesBelow reports whether a change lowers the fineness of a metal, and a revision leaves all of that metal lower still.
+// goesBelow reports whether a change lowers the fineness of a metal, and a restatement leaves every part of that metal
+// with a still lower fineness. The warning would then add nothing.
 func goesBelow(revision *provenance.Amendment, c Change) bool {
 	if c.Field != FieldFineness || c.Upgrade {
 		return false
@@ -78,7 +85,8 @@ func goesBelow(revision *provenance.Amendment, c Change) bool {
 	return len(parts) > 0 && !slices.ContainsFunc(parts, mayBeAsFine)
 }
 
-// staleBefore returns the changes of a lot's amendment that were stale for any part just before a revision.
+// staleBefore returns those changes of an amendment in a registered lot whose old value any part of the restated goods
+// had just before the restatement.
 func staleBefore(revision, amendment *provenance.Amendment, lot *provenance.Lot, changes Changes) Changes {
 	isStale := map[Change]bool{}
 	for _, part := range partTraits(revision.Before) {
@@ -89,8 +97,11 @@ func staleBefore(revision, amendment *provenance.Amendment, lot *provenance.Lot,
 	return changes.filter(func(c Change) bool { return isStale[c] })
 }
 
-// laterRevision returns what a seller's revision says against the view of its sale, which hides the revision after a repair.
-// Like a later correction or downgrade, it tells only of the nature, treatments and countries, and of lower fineness.
+// laterRevision returns the changes of a seller's restatement that the buyer outside the ledger must be warned of. It
+// applies to a restatement beyond the horizon, such as one after a repair, which the view of the sale does not show.
+//
+// Like a later correction or downgrade, the warning has only changes of the material, nature, treatments, countries and
+// fineness, and no upgrades.
 func (r record) laterRevision(revision *provenance.Amendment) Changes {
 	if !revision.IsRevision() || revision.IsUndone() || revision.SpeaksOfLot() {
 		return nil
@@ -111,8 +122,9 @@ func (r record) laterRevision(revision *provenance.Amendment) Changes {
 	return followed.withSequels(news)
 }
 
-// onOwnRecord returns the changes of a later correction without the values that it built on, which may be those of a
-// later owner's revision. The added countries go with the part's own, and the old places are left out.
+// onOwnRecord rewrites the changes of a later correction so that they start from the part's own values. The values that
+// the correction replaced may come from a later owner's restatement, which the reader must not learn. A change of
+// countries becomes the part's countries plus the added ones, and a change of a place loses its old value.
 func (r record) onOwnRecord(changes Changes) (list Changes) {
 	own := r.traits()
 	for _, c := range changes {
@@ -129,7 +141,8 @@ func (r record) onOwnRecord(changes Changes) (list Changes) {
 	return list
 }
 
-// matter returns the item's matter of today, or that before its first revision after the part's matter left it.
+// matter returns the item's present matter. If the item's next amendment after the part's material left it is a
+// restatement, matter returns the matter from before that restatement.
 func (p point) matter() rules.Matter {
 	if p.left != p.item.End() {
 		if later := p.item.AmendedAfter(p.left); later.IsRevision() {
@@ -139,7 +152,7 @@ func (p point) matter() rules.Matter {
 	return p.item.Matter
 }
 
-// undone returns the item's undone revisions from before the matter left it.
+// undone returns the item's undone restatements from before the part's material left the item.
 func (p point) undone() []*provenance.Amendment {
 	all := p.item.Undone()
 	if p.left == p.item.End() {
@@ -148,14 +161,15 @@ func (p point) undone() []*provenance.Amendment {
 	return all[:sort.Search(len(all), func(i int) bool { return all[i].Event.Index > p.left })]
 }
 
-// revisedRecord is an earlier record, with its first revision after a later record was tied to it.
+// revisedRecord is a predecessor, with its first restatement after a later record was tied to it.
 type revisedRecord struct {
 	item     *provenance.Item
 	revision *provenance.Event
 }
 
-// unrevised returns an earlier record from before a revision, with what documents have said of the goods since.
-// A seller can revise goods that somebody else has registered as a trade-in, and has no say in that record.
+// unrevised returns a predecessor as it was before a restatement, together with what documents have said of the goods
+// since. A seller can restate goods that somebody else has already registered as a trade-in, but must have no say in
+// that new record.
 func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 	view := key.item.BeforeRevision(key.revision)
 	then, today := cache.earlierRecord(view), cache.earlierRecord(key.item)
@@ -180,7 +194,8 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 		all.parts = append(all.parts, part)
 	}
 
-	// Both have today's stops, of which some may rest on a name or a number that only a revision gave.
+	// Both views have today's stops. A stop does not pass on if it rests on a name or a number that only a
+	// restatement gave.
 	passes := func(c Concern) bool {
 		switch {
 		case c.Past || c.Via != "":
@@ -194,7 +209,7 @@ func (cache *Cache) unrevised(key revisedRecord) earlierRecord {
 	}
 	all.concerns = then.concerns.Filter(passes)
 	for _, c := range today.concerns.Filter(passes) {
-		if c.Code == Downgraded { // the seller's own word, which is too late for that record
+		if c.Code == Downgraded { // the seller said this after the later record was made
 			continue
 		}
 		if slices.ContainsFunc(then.concerns, func(known Concern) bool { return known.covers(c) }) {
@@ -230,7 +245,8 @@ func hasProducer(names []string, producer string) bool {
 	})
 }
 
-// isNewNumber reports whether the revision of a record, or a later one, gives the number in an advisory's detail.
+// isNewNumber reports whether the predecessor's restatement, or a later amendment, gives the number in an advisory's
+// detail.
 func isNewNumber(key revisedRecord, detail string) bool {
 	isMeant := func(id provenance.OutsideID) bool { return strings.TrimSpace(id.Issuer+" "+id.Number) == detail }
 	return slices.ContainsFunc(key.item.EventsFrom(key.revision.Index), func(e *provenance.Event) bool {
@@ -238,7 +254,8 @@ func isNewNumber(key revisedRecord, detail string) bool {
 	})
 }
 
-// concealLaterNames takes the name out of each recall that reaches a view only by a revision which the view lacks.
+// concealLaterNames removes the producer's name from each recall whose name only a restatement after the cut-off
+// states. A former owner must not learn names from a later owner's record.
 func (a *assessment) concealLaterNames() {
 	var isLater memo[string, bool]
 	for i, c := range a.found {
@@ -249,7 +266,7 @@ func (a *assessment) concealLaterNames() {
 	}
 }
 
-// isLaterName reports whether a revision after the cut-off states a recalled name that the view does not have.
+// isLaterName reports whether a restatement after the cut-off states a recalled name that the view does not have.
 func (a *assessment) isLaterName(name string) bool {
 	items := map[*provenance.Item]bool{a.item: true}
 	for _, r := range a.records {

@@ -11,7 +11,7 @@ import (
 )
 
 // isSlip reports whether an amendment, correction or downgrade is the registrant's own, from before any sale or document.
-// A revision that was undone is a slip too.
+// A restatement that was undone is a slip too.
 func (cache *Cache) isSlip(event *provenance.Event) bool {
 	if a := event.Amendment(); a.IsRevision() {
 		return a.IsUndone() || cache.exposures.get(event, exposure) == ""

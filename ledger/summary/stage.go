@@ -69,7 +69,7 @@ func stagesOf(path []*provenance.Item, left uint64) []stage {
 
 // amendments returns those of the stage's item from before the matter left it.
 func (s stage) amendments() []*provenance.Amendment {
-	if s.isLast() { // a view may show revisions from after its cut-off
+	if s.isLast() { // a view may show restatements from after its cut-off
 		return s.Amendments
 	}
 	return s.Amendments[:sort.Search(len(s.Amendments), func(i int) bool { return s.Amendments[i].Event.Index > s.left })]

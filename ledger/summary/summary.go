@@ -1,10 +1,3 @@
-// Package summary decides what is true of an item: its goods, origin, route, owners, documents and concerns.
-//
-//	entries + advisories → provenance.Graph → Summary → every list, page, certificate, screening and declaration
-//
-// A summary has codes and numbers; package telling words them. Outputs choose how much to show, and never decide.
-// Apart from a [Cause], which is not encoded, a summary has no id of a party, an item or an entry.
-// The package is pure: it uses no I/O, clock or randomness.
 package summary
 
 import (
@@ -46,11 +39,12 @@ type Summary struct {
 	LateNews bool `json:"late_news,omitempty"`
 
 	lateOriginOmitted bool     // by TakeLateNews
-	restated          *Summary // the signed summary that TakeLateNews was given, if that has a revision
+	restated          *Summary // the signed summary that TakeLateNews was given, if that has a restatement
 }
 
-// RestatedSince returns the signed summary that s took its late news from, if that has a revision which the entries of
-// the item lack. Otherwise it returns nil. A seller's entries end before a repair, and so before its later revisions.
+// RestatedSince returns the signed summary that s took its late news from, if that summary has a restatement which the
+// entries of the item lack. Otherwise it returns nil. This happens to a seller whose entries end before a repair, and
+// who restated the goods after that repair.
 func (s *Summary) RestatedSince(entries *provenance.Item) *Summary {
 	count := func(of *Summary) int { return len(of.Concerns.Filter(Concern.IsRestatement)) }
 	if s.restated == nil || count(s.restated) <= count(Of(entries)) {

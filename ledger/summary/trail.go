@@ -12,7 +12,7 @@ import (
 // followUpsMax bounds the follow-ups of one amendment.
 const followUpsMax = 256
 
-// offBill is the position of a followed part that the goods do not have.
+// offBill is the position of a followed part whose line has been dropped.
 const offBill = -1
 
 // fix is a provenance.Fix with the values of its parts.
@@ -38,8 +38,9 @@ type followUp struct {
 	previous *fix
 }
 
-// followUps returns the later fixes that speak to the same readers as an amendment, by entry. They are those of its
-// item and, if it speaks of a lot, of all that was parted from the item since.
+// followUps returns the follow-ups of an amendment, by entry. These are the same party's later fixes of the amended
+// item. If the amendment can warn its registered lot, the fixes of everything that was parted from the item since count
+// too.
 func (cache *Cache) followUps(first *fix) (list []followUp) {
 	type branch struct {
 		item     *provenance.Item
@@ -72,7 +73,7 @@ func (cache *Cache) followUps(first *fix) (list []followUp) {
 
 func compareToEntry(f *fix, index uint64) int { return cmp.Compare(f.Event.Index, index) }
 
-// followedPart is a part, or an item as a whole, from an amendment on.
+// followedPart has the values that a part, or an item as a whole, has had since an amendment.
 type followedPart struct {
 	was        traits   // before the amendment; nil if that added the part
 	states     []traits // after the amendment, and after each follow-up that changed the part
@@ -82,7 +83,8 @@ type followedPart struct {
 
 func (p *followedPart) latest() traits { return p.states[len(p.states)-1] }
 
-// update takes the values that a fix changes or fills in. The fix of another item may have changed the others.
+// update applies a follow-up: it takes the values that the follow-up changes, and those that have been empty since the
+// amendment. The other values stay, because a follow-up on another item of the lot may have changed them.
 func (p *followedPart) update(before, after traits) {
 	state := slices.Clone(p.latest())
 	for n := range state {
@@ -101,7 +103,8 @@ type trail struct {
 	parts []*followedPart
 }
 
-// trailOf returns nil unless an amendment has follow-ups, and it or one of those is a revision.
+// trailOf follows the parts of an amendment through its follow-ups. It returns nil if there are no follow-ups, or if
+// neither the amendment nor any follow-up is a restatement.
 func (cache *Cache) trailOf(a *provenance.Amendment) *trail {
 	item := a.Event.Named[0]
 	if !a.IsRevision() && !slices.ContainsFunc(item.Lot.Amendments, (*provenance.Amendment).IsRevision) {
