@@ -37,6 +37,7 @@ func TestFrozenVectors(t *testing.T) {
 		{"revisions.jsonl", 26, "b703835355903926f8a411b68689f016a0bbe7a2732fffb043bf3e72953cf124"},
 		{"selfkept.jsonl", 9, "cdf5963ffbb3e8e75f7eb531a1b4022b7ed1472d9233ebe712ca10be15d91eef"},
 		{"summaryexamples.jsonl", 17, "f1c6a390ca8416b1002eb627c304a14f957b31aec02a3708dd11ad7eb7a4e932"},
+		{"summaryrestatements.jsonl", 20, "2324e759f16d9fbcc73e792a8f8bf09437f7e53196b734ed6e363ff6522e1808"},
 		{"export/checkpoint", 10, "7001094b32761f92ab13c62e5d9749650d6834f71327c8924151a766a49275d2"}, // its root fixes the tiles
 	} {
 		lines := bytes.SplitAfter(must(os.ReadFile("../testdata/vectors/"+frozen.file)), []byte("\n"))
