@@ -249,7 +249,7 @@ func TestVectors(t *testing.T) {
 }
 
 // TestVectorsInPython has a second implementation, written from SPEC.md in
-// another language, derive and judge the vectors of bytes, rules and bundles.
+// another language, derive and judge the vectors of bytes, rules, bundles and restatements.
 func TestVectorsInPython(t *testing.T) {
 	suitetest.NeedLong(t)
 	python, err := exec.LookPath("python3")

@@ -8,6 +8,7 @@ import entries
 import events
 import governance
 import resolutions
+import restatements
 import rules
 import tree
 from bundles import Bundle
@@ -58,6 +59,7 @@ def check_all():
     for path in sorted(VECTORS.glob("*.jsonl")):
         if not path.name.startswith("summary"):
             check_history(path)
+    check_restatements(VECTORS / "summaryrestatements.jsonl")
     check_export(VECTORS / "export")
     check_proofs(load(VECTORS / "proofs.json"))
     for folder in ("vectors", "versions"):
@@ -232,6 +234,12 @@ def check_history(path):
         expect(refusal(step, log, v), None, name)
         expect(log.leaves[-1].hex(), v["leaf"], name)
         expect(log.state.policy.id(log.state.version).hex(), v.get("policy_id", before.hex()), name)
+
+
+def check_restatements(path):
+    for case in map(json.loads, path.read_text(encoding="utf-8").splitlines()):
+        for number, name, derived, given in restatements.comparisons(Log(unbase64(case["genesis"])), case):
+            expect(derived, given, f"{path.name}: {case['name']}, payload {number}, {name}")
 
 
 def signed_event(v):
