@@ -160,7 +160,7 @@ func (b *bill) readAmount() uint32 {
 }
 
 // splitRepeatedGroups numbers the stone groups of a table that repeats its headers: Stone, Stone Wt, Stone, Stone Wt.
-func (t *table) splitRepeatedGroups() {
+func (t *guess) splitRepeatedGroups() {
 	twins := map[string][]*column{}
 	repeats := map[string]int{} // how often the weight of a slot stands in the table
 	for _, c := range t.columns {

@@ -245,7 +245,7 @@ func (b *bill) settleMetals() {
 	b.fillFineness()
 	b.namesNoMetal = !b.meantLoose && !b.hasUnread("metal", "fineness", "materials") &&
 		len(b.metals) == 0 && b.form == finished && len(b.problems) == 0 && !b.isExported() &&
-		!b.saysLoose() && (len(b.stones) == 0 || b.mapping != nil || slices.ContainsFunc(b.names(), namesJewelry)) && !b.anyClaim(b.mayNameMetal)
+		!b.saysLoose() && !b.anyClaim(b.mayNameMetal)
 	if b.namesNoMetal {
 		b.addAnsweredMetal(KeyUnnamedMetal, "where no metal is named")
 	}
@@ -333,7 +333,7 @@ func (b *bill) readWeights(isRepeated func(*column) bool, metals []*metalLine, s
 		switch meaning {
 		case "gross-weight":
 			if ofPiece != nil && max(b.gross, b.mass(c))-min(b.gross, b.mass(c)) > rounding(b.gross) && c.plays(ofPiece.role.meaning) {
-				b.askRivals(ofPiece, c)
+				b.refuseRivals(ofPiece, c)
 			}
 			ofPiece = c
 			b.gross = cmp.Or(b.gross, b.mass(c))
@@ -349,7 +349,7 @@ func (b *bill) readWeights(isRepeated func(*column) bool, metals []*metalLine, s
 			if ofMetal == nil || areDifferentMetals(ofMetal, c) {
 				b.addMetalWeight(c, metals)
 			} else if b.mass(ofMetal) != b.mass(c) {
-				b.askRivals(ofMetal, c)
+				b.refuseRivals(ofMetal, c)
 			}
 			ofMetal = c
 		}
@@ -364,25 +364,10 @@ func areDifferentMetals(a, b *column) bool {
 		(*a.role.alloy != *b.role.alloy || goldColor.FindString(a.key) != goldColor.FindString(b.key))
 }
 
-// askRivals blocks the list until only one of two columns gives a value.
-func (b *bill) askRivals(first, second *column) {
-	if b.mapping != nil { // the row records neither
-		b.fail(first, "the same weight as in "+second.name())
-		b.fail(second, "the same weight as in "+first.name())
-		return
-	}
-	if b.table.stated(first) != "" {
-		first, second = second, first
-	}
-	choices := []string{"note"}
-	if b.table.stated(second) == "" {
-		choices = append(choices, first.role.meaning)
-	}
-	b.blocking = append(b.blocking, &Question{
-		Key: ColumnKey(first.name()), Header: first.name(), Choices: choices,
-		Text:   fmt.Sprintf("Columns %q and %q weigh the same thing, and they differ. What does %[1]q give?", first.name(), second.name()),
-		Labels: map[string]string{"note": fieldNamed("note").label, first.role.meaning: "the weight to record"},
-	})
+// refuseRivals refuses two cells that weigh the same thing, and differ.
+func (b *bill) refuseRivals(first, second *column) {
+	b.fail(first, "the same weight as in "+second.name()+"; otherwise keep one of the two columns as a note")
+	b.fail(second, "the same weight as in "+first.name())
 }
 
 func (b *bill) addMetalWeight(c *column, metals []*metalLine) {
@@ -467,7 +452,7 @@ func (b *bill) mass(c *column) uint64 {
 			choices = goodsUnits[2:4]
 		}
 		b.blocking = append(b.blocking, b.askMassUnit(c, choices))
-		if b.mapping != nil && !b.meantLoose {
+		if !b.meantLoose {
 			return 0 // the preview shows no weight until its unit is known
 		}
 		mass, err = parse.Mass(b.text(c), parse.Style{Decimal: anyStyle.Decimal, Unit: "ozt"}) // so that no other error is made up
@@ -476,14 +461,14 @@ func (b *bill) mass(c *column) uint64 {
 	return mass
 }
 
-// askMassUnit asks for the unit of a weight. With a Mapping, each column has its own.
+// askMassUnit asks for the unit of a weight. In a confirmed mapping, each column has its own.
 func (t *table) askMassUnit(c *column, choices []string) *Question {
-	q := &Question{Key: KeyMetalUnit, Text: fmt.Sprintf("In which unit is %q?", c.name()), Choices: choices, Labels: unitsLabels}
-	if t.mapping != nil {
+	q := &Question{Key: t.unitKey(c, KeyMetalUnit), Column: c.number, Text: fmt.Sprintf("In which unit is %q?", c.name()), Choices: choices, Labels: unitsLabels}
+	if t.isConfirmed {
 		if c.plays("weight") {
 			choices = append(slices.Clip(choices), "ct")
 		}
-		q.Key, q.Column, q.Choices, q.Labels = UnitKey(c.number), c.number, append(slices.Clip(choices), unknownAnswer), unitNames
+		q.Choices, q.Labels = append(slices.Clip(choices), unknownAnswer), unitNames
 	}
 	return q
 }

@@ -38,15 +38,14 @@ func (c *column) stonesIn(text string) []parse.Part {
 
 // readStones reads the columns about stones. It returns the slots that have a weight or count and no kind.
 func (b *bill) readStones() (unnamed []*stoneLine) {
+	from := len(b.stones)
 	for _, c := range b.byRole["materials"] {
 		if text := b.text(c); text != "" && (!b.isExported() || c.key == "bill") {
 			_, parts := b.asserted(c)
 			if b.isExported() {
 				parts = parse.TypedStones(text)
 			}
-			for _, part := range b.withoutGuessedWeights(c, parts) {
-				b.stones = append(b.stones, &stoneLine{Part: part, byName: true})
-			}
+			b.addListedStones(c, b.withoutGuessedWeights(c, parts), from)
 			if b.isLong && c.stonesIn(text) == nil && c.metalsIn(text) == nil {
 				b.askRole(c, "a metal or stone", "other gem", "other material", "none")
 			}
@@ -80,10 +79,26 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 			unnamed = append(unnamed, line)
 		}
 	}
-	if b.mapping != nil && len(b.more) == 0 {
+	if len(b.more) == 0 {
 		b.dropRepeatedStones(listed)
 	}
 	return unnamed
+}
+
+// addListedStones adds the stones of a cell of materials. Stones that an earlier cell of the row names too are the same
+// stones, unless both cells weigh or count them. The row's own lines begin at from.
+func (b *bill) addListedStones(c *column, parts []parse.Part, from int) {
+	earlier := slices.Clone(b.stones[from:])
+	for _, part := range parts {
+		at := slices.IndexFunc(earlier, func(s *stoneLine) bool { return s.SameKind(part) && !(hasAmount(s.Part) && hasAmount(part)) })
+		if at < 0 {
+			b.stones = append(b.stones, &stoneLine{Part: part, byName: true, proposed: c.isKnownByCells})
+			continue
+		}
+		s := earlier[at]
+		b.refine(s, part, claim{rank: inColumn})
+		s.Micrograms, s.Count = cmp.Or(s.Micrograms, part.Micrograms), cmp.Or(s.Count, part.Count)
+	}
 }
 
 // dropRepeatedStones removes those of the first lines, from a column of materials, that only name the stones of a group.
@@ -129,7 +144,7 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 		switch {
 		case c.plays("carat"):
 			if weighed != nil && line.Micrograms != b.carats(c) {
-				b.askRivals(weighed, c)
+				b.refuseRivals(weighed, c)
 			}
 			weighed = c
 			line.Micrograms = b.carats(c)
@@ -211,13 +226,13 @@ func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
 		case len(own) == 0 && from > 0:
 			last := b.stones[from-1].Part
 			line.Material, line.Species, line.Name, line.Nature = last.Material, last.Species, last.Name, last.Nature
-		case len(own) == 1 && own[0].proposed && (b.mapping == nil || own[0].Material == diamond):
+		case len(own) == 1 && own[0].proposed && own[0].Material == diamond:
 			line.Material, line.Species, line.Name, line.Nature, line.proposed = own[0].Material, own[0].Species, own[0].Name, own[0].Nature, true
 		case b.stone.Material != 0 || b.stone.Species != "" || b.material == diamond:
 			line.Material, line.Species = cmp.Or(b.stone.Material, b.material, gem), b.stone.Species
 		case b.slotIsGraded(line.slot):
 			line.Material, line.proposed = diamond, true
-		case b.mapping != nil:
+		case b.isConfirmed:
 			b.doubt(UnnamedParts, "stones whose kind no cell names")
 			b.questions = append(b.questions, askGroupStone(line.slot))
 			continue

@@ -86,7 +86,7 @@ func (r *reading) causes() (found []cause) {
 		}
 	}
 	for _, c := range r.rivals {
-		if r.mapping == nil {
+		if !r.isConfirmed {
 			found = append(found, cause{rivalColumn, c.name()})
 		}
 	}

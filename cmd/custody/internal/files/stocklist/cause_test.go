@@ -160,7 +160,8 @@ func TestStatedWeights(t *testing.T) {
 		{described + "14K hoops,Weight: 1.5 g each", "gold 585", 0},
 		{described + "14K ring 2.1g,Weight: 3.5 g", "gold 585?", 0},
 		{described + "14K diamond ring,Set with three diamonds totalling 0.60 ct. The diamonds are clean.", "gold 585; 3 diamond 0.6 ct", 0},
-		{"SKU,Name,Gross Wt (g)\nA,14K ring 2.1g,3.5", "gold 585", 3500},
+		{"SKU,Name,Gross Wt (g)\nA,14K ring 3.4g,3.5", "gold 585", 3500},
+		{"SKU,Name,Gross Wt (g)\nA,14K ring 2.1g,3.5", "gold 585?", 0},
 		{"SKU,Name,Dia Wt\nA,14K ring,approx .80", "gold 585; diamond 0.8 ct", 0},
 		{"SKU,Name,Qty\nA,14K chain 5.2g,3", "gold 585", 0},
 	} {

@@ -13,25 +13,52 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// decideColumns gives each column its meaning, and asks where header and cells leave it open.
-func (t *table) decideColumns() {
-	if t.mapping != nil {
-		t.obey()
-	} else {
-		t.guessFields()
+// guess is a draft of a table, in which headers and cells decide what the columns mean. It reads no row into goods.
+// All that later steps get from it is a Mapping, and the questions that leave that Mapping open.
+type guess struct {
+	table
+	// hasLoose and hasPieces say whether a row looks like loose stones, and whether one looks like jewelry or metal.
+	hasLoose, hasPieces bool
+}
+
+func newGuess(of *table) *guess {
+	t := &guess{table: *of}
+	t.preview = &Preview{}
+	t.byField, t.byRole, t.columns = map[string][]*column{}, map[string][]*column{}, nil
+	for _, c := range of.columns {
+		t.columns = append(t.columns, new(*c))
 	}
-	t.decideStyles()
-	t.completeRoles()
-	t.preferShipped()
-	t.decidePrice()
-	t.surveyKinds()
-	t.findCaptions()
-	t.checkAbove()
-	t.checkEncoding()
+	t.guessFields()
+	t.settleColumns()
+	t.surveyRows()
+	return t
+}
+
+// surveyRows looks at the rows until it has seen both loose stones and other goods.
+func (t *guess) surveyRows() {
+	weight := t.column("carat")
+	if !t.hasGoods {
+		t.hasLoose = weight != nil
+		return
+	}
+	hasUsableWeight := weight != nil && weight.filled > 0 && !t.preview.Blocked
+	for row := range t.rows {
+		if t.isNoteRow(row) || slices.ContainsFunc(row.Cells, parse.Total) {
+			continue
+		}
+		if hasUsableWeight && !weight.isEmpty(row.Cell(weight.index)) && t.material != metal && !t.marksGoods(row) {
+			t.hasLoose = true
+		} else {
+			t.hasPieces = true
+		}
+		if t.hasPieces && (t.hasLoose || !hasUsableWeight) {
+			return
+		}
+	}
 }
 
 // guessFields decides by headers and cells what the columns say of loose stones.
-func (t *table) guessFields() {
+func (t *guess) guessFields() {
 	for _, c := range t.columns {
 		switch stated := t.stated(c); {
 		case stated == "" && c.preset != "":
@@ -103,7 +130,7 @@ func (c *column) share(fits func(string) bool) int {
 	return (count*100 + max(len(c.samples)-1, 0)) / max(len(c.samples), 1)
 }
 
-func (t *table) decide(c *column) {
+func (t *guess) decide(c *column) {
 	best := -1
 	for _, option := range c.candidates {
 		share := t.fit(c, option)
@@ -165,7 +192,7 @@ func isKindOnly(text string) bool {
 }
 
 // fit tells how well the cells suit a meaning, in percent; below 0 rules it out.
-func (t *table) fit(c *column, option candidate) int {
+func (t *guess) fit(c *column, option candidate) int {
 	switch name := option.field.name; {
 	case c.unit == "mm" && name == "measurements":
 		return 100
@@ -208,7 +235,7 @@ func (c *column) distinct() int { return len(slices.Compact(slices.Sorted(slices
 
 // isQuantity tells a column Stock from stock numbers: it has small numbers that repeat, or
 // another column has the stock numbers.
-func (t *table) isQuantity(c *column) bool {
+func (t *guess) isQuantity(c *column) bool {
 	small := func(text string) bool { return len(text) <= 2 && isCount(text) }
 	return c.share(small) >= 90 && (c.distinct()*5 <= len(c.samples)*4 || slices.ContainsFunc(t.columns, func(other *column) bool {
 		return other != c && other.filled > 0 && t.stated(other) != LeftOut && len(other.candidates) == 1 && other.candidates[0].field.name == "stock" && !other.candidates[0].weak
@@ -226,7 +253,7 @@ func (c *column) countsRows() bool {
 }
 
 // keepBest chooses among the columns with one meaning.
-func (t *table) keepBest(f *field) {
+func (t *guess) keepBest(f *field) {
 	rivals := t.byField[f.name]
 	if t.hasGoods && !f.many && slices.ContainsFunc(rivals, func(c *column) bool { return !c.isOfPieces() }) {
 		rivals = slices.DeleteFunc(rivals, func(c *column) bool {
@@ -253,10 +280,8 @@ func (t *table) keepBest(f *field) {
 	case tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit:
 		p := &Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
 			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)}
-		if best.means("stock", "currency") || best.means(priceFields...) {
+		if !t.hasGoods || best.isCommon() {
 			t.refuse(p)
-		} else {
-			t.refuseStones(p)
 		}
 	}
 	for _, c := range rivals[1:] {
@@ -278,25 +303,11 @@ func falseFirst(a, b bool) int {
 	return 1
 }
 
-// stonePreview returns where to note what stops loose stones only.
-func (t *table) stonePreview() *Preview {
-	if t.hasGoods {
-		return &t.stoneIssues
-	}
-	return t.list.Preview
+func (t *guess) askWeight(reason string, headers []string) {
+	t.preview.block(&Question{Key: KeyWeight, Text: reason + " Which column has the weight in carats?", Choices: headers})
 }
 
-func (t *table) refuseStones(p *Problem) {
-	p.File, p.Sheet = t.list.Name, t.sheet.Name
-	preview := t.stonePreview()
-	preview.Blocked, preview.Bad = true, append(preview.Bad, p)
-}
-
-func (t *table) askWeight(reason string, headers []string) {
-	t.stonePreview().block(&Question{Key: KeyWeight, Text: reason + " Which column has the weight in carats?", Choices: headers})
-}
-
-func (t *table) checkWeightColumn() {
+func (t *guess) checkWeightColumn() {
 	c := t.column("carat")
 	if c == nil {
 		t.askWeight(fmt.Sprintf("No header in line %d is known to mean carats; if that is not the header line, add one.", t.headerLine), t.headers())
@@ -307,9 +318,7 @@ func (t *table) checkWeightColumn() {
 		c.unit = unit
 	}
 	if c.topics.Has(parse.Metal | parse.Jewelry) {
-		t.refuseStones(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
-	} else if c.mayNameOtherUnit() {
-		t.stonePreview().block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
+		t.refuse(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
 	}
 	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
 		t.askWeight("Of coloured stones, "+c.text+" may be millimetres.", t.headers())
@@ -317,14 +326,10 @@ func (t *table) checkWeightColumn() {
 	if t.shop != nil && t.shop.IsOwn(c.index) && c.plays("weight") && t.stated(c) == "" {
 		switch t.list.answers[KeyWeighs] {
 		case "":
-			t.stonePreview().block(askWeighs(c, "stones", "shipping"))
+			t.preview.block(askWeighs(c, "stones", "shipping"))
 		case "shipping":
 			t.askWeight(c.text+" is for shipping.", t.headers())
 		}
-	}
-	if c.key == "productswt" && c.unit == "" && c.rank > 0 {
-		t.stonePreview().block(&Question{Key: KeyUnit, Choices: []string{"ct", "g"},
-			Text: c.text + " is often a web shop's shipping weight. If it is the weight of the stones, in which unit?"})
 	}
 }
 
@@ -350,7 +355,7 @@ func (t *table) decideStyles() {
 			continue
 		}
 		shown := cmp.Or(c.decimal, t.decimal)
-		c.decimalKey = c.field.name + ".decimal"
+		c.decimalKey = cmp.Or(c.decimalKey, c.field.name+".decimal")
 		switch answer := t.list.answers[c.decimalKey]; {
 		case answer == "point":
 			c.style = parse.Style{Decimal: parse.Point, Thousands: parse.Comma}

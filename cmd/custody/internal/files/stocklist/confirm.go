@@ -147,6 +147,11 @@ func (b *bill) groupKey() string {
 	if l.answers[key] == "" && (l.Saved.Stated[old] != "" || l.Saved.Groups[old] != "" && l.Saved.Imported[[2]string{b.Stock, b.Name}]) {
 		return old
 	}
+	if b.loose { // they took these stones for a piece
+		if old = proposalPrefix + unknownSetting + ", " + partName(b.stones[0].Part); l.answers[key] == "" && l.answers[old] == confirmLoose {
+			return old
+		}
+	}
 	return key
 }
 

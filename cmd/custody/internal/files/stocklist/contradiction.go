@@ -132,7 +132,7 @@ func (r *reading) checkNamedKind() {
 
 // settleRivalWeight leaves a piece unweighed if its texts give one weight, and no column comes near that.
 func (b *bill) settleRivalWeight() {
-	if b.mapping == nil || b.shop != nil || b.gross == 0 || b.form != finished || b.list.answers[KeyQuantity] == "all" {
+	if b.shop != nil || b.gross == 0 || b.form != finished || b.list.answers[KeyQuantity] == "all" {
 		return
 	}
 	stated := b.statedWeights(func(w parse.Weighing) []uint64 { return w.Piece })

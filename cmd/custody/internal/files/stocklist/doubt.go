@@ -35,11 +35,51 @@ var (
 	}
 )
 
-// checkUnread asks about every cell that the ledger does not get, and that may change what the row is.
-func (r *reading) checkUnread() {
-	if r.isExported() {
+// checkUnconfirmedColumns asks about every cell of loose stones that the ledger does not get and that may change what
+// they are, until somebody has confirmed the columns.
+func (r *reading) checkUnconfirmedColumns() {
+	if r.isConfirmed || r.isExported() {
 		return
 	}
+	for _, check := range []func(){r.checkMentions, r.checkStoneNames, r.checkUnread} {
+		if check(); len(r.problems) > 0 {
+			return
+		}
+	}
+}
+
+// asksAbout reports whether the row has a question about what an unconfirmed column or its cell means.
+func (r *reading) asksAbout(c *column) bool {
+	isAsked := slices.ContainsFunc(r.problems, func(p *Problem) bool { return p.Column == c.index+1 })
+	return !r.isConfirmed && isAsked || slices.ContainsFunc(r.blocking, func(q *Question) bool { return q.Header == c.name() })
+}
+
+// checkMentions holds names and unread cells against the kind of goods that was assumed.
+func (r *reading) checkMentions() {
+	isAssumed := r.said.Material == 0 && r.said.Species == "" && (r.material == 0 || r.material == gem)
+	for _, c := range r.columns {
+		text, _ := r.raw(c)
+		isFreeText := c.field == nil && !c.ignored || c.means("name")
+		if len(text) < 2 || !isFreeText || parse.Link(text) {
+			continue
+		}
+		kind, _ := c.kinds.read(text, mentions)
+		isLabel := (c.means("name") || !strings.Contains(text, " ")) && len(text) < nameBytesMax
+		isOtherSpecies := kind.Species != "" && kind.Species != r.stone.Species && kind.Material != diamond
+		switch {
+		case c.field == nil && r.Register.Nature == natural && strings.Contains(text, "HPHT"):
+			r.warn("HPHT means laboratory-grown or treated; say which in a column nature or treatment", quoted(text))
+		case c.means("name") && kind.Nature == natural && r.Register.Nature == labGrown:
+			r.warn("read as laboratory-grown, but its name says natural", quoted(text))
+		case kind.Jewelry && isLabel && !strings.Contains(strings.ToLower(text), "loose"):
+			r.jewelry = true
+		case isAssumed && isOtherSpecies && !r.gradedAsDiamond():
+			r.ask(c, "the kind of stone in a column species", c.question(namesStone, text))
+		}
+	}
+}
+
+func (r *reading) checkUnread() {
 	for _, c := range r.columns {
 		unread := c.field == nil || c.means("name")
 		if c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c) {
@@ -169,7 +209,7 @@ const roundingMicrograms = 10_000
 
 // askColumn blocks the list until the column has a meaning. A remark concerns its own row only.
 func (r *reading) askColumn(c *column, k concern) {
-	if r.mapping != nil {
+	if r.isConfirmed {
 		// Only checkOwnerHints gets here. The shop has decided a column that is usually filled, but may have missed an odd cell.
 		if !r.isMany(c.filled) || isYes(r.text(c)) {
 			r.captions = append(r.captions, caption{source: "the cell", text: c.name() + " " + words.OneLine(r.text(c)), topics: k.topics})

@@ -67,7 +67,7 @@ func (l *List) noteAnswer(r *reading) {
 	case len(r.problems) > 0 && r.answer != Skip:
 	case r.answer != "":
 		l.RowAnswers[r.id] = r.answer
-	case r.proposal != nil && r.proposal.Answer != "", r.proposal == nil && r.mapping != nil && l.Reviewed && !r.Materials.Sure():
+	case r.proposal != nil && r.proposal.Answer != "", r.proposal == nil && r.isConfirmed && l.Reviewed && !r.Materials.Sure():
 		l.Accepted = append(l.Accepted, r.id)
 	}
 	if !l.Reviewed {
@@ -80,9 +80,6 @@ func (l *List) noteAnswer(r *reading) {
 	e := Entry{Place: r.Place, ID: r.id, Stock: r.Stock}
 	e.start = r.table.restart(r.cells, r.more, r.heading, r.captions)
 	e.fill(r)
-	if r.mapping == nil && r.answer == "" {
-		e.Materials.Doubts = slices.Concat(e.Materials.Doubts, r.unconfirmedCells())
-	}
 	l.entryIndex[e.ID] = len(l.Entries)
 	l.Entries = append(l.Entries, e)
 }

@@ -57,7 +57,7 @@ func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 	if !repeatsKey && row.Cell(key.index) != "" {
 		return false
 	}
-	if t.mapping != nil && repeatsKey && key.plays("name") && !t.isLong {
+	if repeatsKey && key.plays("name") && !t.isLong {
 		return false // many pieces are called "Halo ring"
 	}
 	hasPart := false
@@ -101,22 +101,6 @@ func (t *table) marksGoods(row sheet.Row) bool {
 		})
 		return marks
 	})
-}
-
-// isGoods reports whether the row is read as jewelry or metal, and not as loose stones.
-func (r *reading) isGoods() bool {
-	if !r.hasGoods {
-		return false
-	}
-	if len(r.more) > 0 || r.material == metal || r.marksGoods(r.cells) {
-		return true
-	}
-	_, carats := r.cell("carat")
-	if r.isExported() || r.saysLoose() && r.shop != nil {
-		return false
-	}
-	// Loose stones that have only the columns of set ones are read through them.
-	return carats == "" || r.stoneIssues.Blocked || r.column("carat").isOfPieces() && r.saysLoose() || r.list.answers[KeyForm] != "" && !r.saysLoose()
 }
 
 var looseWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)

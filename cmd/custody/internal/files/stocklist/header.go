@@ -117,3 +117,8 @@ func isUnit(text string) bool {
 func IsHeader(text string) bool {
 	return readHeader(text).candidates != nil || readRole(text).meaning != ""
 }
+
+// isAboutOtherThings reports whether a header is about money, sizes or anything else that is no part of the goods.
+func (c *column) isAboutOtherThings() bool {
+	return c.isAside() || c.topics.Has(parse.Purchase) || c.currency != "" || c.unit == "mm" || c.unit == "%"
+}

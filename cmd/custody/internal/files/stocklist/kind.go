@@ -31,7 +31,7 @@ var (
 // answers, and an answer is not applied to a row that hints at something else.
 func (r *reading) readKind() {
 	r.useGroupFacts()
-	said := r.withCaptions(r.withName(r.statedKind()))
+	said := r.withCaptions(r.withNamedStone(r.statedKind()))
 	r.said = said
 	g := r.Register
 	g.Material, g.Nature, g.Description.Species, g.Description.Growth = said.Material, said.Nature, said.Species, said.Growth
@@ -56,10 +56,6 @@ func (r *reading) readKind() {
 			r.assume(KeyNature, words.InFull(g.Nature), asAnswered, nil)
 		}
 		r.checkListNature()
-	}
-	if r.mapping == nil { // otherwise askAboutGrowth and checkLooseWords ask about single cells
-		r.checkMentions(said)
-		r.checkPassedOver()
 	}
 	if g.Description.Species == "other" {
 		r.GemNames = r.GemNames.With(g.Material, "other", g.Nature, r.gemName())
@@ -98,25 +94,6 @@ func (r *reading) checkPearl() {
 	default:
 		r.warn("read as a natural pearl; most are cultured, which a column nature can say", "")
 	}
-}
-
-// withName adds the species of a name such as "Blue Sapphire Oval", if every word of it is understood.
-// Emerald is left out, because it is a shape too.
-func (r *reading) withName(said parse.Kind) parse.Kind {
-	if r.mapping != nil {
-		return r.withNamedStone(said)
-	}
-	c, text := r.cell("name")
-	if text == "" || said.Species != "" || r.material == diamond || r.gradedAsDiamond() {
-		return said
-	}
-	kind, _ := c.kinds.read(text, mentions)
-	with := said.With(parse.Kind{Material: kind.Material, Species: kind.Species})
-	if kind.Material == 0 || kind.Species == "" || kind.Species == "emerald" || kind.Mixed || with.Mixed || c.hasUnknownWord(text) {
-		return said
-	}
-	r.assume(KeyMaterial, kind.Species, "by their names", nil)
-	return with
 }
 
 // assumeStone settles material and species of a row that names no stone.
@@ -161,9 +138,7 @@ func (r *reading) statedKind() (said parse.Kind) {
 	for _, name := range []string{"material", "nature", "species", "kind", "is-lab-grown", "is-natural"} {
 		for _, c := range r.byField[name] {
 			text, _ := r.raw(c)
-			if r.mapping != nil {
-				text = c.gloss(text).text
-			}
+			text = c.gloss(text).text
 			kind, err := c.kinds.read(text, c.readKind)
 			if err != nil && namesJewelry(text) {
 				r.jewelry = true
@@ -180,8 +155,8 @@ func (r *reading) statedKind() (said parse.Kind) {
 				r.askKind(c, err)
 				continue
 			}
-			if c.namesUnknownStone(text, kind) && (r.mapping == nil || !c.means("kind")) {
-				r.askCell(c, "a kind of stone that is known", r.looseKindChoices()...)
+			if c.namesUnknownStone(text, kind) && !(r.isConfirmed && c.means("kind")) {
+				r.askCell(c, "a kind of stone that is known", looseKindChoices...)
 				continue
 			}
 			r.accept(c, err)
@@ -209,7 +184,7 @@ func (c *column) namesUnknownStone(text string, kind parse.Kind) bool {
 
 func (r *reading) askKind(c *column, err error) {
 	if c.means("species", "material") {
-		r.askCell(c, err.Error(), r.looseKindChoices()...)
+		r.askCell(c, err.Error(), looseKindChoices...)
 	} else {
 		r.askCell(c, err.Error(), natures...)
 	}
@@ -229,7 +204,7 @@ func (c *column) readKind(text string) (parse.Kind, error) {
 		return parse.Kind{}, nil
 	}
 	kind, err := parse.ReadKind(text)
-	if c.use.Meaning != "" && kind.Material == 0 && !kind.Jewelry && !parse.Negated(text) && !strings.Contains(text, "?") {
+	if kind.Material == 0 && !kind.Jewelry && !parse.Negated(text) && !strings.Contains(text, "?") {
 		if parts := c.stonesIn(text); len(parts) == 1 && parts[0].Material != otherMaterial { // such as "LG dia"
 			kind.Material, kind.Species, kind.Nature, err = parts[0].Material, parts[0].Species, max(kind.Nature, parts[0].Nature), nil
 		}
@@ -250,7 +225,7 @@ func (r *reading) assumedNature() custodyv1.Nature {
 		}
 		return choice(r.list.answers, KeyHeading, r.nature)
 	}
-	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) || r.mapping != nil && isGrown(origin) {
+	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) || isGrown(origin) {
 		kind, _ := parse.ReadKind(origin)
 		return kind.Nature
 	}
@@ -337,42 +312,6 @@ func (r *reading) againstDiamond() string {
 func (r *reading) hasFancyIntensity() bool {
 	_, intensity := r.cell("fancy-intensity")
 	return strings.HasPrefix(parse.Key(intensity), "f") && isIntensity(intensity)
-}
-
-// checkMentions holds names, remarks and other free text against what was assumed of the row.
-func (r *reading) checkMentions(said parse.Kind) {
-	for _, c := range r.columns {
-		text, _ := r.raw(c)
-		isName := c.field != nil && c.field.name == "name"
-		if len(text) < 2 || c.ignored || c.field != nil && !isName && c.field.name != "treatment" && c.field.name != "inscription" || parse.Link(text) {
-			continue
-		}
-		kind, _ := c.kinds.read(text, mentions)
-		if isName && kind.Rough && len(text) < nameBytesMax && r.Register.Material != custodyv1.Material_MATERIAL_PEARL {
-			r.Register.Stage = custodyv1.Stage_STAGE_ROUGH
-		}
-		switch {
-		case kind.Nature > natural && said.Nature == 0 && r.Register.Nature == natural && (!kind.Mixed || len(text) < nameBytesMax):
-			r.ask(c, "natural goods, as you said, but this says "+words.InFull(kind.Nature)+": add a column nature", c.question(notNatural, text))
-		case kind.Nature > natural && r.Register.Nature == natural && len(text) < nameBytesMax && !parse.Negated(text):
-			r.ask(c, "one nature: the row is listed as natural, but this says "+words.InFull(kind.Nature)+"; correct one of the two", c.question(notNatural, text))
-		case kind.Nature > natural && r.Register.Nature == natural:
-			r.warn("listed as natural, but another cell says "+words.InFull(kind.Nature), quoted(text))
-		case c.field == nil && r.Register.Nature == natural && strings.Contains(text, "HPHT"):
-			r.warn("HPHT means laboratory-grown or treated; say which in a column nature or treatment", quoted(text))
-			continue
-		case isName && kind.Nature == natural && r.Register.Nature == labGrown:
-			r.warn("read as laboratory-grown, but its name says natural", quoted(text))
-		case kind.Jewelry && (isName || len(parse.Words(text)) == 1) && !said.Jewelry && len(text) < nameBytesMax && !strings.Contains(strings.ToLower(text), "loose"):
-			r.jewelry = true
-		case kind.Species != "" && said.Material == 0 && said.Species == "" && (r.material == 0 || r.material == gem) && kind.Species != r.stone.Species &&
-			kind.Material != diamond && (kind.Species == "other" && isName || !r.gradedAsDiamond()):
-			r.ask(c, "the kind of stone in a column species", c.question(namesStone, text))
-		default:
-			continue
-		}
-		return
-	}
 }
 
 // nameBytesMax tells a name from sales talk, which recommends any stone for a ring.

@@ -10,8 +10,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// readLeniently reads a row of a list with a Mapping. It sets aside each cell that cannot be read and tries again, so
-// that the row records less and is doubtful. The row stays bad only if it would say something false without the cell.
+// readLeniently sets aside each cell of a confirmed column that cannot be read and tries again, so that the row records
+// less and is doubtful. The row stays bad only if it would say something false without the cell.
 func (start reading) readLeniently() *reading {
 	var questions []*Question
 	for {
@@ -22,7 +22,9 @@ func (start reading) readLeniently() *reading {
 		questions = append(questions, r.questions...)
 		dispensable := r.dispensableCells()
 		if dispensable == nil {
-			r.settleQuestions(questions)
+			if r.isConfirmed {
+				r.settleQuestions(questions)
+			}
 			if r.goods || r.mayNeedReview() {
 				r.citeCells()
 			}
@@ -44,7 +46,7 @@ func (r *reading) mayNeedReview() bool {
 
 // dispensableCells returns the columns with a problem that the row can do without.
 func (r *reading) dispensableCells() (found []*column) {
-	if len(r.problems) == 0 || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader() {
+	if len(r.problems) == 0 || !r.isConfirmed || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader() {
 		return nil
 	}
 	for _, p := range r.problems {

@@ -102,7 +102,7 @@ type List struct {
 	Stated     typedgoods.Stated // by the good rows
 	Suppliers  map[string]bool   // that the good rows name
 
-	// Mapping is the one that the list was read with, or nil.
+	// Mapping is the one that the answers give. It is nil if the list was read with the proposed one.
 	Mapping *Mapping
 	// HasNewColumns says that the answers had no meaning for a filled column, so that its meaning is only proposed.
 	HasNewColumns bool
@@ -112,6 +112,9 @@ type List struct {
 	answers Answers
 	named   parse.Kind // what the file's name mentions
 	tables  []*table
+	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
+	proposed   map[int]ColumnUse
+	isHeldBack bool // the list was read without a proposed use, which needs a person
 	// notGoods has the rows that are bad or were skipped.
 	notGoods      map[Place]bool
 	used          map[string]bool // keys of the answers that found a row
@@ -142,11 +145,16 @@ func (f *File) Read(answers Answers) (*List, error) {
 	maps.Copy(l.glossary, answers.Glossary())
 	l.named = parse.Mentions(filepath.Base(f.Name))
 	l.chooseTables()
-	if err := l.applyMapping(); err != nil {
+	if err := l.settleMapping(); err != nil {
 		return nil, err
 	}
 	for _, t := range l.tables {
-		t.decideColumns()
+		t.obey()
+		t.settleColumns()
+		t.surveyKinds()
+		t.findCaptions()
+		t.checkAbove()
+		t.checkEncoding()
 	}
 	if err := l.checkNamedColumns(); err != nil {
 		return nil, err
@@ -165,7 +173,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
 	l.askCauses()
 	for _, t := range l.tables {
-		if t.readCount > 0 && t.mapping == nil {
+		if t.readCount > 0 && !t.isConfirmed {
 			t.checkUnreadColumns()
 		}
 	}

@@ -37,7 +37,11 @@ func (r *reading) addListing(row *Row) {
 	row.Name = r.shownName()
 	var materials []string
 	goods := []string{r.list.answers[KeyNature]}
-	for _, c := range r.columns {
+	columns := r.columns
+	if !r.isConfirmed {
+		columns = r.guess.columns // the hashes in a book were made from these meanings
+	}
+	for _, c := range columns {
 		if c.ignored || c.isCharge || c.field == nil && c.plays("") || c.means(priceFields...) ||
 			c.plays("stock", "quantity", "supplier", "supplier-stock", "invoice", "purchased", "cost") ||
 			c.means("stock", "in-stock", "customer", "status", "available", "sold", "discount") {

@@ -27,8 +27,8 @@ func (b *bill) isTooVagueForList(s *stoneLine) bool {
 	if !isVague(s.Part) {
 		return false
 	}
-	if b.mapping != nil { // a group that only weighs stones can be given a nature of its own
-		return s.byName || b.groupFacts(s.slot).Nature == ""
+	if b.isConfirmed { // a group that only weighs stones can be given a nature of its own
+		return s.byName || b.mapping.Groups[s.slot].Nature == ""
 	}
 	// A script is not newly refused where the ledger cannot record an unknown nature.
 	return b.nature == natural && !b.loose && (b.list.NeedVersion3 == nil || b.list.NeedVersion3() == nil)
@@ -36,7 +36,7 @@ func (b *bill) isTooVagueForList(s *stoneLine) bool {
 
 func (b *bill) assumeNoNature() {
 	var q *Question
-	if b.mapping != nil {
+	if b.isConfirmed { // the answer is part of a mapping
 		q = b.unanswered(askGemNature)
 	}
 	b.assume(KeyNature, "stones of no named kind: not known whether natural", unsaid, q)
@@ -73,24 +73,16 @@ func (r *reading) checkListNature() {
 	switch {
 	case r.isSaidUnknown(stone):
 		r.fail(nil, expected)
-	case r.mapping != nil && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == "":
-		r.askCell(c, expected, r.looseKindChoices()...)
+	case r.isConfirmed && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == "":
+		r.askCell(c, expected, looseKindChoices...)
 	}
 }
 
-func (r *reading) looseKindChoices() []string {
-	if r.mapping == nil {
-		return []string{otherGem, "other laboratory-grown gem", "diamond"}
-	}
-	return []string{"other natural gem", "other laboratory-grown gem", "diamond", "other imitation gem"}
-}
+var looseKindChoices = []string{"other natural gem", "other laboratory-grown gem", "diamond", "other imitation gem"}
 
 // askSetStone asks which stones a cell of a piece means.
 func (b *bill) askSetStone(c *column) {
 	b.askRole(c, "a kind of stone, such as diamond, ruby or cubic zirconia", otherGem, "other laboratory-grown gem", "other material", "none")
-	if b.mapping == nil {
-		return
-	}
 	q := b.questions[len(b.questions)-1]
 	q.Labels = map[string]string{otherGem: otherGem + parse.OfUnknownNature}
 	if c.saysNotNatural(b.text(c)) {

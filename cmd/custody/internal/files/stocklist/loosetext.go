@@ -160,7 +160,7 @@ func (r *reading) takeTreatments(c *column, said looseText) {
 		for _, code := range codes {
 			r.assume(KeyTreatment, parse.TreatmentWords(code), fromDescription, nil)
 		}
-	case !r.cellTopics(c, r.text(c)).Has(parse.Treatment): // else checkUnread asks
+	case !r.cellTopics(c, r.text(c)).Has(parse.Treatment): // else another check asks
 		text := cmp.Or(said.unsure, r.text(c))
 		q := describedAs("treatment", text, "What was done to the stones described as %s?", "oiled", "heated", "filled", unknownAnswer)
 		answer := r.list.answers[q.Key]

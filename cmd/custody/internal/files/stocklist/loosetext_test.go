@@ -38,10 +38,11 @@ func TestLooseDescriptions(t *testing.T) {
 			"no heat but some oil", "Green like olive oil", "wax",
 		},
 		"report?": {
-			"Similar to GIA 2200000011", "GIA 2200000011, GIA 2200000029", "Report 2200000011", "Recut, was GIA 2200000011", "IGI LG600000001",
+			"Similar to GIA 2200000011", "GIA 2200000011, GIA 2200000029", "Report 2200000011", "Recut, was GIA 2200000011",
 			"GRS 2200000011-A", "Sample report 2200000011",
 		},
-		"refused": {"May be oiled", "Heated. Bestrahlt."},
+		"refused refused": {"IGI LG600000001"},
+		"refused":         {"May be oiled", "Heated. Bestrahlt."},
 	} {
 		for _, text := range descriptions {
 			if got := describedAsSigned(t, text); got != want {

@@ -14,8 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file reads the words of loose stones in a list with a Mapping. What the columns mean is settled there, so an odd
-// word concerns only its own row.
+// This file reads the words of loose stones. An odd word concerns only its own row.
 
 // stoneStatements yields what the row's name and its cells of kinds say.
 func (r *reading) stoneStatements(yield func(*column, *parse.Statement) bool) {
@@ -71,6 +70,9 @@ func (r *reading) withNamedStone(said parse.Kind) parse.Kind {
 	stone, _ := r.namedStone()
 	if stone.Material != 0 && said.Species == "" && (said.Material == 0 || said.Material == gem || said.Material == stone.Material) {
 		said.Material, said.Species = stone.Material, stone.Species
+		if stone.Species != "" {
+			r.assume(KeyMaterial, stone.Species, "by their names", nil)
+		}
 	}
 	// Sellers call cultured pearls natural, so a name can make a pearl only cultured or an imitation.
 	if stone.Nature > natural || said.Material != pearl && r.nature <= natural {
@@ -84,7 +86,7 @@ func (r *reading) withNamedStone(said parse.Kind) parse.Kind {
 // mayBeRareGem reports whether a cell of kinds has a name that is not known, and that is neither shorthand nor a word of
 // growth. No other cell of the row may name a stone.
 func (r *reading) mayBeRareGem(c *column, text string) bool {
-	if r.mapping == nil || !c.means("species") || len(text) < 5 || r.stone != (parse.Kind{}) || r.gradedAsDiamond() {
+	if !r.isConfirmed || !c.means("species") || len(text) < 5 || r.stone != (parse.Kind{}) || r.gradedAsDiamond() {
 		return false
 	}
 	stone, isSeveral := r.namedStone()
@@ -94,7 +96,7 @@ func (r *reading) mayBeRareGem(c *column, text string) bool {
 // takeForOtherGem asks what such a cell means, and makes the row doubtful instead of bad.
 func (r *reading) takeForOtherGem(c *column) {
 	problems := r.problems
-	r.askCell(c, "", r.looseKindChoices()...)
+	r.askCell(c, "", looseKindChoices...)
 	r.problems = problems
 	r.doubtCell(UnusedCell, c)
 }
@@ -108,6 +110,11 @@ func (r *reading) takeNamedTreatments() {
 	stone, _ := r.namedStone()
 	// Only a column can claim "untreated", and HPHT beside a name may mean grown.
 	codes := slices.DeleteFunc(stone.Treatments, func(code string) bool { return code == "N" || code == "HP" })
+	for _, code := range codes {
+		if g.Treatments == nil {
+			r.assume(KeyTreatment, parse.TreatmentWords(code), fromDescription, nil)
+		}
+	}
 	if len(codes) == 0 && g.Treatments == nil {
 		codes = r.listTreatments()
 	}
@@ -123,7 +130,7 @@ func (r *reading) takeNamedTreatments() {
 
 // countriesBesideColumn returns the mining countries that the name or the shop states for a row without an origin.
 func (r *reading) countriesBesideColumn() []string {
-	if r.mapping == nil || r.Register.Nature != natural || r.hasCell("origin") {
+	if r.Register.Nature != natural || r.hasCell("origin") {
 		return nil
 	}
 	stone, _ := r.namedStone()
@@ -164,12 +171,18 @@ func (r *reading) growthWordIn(c *column) string {
 	return fmt.Sprintf("%.60s", words.OneLine(text))
 }
 
-// askAboutGrowth holds back stones that would be natural in spite of such a word, since the ledger has no loose stones of
-// unknown nature. One answer settles all rows that have the word in that column.
-func (r *reading) askAboutGrowth() {
+// cellQuestion is a question with the column that raises it.
+type cellQuestion struct {
+	*Question
+	column *column
+}
+
+// readGrowthWords applies the answers about such words, and returns the questions that are open. One answer settles
+// all rows that have the word in that column.
+func (r *reading) readGrowthWords() (open []cellQuestion) {
 	for _, c := range r.columns {
-		if r.Register.Nature != natural {
-			return
+		if r.Register.Nature != natural || r.isExported() {
+			break
 		}
 		word := r.growthWordIn(c)
 		if word == "" {
@@ -183,13 +196,17 @@ func (r *reading) askAboutGrowth() {
 		if nature := choice(r.list.answers, q.Key, forWholeCell); nature != 0 {
 			r.Register.Nature = nature
 		} else {
-			r.ask(c, "to be told whether these stones are natural", q)
+			open = append(open, cellQuestion{q, c})
 		}
 	}
+	return open
 }
 
 // checkLooseWords raises a doubt for each word that may change what the stones are, and that is not recorded.
 func (r *reading) checkLooseWords() {
+	if r.isExported() {
+		return
+	}
 	g := r.Register
 	for c, st := range r.stoneStatements {
 		for _, word := range st.Unknown {

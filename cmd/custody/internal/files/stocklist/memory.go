@@ -36,7 +36,7 @@ func (l *List) Overruled() map[string]string {
 }
 
 func (t *table) overruledIn(c caption, add func(key, text string)) {
-	if t.mapping != nil && c.kind.Nature > natural {
+	if c.kind.Nature > natural {
 		add(KeyGemNature, words.Of(c.kind.Nature))
 		for group, facts := range t.mapping.Groups {
 			if facts.nature() == natural {

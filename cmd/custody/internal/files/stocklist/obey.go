@@ -61,52 +61,58 @@ func (l *List) takesMapping() bool {
 	return !asksSheet && !l.tables[0].isExport()
 }
 
-// applyMapping gives the tables the Mapping in the answers. A column that the answers leave out gets its proposed use.
-func (l *List) applyMapping() error {
+// settleMapping gives the tables their Mapping. A column that the answers leave out gets its proposed use.
+func (l *List) settleMapping() error {
 	headers, count := l.numberColumns()
-	m := l.answers.mapping()
-	if m == nil || !l.takesMapping() {
-		return nil
+	m := &Mapping{Rows: Mixed, Columns: map[int]ColumnUse{}}
+	if stated := l.answers.mapping(); stated != nil && l.takesMapping() {
+		m, l.Mapping = stated, stated
 	}
 	if m.Headers != "" && m.Headers != headers {
 		return fmt.Errorf("%s: %w", l.Name, ErrOtherHeaders)
 	}
+	isWhole := m.Headers != ""
 	m.Headers = headers
 	for number := range m.Columns {
 		if number > count {
 			return fmt.Errorf("%s has no column %d; its last column is %d", l.Name, number, count)
 		}
 	}
-	var proposed map[int]ColumnUse
 	for t, c := range l.mappedColumns {
 		use := m.Columns[c.number]
-		if use.Meaning == "" && (c.filled > 0 || l.answers[KeyHeaders] == "") {
-			if proposed == nil {
-				guessed, err := l.Read(l.answers.WithoutMapping())
-				if err != nil {
-					return err
-				}
-				proposed, l.HasNewColumns = guessed.proposeColumns(), true
+		if use.Meaning == "" && (c.filled > 0 || !isWhole) {
+			if l.proposed == nil {
+				l.proposed, l.HasNewColumns = l.proposeColumns(), true
 			}
-			p := proposed[c.number]
+			p := l.proposed[c.number]
 			use = ColumnUse{Meaning: p.Meaning, Unit: cmp.Or(use.Unit, p.Unit), Group: cmp.Or(use.Group, p.Group)}
 		}
-		if unit := l.answers[UnitKey(c.number)]; unit != "" && use.normal().Unit == "" {
+		if unit := m.Columns[c.number].Unit; unit != "" && use.normal().Unit == "" {
 			return fmt.Errorf("column %d (%s) means %s, which cannot be in %s", c.number, c.name(), use.Meaning, unit)
 		}
 		use.Meaning = cmp.Or(t.stated(c), use.Meaning) // a flag that names the header outranks the mapping
 		m.Columns[c.number] = use.normal()
 	}
-	l.Mapping = m
 	for _, t := range l.tables {
-		t.mapping = m
+		if t.mapping, t.isConfirmed = m, l.Mapping != nil; !t.isConfirmed {
+			t.guess.handOver(t)
+		}
 	}
 	return nil
 }
 
+// settleColumns derives from the columns' fields and roles how their cells are read.
+func (t *table) settleColumns() {
+	t.decideStyles()
+	t.completeRoles()
+	t.preferShipped()
+	t.decidePrice()
+}
+
 // obey gives each column the role and the field that its use stands for.
 func (t *table) obey() {
-	t.hasGoods = t.mapping.Rows == Pieces || t.mapping.Rows == Metal || t.material == metal
+	speaksOfMetal := t.material == metal || t.mapping.Rows == Mixed && t.list.answers[KeyMetal]+t.list.answers[KeyForm] != ""
+	t.hasGoods = t.mapping.Rows == Pieces || t.mapping.Rows == Metal || speaksOfMetal
 	for _, c := range t.columns {
 		c.use = t.mapping.Columns[c.number]
 		c.use.Meaning = cmp.Or(c.use.Meaning, "note")
@@ -130,11 +136,11 @@ func (t *table) obey() {
 			t.byField[name] = append(t.byField[name], c)
 		}
 		c.ignored = c.use.Meaning == LeftOut
-		if c.field == nil && growthFlag.MatchString(c.key) {
+		if t.isConfirmed && c.field == nil && growthFlag.MatchString(c.key) {
 			c.topics |= parse.Growth
 		}
 		c.hasJewelry = c.means("kind") && c.share(namesJewelry) > 0
-		isState := c.means("status", "quantity", "in-stock")
+		isState := c.means("status", "owner", "quantity", "in-stock")
 		c.saysAvailable = c.means("available") || isState && availableHeader.MatchString(c.key)
 		c.saysUnavailable = c.means("sold") || isState && unavailableHeader.MatchString(c.key)
 	}
@@ -166,7 +172,7 @@ func (t *table) obeyRole(c *column) {
 		return
 	}
 	c.role.stone = guessed.stone
-	name := t.groupFacts(use.Group).Stone
+	name := t.mapping.Groups[use.Group].Stone
 	if name == "" && use.Group != guessed.slot {
 		name = use.Group // such as "diamond"
 	}
@@ -209,8 +215,8 @@ func (t *table) obeyWeightUnit(c *column) {
 		c.unit = unit
 	case t.hasGoods:
 	case c.mayNameOtherUnit(), unit != "", c.key == "productswt" && c.unit == "", c.unit != "" && !slices.Contains(weightUnits, c.unit):
-		t.list.Preview.block(&Question{
-			Key: UnitKey(c.number), Column: c.number, Choices: weightUnits, Labels: unitNames,
+		t.preview.block(&Question{
+			Key: t.unitKey(c, KeyUnit), Column: c.number, Choices: weightUnits, Labels: unitNames,
 			Text: fmt.Sprintf("In which unit is %q? If it is none of these, convert the column first.", c.name()),
 		})
 	}
@@ -247,31 +253,17 @@ func (t *table) fieldOf(c, weight *column) string {
 	}
 }
 
-// groupFacts returns what the shop has said of all stones of a group.
-func (t *table) groupFacts(group string) GroupFacts {
-	if t.mapping == nil {
-		return GroupFacts{}
-	}
-	return t.mapping.Groups[group]
-}
-
 // useGroupFacts applies to loose stones what holds for the group whose columns they use.
 func (r *reading) useGroupFacts() {
-	if r.mapping == nil {
-		return
-	}
 	if named := r.column("carat").role.stone; named != nil && (named.Material != gem || named.Species != "") {
 		r.stone = parse.Kind{Material: named.Material, Species: named.Species}
 		r.nature = cmp.Or(named.Nature, r.nature)
 	}
-	r.nature = cmp.Or(r.groupFacts(r.mainGroup).nature(), r.nature)
+	r.nature = cmp.Or(r.mapping.Groups[r.mainGroup].nature(), r.nature)
 }
 
 // metalOfList returns the metal of rows that weigh metal and name none.
 func (t *table) metalOfList() string {
-	if t.mapping == nil {
-		return t.list.answers[KeyMetal]
-	}
 	return cmp.Or(t.list.answers[KeyMetal], t.list.answers[KeyUnnamedMetal])
 }
 
@@ -279,14 +271,14 @@ func (t *table) metalOfList() string {
 // "Gold purity" then has the 950 of a platinum ring too.
 func (b *bill) describesNamedMetal(c *column) bool {
 	isColor := func(c *column) bool { return strings.Contains(c.key, "color") }
-	return b.mapping != nil && (c.plays("fineness") || isColor(c)) && slices.ContainsFunc(b.byRole["metal"], func(other *column) bool {
+	return (c.plays("fineness") || isColor(c)) && slices.ContainsFunc(b.byRole["metal"], func(other *column) bool {
 		return other.role.alloy == nil && !isColor(other) && other.metalsIn(b.text(other)) != nil
 	})
 }
 
 // fillFineness gives "yellow gold" in a column of metals the karat that the shop has stated for the whole list.
 func (b *bill) fillFineness() {
-	if b.mapping == nil || b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness") {
+	if b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness") {
 		return
 	}
 	m, stated := b.metals[0], parse.MergeMetals(parse.Metals(b.metalOfList()))
@@ -332,13 +324,22 @@ func (b *bill) hasOneKindOfStone(s *stoneLine) bool {
 }
 
 func (b *bill) addListTreatment(s *stoneLine) {
-	if b.mapping != nil && s.Treatments == nil && b.hasOneKindOfStone(s) {
+	if s.Treatments == nil && b.hasOneKindOfStone(s) {
 		s.Treatments = b.listTreatments()
 	}
 }
 
 func (b *bill) addListOrigin(s *stoneLine) {
-	if b.mapping != nil && s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s) {
+	if s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s) {
 		s.Countries = b.listCountries(s.Part)
 	}
+}
+
+// unitKey returns the key of a column's unit. An answer by position would confirm the mapping, so a list whose mapping
+// is only proposed is asked under a key for the whole list.
+func (t *table) unitKey(c *column, ofList string) string {
+	if t.isConfirmed {
+		return UnitKey(c.number)
+	}
+	return ofList
 }

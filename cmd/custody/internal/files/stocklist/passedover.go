@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // isPassedOver reports whether the dealer said to keep a column as a note, or to leave it out. That answer is about the
@@ -92,24 +91,6 @@ func (b *bill) readPassedOver() {
 			} else {
 				b.doubt(UnnamedParts, example)
 			}
-		}
-	}
-}
-
-// checkPassedOver asks about loose stones that would be natural in spite of such words.
-func (r *reading) checkPassedOver() {
-	for _, c := range r.columns {
-		text := r.passedOverText(c)
-		if text == "" || r.Register.Nature != natural || !c.saysNotNatural(text) {
-			continue
-		}
-		q := &Question{
-			Key: "note:" + words.OneLine(text), Choices: []string{"laboratory-grown", "imitation", "natural"},
-			Text: fmt.Sprintf("What are the stones with %s %s?", c.name(), quoted(text)),
-		}
-		if r.Register.Nature = choice[custodyv1.Nature](r.list.answers, q.Key, 0); r.Register.Nature == 0 {
-			r.Register.Nature = natural
-			r.ask(c, "to be told whether these stones are natural", q)
 		}
 	}
 }

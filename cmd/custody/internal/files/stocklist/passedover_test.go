@@ -47,7 +47,7 @@ func TestPassedOverColumnAsksAboutLooseStones(t *testing.T) {
 	t.Parallel()
 	const list = "Stock,Carat,Color,Notes\nD-1,1.01,G,lab grown\nD-2,1.02,G,at lab\n"
 	l, rows := readRows(t, list, "column:notes=note")
-	if q := l.Preview.Questions; len(rows) != 1 || len(q) != 1 || q[0].Key != "note:lab grown" {
+	if q := l.Preview.Questions; len(rows) != 1 || len(q) != 1 || !strings.HasPrefix(q[0].Key, "note:Notes has ") {
 		t.Fatalf("got %d rows, and the questions %+v", len(rows), q)
 	}
 	_, rows = readRows(t, list, "column:notes=note", "note:lab grown=laboratory-grown")

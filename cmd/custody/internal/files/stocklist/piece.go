@@ -25,7 +25,7 @@ func (b *bill) register() {
 		b.registerLoose(count)
 		return
 	}
-	if b.meantLoose && b.mapping != nil && b.mapping.Rows.isLoose() && len(b.metals) == 0 && len(b.problems) == 0 {
+	if b.meantLoose && b.mapping.Rows.isLoose() && len(b.metals) == 0 && len(b.problems) == 0 {
 		b.fail(nil, "one kind of stone with its weight, since these are loose stones")
 		return
 	}
@@ -151,7 +151,7 @@ func (b *bill) weighMetal() {
 	switch {
 	case b.gross == 0:
 	case known > b.gross+rounding(b.gross), known >= b.gross && sole != nil && sole.Micrograms == 0:
-		if b.mapping != nil && !IsTyped(b.answer) {
+		if b.isConfirmed && !IsTyped(b.answer) {
 			b.mark(UnclearAmount, "parts of "+grams(known)+" in a piece of "+grams(b.gross))
 			b.dropWeights()
 			return
@@ -169,7 +169,7 @@ func (b *bill) weighMetal() {
 		}
 	case known+rounding(b.gross) < b.gross:
 		b.incomplete = true
-		if b.mapping != nil && !IsTyped(b.answer) {
+		if !IsTyped(b.answer) {
 			b.mark(UnnamedParts, "the parts weigh less than the piece")
 		}
 		b.warn("the parts weigh less than the piece, so its list of materials is marked as incomplete", grams(known)+" of "+grams(b.gross))
@@ -433,8 +433,8 @@ func (b *bill) settleNature(s *stoneLine) {
 	case b.isSaidUnknown(s.Part):
 	case b.isTooVagueForList(s):
 		b.assumeNoNature()
-	case b.groupFacts(s.slot).Nature != "" && (!s.Doubtful || b.groupFacts(s.slot).nature() > natural):
-		if s.Nature = b.groupFacts(s.slot).nature(); s.Nature != 0 {
+	case b.mapping.Groups[s.slot].Nature != "" && (!s.Doubtful || b.mapping.Groups[s.slot].nature() > natural):
+		if s.Nature = b.mapping.Groups[s.slot].nature(); s.Nature != 0 {
 			b.assume(KeyNature, words.InFull(s.Nature), asAnswered, nil)
 		}
 	case s.Doubtful && b.nature != labGrown:

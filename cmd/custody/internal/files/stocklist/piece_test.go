@@ -104,7 +104,7 @@ func TestJewelryAndMetal(t *testing.T) {
 		{"SKU,Description,Metal,Total Weight (g),Diamond ctw,Qty\nR-1,Band,14K,3,,1\nC-1,Loose round diamond,,,1.00,1\nC-2,Loose lab grown diamond,,,2,1\n" +
 			"C-3,Loose emerald 1.50 ct,,,,1 @weight-is=gross @confirm=all",
 			"R-1 piece 3: gold 585 3 g | C-1 single 0.2 natural diamond | C-2 single 0.4 lab-grown diamond | C-3 single 0.3 natural emerald", ""},
-		{"SKU,Description,Metal,Dia Wt,Qty\nR-1,Ring,14K,1,2\nC-1,Loose diamond melee,,3,60 @quantity=each", "", "asks parcels"},
+		{"SKU,Description,Metal,Dia Wt,Qty\nR-1,Ring,14K,1,2\nC-1,Loose diamond melee,,3,60 @quantity=each", "R-1 2x piece: gold 585 ?; natural diamond 2.00 ct", "asks parcels"},
 		{"SKU,Description,Metal,Dia Wt,Qty\nR-1,Ring,14K,1,2\nC-1,Loose diamond melee,,3,60 @quantity=each @parcels=all",
 			"R-1 2x piece: gold 585 ?; natural diamond 2.00 ct | C-1 60x counted-parcel 0.6 natural diamond", ""},
 		{"SKU,Type,Metal,Carat,Color,Qty\nR-1,Diamond ring,14K,1,,2\nC-1,Parcel,,3,G,60 @quantity=each @confirm=all", "R-1 2x piece: gold 585 ?; natural diamond 2.00 ct", "asks parcels"},

@@ -45,7 +45,7 @@ func (t *table) decidePrice() {
 			return !c.ignored && (strings.HasPrefix(c.key, "girdle") || strings.HasPrefix(c.key, "rap"))
 		})
 		if t.priceUnsure {
-			t.list.Preview.ask(&Question{Key: KeyPrice, Column: c.number, Choices: []string{"per-carat", "total"}, Optional: true,
+			t.preview.ask(&Question{Key: KeyPrice, Column: c.number, Choices: []string{"per-carat", "total"}, Optional: true,
 				Text: fmt.Sprintf("Is %s per carat, as on price networks, or the total? Without an answer it is kept%s.", c.text, AsListed)})
 		}
 		return

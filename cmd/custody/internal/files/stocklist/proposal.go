@@ -108,6 +108,14 @@ func (b *bill) isProposed() bool {
 	if slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.proposed }) || slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.proposed }) {
 		return true
 	}
+	namesMetal := func(isGuessed bool) bool {
+		return b.anyClaim(func(k claim) bool {
+			return k.rank == inColumn && k.Metals != nil && k.column.isKnownByCells == isGuessed
+		})
+	}
+	if namesMetal(true) && !namesMetal(false) {
+		return true
+	}
 	if len(b.metals) == 0 && !b.loose && b.blocking == nil && !b.isExported() { // it may be no piece at all
 		return true
 	}

@@ -14,55 +14,95 @@ import (
 // Propose returns the Mapping that a list suggests, which was read without one. The questions are about the columns
 // whose proposed meaning needs a person's decision. The mapping is nil if the list takes none.
 func (l *List) Propose() (*Mapping, []*Question, error) {
-	headers, count := l.numberColumns()
 	if !l.takesMapping() {
 		return nil, nil, nil
 	}
+	headers, count := l.numberColumns()
 	if count > columnsMax {
 		return nil, nil, fmt.Errorf("%s has more than %d columns; delete those that you do not need", l.Name, columnsMax)
 	}
-	m := &Mapping{Headers: headers, Rows: Mixed, Columns: l.proposeColumns()}
+	m := &Mapping{Headers: headers, Rows: Mixed, Columns: l.proposed}
 
 	// The rows are of one kind if all of them look so, once the columns have these meanings.
-	answers := maps.Clone(l.answers)
-	m.AddTo(answers)
-	mixed, err := l.Read(answers)
-	if err != nil {
-		return nil, nil, err
+	looks := l.Tally.Looks
+	if looks == nil || l.isHeldBack {
+		answers := maps.Clone(l.answers)
+		m.AddTo(answers)
+		mixed, err := l.Read(answers)
+		if err != nil {
+			return nil, nil, err
+		}
+		looks = mixed.Tally.Looks
 	}
-	if kinds := slices.Collect(maps.Keys(mixed.Tally.Looks)); len(kinds) == 1 && !l.IsKnownExport() {
+	if kinds := slices.Collect(maps.Keys(looks)); len(kinds) == 1 && !l.IsKnownExport() {
 		m.Rows = kinds[0]
 	}
 	var questions []*Question
 	for t, c := range l.mappedColumns {
-		if q := t.askMeaning(c, m.Columns[c.number]); q != nil {
+		if q := t.guess.askMeaning(t.guess.columns[c.index], m.Columns[c.number]); q != nil {
 			questions = append(questions, q)
 		}
 	}
 	return m, questions, nil
 }
 
+// handOver gives a table whose mapping nobody has confirmed all that the guess leaves open, and the guess's reasons.
+func (t *guess) handOver(to *table) {
+	for i, c := range t.columns {
+		own := to.columns[i]
+		own.why, own.topics, own.decimalKey = c.why, c.topics, c.decimalKey
+		if c.field != nil || c.role.meaning != "" || c.ignored {
+			continue
+		}
+		// The header means nothing. What only the cells suggest is not signed unseen, but it may keep goods out.
+		switch to.mapping.Columns[c.number].Meaning {
+		case "", "note", "available", "sold", "status":
+		case "materials":
+			own.isKnownByCells = true
+			continue
+		default:
+			to.mapping.Columns[c.number], t.list.isHeldBack = ColumnUse{Meaning: "note"}, true
+		}
+		own.isUnreadPart = t.isUnreadPart(c)
+	}
+	to.foreign = t.foreign
+	for _, p := range t.preview.Bad {
+		if !t.hasGoods || p.Header == "" { // the weight of jewelry need not be that of loose stones
+			to.refuse(p)
+		}
+	}
+	for _, q := range t.preview.Questions {
+		if !t.hasGoods && !q.Optional {
+			to.preview.block(q)
+		}
+	}
+}
+
 // IsKnownExport reports whether the list comes from software whose columns need no confirmation.
 func (l *List) IsKnownExport() bool { return l.tables[0].shop != nil || l.tables[0].isExport() }
 
 func (l *List) proposeColumns() map[int]ColumnUse {
+	for _, t := range l.tables {
+		t.guess = newGuess(t)
+	}
 	uses := map[int]ColumnUse{}
 	for t, c := range l.mappedColumns {
+		c = t.guess.columns[c.index]
 		// An empty note gets no meaning, so that the shop is asked once a later list fills the column.
-		if use := t.checkProposal(c, t.proposeUse(c)).normal(); use.Meaning != "note" || c.filled > 0 {
+		if use := t.guess.checkProposal(c, t.guess.proposeUse(c)).normal(); use.Meaning != "note" || c.filled > 0 {
 			uses[c.number] = use
 		}
 	}
 	for _, t := range l.tables {
-		t.proposeNumberedGroups(uses)
+		t.guess.proposeNumberedGroups(uses)
 	}
 	return uses
 }
 
 // proposeUse turns what the reader guessed of a column, for loose stones and for pieces, into one use.
-func (t *table) proposeUse(c *column) ColumnUse {
+func (t *guess) proposeUse(c *column) ColumnUse {
 	use := ColumnUse{Meaning: c.role.meaning, Group: c.role.slot}
-	isOfLoose := !t.hasGoods && t.column("carat") != nil || t.readCount > 0 && t.goodsCount == 0
+	isOfLoose := t.hasLoose && !t.hasPieces
 	if isOfLoose {
 		use.Group = ""
 	}
@@ -83,7 +123,7 @@ func (t *table) proposeUse(c *column) ColumnUse {
 	case c.plays("stock") && c != t.keyColumn():
 		use.Meaning = "note"
 	case c.role.meaning != "":
-	case c.field != nil && (t.goodsCount < t.readCount || !t.hasGoods || t.weighsInNames || c.means("mounting")):
+	case c.field != nil && (t.hasLoose || !t.hasGoods || t.weighsInNames || c.means("mounting")):
 		use.Meaning = c.field.name
 	default:
 		use = t.proposeByCells(c)
@@ -94,7 +134,7 @@ func (t *table) proposeUse(c *column) ColumnUse {
 var sizeWords = lazyregexp.New(`(?i)size|dimensions?|measurements?|diameter|\bmm\b`)
 
 // proposeByCells returns the use of a column whose header alone means nothing.
-func (t *table) proposeByCells(c *column) ColumnUse {
+func (t *guess) proposeByCells(c *column) ColumnUse {
 	isTitle := func(text string) bool {
 		return strings.Count(text, " ") > 1 && !parse.Link(text) && (describesJewelry(text) || c.stonesIn(text) != nil)
 	}
@@ -108,11 +148,11 @@ func (t *table) proposeByCells(c *column) ColumnUse {
 	case c.saysAvailable:
 		return ColumnUse{Meaning: "status"}
 	case c.hasOptions || c.isRemark() || c.topics.Has(parse.Party):
-	case t.prose != nil && t.prose.ranks[c.index] == inListing:
+	case t.hasPieces && c.listsMaterials():
 		return ColumnUse{Meaning: "materials"}
 	case t.byRole["metal"] == nil && c.share(readBy(parse.Mark)) >= 50 && c.share(isMetalAndNoColor) >= 50:
 		return ColumnUse{Meaning: "metal"}
-	case t.goodsCount > 0 && sized.meaning == "stones" && sizeWords.MatchString(c.text) && c.share(readBy(parse.Measurements)) >= 50:
+	case t.hasPieces && sized.meaning == "stones" && sizeWords.MatchString(c.text) && c.share(readBy(parse.Measurements)) >= 50:
 		return ColumnUse{Meaning: "measurements", Group: sized.slot}
 	case t.byRole["name"] == nil && t.byRole["description"] == nil && isUsuallyFilled && !c.isAside() && c.share(isTitle) >= 60:
 		return ColumnUse{Meaning: "description"}
@@ -123,7 +163,7 @@ func (t *table) proposeByCells(c *column) ColumnUse {
 var totalHeader = lazyregexp.New(`tot|ttl|ctw$|cttw|tcw|^tw$`)
 
 // mayWeighAllStones reports whether a column such as "CTW" stands beside the weights of single groups.
-func (t *table) mayWeighAllStones(c *column) bool {
+func (t *guess) mayWeighAllStones(c *column) bool {
 	return c.plays("carat") && c.role.slot == "" && totalHeader.MatchString(c.key) &&
 		slices.ContainsFunc(t.byRole["carat"], func(other *column) bool {
 			return other != c && other.filled > 0 && (other.role.slot != "" || !totalHeader.MatchString(other.key))
@@ -134,7 +174,7 @@ func (t *table) mayWeighAllStones(c *column) bool {
 func (t *table) isMany(rows int) bool { return rows > 1 && rows*10 >= t.rowsCount*3 }
 
 // askMeaning returns the question about a column whose proposed use may well be wrong, or nil.
-func (t *table) askMeaning(c *column, use ColumnUse) *Question {
+func (t *guess) askMeaning(c *column, use ColumnUse) *Question {
 	q := &Question{Key: MeaningKey(c.number), Column: c.number, Labels: map[string]string{}}
 	switch {
 	case t.stated(c) != "" || c.preset != "":
@@ -142,7 +182,7 @@ func (t *table) askMeaning(c *column, use ColumnUse) *Question {
 	case use.Meaning == "total-carat" && c.filled > 0:
 		q.Text, q.Choices = "Does this total include the stones that other columns weigh?", []string{"total-carat", "carat"}
 		q.Labels = map[string]string{"total-carat": "Yes, it is all stones together", "carat": "No, only the other stones", "note": "I don’t know"}
-	case c.plays("quantity") && c.filled == 0 && t.readCount == 0:
+	case c.plays("quantity") && c.filled == 0 && t.list.Preview.Lines == 0:
 		q.Text, q.Choices = "No row has a quantity above 0. Is nothing in stock?", []string{use.Meaning}
 		q.Labels = map[string]string{use.Meaning: "Nothing is in stock", "note": "The 0 means nothing"}
 	case use.Meaning == "carat" && c.key == "size" && t.column("species") != nil:
@@ -169,9 +209,9 @@ func (t *table) askMeaning(c *column, use ColumnUse) *Question {
 }
 
 // concernOf returns what the header of an unread column, or many of its cells, may say of the goods.
-func (t *table) concernOf(c *column) concern {
+func (t *guess) concernOf(c *column) concern {
 	p, key := t.list.Preview, ColumnKey(c.name())
-	if c.isUnreadPart && t.goodsCount > 0 {
+	if t.isUnreadPart(c) && t.hasPieces {
 		return mayBePart
 	}
 	for _, cause := range p.Causes {

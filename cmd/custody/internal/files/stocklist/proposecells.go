@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -35,7 +36,7 @@ func (c *column) hasUnreadCountries() bool {
 }
 
 // checkProposal returns the use, or another one if the column's cells speak against it.
-func (t *table) checkProposal(c *column, use ColumnUse) ColumnUse {
+func (t *guess) checkProposal(c *column, use ColumnUse) ColumnUse {
 	isAddress := func(text string) bool { return parse.Link(text) && !strings.Contains(text, " ") }
 	switch {
 	case t.stated(c) != "" || c.preset != "":
@@ -57,7 +58,7 @@ var numberedHeader = lazyregexp.New(`^(\D*)(\d{1,2})(\D*)$`)
 
 // proposeNumberedGroups makes stone groups of unread columns whose headers differ only in a number, such as
 // "part.0.type" and "part.1.type". Some of these columns must name stones, and some must have carats.
-func (t *table) proposeNumberedGroups(uses map[int]ColumnUse) {
+func (t *guess) proposeNumberedGroups(uses map[int]ColumnUse) {
 	// Collect each series of columns, and name the groups in the order of their numbers' appearance.
 	series := map[string][]*column{}
 	groups := map[*column]string{}
@@ -113,4 +114,16 @@ func meaningOfSeries(columns []*column) string {
 		return "stones"
 	}
 	return ""
+}
+
+// listsMaterials reports whether the cells of a column without a known header are nothing but materials.
+func (c *column) listsMaterials() bool {
+	isListing := func(sentence string) bool {
+		st := parse.ReadStatement(sentence)
+		return st.Listing && st.Hedged == nil
+	}
+	mayList := c.role.meaning == "" && !c.isCommon() && !ofLooks.MatchString(c.key) && len(c.samples) > 2
+	return mayList && c.share(func(text string) bool {
+		return strings.ContainsFunc(text, unicode.IsLetter) && !parse.Link(text) && slices.ContainsFunc(parse.Sentences(plainText(text)), isListing)
+	}) >= 80
 }

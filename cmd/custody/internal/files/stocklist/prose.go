@@ -15,10 +15,9 @@ import (
 type rank int
 
 const (
-	unread    rank = iota
-	inColumn       // whose header says that it names materials
-	inListing      // another column whose cells are nothing but materials
-	inName         // or category
+	unread   rank = iota
+	inColumn      // whose header says that it names materials
+	inName        // or category
 	inDescription
 	inAside // any other cell: it can only raise doubts
 )
@@ -62,15 +61,13 @@ func (t *table) surveyProse() *prose {
 	}
 	for _, c := range t.columns {
 		own := p.rankOf(c, t.stated(c))
-		p.listsStones = append(p.listsStones, (own == inColumn || own == inListing) &&
+		p.listsStones = append(p.listsStones, own == inColumn &&
 			p.share(c, func(st *parse.Statement) bool { return st.Parts != nil }) >= 30)
 		if p.ranks = append(p.ranks, own); own == unread {
 			continue
 		}
-		if p.order = append(p.order, c); own == inListing && len(t.list.glossary) > 0 {
-			c.glossary, p.cells[c.index] = t.list.glossary, nil
-		}
-		if own == inAside && c.use.Meaning == "note" && !c.isRemark() {
+		p.order = append(p.order, c)
+		if isConfirmedNote := t.isConfirmed && c.use.Meaning == "note"; own == inAside && isConfirmedNote && !c.isRemark() {
 			share := p.share(c, func(st *parse.Statement) bool { return st.Metals != nil || st.Parts != nil })
 			if t.isMany(share * c.filled / 100) {
 				p.dismissed = append(p.dismissed, c)
@@ -102,9 +99,6 @@ func (p *prose) rankOf(c *column, stated string) rank {
 		return inDescription
 	case c.role.meaning != "" && !c.plays("color"), c.isCommon() && !c.means("note"), c.topics.Has(parse.Party):
 		return unread
-	case c.use.Meaning == "" && !c.hasOptions && !ofLooks.MatchString(c.key) && c.role.meaning == "" && !c.means("note") && len(c.samples) > 2 &&
-		p.share(c, func(st *parse.Statement) bool { return st.Listing && len(st.Hedged) == 0 }) >= 80:
-		return inListing
 	}
 	return inAside
 }
@@ -167,7 +161,7 @@ func (b *bill) readClaims() {
 func (b *bill) mayNameMetal(k claim) bool {
 	return k.Metals != nil || k.Toned || slices.ContainsFunc(k.Hedged, namesMetal) ||
 		slices.ContainsFunc(k.Unknown, func(word string) bool {
-			return k.rank <= inListing || len(word) < 6 && k.Parts == nil && k.rank < inAside || isAbbreviation(word) ||
+			return k.rank == inColumn || len(word) < 6 && k.Parts == nil && k.rank < inAside || isAbbreviation(word) ||
 				len(word) < 5 && slices.ContainsFunc(b.list.suggestions(word), namesMetal)
 		})
 }
@@ -210,7 +204,7 @@ func (b *bill) checkClaims() {
 		for _, word := range k.Unknown {
 			switch {
 			case k.column.plays("metal") && len(b.metals) > 0 && len(b.problems) == 0: // readMetals has understood it
-			case k.rank <= inListing, b.form == finished && slices.Contains(k.Suspect, word), mayBeNatural && slices.Contains(k.Brands, word):
+			case k.rank == inColumn, b.form == finished && slices.Contains(k.Suspect, word), mayBeNatural && slices.Contains(k.Brands, word):
 				b.doubt(UnknownWords, word)
 				b.suspects = append(b.suspects, word)
 			case b.meantLoose && !isAbbreviation(word): // a loose stone has no further parts that the word could name
@@ -261,7 +255,7 @@ func (b *bill) doubtWord(word string) {
 
 // isSettledByColumns reports whether columns name the metal and all stones, so that other words are a model's name.
 func (b *bill) isSettledByColumns() bool {
-	listed := func(k claim) bool { return k.rank <= inListing && k.Metals != nil }
+	listed := func(k claim) bool { return k.rank == inColumn && k.Metals != nil }
 	if !b.anyClaim(listed) && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !m.proposed }) {
 		return false
 	}

@@ -130,8 +130,8 @@ func TestCompetingColumns(t *testing.T) {
 	t.Parallel()
 	const twoWeights = "Style,Casting Wt (g),14KT Wt (g),Dia Wt,Round (mm),Count,Oval (mm),Count.1\nM-1,5.00,4.10,1.20,1.3,20,7x5,1"
 	for _, c := range []struct{ list, goods, asks string }{
-		{twoWeights, "", "column:casting wt (g)"},
-		{twoWeights + " @column:casting wt (g)=metal-weight", "", "column:14kt wt (g)"},
+		{twoWeights, "", ""},
+		{twoWeights + " @column:casting wt (g)=metal-weight", "", ""},
 		{twoWeights + " @column:casting wt (g)=note", "M-1 piece 4.34: gold 585 4.1 g; 21 natural diamond 1.20 ct", ""},
 		{"TITLE,MATERIALS,SKU\nSolid 14K gold signet ring,\"Solid gold,Gold plated,Silver\",E-1", "", "materials:Solid gold,Gold plated,Silver"},
 		{"Code,Gem,Carat\nG-2,Synthetic rutile,1.00", "", "species:Synthetic rutile"},

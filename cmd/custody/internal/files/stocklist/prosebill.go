@@ -27,7 +27,7 @@ func (b *bill) propose() {
 			s.amountsFrom = &parse.Statement{}
 		}
 	}
-	for level := inListing; level < inAside; level++ {
+	for level := inName; level < inAside; level++ {
 		var mentions []parse.Alloy
 		isListed := b.hasStone(func(s *stoneLine) bool { return s.byName })
 		for _, k := range b.claims {
@@ -160,7 +160,7 @@ func isMetalAndNoColor(text string) bool {
 func (b *bill) dropColors() {
 	isListed := func(m *metalLine) bool {
 		return b.anyClaim(func(k claim) bool {
-			return k.rank <= inListing && slices.ContainsFunc(k.Metals, func(a parse.Alloy) bool { return a.Metal == m.Metal })
+			return k.rank == inColumn && slices.ContainsFunc(k.Metals, func(a parse.Alloy) bool { return a.Metal == m.Metal })
 		})
 	}
 	hasPlating := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
@@ -230,7 +230,7 @@ func (b *bill) proposeStones(k claim, isListed bool) {
 		case lines == nil && part.Material != otherMaterial && (isListed || k.column.plays("kind") && len(b.stones) > 0):
 			b.doubt(Competing, partName(part))
 		case lines == nil:
-			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, byName: k.rank == inListing, amountsFrom: k.Statement,
+			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, amountsFrom: k.Statement,
 				originProposed: true})
 		case isFurther && lines[0].amountsFrom == k.Statement:
 			if b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, originProposed: true}); !hasAmount(part) {
@@ -250,7 +250,7 @@ func (b *bill) proposeStones(k claim, isListed bool) {
 // mayBeImitated reports whether "diamond" may be the sales name of an imitation that another sentence names.
 func (b *bill) mayBeImitated(k claim, part parse.Part) bool {
 	isImitation := func(p parse.Part) bool { return p.Name != "" && p.Nature > natural }
-	return part.Material == diamond && k.rank > inListing && !slices.ContainsFunc(k.Parts, isImitation) &&
+	return part.Material == diamond && k.rank > inColumn && !slices.ContainsFunc(k.Parts, isImitation) &&
 		b.anyClaim(func(o claim) bool { return o.rank < inAside && slices.ContainsFunc(o.Parts, isImitation) })
 }
 
@@ -261,7 +261,7 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 		s.Name = part.Name
 	}
 	switch {
-	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName && b.mapping == nil:
+	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName && !b.isConfirmed:
 		b.fail(nil, "one nature: a column says natural, but the name or description does not; correct one of the two")
 	case s.Nature != 0 && part.Nature != 0 && s.Nature != part.Nature:
 		b.doubt(Competing, partName(s.Part), partName(part))

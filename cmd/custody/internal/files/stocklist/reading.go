@@ -75,12 +75,9 @@ type reading struct {
 	blocking  []*Question // without which no row is imported
 }
 
-// read reads the row. With a Mapping, a cell that cannot be read makes the row doubtful instead of bad.
+// read reads the row, and applies the shop's answer for it.
 func (start reading) read() *reading {
 	start.nature, start.stone = start.table.nature, start.table.stone
-	if start.mapping == nil {
-		return start.readOnce()
-	}
 	r := start.readLeniently()
 	if !r.goods {
 		r = r.withOwnAnswer(start)
@@ -94,7 +91,7 @@ func (start reading) readOnce() *reading {
 	r := start
 	if !r.jewelry {
 		r.readLoose()
-		if r.jewelry && r.mapping != nil && r.mapping.Rows.isLoose() {
+		if r.jewelry && r.mapping.Rows.isLoose() {
 			r.jewelry = false // needsBill has found no kind of jewelry in the row
 		}
 		start.meantLoose = false
@@ -114,7 +111,7 @@ func (r *reading) readLoose() {
 		Acquisition: readChoice(r, "acquired", r.acquisition),
 		Mass:        &custodyv1.Mass{Basis: readChoice(r, "basis", r.basis)},
 	}
-	if !r.checkCells() || !r.checkStoneColumns() {
+	if !r.checkCells() {
 		return
 	}
 	r.gatherCaptions()
@@ -128,10 +125,8 @@ func (r *reading) readLoose() {
 	r.readMeasurements()
 	r.readReport()
 	r.readTreatments()
-	if r.mapping != nil {
-		r.takeNamedTreatments()
-		r.askAboutGrowth()
-	}
+	r.takeNamedTreatments()
+	growthQuestions := r.readGrowthWords()
 	r.readOrigin()
 	r.checkSize()
 	r.readDescriptions()
@@ -140,28 +135,18 @@ func (r *reading) readLoose() {
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
 	r.readStage()
-	if r.mapping != nil {
-		r.checkLooseWords()
-	} else if len(r.problems) == 0 {
-		if r.checkStoneNames(); len(r.problems) == 0 {
-			r.checkUnread()
+	r.checkUnconfirmedColumns()
+	for _, q := range growthQuestions { // the ledger has no loose stones of unknown nature
+		if !r.asksAbout(q.column) {
+			r.ask(q.column, "to be told whether these stones are natural", q.Question)
 		}
 	}
+	r.checkLooseWords()
 	r.readOwner()
 	typedgoods.SetStage(r.Register)
 	if proto.Size(r.Register.Description) == 0 {
 		r.Register.Description = nil
 	}
-}
-
-// checkStoneColumns raises what was put off because the table might have no loose stones.
-func (r *reading) checkStoneColumns() bool {
-	if r.stoneIssues.Blocked && !r.isNoteRow(r.cells) {
-		r.fail(nil, "a column with the weight in carats, since these are loose stones")
-		r.questions = append(r.questions, r.stoneIssues.Questions...)
-		r.problems = append(r.problems, r.stoneIssues.Bad...)
-	}
-	return !r.stoneIssues.Blocked
 }
 
 // checkCells refuses a row whose cells may stand under the wrong headers.

@@ -56,11 +56,10 @@ func (b *bill) readRemarks() {
 		remark, _ := c.remarks.read(text, readRemark)
 		doubtful = doubtful || remark.grown || c.topics.Has(parse.Growth) && (isYes(text) != c.topics.Has(parse.Affirms))
 		switch {
-		case b.prose.ranks[c.index] == inListing:
 		case c.isUnreadPart && (isYes(text) || !isYesNo(text)):
 			b.blocking = append(b.blocking, c.question(mayBePart, text))
 		case c.topics.Has(parse.Party) || c.key == "tags":
-		case c.hasOptions && b.mapping != nil: // the shop has confirmed that the options are a note
+		case c.hasOptions && b.isConfirmed: // the shop has confirmed that the options are a note
 		case c.hasOptions:
 			if slices.ContainsFunc(parse.MergeMetals(parse.Metals(text)), func(a parse.Alloy) bool { return !b.hasMetal(a) }) {
 				b.doubt(Hedged, c.name())
@@ -108,7 +107,7 @@ func (b *bill) applyRemark(r remark, text string) {
 	}
 	if s := b.subjectOf(r.note); s != nil {
 		s.addTreatments(r.note)
-	} else if len(b.stones) > 0 && b.mapping != nil {
+	} else if len(b.stones) > 0 && b.isConfirmed {
 		b.mark(UnclearTreatment, quoted(text))
 	} else if len(b.stones) > 0 {
 		b.fail(nil, `the stone that is treated, as in "ruby glass filled"`).Got = quoted(text)

@@ -136,8 +136,6 @@ func (v *review) check(r *reading) {
 	}
 	if len(r.problems) == 0 && r.goods && r.blocking == nil {
 		r.checkGoodsRules()
-	} else if len(r.problems) == 0 && r.Register.Nature != 0 && r.mapping == nil { // readLeniently has checked the others
-		r.checkRules()
 	}
 	if line := v.before("stock", r.Stock, r); line > 0 && !(r.goods && r.isExported()) { // deliveries share a number
 		r.fail(r.column("stock"), fmt.Sprintf("a stock number of its own; line %d has this one already", line))
@@ -212,14 +210,12 @@ func (v *review) file(r *reading) {
 		r.questions = nil
 	}
 	v.countCauses(r)
-	if r.mapping != nil {
-		v.Tally.add(r)
-	}
+	v.Tally.add(r)
 	for _, q := range r.blocking {
 		p.block(q)
 	}
 	for _, q := range r.questions {
-		if r.mapping == nil || q.isOfList() {
+		if !r.isConfirmed || q.isOfList() {
 			p.ask(q)
 		} else {
 			v.countCellQuestion(r, q)

@@ -159,9 +159,10 @@ func meaningOf(said map[string]bool, ofStone, ofMetal bool, unit string) string 
 	return ""
 }
 
-// mayBePart reports whether a header that is not understood has a word for a stone, a metal or a weight.
-func (c *column) mayBePart() bool {
-	if c.isAside() || c.hasOptions || c.preset != "" || c.topics.Has(parse.Purchase) || c.currency != "" || c.unit == "mm" || c.unit == "%" {
+// isUnreadPart reports whether a header that is not understood has a word for a stone, a metal or a weight.
+func (t *guess) isUnreadPart(c *column) bool {
+	hasMeaning := c.role.meaning != "" || t.stated(c) != "" || c.preset != "" || c.isCommon()
+	if hasMeaning || c.hasOptions || c.isAboutOtherThings() {
 		return false
 	}
 	_, parts := roleWords()
@@ -289,7 +290,6 @@ func (t *table) completeRoles() {
 		if c.plays("brand") && !slices.ContainsFunc(t.columns, func(o *column) bool { return o.plays("serial") }) {
 			c.role = role{}
 		}
-		c.isUnreadPart = t.mapping == nil && c.role.meaning == "" && t.stated(c) == "" && !c.isCommon() && c.mayBePart()
 		if c.role.meaning != "" {
 			t.byRole[c.role.meaning] = append(t.byRole[c.role.meaning], c)
 			t.decideRoleStyle(c)

@@ -104,12 +104,8 @@ func weightInName(text string) (micrograms uint64) {
 // needsBill decides what the row is, and reports whether it is read as a list of materials. That is so for jewelry and
 // metal, and for loose stones that the main columns of stones do not describe.
 func (r *reading) needsBill() bool {
-	switch {
-	case r.meantLoose: // the shop has edited loose stones
+	if r.meantLoose { // the shop has edited loose stones
 		return true
-	case r.mapping == nil:
-		r.meantLoose = r.weighsInNames && !r.marksGoods(r.cells)
-		return r.isGoods()
 	}
 	if r.looks = Pieces; r.looksLoose() {
 		r.looks = Stones
@@ -158,6 +154,9 @@ func (r *reading) looksLoose() bool {
 	if slices.ContainsFunc(r.names(), impliesPiece) || r.list.answers[KeyForm] != "" {
 		return false
 	}
+	if r.weighsInNames && !r.hasGoods { // the other rows are weighed stones, and none is jewelry
+		return true
+	}
 	_, carats := r.cell("carat")
 	if r.hasGoods && carats != "" && r.column("carat").plays("weight") && r.names() != nil && !r.gradedAsDiamond() {
 		// Among jewelry, a bare weight makes no stone of a row that names none.
@@ -196,9 +195,6 @@ func (b *bill) obeyRowKind() {
 	if b.meantLoose {
 		b.form = finished // the "round" of a stone is no coin
 	}
-	if b.mapping == nil {
-		return
-	}
 	isMetal := b.form == single || b.form == bulk
 	if isMetal {
 		b.looks = Metal
@@ -219,7 +215,7 @@ func (b *bill) settleLoose() {
 	if b.looks == Metal && len(b.stones) > 0 {
 		b.looks = Pieces
 	}
-	if b.mapping != nil && !b.meantLoose && b.mapping.Rows != Mixed {
+	if !b.meantLoose && b.mapping.Rows != Mixed {
 		return
 	}
 	if b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{}) {
@@ -251,7 +247,7 @@ func (b *bill) maySpeakOfSeveral() bool {
 // isParcelByList reports whether a row of loose stones without a count must not be taken for one stone.
 func (r *reading) isParcelByList() bool {
 	_, perCarat := r.cell("stones-per-carat")
-	return perCarat != "" || r.mapping != nil && r.mapping.Rows == Parcels || r.hasUnread("pieces", "quantity")
+	return perCarat != "" || r.mapping.Rows == Parcels || r.hasUnread("pieces", "quantity")
 }
 
 // settleParcel applies the kind of rows and the unit of the weight to loose stones whose count was read.
@@ -259,7 +255,7 @@ func (r *reading) settleParcel() {
 	g, weight := r.Register, r.column("carat")
 	_, count := r.cell("pieces")
 	_, name := r.cell("name")
-	if g.Form == single && count == "" && r.mapping != nil && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones {
+	if g.Form == single && count == "" && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones {
 		g.Form = bulk
 	}
 	if _, perCarat := r.cell("stones-per-carat"); r.looks == Stones && (g.Form != single || perCarat != "") {
@@ -268,7 +264,7 @@ func (r *reading) settleParcel() {
 	if g.Form == single && count == "" && r.isParcelByList() {
 		g.Form = bulk
 	}
-	if r.mapping != nil && count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight) {
+	if count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight) {
 		r.askEachStone(weight)
 	}
 	if weight.use.Unit == caratsEach {
@@ -280,9 +276,6 @@ func (r *reading) settleParcel() {
 
 // describeLoose adds what only loose stones have to a row that was read as a list of materials.
 func (b *bill) describeLoose() {
-	if b.mapping == nil {
-		return
-	}
 	g := b.Register
 	if b.looks == Stones && g.Form != single {
 		b.looks = Parcels

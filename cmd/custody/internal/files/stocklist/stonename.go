@@ -18,9 +18,6 @@ func (c *column) statesStone() bool { return c.means("species", "material", "kin
 
 // checkStoneNames asks about every word beside a stone's name that is neither signed nor known to be harmless.
 func (r *reading) checkStoneNames() {
-	if r.isExported() {
-		return
-	}
 	// A laboratory has said what a diamond with a report is, whatever the shop calls it.
 	reported := r.Register.Material == diamond && len(r.Register.OutsideIds) > 0
 	for _, c := range r.columns {

@@ -6,7 +6,7 @@ func TestLeftoverWordsAreAskedAbout(t *testing.T) {
 	for _, header := range []string{"Stone", "Gem", "Type", "Material", "Description", "Xyz"} {
 		for name, asks := range map[string]bool{
 			"Chatham Emerald": true, "Nano Emerald": true, "Linde Star Sapphire": true, "Ruby Glass": true, "Faux Pearl": true,
-			"Diamond Nexus": true, "Reconstituted Turquoise": true, "Mystic Topaz": true, "Stabilized Turquoise": header != "Description",
+			"Diamond Nexus": true, "Reconstituted Turquoise": true, "Mystic Topaz": true, "Stabilized Turquoise": header == "Xyz",
 			"Ruby Crystal": true, "Swiss Lapis": true,
 			"LC Ruby": true, "Natural Qwerty Ruby": true, "Blue Ceylon Sapphire Oval 6x4mm": false, "Loose Diamond": false,
 		} {

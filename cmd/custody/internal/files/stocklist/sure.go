@@ -20,21 +20,6 @@ func (m Materials) has(code DoubtCode) bool {
 	return slices.ContainsFunc(m.Doubts, func(d MaterialDoubt) bool { return d.Code == code })
 }
 
-// unconfirmedCells returns a doubt about the filled cells that nothing has read, and whose column nobody has confirmed.
-func (r *reading) unconfirmedCells() []MaterialDoubt {
-	var cells []string
-	for _, c := range r.columns {
-		isUsed := c.role.meaning != "" || c.isCommon() || c.saysAvailable || c.saysUnavailable || r.prose.ranks[c.index] == inListing
-		if !isUsed && !c.ignored && r.text(c) != "" && len(cells) < doubtWordsMax {
-			cells = append(cells, r.cite(c))
-		}
-	}
-	if cells == nil || r.isExported() {
-		return nil
-	}
-	return []MaterialDoubt{{Code: UnusedCell, Words: cells}}
-}
-
 // statesNature reports whether a cell of origins says "Lab diamonds" or "Natural" instead of a place.
 func (c *column) statesNature(text string) bool {
 	kind, err := c.kinds.read(text, parse.ReadKind)
@@ -48,7 +33,7 @@ func (b *bill) doubtUnplaced(c *column) {
 	case text == "" || isYesNo(text) && !isYes(text):
 	case c.plays("origin", "metal-origin", "treatment", "report", "nature", "is-lab-grown") && (len(b.stones) > 0 || !c.plays("nature")):
 		b.doubtCell(UnusedCell, c)
-	case b.mapping != nil && (c.plays("clarity") || c.role.slot != "") && len(b.stones) == 0:
+	case (c.plays("clarity") || c.role.slot != "") && len(b.stones) == 0:
 		b.doubt(UnnamedParts, b.cite(c))
 	}
 	if c.saysNotNatural(text) && !c.plays("treatment") || c.plays("is-lab-grown") && isYes(text) {
@@ -116,31 +101,26 @@ func (b *bill) checkOtherCells() {
 	for _, c := range b.columns {
 		rank, text := b.prose.ranks[c.index], b.cells.Cell(c.index)
 		isOfStone := c.plays("origin", "treatment", "shape", "clarity", "lab", "report", "made-in")
-		isUnchecked := isOfStone || b.mapping != nil && (rank == unread || parse.Link(text))
+		isUnchecked := isOfStone || rank == unread || parse.Link(text)
 		if isUnchecked && !hasGrown && b.speaksOfGrowth(c) {
 			b.doubtNatures(c)
 		}
 		if hasGrown && rank != unread && mayNameColorOfSubstitute(b.text(c)) {
 			b.doubtNatures(c)
 		}
-		if b.mapping == nil && rank != unread && len(b.stones) > 0 && parse.AbbreviatesTreatment(text) {
-			b.checkTreatments()
-		}
-		if b.mapping != nil && (rank == unread || rank == inAside) && !c.hasOptions {
+		if (rank == unread || rank == inAside) && !c.hasOptions {
 			b.checkPlating(c)
 		}
 		if c.use.Meaning == "measurements" && !b.meantLoose {
 			b.checkSetSize(c)
 		}
 	}
-	if b.mapping != nil {
-		b.checkTreatments()
-		b.checkKarat()
-		if b.hasStone(func(s *stoneLine) bool { return s.Material != otherMaterial && s.Nature <= natural }) {
-			b.askAboutSilentTreatments()
-		}
-		b.checkFurtherRows()
+	b.checkTreatments()
+	b.checkKarat()
+	if b.hasStone(func(s *stoneLine) bool { return s.Material != otherMaterial && s.Nature <= natural }) {
+		b.askAboutSilentTreatments()
 	}
+	b.checkFurtherRows()
 }
 
 var beforeSubstitute = lazyregexp.New(`(?i)(\pL+)[ -](?:cz|cubic zirconia|moissanite)s?\b`)
@@ -294,7 +274,7 @@ func (r *reading) checkSize() {
 		}
 		return
 	}
-	if r.mapping == nil {
+	if !r.isConfirmed {
 		if !soMuch && !r.isExported() {
 			r.fail(c, "a size that fits the weight, "+parse.FormatCarats(g.Mass.Micrograms)+" ct").Remedy = &Remedy{
 				When: "if the rows are parcels", Statement: "The rows are parcels", Key: KeyRows, Value: string(Parcels),

@@ -18,7 +18,7 @@ import (
 
 // This file has what a person sees of a list in order to confirm its Mapping.
 
-// Tally counts the rows of a list that was read with a Mapping.
+// Tally counts the rows of a list.
 type Tally struct {
 	Looks    map[RowKind]int // by what their own cells suggest
 	Kinds    map[RowKind]int // the good rows, by what they are recorded as
@@ -115,7 +115,7 @@ type Sample struct{ Text, Reading string }
 // MappedColumns returns the columns of a list that was read with a Mapping, less those without a header or cells.
 func (l *List) MappedColumns() (all []MappedColumn) {
 	for t, c := range l.mappedColumns {
-		if c.text == "" && c.filled == 0 || t.mapping == nil {
+		if c.text == "" && c.filled == 0 || !t.isConfirmed {
 			continue
 		}
 		m := MappedColumn{ColumnUse: c.use, Number: c.number, Header: shorten(c.name(), 60), UsedUnit: t.usedUnit(c), Troubled: l.Tally.troubled[c.number]}

@@ -50,12 +50,14 @@ type table struct {
 	isLong                bool // each row has one material of a piece, with its own weight
 	byRole                map[string][]*column
 	slots                 []string // of the columns that name, weigh or count stones
-	// stoneIssues has what keeps loose stones from being read in a table with other goods.
-	stoneIssues   Preview
-	countQuestion *Question
+	countQuestion         *Question
 
-	// mapping is nil unless the shop has confirmed one. Without it, headers and cells decide what the columns mean.
-	mapping       *Mapping
+	preview *Preview // takes what is wrong or open about the table
+	mapping *Mapping
+	// isConfirmed says that a person has given the mapping. Otherwise it is only proposed, and nobody may ever look at
+	// a doubt, so the table refuses what it could only guess.
+	isConfirmed   bool
+	guess         *guess // nil if the answers give every column its meaning
 	mainGroup     string // the stone group whose columns describe a loose stone
 	weighsInNames bool   // no column has weights, and the names are those of weighed stones
 
@@ -79,13 +81,15 @@ type column struct {
 	preset    string    // its meaning in a web shop's export
 	unitBelow string    // in a row of its own under the header
 	number    int       // in the Mapping, from 1
-	use       ColumnUse // zero without a Mapping
+	use       ColumnUse // in the Mapping
 
-	role         role
-	namesStone   bool // its header does, and it is kept as a note
-	isCharge     bool // its numbers are a maker's costs, whatever its header names
-	hasOptions   bool // its cells are what a customer may order
-	isUnreadPart bool // it has no role, but its header speaks of stones, metal or weight
+	role       role
+	namesStone bool // its header does, and it is kept as a note
+	isCharge   bool // its numbers are a maker's costs, whatever its header names
+	hasOptions bool // its cells are what a customer may order
+	// isKnownByCells says that only its cells show that it lists materials, so these are a Proposal.
+	isKnownByCells bool
+	isUnreadPart   bool // it has no role, but its header speaks of stones, metal or weight
 
 	saysAvailable, saysUnavailable bool // what "yes" means under its header
 
@@ -172,7 +176,7 @@ func newTable(l *List, s *sheet.Sheet) *table {
 	}
 	t := &table{
 		shop: shop, byRole: map[string][]*column{},
-		list: l, sheet: s, headerLine: top.Line, byField: map[string][]*column{},
+		list: l, preview: l.Preview, sheet: s, headerLine: top.Line, byField: map[string][]*column{},
 		nature:      choice[custodyv1.Nature](l.answers, KeyNature, 0),
 		material:    choice[custodyv1.Material](l.answers, KeyMaterial, 0),
 		stone:       parse.Mentions(l.answers[KeySpecies]),
@@ -326,5 +330,5 @@ func isClarity(text string) bool {
 // refuse notes a problem that concerns every row.
 func (t *table) refuse(p *Problem) {
 	p.File, p.Sheet = t.list.Name, t.sheet.Name
-	t.list.Preview.Blocked, t.list.Preview.Bad = true, append(t.list.Preview.Bad, p)
+	t.preview.Blocked, t.preview.Bad = true, append(t.preview.Bad, p)
 }

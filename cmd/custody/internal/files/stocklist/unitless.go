@@ -46,7 +46,7 @@ func (b *bill) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part
 	parts = slices.Clone(parts) // rows with the same cell share them
 	for i, part := range parts {
 		// Nobody answers a script's doubt, so a script keeps a number that is too small for a size.
-		isInDoubt := part.Micrograms >= smallestSize || part.Micrograms != 0 && b.mapping != nil
+		isInDoubt := part.Micrograms >= smallestSize || part.Micrograms != 0 && b.isConfirmed
 		if isInDoubt && isUnitless(b.text(c), part) {
 			parts[i].Micrograms = 0
 			b.doubtCell(UnclearAmount, c)

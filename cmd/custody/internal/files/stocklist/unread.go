@@ -35,8 +35,7 @@ func (t *table) checkUnreadColumns() {
 	for _, c := range t.columns {
 		key := ColumnKey(c.name())
 		isAsked := slices.ContainsFunc(p.Questions, func(q *Question) bool { return q.Key == key })
-		isRead := c.role.meaning != "" && t.goodsCount > 0 || c.field != nil || c.plays(sourceMeanings...) || c.saysAvailable || c.saysUnavailable ||
-			t.prose != nil && t.prose.ranks[c.index] == inListing
+		isRead := c.role.meaning != "" && t.goodsCount > 0 || c.field != nil || c.plays(sourceMeanings...) || c.saysAvailable || c.saysUnavailable
 		if isRead || isAsked || c.ignored || c.preset != "" || c.filled == 0 || c.why != "" && c.isAside() || t.isExport() {
 			continue
 		}
@@ -71,7 +70,7 @@ func (t *table) mayHold(c *column) (_ concern, example string) {
 	hasUnit := func(text string) bool {
 		return len(text) < 20 && isMass(text) && strings.ContainsFunc(text, func(r rune) bool { return r > '9' })
 	}
-	isOther := c.isAside() || c.topics.Has(parse.Purchase) || c.currency != "" || c.unit == "mm" || c.unit == "%" || notOfStock.MatchString(header)
+	isOther := c.isAboutOtherThings() || notOfStock.MatchString(header)
 	isFlag := c.share(isYesNo) == 100
 	hasCounts := t.byRole["quantity"] != nil || t.goodsCount == 0 && t.column("pieces") != nil
 	switch {

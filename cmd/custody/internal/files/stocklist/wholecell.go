@@ -23,7 +23,7 @@ func (b *bill) doubtFineWeight() {
 
 // checkStatedAmounts holds the weights and counts in a piece's texts against its stones.
 func (b *bill) checkStatedAmounts() {
-	if b.mapping == nil || b.meantLoose {
+	if b.meantLoose {
 		return
 	}
 	const slack = parse.MicrogramsPerCarat / 20 // names round
@@ -73,12 +73,12 @@ var eachHeader = lazyregexp.New(`each|per(stone|pc|piece|unit)|avg|average`)
 // script, "each" beside a quantity means each piece.
 func (t *table) mayWeighEachStone(c *column) bool {
 	return c.use.Unit == "" && eachHeader.MatchString(c.key) &&
-		(t.mapping != nil || t.byRole["quantity"] == nil || strings.Contains(c.key, "perstone"))
+		(t.isConfirmed || t.byRole["quantity"] == nil || strings.Contains(c.key, "perstone"))
 }
 
 func (r *reading) askEachStone(c *column) {
 	r.doubtCell(UnclearAmount, c)
-	if r.mapping != nil {
+	if r.isConfirmed {
 		r.blocking = append(r.blocking, &Question{
 			Key: UnitKey(c.number), Column: c.number, Text: "Is " + quoted(c.name()) + " the weight of one stone, or of all together?",
 			Choices: []string{caratsEach, "ct"}, Labels: map[string]string{caratsEach: "carats of one stone", "ct": "carats of all together"},
@@ -141,7 +141,7 @@ func (r *reading) takeNamedColor() {
 
 // saysMoreThanRecord reports whether a cell about the kind or treatment of loose stones has words that the record lacks.
 func (r *reading) saysMoreThanRecord(c *column) bool {
-	if r.mapping == nil || !c.means("species", "material", "kind", "treatment") {
+	if !c.means("species", "material", "kind", "treatment") {
 		return false
 	}
 	g := r.Register
@@ -154,7 +154,7 @@ func (r *reading) saysMoreThanRecord(c *column) bool {
 
 // isNamedBeside reports whether another column of kinds names the stone, so that an unknown word is no error.
 func (r *reading) isNamedBeside(c *column) bool {
-	return r.mapping != nil && c.means("species") && c.stonesIn(r.text(c)) == nil && !r.speaksOfNature(c) &&
+	return r.isConfirmed && c.means("species") && c.stonesIn(r.text(c)) == nil && !r.speaksOfNature(c) &&
 		slices.ContainsFunc(r.byField["species"], func(other *column) bool { return len(other.stonesIn(r.text(other))) == 1 })
 }
 
