@@ -42,7 +42,10 @@ about once for all rows, as in --answer 'word:SS=sterling silver'; 'custody book
 words' keeps such words for every list.
 
 On a terminal, a list with new headers first shows a table of its columns, which you
-change by column number. --save-mapping keeps that table for scripts.
+change by column number. --save-mapping keeps that table for scripts. The table follows
+its headers when columns move, and only a new column is asked about. A cell that does
+not reach the record makes its row doubtful; --rows says why. Each piece needs one row.
+For a list that is laid out otherwise, --blank writes a workbook to fill in.
 
 Without a terminal nothing is asked: look first with --check, and confirm the
 groups with --confirm-materials. Lines count as your own, held before joining, and
@@ -67,6 +70,9 @@ Headers are recognised as the trade writes them. For others, --column takes:
 			answers, statedErr := flags.stated()
 			if err = cmp.Or(err, statedErr); err != nil {
 				return cli.Usage(cmd, "%v", err)
+			}
+			if flags.blank {
+				return writeBlank(a, args[0])
 			}
 			if a.ToLeader && len(a.Nodes) == 1 && !flags.check {
 				fmt.Fprintln(a.Err, "warning: --to-leader has no choice, because --node or CUSTODY_NODE names one node; name them all, or none")

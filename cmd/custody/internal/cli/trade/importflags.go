@@ -39,7 +39,7 @@ type importFlags struct {
 	record                               []string
 	onBadLine, onDoubt                   string
 	journal, openings, items             string
-	check, yes, rows, askAgain           bool
+	check, yes, rows, askAgain, blank    bool
 
 	customer string
 	declarationFlags
@@ -56,6 +56,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.BoolVar(&f.rows, "rows", false, "show every row and column as it is understood, and every error, change and assumption")
 	s.BoolVarP(&f.yes, "yes", "y", false, "ask nothing, and use the answers given for the last list with these headers")
 	s.BoolVar(&f.askAgain, "ask-again", false, "do not use the answers given for the last list with these headers")
+	s.BoolVar(&f.blank, "blank", false, "import nothing, and write LIST as a new, empty .xlsx workbook with fixed columns for you to fill in")
 	s.StringVar(&f.currency, "currency", "", "of prices that do not say it, such as USD")
 	s.BoolVar(&f.confirm, "confirm-materials", false, "sign the materials that --check shows as read from names and descriptions")
 	s.StringVar(&f.review, "review", "", "only check, and write each row's materials to a new .xlsx `file` for you to edit")

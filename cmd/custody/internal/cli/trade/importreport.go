@@ -155,7 +155,15 @@ func (r *importReport) writeRows(w io.Writer, i *stockimport.Import) {
 	if count > len(rows) {
 		title += fmt.Sprintf(" (the first %d of %d %s; --rows shows all)", len(rows), count, noun)
 	}
-	writeSection(w, r, title+":", rows, rowText)
+	writeSection(w, r, title+":", rows, func(row stockimport.ImportRow) string {
+		text := rowText(row)
+		for _, d := range row.Doubts {
+			if r.complete {
+				text += "\n    doubtful: " + d.Text
+			}
+		}
+		return text
+	})
 }
 
 // writeProposals lists the groups for somebody who was not asked about each.

@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -54,4 +57,30 @@ func (i *listImport) writeReview() error {
 	}
 	i.say(fmt.Sprintf("Wrote %s. Edit its materials, then import the list with --edits %s.", path, words.Quote(path)))
 	return nil
+}
+
+// blankList is the result of --blank.
+type blankList struct {
+	File string `json:"file"`
+}
+
+func (b blankList) Text(w io.Writer) {
+	fmt.Fprintf(w, "Wrote %s. Fill in one row for each piece, and then import it.\n", b.File)
+}
+
+// writeBlank writes the workbook of --blank. It replaces no file, since that may be a list.
+func writeBlank(a *cli.App, path string) error {
+	if !strings.HasSuffix(strings.ToLower(path), ".xlsx") {
+		return fmt.Errorf("--blank: expected a name that ends in .xlsx, such as %s", stocklist.BlankFile)
+	}
+	var b bytes.Buffer
+	if err := stocklist.WriteBlank(&b); err != nil {
+		return err
+	}
+	if err := keyfile.WriteNew(path, b.Bytes(), 0o600); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("--blank: %s exists; name a new file", path)
+	} else if err != nil {
+		return err
+	}
+	return a.Print(blankList{path})
 }

@@ -33,6 +33,7 @@ type bill struct {
 	stated      bool // a cell lists all materials
 
 	grossIsFromText bool
+	chosenKind      RowKind // Stones or Parcels, if the shop has said which these loose stones are
 }
 
 type metalLine struct {
@@ -86,6 +87,7 @@ func (b *bill) gather() {
 	b.readTextWeights()
 	b.checkClaims()
 	b.checkPlaces()
+	b.checkStyleNames()
 	b.dropSharedAmounts()
 	b.checkOtherCells()
 	b.checkStatedAmounts()
@@ -243,9 +245,9 @@ func (b *bill) settleMetals() {
 		}
 	}
 	b.fillFineness()
-	b.namesNoMetal = !b.meantLoose && !b.hasUnread("metal", "fineness", "materials") &&
-		len(b.metals) == 0 && b.form == finished && len(b.problems) == 0 && !b.isExported() &&
-		!b.saysLoose() && !b.anyClaim(b.mayNameMetal)
+	isPiece := b.form == finished && !b.meantLoose && !b.saysLoose() && !b.isExported()
+	isReadInFull := len(b.problems) == 0 && !b.hasUnread("metal", "fineness", "materials")
+	b.namesNoMetal = len(b.metals) == 0 && isPiece && isReadInFull && !b.anyClaim(b.mayNameMetal)
 	if b.namesNoMetal {
 		b.addAnsweredMetal(KeyUnnamedMetal, "where no metal is named")
 	}

@@ -21,6 +21,7 @@ type stoneLine struct {
 	// originProposed says that its countries come from a name or description.
 	originProposed bool
 	mayShare       bool     // its weight or count is from a column that does not say of which stones
+	hasColumn      bool     // a group of columns has given it a weight or count
 	rivals         []string // the origins of texts that disagree
 	// amountsFrom is set while texts may give its weight and count.
 	amountsFrom *parse.Statement
@@ -136,7 +137,7 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 	for _, c := range b.columns {
 		text := b.text(c)
 		if slices.Contains(b.unread, c) && c.role.slot == line.slot && c.plays("carat", "pieces") && !slices.Contains(b.unreadGroups, line.slot) {
-			present, implied = true, cmp.Or(implied, c.role.stone) // the stones are there, although their amount is unknown
+			present, implied = true, cmp.Or(implied, c.namedStone()) // the stones are there, although their amount is unknown
 		}
 		if text == "" || c.role.slot != line.slot || !c.plays("stones", "carat", "pieces") {
 			continue
@@ -179,13 +180,13 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 			b.askSetStone(c)
 			continue
 		}
-		present, implied = true, cmp.Or(implied, c.role.stone)
+		present, implied = true, cmp.Or(implied, c.namedStone())
 	}
 	if weighed != nil && line.Count > 1 && b.mayWeighEachStone(weighed) {
 		line.Micrograms = 0
 		b.askEachStone(weighed)
 	}
-	line.mayShare = implied == nil && hasAmount(line.Part)
+	line.mayShare = implied == nil && hasAmount(line.Part) && b.mapping.Groups[line.slot].Stone == ""
 	if weighed != nil && weighed.use.Unit == caratsEach {
 		if line.Micrograms = scale(line.Micrograms, uint64(line.Count), 1); line.Count == 0 {
 			b.doubtCell(UnclearAmount, weighed)
@@ -201,18 +202,34 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 
 // placeUnnamed finds the kind of stones that have only a weight or count. The row's own lines begin at from.
 func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
+	// A name speaks of the center stone before any other.
+	slices.SortStableFunc(unnamed, func(a, b *stoneLine) int { return falseFirst(isCenter(b.slot), isCenter(a.slot)) })
 	for _, line := range unnamed {
 		own := b.stones[from:]
 		lacks := slices.DeleteFunc(slices.Clone(own), func(s *stoneLine) bool {
-			return s.Material == custodyv1.Material_MATERIAL_OTHER || line.slot != "" && (s.slot != "" || !s.proposed) ||
-				line.Micrograms != 0 && s.Micrograms != 0 && !s.proposed || line.Count != 0 && s.Count != 0 && !s.proposed
+			isGuessed := s.proposed && !s.hasColumn
+			isOfOtherGroup := line.slot != "" && (s.slot != "" || !isGuessed)
+			hasAmountAlready := line.Micrograms != 0 && s.Micrograms != 0 || line.Count != 0 && s.Count != 0
+			return s.Material == otherMaterial || isOfOtherGroup || hasAmountAlready && !isGuessed
 		})
+		usual := parse.Stones(b.mapping.Groups[line.slot].Stone)
+		if len(lacks) > 1 || usual != nil {
+			lacks = b.narrow(lacks, line, usual)
+		}
 		switch {
 		case len(b.problems) > 0: // its name may be what is asked about
 			continue
+		case len(lacks) == 1 && usual != nil && !lacks[0].SameKind(usual[0]) && !isCenter(line.slot):
+			b.doubt(UnclearAmount, groupTitle(line.slot)+" may be "+partName(lacks[0].Part)+" or "+partName(usual[0]))
+			continue
+		case len(lacks) == 0 && usual != nil:
+			line.Material, line.Species, line.Name, line.Nature = usual[0].Material, usual[0].Species, usual[0].Name, usual[0].Nature
 		case len(lacks) == 1:
 			s := lacks[0]
-			s.mayShare = line.mayShare
+			if usual != nil && s.SameKind(usual[0]) {
+				s.Nature = cmp.Or(s.Nature, usual[0].Nature)
+			}
+			s.mayShare, s.hasColumn = line.mayShare && s.Micrograms != line.Micrograms, true
 			s.Micrograms, s.Count, s.slot = cmp.Or(line.Micrograms, s.Micrograms), cmp.Or(line.Count, s.Count), cmp.Or(s.slot, line.slot)
 			continue
 		case len(lacks) > 1, len(own) > 0 && line.slot == "":
@@ -241,6 +258,53 @@ func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
 			b.blocking = append(b.blocking, askStone)
 		}
 		b.stones = append(b.stones, line)
+	}
+}
+
+// caratsInText matches a weight in carats.
+var caratsInText = lazyregexp.New(`(?i)\d*\.?\d+ ?(?:cts?|carats?)\b`)
+
+// narrow returns the one of some stones that a group's weight belongs to: that with the same weight in the row's texts,
+// or else that of the group's usual kind. If there is no such one, it returns all.
+func (b *bill) narrow(stones []*stoneLine, group *stoneLine, usual []parse.Part) []*stoneLine {
+	hasWeight := func(s *stoneLine) bool { return group.Micrograms != 0 && s.Micrograms == group.Micrograms }
+	standsBeforeWeight := func(s *stoneLine) bool {
+		for _, text := range b.labels("name", "description") {
+			for _, at := range caratsInText.FindAllStringIndex(text, -1) {
+				weight, _ := parse.Weight(text[at[0]:at[1]], parse.Style{Decimal: parse.Point}) // 0 matches no weight
+				before := parse.Stones(text[:at[0]])
+				if weight == group.Micrograms && s.Micrograms == 0 && before != nil && s.SameKind(before[len(before)-1]) {
+					return weight != 0
+				}
+			}
+		}
+		return false
+	}
+	isUsual := func(s *stoneLine) bool { return usual != nil && s.SameKind(usual[0]) }
+	for _, fits := range []func(*stoneLine) bool{hasWeight, standsBeforeWeight, isUsual} {
+		if found := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool { return !fits(s) }); len(found) == 1 {
+			return found
+		}
+	}
+	return stones
+}
+
+// twoOfAKind matches the name of a piece that has a center stone in each of its parts, or several in a row.
+var twoOfAKind = lazyregexp.New(`(?i)\b(ear\w*|ers?|studs?|hoops?|drops|pair|pr|cuff ?links?|set|(two|three|five|[2-9])[ -]?stones?|trilogy|toi)\b`)
+
+// countCenterStone counts the stone of a confirmed center group as one, unless the row speaks of several.
+func (b *bill) countCenterStone(s *stoneLine) {
+	if !b.isConfirmed || !isCenter(s.slot) || s.Count != 0 || b.Materials.has(UnclearAmount) {
+		return
+	}
+	hasOtherKind := b.hasStone(func(other *stoneLine) bool { return other != s && other.slot == s.slot })
+	isCountedOrPlural := slices.ContainsFunc(b.columns, func(c *column) bool {
+		text := b.cells.Cell(c.index)
+		isPlural := c.plays("stones") && (parse.Several(text) || b.anyClaim(func(k claim) bool { return k.column == c && k.Plural }))
+		return c.role.slot == s.slot && text != "" && (c.plays("pieces") || isPlural)
+	})
+	if !hasOtherKind && !isCountedOrPlural && !slices.ContainsFunc(b.names(), twoOfAKind.MatchString) {
+		s.Count = 1
 	}
 }
 
@@ -304,6 +368,9 @@ func (b *bill) isStonesOrigin(c *column, metals []*metalLine, stones []*stoneLin
 		b.readMetalOrigin(c, metals)
 	case answer == "mined":
 		return true
+	case answer == unknownAnswer:
+		b.waived = append(b.waived, c)
+		fallthrough
 	case answer != "made-in":
 		b.assume(KeyOrigin, c.name()+" is not recorded", "it may be where the piece was made", b.unanswered(askOrigin))
 	}
@@ -341,7 +408,7 @@ func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
 func (b *bill) describeStones(c *column, stones []*stoneLine) {
 	text, _ := b.raw(c)
 	subjects := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool {
-		named := c.role.stone
+		named := c.namedStone()
 		return s.Material == custodyv1.Material_MATERIAL_OTHER || c.role.slot != "" && s.slot != c.role.slot && (named == nil || !s.SameKind(*named))
 	})
 	meaning := c.role.meaning
@@ -359,10 +426,21 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 				c.plays("treatment") && s.Material == diamond || c.plays("color", "clarity") && s.Material != diamond
 		})
 		if len(subjects) > 1 {
-			b.keepPrivately(c, "the piece has several kinds of stone, and this does not say which is meant")
-			b.doubtUnplaced(c)
-			return
+			if meaning == "origin" {
+				subjects = b.ownersOfOrigin(c, subjects)
+			} else {
+				subjects = nil
+			}
+			if subjects == nil {
+				b.keepPrivately(c, "the piece has several kinds of stone, and this does not say which is meant")
+				b.doubtUnplaced(c)
+				return
+			}
 		}
+	}
+	if meaning == "origin" && c.role.slot == "" && b.unreadGroups != nil { // it may be that of the stones that were not read
+		b.doubtUnplaced(c)
+		return
 	}
 	if len(subjects) == 0 && c.plays("origin") && !c.isEmpty(text) {
 		b.keepPrivately(c, "no stone was read that this could be about")

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// Entry is a row for review: any jewelry or metal, or doubtful loose stones. Rows with the same ID share one.
+// Entry is a row for review. Loose stones that are sure have one only if the table listsAllRows. Rows with the same ID share one.
 type Entry struct {
 	Place
 	ID, Stock string
@@ -21,6 +21,7 @@ type Entry struct {
 	ShortBill string // Bill for a person
 	Pieces    uint32 // that Bill covers
 	Problem   string
+	Kind      RowKind // as it would be recorded; empty if the row has a Problem
 
 	start func() reading
 }
@@ -38,7 +39,7 @@ func (e *Entry) fill(r *reading) {
 	e.Answer = r.answer
 	e.Proposed = r.proposal != nil
 	e.Bill, e.ShortBill = "", ""
-	e.Problem = ""
+	e.Problem, e.Kind = "", ""
 	if r.trial != nil && r.goods && len(r.problems) == 0 && r.blocking == nil {
 		r.checkGoodsRules()
 	}
@@ -49,7 +50,7 @@ func (e *Entry) fill(r *reading) {
 		e.Problem = words.Join(": ", p.Header, words.Join(", ", words.After("found ", p.Got), "expected "+p.Expected))
 	default:
 		named := r.GemNames.Goods(r.Register)
-		e.Bill = format.Bill(named)
+		e.Bill, e.Kind = format.Bill(named), kindOfGoods(r.Register)
 		e.ShortBill = format.ShortBill(named, "")
 		e.Pieces = r.Register.GetCount()
 		if !format.IsJewelryOrMetal(r.Register) {

@@ -84,6 +84,8 @@ func (b *bill) noteWord(word string) {
 	meaning, why := b.list.glossary[word], asAnswered
 	if meaning == b.list.Saved.Words[word] {
 		why = "from your own words"
+	} else if meaning == speciesAbbreviations[word] {
+		why = "as is usual"
 	}
 	if meaning == parse.NoMaterial {
 		b.assume(aboutWords, "some words name no material", why, nil)
@@ -115,6 +117,30 @@ func (b *bill) addImpliedParts() {
 			b.explained = append(b.explained, word)
 			b.proposeMetals(st.Metals)
 			b.proposeStones(claim{st, inDescription, k.column}, false)
+		}
+	}
+}
+
+// speciesAbbreviations are so ordinary that nobody is asked about them. "Aqua" and "peri" may be a color or a name, and
+// count only if a column of stones has them.
+var speciesAbbreviations = parse.Glossary{
+	"saph": "sapphire", "sapph": "sapphire", "sapp": "sapphire", "turq": "turquoise", "tanz": "tanzanite", "tourm": "tourmaline",
+	"ameth": "amethyst", "amth": "amethyst", "aqua": "aquamarine", "peri": "peridot",
+}
+
+// addAbbreviations adds those that the table uses to the list's glossary. The shop's own words outrank them.
+func (t *table) addAbbreviations() {
+	for _, c := range t.columns {
+		if !c.plays("stones", "materials", "name", "description") {
+			continue
+		}
+		for _, text := range c.samples {
+			for _, word := range parse.Words(text[:min(len(text), nameBytesMax)]) {
+				isClear := c.plays("stones") || word != "aqua" && word != "peri"
+				if meaning := speciesAbbreviations[word]; meaning != "" && isClear && t.list.glossary[word] == "" {
+					t.list.glossary[word] = meaning
+				}
+			}
 		}
 	}
 }

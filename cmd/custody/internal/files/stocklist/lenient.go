@@ -25,6 +25,8 @@ func (start reading) readLeniently() *reading {
 			if r.isConfirmed {
 				r.settleQuestions(questions)
 			}
+			checkOnePiecePerRow(r)
+			checkArrival(r)
 			if r.goods || r.mayNeedReview() {
 				r.citeCells()
 			}
@@ -41,7 +43,15 @@ func (start reading) readLeniently() *reading {
 
 // mayNeedReview reports whether loose stones are in doubt, or may have an answer. Other rows need no id.
 func (r *reading) mayNeedReview() bool {
-	return len(r.problems) > 0 || !r.Materials.Sure() || r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0
+	return len(r.problems) > 0 || !r.Materials.Sure() || r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0 || r.listsAllRows()
+}
+
+// reviewedRowsMax is the most rows of a table whose review has all of them. A dealer's feed of diamonds can be far longer.
+const reviewedRowsMax = 5_000
+
+// listsAllRows reports whether the review has the loose stones that are sure, too.
+func (t *table) listsAllRows() bool {
+	return t.list.Reviewed && t.isConfirmed && t.rowsCount <= reviewedRowsMax
 }
 
 // dispensableCells returns the columns with a problem that the row can do without.
@@ -207,7 +217,7 @@ func (r *reading) withOwnAnswer(start reading) *reading {
 		return start.readLeniently()
 	case r.answer == Skip:
 		r.skip = "left out, as you said"
-	case r.answer == "" && r.Materials.Sure() && len(r.problems) == 0:
+	case r.answer == "" && r.Materials.Sure() && len(r.problems) == 0 && !r.listsAllRows():
 		r.id, r.Materials = "", Materials{}
 		return r
 	}

@@ -106,12 +106,15 @@ type List struct {
 	Mapping *Mapping
 	// HasNewColumns says that the answers had no meaning for a filled column, so that its meaning is only proposed.
 	HasNewColumns bool
-	Tally         Tally
+	// HasFollowed says that the answers were for other headers, and that Mapping has their uses at the new positions.
+	HasFollowed bool
+	Tally       Tally
 
 	assumed []Assumption // also while the preview is blocked
 	answers Answers
 	named   parse.Kind // what the file's name mentions
 	tables  []*table
+	added   []*column // that the followed Mapping lacks
 	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
 	proposed   map[int]ColumnUse
 	isHeldBack bool // the list was read without a proposed use, which needs a person
@@ -150,6 +153,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	for _, t := range l.tables {
 		t.obey()
+		t.addAbbreviations()
 		t.settleColumns()
 		t.surveyKinds()
 		t.findCaptions()

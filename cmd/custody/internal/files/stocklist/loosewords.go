@@ -192,7 +192,7 @@ func (r *reading) readGrowthWords() (open []cellQuestion) {
 			Key: "note:" + c.name() + " has " + word, Choices: []string{"laboratory-grown", "imitation", "composite", "natural"},
 			Text: fmt.Sprintf("What are the stones with %s under %s?", quoted(word), c.name()),
 		}
-		forWholeCell := choice[custodyv1.Nature](r.list.answers, "note:"+words.OneLine(r.text(c)), 0)
+		forWholeCell := choice[custodyv1.Nature](r.list.answers, "note:"+words.OneLine(r.remarkText(c)), 0)
 		if nature := choice(r.list.answers, q.Key, forWholeCell); nature != 0 {
 			r.Register.Nature = nature
 		} else {

@@ -27,7 +27,9 @@ import (
 type Mapping struct {
 	// Headers is a hash of the headers that Columns belongs to. If it is empty, any headers will do.
 	Headers string
-	Rows    RowKind
+	// Names has those headers by position, so that the uses can follow them to another list. Release 0.6.0 saved none.
+	Names map[int]string
+	Rows  RowKind
 	// Columns is keyed by position, from 1. The columns of a further sheet with other headers follow those of the first.
 	Columns map[int]ColumnUse
 	Groups  map[string]GroupFacts
@@ -59,6 +61,7 @@ const (
 	meaningPrefix     = "column."
 	unitPrefix        = "unit."
 	groupPrefix       = "group."
+	headerPrefix      = "header."
 	groupStonePrefix  = "group-stone."
 	groupNaturePrefix = "group-nature."
 )
@@ -85,10 +88,10 @@ func IsMappingKey(key string) bool {
 		IsColumnKey(key) || prefix == groupStonePrefix || prefix == groupNaturePrefix
 }
 
-// IsColumnKey reports whether an answer gives the meaning, unit or group of a column by its position.
+// IsColumnKey reports whether an answer gives the meaning, unit, group or header of a column by its position.
 func IsColumnKey(key string) bool {
 	prefix, _ := cutKey(key)
-	return prefix == meaningPrefix || prefix == unitPrefix || prefix == groupPrefix
+	return prefix == meaningPrefix || prefix == unitPrefix || prefix == groupPrefix || prefix == headerPrefix
 }
 
 // IsKnownToOlderReleases reports whether releases without mappings accept an answer. They may share the shop's book,
@@ -165,6 +168,8 @@ func checkMappingAnswer(key, value string) error {
 		return expect(false, fmt.Sprintf("the number of a column after the point, from 1 to %d", columnsMax))
 	}
 	switch prefix {
+	case headerPrefix:
+		return nil
 	case unitPrefix:
 		return expect(value == "" || unitNames[value] != "" || isCurrency(value), "a unit such as ct, ct-each, g, dwt, ozt or USD")
 	case groupPrefix:
@@ -181,11 +186,15 @@ func (a Answers) mapping() (m *Mapping) {
 		}
 		if m == nil {
 			m = &Mapping{Headers: a[KeyHeaders], Rows: cmp.Or(RowKind(a[KeyRows]), Mixed), Columns: map[int]ColumnUse{}, Groups: map[string]GroupFacts{}}
+			m.Names = map[int]string{}
 		}
 		switch prefix, subject := cutKey(key); prefix {
 		case meaningPrefix, unitPrefix, groupPrefix:
 			number, _ := strconv.Atoi(subject)
 			m.Columns[number] = ColumnUse{Meaning: a[MeaningKey(number)], Unit: a[UnitKey(number)], Group: a[GroupKey(number)]}
+		case headerPrefix:
+			number, _ := strconv.Atoi(subject)
+			m.Names[number] = a[key]
 		case groupStonePrefix, groupNaturePrefix:
 			m.Groups[subject] = GroupFacts{Stone: a[groupStonePrefix+subject], Nature: a[groupNaturePrefix+subject]}
 		}
@@ -200,8 +209,12 @@ func (a Answers) Set(key, value string) {
 	}
 }
 
-// AddTo writes the mapping into answers.
+// AddTo writes the mapping into answers, in place of all that they say of columns by position.
 func (m *Mapping) AddTo(a Answers) {
+	maps.DeleteFunc(a, func(key, _ string) bool { return IsColumnKey(key) })
+	for number, name := range m.Names {
+		a.Set(headerPrefix+strconv.Itoa(number), name)
+	}
 	a.Set(KeyHeaders, m.Headers)
 	a.Set(KeyRows, string(m.Rows))
 	for number, use := range m.Columns {

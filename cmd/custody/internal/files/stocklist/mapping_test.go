@@ -140,7 +140,7 @@ var mappedCases = [][3]string{
 		"column.4=pieces,group.4=side,column.5=carat,unit.5=ct-each,group.5=side,group-stone.side=ruby,group-nature.side=laboratory-grown",
 		"R1 piece 3.150348: gold 585 3.110348 g; 10 laboratory-grown ruby 0.20 ct"},
 	{"SKU,Metal,Ctr,Ctr Wt,Side,Side Pcs,CTW\nR,14K,Ruby,1.02,Dia,12,1.26\nS,,Sapphire,1.5,,,\nM,,,,Dia,120,2.40", "",
-		"R piece: gold 585 ?; natural ruby 1.02 ct; 12 natural diamond 0.24 ct | S single 0.3 natural sapphire | M 120x " +
+		"R piece: gold 585 ?; 1 natural ruby 1.02 ct; 12 natural diamond 0.24 ct | S single 0.3 natural sapphire | M 120x " +
 			"counted-parcel 0.48 natural diamond"},
 	{"SKU,Shape,Carat\nP,Round,4", "rows=parcels,species=ruby", "P bulk 0.8 natural ruby"},
 	{"SKU,Name,Carat\nR,Emerald ring,4\nS,Emerald for a ring,2", "rows=stones",

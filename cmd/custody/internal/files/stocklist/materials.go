@@ -47,6 +47,8 @@ const (
 	UnclearTreatment DoubtCode = "unclear-treatment"
 	UnlikelySize     DoubtCode = "unlikely-size"
 	OtherKind        DoubtCode = "other-kind"
+	StyleName        DoubtCode = "style-name"
+	LacksUsualMetal  DoubtCode = "lacks-usual-metal"
 )
 
 var doubtTexts = map[DoubtCode]string{
@@ -63,6 +65,8 @@ var doubtTexts = map[DoubtCode]string{
 	UnclearTreatment: "may be treated in a way that is not recorded",
 	UnlikelySize:     "size and weight do not agree",
 	OtherKind:        "may be another kind of goods",
+	StyleName:        "may be only the name of a style",
+	LacksUsualMetal:  "most rows have a metal, and this row has none; if it goes on with the piece above, use one row for each piece",
 }
 
 // MaterialDoubt is one reason for a look, with the words concerned.

@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// ErrOtherHeaders is returned for a Mapping that was confirmed for other columns.
+// ErrOtherHeaders is returned for a Mapping that was confirmed for other columns, and cannot follow them.
 var ErrOtherHeaders = errors.New("the mapping is for a list with other headers; check this list's columns, and save its own mapping")
 
 // numberColumns gives each column its position in a Mapping. Sheets with the same headers share their numbers.
@@ -69,10 +69,12 @@ func (l *List) settleMapping() error {
 		m, l.Mapping = stated, stated
 	}
 	if m.Headers != "" && m.Headers != headers {
-		return fmt.Errorf("%s: %w", l.Name, ErrOtherHeaders)
+		if err := l.follow(m); err != nil {
+			return err
+		}
 	}
 	isWhole := m.Headers != ""
-	m.Headers = headers
+	m.Headers, m.Names = headers, l.headerNames()
 	for number := range m.Columns {
 		if number > count {
 			return fmt.Errorf("%s has no column %d; its last column is %d", l.Name, number, count)
@@ -98,6 +100,7 @@ func (l *List) settleMapping() error {
 			t.guess.handOver(t)
 		}
 	}
+	l.askAboutAdded()
 	return nil
 }
 
@@ -178,7 +181,16 @@ func (t *table) obeyRole(c *column) {
 	}
 	if named := parse.Stones(name); len(named) == 1 {
 		c.role.stone = &named[0]
+		c.role.isDefault = name != use.Group && (guessed.stone == nil || isVague(*guessed.stone))
 	}
+}
+
+// namedStone returns the stones that all cells of the column are about, or nil.
+func (c *column) namedStone() *parse.Part {
+	if c.role.isDefault {
+		return nil
+	}
+	return c.role.stone
 }
 
 // withoutRole are the meanings that say nothing of what a piece is made of.
@@ -296,7 +308,7 @@ func (r *reading) hasCell(meaning string) bool {
 // listTreatments returns the codes that the shop has stated for the whole list, unless the row speaks of treatment.
 func (r *reading) listTreatments() []string {
 	answer := r.list.answers[KeyListTreatment]
-	if answer == "" || r.hasCell("treatment") || slices.ContainsFunc(r.cells.Cells, anyTreatment.MatchString) || r.treatedCell() != nil {
+	if answer == "" || r.speaksOfTreatment() {
 		return nil
 	}
 	r.assume(KeyTreatment, words.OneLine(answer), asAnswered, nil)

@@ -54,10 +54,8 @@ func (r *reading) statedOrigin(c *column) *typedgoods.Origin {
 		r.keepPrivately(c, "this is no country, so the origin is not claimed")
 	case err != nil:
 		r.askOrigin(c, err.Error(), parse.TradeCode(text))
-	case r.Register.Nature == labGrown && origin.Countries != nil:
-		r.keepPrivately(c, grownIsNotMined)
-	case r.Register.Nature == custodyv1.Nature_NATURE_CULTURED && origin.Countries != nil:
-		r.keepPrivately(c, `cultured pearls have no mining country (write "farmed in" before it)`)
+	case typedgoods.CultivationOf(r.Register.Nature) != 0 && origin.Countries != nil:
+		return r.cultivatedBareOrigin(c, origin.Countries)
 	case answered || r.plausible(c, text, origin.Countries):
 		return origin
 	}
@@ -75,8 +73,7 @@ func (r *reading) plausible(c *column, text string, countries []string) bool {
 			r.askOrigin(c, "Namibia or an empty cell: NA may be either", code)
 		case asCode && meant != "" && (!isDiamond || !mines):
 			r.askOrigin(c, fmt.Sprintf("the country's name: %s is the ISO code of %s, but dealers write it for %s", code, telling.Country(code), telling.Country(meant)), meant, code)
-		case !mines && !asCode:
-			r.askOrigin(c, "where it was mined, and "+telling.Country(code)+" has no diamond mines", code)
+		case !mines && !asCode && !r.isMinedWithoutMines(c, code):
 		default:
 			if !mines || isDiamond && code == "IN" {
 				r.warn("registered as the mining country, though few or no diamonds are mined there", telling.Country(code))

@@ -72,7 +72,12 @@ func (b *bill) registerLoose(quantity uint32) {
 		}
 		s.Count = uint32(min(uint64(max(s.Count, 1))*uint64(quantity), ledger.PiecesMax+1))
 	}
-	if s.Count == 0 && !b.maySpeakOfSeveral() {
+	switch {
+	case b.chosenKind == Stones && s.Count > 1:
+		b.fail(b.quantityColumn, "a quantity of 1, since you said that this is one stone")
+	case b.chosenKind == Stones:
+		s.Count = 1
+	case s.Count == 0 && b.chosenKind == "" && !b.maySpeakOfSeveral():
 		s.Count = 1
 		b.assume("pieces", "one stone a line", unsaid, nil)
 	}
@@ -273,7 +278,9 @@ func (b *bill) registerPiece(count uint32) {
 		}
 	}
 	for _, s := range b.stones {
+		b.countCenterStone(s)
 		g.Bill = append(g.Bill, b.stoneLine(s, count))
+		b.stoneGroups = append(b.stoneGroups, s.slot)
 	}
 	known, unknown := b.weighed()
 	if b.gross == 0 && unknown == 0 && !b.incomplete {
@@ -467,7 +474,7 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 		if s.Nature == labGrown {
 			stated, says := b.cultivatedCell(c)
 			if countries, _ := parse.Countries(b.text(c)); !says && len(countries) > 0 {
-				b.keepPrivately(c, grownIsNotMined)
+				stated = b.cultivatedBareOrigin(c, countries)
 			}
 			origin = cmp.Or(stated, origin)
 		} else {

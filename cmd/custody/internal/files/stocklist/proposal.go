@@ -124,16 +124,14 @@ func (b *bill) isProposed() bool {
 }
 
 // replaceMaterials makes the bill what the dealer typed, and keeps what is known of the materials that stay.
-// If the origins were shown, one that the dealer left out goes.
+// A metal that a column names is no part of the proposal, and stays. If the origins were shown, one that the dealer left out goes.
 func (b *bill) replaceMaterials(text string, originsShown bool) bool {
 	alloys, parts := parse.MergeMetals(parse.Metals(text)), parse.TypedStones(text)
 	if alloys == nil && parts == nil {
 		return false
 	}
 	metals, stones := b.metals, b.stones
-	if alloys != nil {
-		b.metals = nil
-	}
+	b.metals = slices.DeleteFunc(slices.Clone(metals), func(m *metalLine) bool { return alloys != nil || m.proposed })
 	for _, alloy := range alloys {
 		line := &metalLine{Alloy: alloy}
 		if len(alloys) == 1 && len(metals) == 1 && !alloy.Plating {

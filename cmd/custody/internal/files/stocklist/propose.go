@@ -21,7 +21,7 @@ func (l *List) Propose() (*Mapping, []*Question, error) {
 	if count > columnsMax {
 		return nil, nil, fmt.Errorf("%s has more than %d columns; delete those that you do not need", l.Name, columnsMax)
 	}
-	m := &Mapping{Headers: headers, Rows: Mixed, Columns: l.proposed}
+	m := &Mapping{Headers: headers, Names: l.headerNames(), Rows: Mixed, Columns: l.proposed}
 
 	// The rows are of one kind if all of them look so, once the columns have these meanings.
 	looks := l.Tally.Looks

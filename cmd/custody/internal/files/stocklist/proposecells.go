@@ -21,7 +21,8 @@ func (c *column) headerSays(meanings ...string) bool {
 var moneyHeader = lazyregexp.New(`price|cost|rate|amount|amt|value|perct`)
 
 func (c *column) holdsCarats() bool {
-	return c.headerSays("+carat") && c.currency == "" && !moneyHeader.MatchString(c.key) && c.share(isWeight) >= 80 && c.share(isGoldKarat) < 100
+	isKarat := func(text string) bool { return isGoldKarat(strings.TrimSuffix(text, ".0")) }
+	return c.headerSays("+carat") && c.currency == "" && !moneyHeader.MatchString(c.key) && c.share(isWeight) >= 80 && c.share(isKarat) < 100
 }
 
 // isCountryName leaves out codes, which look like grades.

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // rank orders a row's texts. A later one may add detail to an earlier one, and never overrules it.
@@ -158,12 +159,14 @@ func (b *bill) readClaims() {
 }
 
 // mayNameMetal reports whether a claim has a metal, if only as a color, a choice or a word that shops use for one.
+// Rhodium is a surface that any metal may have.
 func (b *bill) mayNameMetal(k claim) bool {
-	return k.Metals != nil || k.Toned || slices.ContainsFunc(k.Hedged, namesMetal) ||
-		slices.ContainsFunc(k.Unknown, func(word string) bool {
-			return k.rank == inColumn || len(word) < 6 && k.Parts == nil && k.rank < inAside || isAbbreviation(word) ||
-				len(word) < 5 && slices.ContainsFunc(b.list.suggestions(word), namesMetal)
-		})
+	isBody := func(a parse.Alloy) bool { return a.Metal != custodyv1.Metal_METAL_RHODIUM }
+	hasBody := slices.ContainsFunc(k.Metals, isBody) && (parse.MergeMetals(k.Metals) != nil || !b.saysRhodium(k.column))
+	mayBeMetal := func(word string) bool {
+		return k.column.plays("metal", "materials") || len(word) < 5 && slices.ContainsFunc(b.list.suggestions(word), namesMetal)
+	}
+	return k.rank < inAside && (hasBody || k.Toned || slices.ContainsFunc(k.Hedged, namesMetal) || slices.ContainsFunc(k.Unknown, mayBeMetal))
 }
 
 func (b *bill) anyClaim(fits func(claim) bool) bool { return slices.ContainsFunc(b.claims, fits) }
@@ -339,4 +342,31 @@ func (b *bill) checkNatures() {
 			b.doubt(UnclearNature, words.Join(" beside ", partName(s.Part), cmp.Or(growth...)))
 		}
 	}
+}
+
+// checkStyleNames marks a material that only the name of the piece has, and only as the first word of a style such as
+// "Amber Sunset" or "wooden texture".
+func (b *bill) checkStyleNames() {
+	for _, k := range b.claims {
+		if k.Parts == nil || k.rank != inName && (k.rank != inDescription || b.byRole["name"] != nil) {
+			continue
+		}
+		text := b.text(k.column)
+		ownWords := slices.Concat(k.Unknown, k.column.gloss(text).words, []string{"texture"})
+		all := parse.Words(text)
+		for i := 1; i < len(all); i++ {
+			meaning := cmp.Or(b.list.glossary[all[i]], parse.NoMaterial)
+			isStyle := slices.Contains(ownWords, all[i]) && meaning == parse.NoMaterial && len(all[i]) > 3 && b.list.suggestions(all[i]) == nil
+			if isStyle && slices.ContainsFunc(parse.Stones(all[i-1]), func(p parse.Part) bool { return b.isOnlyNamedIn(k.column, p) }) {
+				b.mark(StyleName, all[i-1]+" "+all[i])
+			}
+		}
+	}
+}
+
+// isOnlyNamedIn reports whether the bill has some stones, and no other cell names, weighs or counts them.
+func (b *bill) isOnlyNamedIn(c *column, part parse.Part) bool {
+	isBare := func(s *stoneLine) bool { return s.proposed && !s.byName && !hasAmount(s.Part) }
+	return slices.ContainsFunc(b.linesOf(part), isBare) &&
+		!b.anyClaim(func(k claim) bool { return k.column != c && slices.ContainsFunc(k.Parts, part.SameKind) })
 }

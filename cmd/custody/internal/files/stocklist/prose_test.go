@@ -32,7 +32,7 @@ func TestProse(t *testing.T) {
 		{"14K diamond and ruby ring 1.5 ctw", "gold 585; diamond; ruby", UnclearAmount},
 		{"9ct diamond ring", "diamond", UnclearAmount},
 		{"14K gold semi-mount for a 1 ct diamond", "gold 585", Hedged},
-		{"14KY TANZ PENDANT", "gold 585", UnknownWords},
+		{"14KY TZ PENDANT", "gold 585", UnknownWords},
 		{"Gold bangle studded with jewels", "gold", UnnamedParts},
 		{"14K ruby halo ring", "gold 585; ruby", UnnamedParts},
 		{"Necklace with a 14K gold clasp", "gold 585", UnnamedParts},

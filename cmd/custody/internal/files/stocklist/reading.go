@@ -65,6 +65,8 @@ type reading struct {
 	pricedByUnit bool      // its price may be that of a dozen, a foot or a gram
 	unread       []*column // whose cells could not be read, and count as empty
 	unreadGroups []string  // stone groups whose kind of stone could not be read
+	waived       []*column // whose cells the shop has chosen to leave off the ledger
+	stoneGroups  []string  // of the lines of the bill that are no metal
 	cited        []*column // whose cells a doubt is about
 
 	skip      string // why the row is no stock

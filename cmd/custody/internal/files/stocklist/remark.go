@@ -2,6 +2,7 @@ package stocklist
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -71,6 +72,11 @@ func (b *bill) readRemarks() {
 	}
 	for _, s := range b.stones {
 		s.Doubtful = s.Doubtful || doubtful
+	}
+	if b.hasStone(func(s *stoneLine) bool { return (s.Material == gem || s.Material == pearl) && s.Nature != labGrown }) {
+		if codes := b.markedTreatments(); codes != nil {
+			b.applyRemark(remark{note: parse.Part{Treatments: codes}}, strings.Join(codes, " "))
+		}
 	}
 }
 

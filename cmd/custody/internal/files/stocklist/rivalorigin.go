@@ -103,6 +103,7 @@ func (r *reading) askWhichOrigin(rivals []*column, nature custodyv1.Nature) *col
 	answer := r.list.answers[key]
 	if at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, answer) }); at >= 0 {
 		r.warnOfSetAside(rivals[at], rivals, nature)
+		r.waived = append(r.waived, rivals...)
 		return rivals[at]
 	}
 

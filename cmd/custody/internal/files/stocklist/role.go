@@ -19,13 +19,14 @@ var rolesTable string
 // role is what a column says of jewelry, metal, or the source of any goods. A column's field is what it says
 // of a loose stone: one list may have both kinds of rows.
 type role struct {
-	meaning  string       // one of Columns, or ""
-	slot     string       // ties together the columns of one stone: "center", "2", "diamond"
-	stone    *parse.Part  // that the header names
-	alloy    *parse.Alloy // likewise
-	massUnit string
-	mined    bool // an origin is that of the mine, and not where the piece was made
-	ofStone  bool // the header speaks of stones
+	meaning   string       // one of Columns, or ""
+	slot      string       // ties together the columns of one stone: "center", "2", "diamond"
+	stone     *parse.Part  // that the header names
+	alloy     *parse.Alloy // likewise
+	massUnit  string
+	mined     bool // an origin is that of the mine, and not where the piece was made
+	isDefault bool // stone is what the shop has stated for rows that name none
+	ofStone   bool // the header speaks of stones
 }
 
 // sourceMeanings are the roles that hold for loose stones too.

@@ -1,6 +1,7 @@
 package stocklist
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ var (
 
 // edit is setMaterials for text that may give the origin of a metal. It refuses a weight or origin that would be lost.
 func (b *bill) edit(text string) error {
+	kind, text := CutKind(text)
 	var alloys []metalLine
 	parts := strings.Split(strings.ReplaceAll(text, "\n", ";"), ";")
 	for i, part := range parts {
@@ -61,6 +63,42 @@ func (b *bill) edit(text string) error {
 			lines = slices.Delete(lines, at, at+1)
 		}
 	}
+	return b.setKind(kind)
+}
+
+// kindPhrases begin typed materials that also say what the row is.
+var kindPhrases = map[RowKind]string{Pieces: "as a piece", Stones: "as one stone", Parcels: "as a parcel"}
+
+// WithKind returns typed materials that make their row a piece, a single stone or a parcel. Any other kind adds nothing.
+func WithKind(kind RowKind, materials string) string {
+	return words.Join("; ", kindPhrases[kind], materials)
+}
+
+// CutKind is the reverse of WithKind.
+func CutKind(text string) (_ RowKind, materials string) {
+	first, rest, _ := strings.Cut(text, ";")
+	for kind, phrase := range kindPhrases {
+		if strings.EqualFold(words.OneLine(first), phrase) {
+			return kind, strings.TrimSpace(rest)
+		}
+	}
+	return "", text
+}
+
+// setKind makes the row what the shop has chosen, whatever its cells suggest.
+func (b *bill) setKind(kind RowKind) error {
+	switch {
+	case kind == "":
+		return nil
+	case kind == Pieces:
+		b.loose, b.meantLoose, b.form = false, false, finished
+		return nil
+	case !b.mayBeLoose():
+		return errors.New("one kind of stone and no metal, since you said that these are loose")
+	case kind == Stones && b.stones[0].Count > 1, kind == Parcels && b.stones[0].Count == 1:
+		return errors.New("one stone for a single stone, and more than one for a parcel")
+	}
+	b.loose, b.chosenKind = true, kind
 	return nil
 }
 

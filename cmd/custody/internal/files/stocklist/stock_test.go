@@ -275,7 +275,7 @@ func TestAssumptionsYieldToTheRow(t *testing.T) {
 		{"ct,Name\n1,Matched pair", "1.00", "speaks of several"},
 		{"ct,shape\n1.40tcw,CU MOD", "1.40 cushion", "speaks of several"},
 		{"ct,Vendor Cert Ref\n1,2417823456", "1.00", "Vendor Cert Ref is left off the ledger"},
-		{"ct,Remarks\n1,CVD as grown\n2,fine", "2.00", "asks note:Remarks has cvd"},
+		{"ct,Remarks\n1,CVD as grown\n2,fine", "2.00", "asks column:remarks"},
 		{"ct,Remarks\n1,CVD @column:remarks=none", "", "asks note:Remarks has cvd"},
 		{"ct,Remarks\n1,CVD @column:remarks=none @note:CVD=natural", "1.00", ""},
 		{"ct,Xyz\n1,LG\n2,Natural", "laboratory-grown 1.00 | 2.00", ""},

@@ -30,7 +30,7 @@ func (c *column) statesNature(text string) bool {
 func (b *bill) doubtUnplaced(c *column) {
 	text := b.text(c)
 	switch {
-	case text == "" || isYesNo(text) && !isYes(text):
+	case text == "", isYesNo(text) && !isYes(text), slices.Contains(b.waived, c):
 	case c.plays("origin", "metal-origin", "treatment", "report", "nature", "is-lab-grown") && (len(b.stones) > 0 || !c.plays("nature")):
 		b.doubtCell(UnusedCell, c)
 	case (c.plays("clarity") || c.role.slot != "") && len(b.stones) == 0:
@@ -68,8 +68,10 @@ func (r *reading) speaksOfGrowth(c *column) bool {
 	return c.saysNotNatural(text)
 }
 
-// treatedCell returns the first column whose cell speaks of a treatment, or nil.
-func (r *reading) treatedCell() *column { return r.treatedCellBeyond(nil) }
+// speaksOfTreatment reports whether any cell of the row states or denies a treatment.
+func (r *reading) speaksOfTreatment() bool {
+	return r.hasCell("treatment") || slices.ContainsFunc(r.cells.Cells, anyTreatment.MatchString) || r.treatedCellBeyond(nil) != nil
+}
 
 // treatedCellBeyond returns the first column whose cell speaks of a treatment that is not among the codes, or nil.
 func (r *reading) treatedCellBeyond(codes []string) *column {

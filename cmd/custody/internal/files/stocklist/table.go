@@ -107,6 +107,7 @@ type column struct {
 	glossary    parse.Glossary    // nil unless its cells name materials
 
 	words      memo[string]
+	countries  memo[[]string]
 	glossed    memo[glossed]
 	leftover   memo[string]
 	kinds      memo[parse.Kind]

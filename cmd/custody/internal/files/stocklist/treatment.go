@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -22,6 +23,9 @@ func (r *reading) readTreatments() {
 			continue
 		}
 		all = append(all, codes...)
+	}
+	if r.Register.Material != diamond && r.Register.Nature != labGrown {
+		all = append(all, r.markedTreatments()...)
 	}
 	stated := all != nil
 	for _, c := range r.captions {
@@ -80,3 +84,35 @@ func (r *reading) answeredTreatments(answer, key, which string) []string {
 
 // isEnhancedCode reports whether a cell is the trade's code for clarity enhanced, or for internal laser drilling.
 func isEnhancedCode(text string) bool { return text == "CE" || text == "KM" }
+
+// treatmentMark captures one or two capitals that stand alone in a note, such as the H of "H, windowed".
+var treatmentMark = lazyregexp.New(`(?:^|[,;/(]) *([A-Z]{1,2}) *(?:$|[,;/)])`)
+
+// markedTreatments returns the codes that marks in the row's notes stand for. The row is doubtful until the shop has
+// said once what such a mark means. Call it only for stones whose grades have no letters.
+func (r *reading) markedTreatments() (all []string) {
+	for _, c := range r.columns {
+		if !c.isRemark() && (c.use.Meaning != "note" || !c.topics.Has(parse.Treatment)) {
+			continue
+		}
+		for _, match := range treatmentMark.FindAllStringSubmatch(r.cells.Cell(c.index), -1) {
+			usual, err := parse.Treatments(match[1])
+			if err != nil || usual == "" {
+				continue
+			}
+			key := KeyTreatment + ":" + match[1] + " under " + strings.ToLower(c.name())
+			answer := r.list.answers[key]
+			codes, err := parse.Treatments(answer)
+			if err == nil && codes != "" || answer != "" && parse.Empty(answer) {
+				all = append(all, strings.Fields(codes)...)
+				continue
+			}
+			r.doubtCell(UnclearTreatment, c)
+			r.questions = append(r.questions, &Question{
+				Key: key, Text: fmt.Sprintf("What does %s mean in %s?", quoted(match[1]), c.name()), Open: true, Optional: true,
+				Choices: []string{parse.TreatmentWords(usual), "none"}, Labels: map[string]string{"none": "it is no treatment"},
+			})
+		}
+	}
+	return all
+}

@@ -3,6 +3,7 @@ package stockimport
 import (
 	"encoding/hex"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -28,6 +29,14 @@ func (q ListQuestion) IsDue() bool { return q.Answer == "" && !q.Optional }
 func (i *Import) ProposeMapping() (isNew bool, err error) {
 	if m := i.List.Mapping; m != nil {
 		m.AddTo(i.Answers)
+		if i.List.HasFollowed {
+			added := i.List.AddedQuestions()
+			for _, q := range added {
+				i.listQuestions = append(i.listQuestions, ListQuestion{Question: q, ofProposal: true})
+			}
+			i.Remembered = slices.DeleteFunc(i.Remembered, stocklist.IsColumnKey) // their positions have changed
+			return i.WasUndone || added != nil, i.read()
+		}
 		return i.WasUndone || i.List.HasNewColumns && !i.List.IsKnownExport(), nil
 	}
 	m, questions, err := i.List.Propose()
@@ -154,15 +163,57 @@ const (
 	mappingSuffix = " mapping"  // the answers that those releases do not know
 	oneListSuffix = " one list" // the answers that hold for one file, with its hash under fileKey
 	fileKey       = "file"
+	// mappedLayouts has the headers of each layout with a mapping, one in each line.
+	mappedLayouts = "layouts with a mapping"
 )
+
+// nearestLayout returns the layout whose answers the list starts from. That is its own, unless a person imports a list
+// with new headers, most of which an earlier list with a mapping had.
+func (i *Import) nearestLayout() (string, error) {
+	own, err := i.book.Answers(i.File.Layout + mappingSuffix)
+	if err != nil || len(own) > 0 || !i.Attended || i.Answers[stocklist.KeyHeaders] != "" {
+		return i.File.Layout, err
+	}
+	layouts, err := i.book.Answers(mappedLayouts)
+	headers := headerSet(i.File.Headers)
+	nearest, fewest := i.File.Layout, math.MaxInt
+	for _, layout := range slices.Sorted(maps.Keys(layouts)) {
+		earlier := strings.Split(layouts[layout], "\n")
+		shared := len(slices.DeleteFunc(slices.Clone(earlier), func(header string) bool { return !slices.Contains(headers, header) }))
+		if changes := len(earlier) + len(headers) - 2*shared; changes < fewest && stocklist.AreMostlyShared(shared, len(earlier), len(headers)) {
+			nearest, fewest = layout, changes
+		}
+	}
+	return nearest, err
+}
+
+func headerSet(headers []string) (set []string) {
+	for _, header := range headers {
+		if header = strings.ToLower(words.OneLine(header)); header != "" {
+			set = words.AppendOnce(set, header)
+		}
+	}
+	return set
+}
+
+// rememberHeaders lets a later list with other columns find this list's mapping.
+func (i *Import) rememberHeaders() error {
+	before, err := i.book.Answers(mappedLayouts)
+	if err != nil {
+		return err
+	}
+	layouts := map[string]string{i.File.Layout: strings.Join(headerSet(i.File.Headers), "\n")}
+	maps.Copy(layouts, before)
+	return i.book.Remember(mappedLayouts, layouts, i.List.Preview.Format)
+}
 
 // recallMapping returns the remembered mapping and, if a person imports the very same file again, its other answers.
 func (i *Import) recallMapping() (stocklist.Answers, error) {
-	mapping, err := i.book.Answers(i.File.Layout + mappingSuffix)
+	mapping, err := i.book.Answers(i.recalled + mappingSuffix)
 	if err != nil {
 		return nil, err
 	}
-	ofOneList, err := i.book.Answers(i.File.Layout + oneListSuffix)
+	ofOneList, err := i.book.Answers(i.recalled + oneListSuffix)
 	if err != nil {
 		return nil, err
 	}
@@ -204,6 +255,9 @@ func (i *Import) rememberAnswers() error {
 		if err := i.book.Remember(layout+mappingSuffix, mapping, saved); err != nil {
 			return err
 		}
+		if err := i.rememberHeaders(); err != nil {
+			return err
+		}
 	}
 	if i.Attended {
 		if err := i.book.Remember(layout+oneListSuffix, ofOneList, saved); err != nil {
@@ -238,9 +292,8 @@ func (i *Import) RememberedTexts() (texts []string) {
 // TrialRow is a row as it would be registered, beside its cells.
 type TrialRow struct {
 	ImportRow
-	Kind   stocklist.RowKind
-	Cells  []stocklist.SourceCell
-	Doubts []stocklist.MaterialDoubt
+	Kind  stocklist.RowKind
+	Cells []stocklist.SourceCell
 }
 
 // Parts returns what would be signed, one material or group of facts at a time.
@@ -262,7 +315,7 @@ func (i *Import) Trials() (first, more []TrialRow) {
 	for _, kind := range stocklist.RowKinds {
 		for n, trial := range i.List.Tally.Trials[kind] {
 			shown := importRows(slices.Values([]*stocklist.Row{&trial.Row}), 1)[0]
-			row := TrialRow{ImportRow: shown, Kind: kind, Cells: trial.Cells, Doubts: trial.Materials.Doubts}
+			row := TrialRow{ImportRow: shown, Kind: kind, Cells: trial.Cells}
 			if n == 0 {
 				first = append(first, row)
 			} else {

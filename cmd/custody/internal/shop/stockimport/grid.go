@@ -205,11 +205,16 @@ func (r GridRow) with(edit Edit) GridRow {
 		return r
 	}
 	unedited := r.With("")
+	typed := answer
 	if asRead, _ := EditOf(unedited.Materials.Text).answer(); answer == asRead {
 		answer = stocklist.Confirmed
 	}
-	// A row may have a fault that no materials cure, such as its price.
 	entry := r.With(answer)
+	// The answer names the kind only where the materials alone give another, so that older releases can read most answers.
+	if edit.Kind != "" && entry.Kind != edit.Kind && stocklist.IsTyped(typed) {
+		entry = r.With(stocklist.WithKind(edit.Kind, typed))
+	}
+	// A row may have a fault that no materials cure, such as its price.
 	if r.Rejection = ""; entry.Problem != "" && entry.Problem != unedited.Problem {
 		r.Rejection = entry.Problem
 	} else {

@@ -18,8 +18,8 @@ type Edit struct {
 	Parts []EditPart
 	Open  bool // there may be other parts
 	Skip  bool
-	Loose bool
-	Reset bool // back to what the list says
+	Kind  stocklist.RowKind // Pieces, Stones or Parcels; if it is empty, the materials decide
+	Reset bool              // back to what the list says
 }
 
 // EditPart is one material.
@@ -32,6 +32,7 @@ var (
 
 // EditOf splits materials as stocklist writes them.
 func EditOf(text string) (e Edit) {
+	e.Kind, text = stocklist.CutKind(text)
 	for part := range strings.SplitSeq(strings.ReplaceAll(text, "\n", ";"), ";") {
 		p := EditPart{Material: words.OneLine(part)}
 		if m := originInPart.FindStringSubmatch(p.Material); m != nil {
@@ -60,30 +61,27 @@ func (r GridRow) Form() Edit {
 	}
 	e := EditOf(r.Text())
 	e.Skip = r.Answer == stocklist.Skip
-	e.Loose = r.Answer == loose
+	if slices.Contains(EditKinds, r.Kind) {
+		e.Kind = r.Kind
+	}
 	return e
 }
 
-// MayBeLoose reports whether the row has one material, and that is no metal.
-func (r GridRow) MayBeLoose() bool {
-	e := r.Form()
-	return e.Loose || len(e.Parts) == 1 &&
-		slices.ContainsFunc(r.Materials.Doubts, func(d stocklist.MaterialDoubt) bool { return d.Code == stocklist.NoMetalIsNamed })
-}
+// EditKinds are what an edit can make of a row.
+var EditKinds = []stocklist.RowKind{stocklist.Pieces, stocklist.Stones, stocklist.Parcels}
 
 // Digest differs between different edits.
 func (e Edit) Digest() string { return digest(fmt.Sprintf("%#v", e)) }
 
 func digest(text string) string { return fmt.Sprintf("%.4x", sha256.Sum256([]byte(text))) }
 
+// answer returns the edit without its kind.
 func (e Edit) answer() (string, error) {
 	switch {
 	case e.Reset:
 		return "", nil
 	case e.Skip:
 		return stocklist.Skip, nil
-	case e.Loose:
-		return loose, nil
 	}
 	var parts []string
 	for _, p := range e.Parts {

@@ -41,6 +41,7 @@ var instructions = [][]string{
 	{"Edit only the column Materials."},
 	{"Example: 14K gold 2.4 g; 12 diamonds 0.50 ct, from Canada"},
 	{`End with "; ` + parse.MoreParts + `" if there may be more.`},
+	{`Begin with "as a piece;", "as one stone;" or "as a parcel;" if the line is taken for something else.`},
 	{`Write "skip" to leave a line out of the import.`},
 	{"You may sort whole rows. A row that you delete is not confirmed."},
 	{"Then import your list again, with this file as its edits."},

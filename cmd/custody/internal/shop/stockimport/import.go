@@ -70,7 +70,8 @@ type Import struct {
 	// Voided warns of rows with the stock number of goods that were voided despite a concern.
 	Voided []string
 
-	book *book.Book // nil if there is none yet
+	book     *book.Book // nil if there is none yet
+	recalled string     // the layout whose answers are recalled
 	interview
 	corrections *Corrections
 	bookVersion string       // that Plan was made from
@@ -125,11 +126,20 @@ func (i *Import) recall() error {
 	if err != nil {
 		return err
 	}
+	if i.recalled, err = i.nearestLayout(); err != nil {
+		return err
+	}
+	if i.recalled != i.File.Layout {
+		if last, err = i.book.Answers(i.recalled); err != nil {
+			return err
+		}
+		maps.DeleteFunc(last, func(key, _ string) bool { return stocklist.IsRowKey(key) || stocklist.NamesHeader(key) })
+	}
 	if i.Attended {
 		delete(last, stocklist.KeyAcquired) // it changes from list to list
 	}
 	if i.Attended && i.Recall {
-		if i.WasUndone, err = i.book.IsLastImportUndone(i.File.Layout); err != nil {
+		if i.WasUndone, err = i.book.IsLastImportUndone(i.recalled); err != nil {
 			return err
 		}
 		if i.WasUndone {
@@ -193,6 +203,12 @@ func (i *Import) read() error {
 	if err != nil {
 		return err
 	}
+	for key := range i.Answers {
+		if list.HasFollowed && stocklist.IsColumnKey(key) && i.Mapped[key] == "" && i.Mapped[stocklist.KeyHeaders] != "" {
+			return fault.New(fault.Invalid, "", "%s names a position, but the columns of %s have moved since its mapping was saved; "+
+				"name the column by its header, as in --column 'note=HEADER'", key, i.File.Name)
+		}
+	}
 	i.List = list
 	i.Plan = nil
 	i.startRounds()
@@ -200,7 +216,7 @@ func (i *Import) read() error {
 	if len(i.Remembered) == 0 {
 		return nil
 	}
-	covered, err := i.book.Answers(i.File.Layout + overruledSuffix)
+	covered, err := i.book.Answers(i.recalled + overruledSuffix)
 	if err != nil {
 		return err
 	}
@@ -250,8 +266,18 @@ type ImportRow struct {
 	Invoice  string `json:"invoice,omitempty"`
 	Bought   string `json:"purchase_date,omitempty"`
 
+	// Doubtful says that the row may record less than its cells say, for the reasons in Doubts.
+	Doubtful bool       `json:"doubtful"`
+	Doubts   []RowDoubt `json:"doubts,omitempty"`
+
 	shortBill, species string // with the list's names of gems
 	uncounted          bool   // stones whose weight is a total
+}
+
+// RowDoubt is one reason why a row is doubtful, as a code and as a person reads it.
+type RowDoubt struct {
+	stocklist.MaterialDoubt
+	Text string `json:"text"`
 }
 
 // rowFacts are the keys of an ImportRow's goods.
@@ -281,6 +307,10 @@ func importRows(all iter.Seq[*stocklist.Row], limit int) (rows []ImportRow) {
 			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
 			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(named, telling.WeightUnknown),
 			species: named.Description.GetSpecies(), uncounted: telling.IsUncounted(telling.MatterOf(row.Register)),
+		}
+		shown.Doubtful = !row.Materials.Sure()
+		for _, d := range row.Materials.Doubts {
+			shown.Doubts = append(shown.Doubts, RowDoubt{d, d.String()})
 		}
 		if day := row.Purchase.Day; !day.IsZero() {
 			shown.Bought = day.Format(time.DateOnly)

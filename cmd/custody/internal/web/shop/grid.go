@@ -106,6 +106,9 @@ type gridEntry struct {
 	Focus           bool
 }
 
+// Kinds returns what the row can be made.
+func (gridEntry) Kinds() []stocklist.RowKind { return stockimport.EditKinds }
+
 // markedCell is a source cell, split at its doubtful words.
 type markedCell struct {
 	Header string
@@ -166,7 +169,7 @@ func (v *visit) showGrid(job string, g *gridPrompt) error {
 func gridEdits(form url.Values) map[string]stockimport.Edit {
 	edits := map[string]stockimport.Edit{}
 	for _, id := range form["row"][:min(len(form["row"]), stockimport.GridPageRows)] {
-		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Loose: form.Has("loose-" + id)}
+		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Kind: stocklist.RowKind(form.Get("kind-" + id))}
 		for fields := range slices.Chunk(form["part-"+id], 3) {
 			fields = append(fields, "", "")
 			p := stockimport.EditPart{Material: words.OneLine(fields[0]), Weight: words.OneLine(fields[1]), Origin: words.OneLine(fields[2])}
@@ -183,6 +186,7 @@ func gridEdits(form url.Values) map[string]stockimport.Edit {
 			e = stockimport.EditOf(form.Get("materials"))
 		case "add":
 			e.Parts = append(e.Parts, stockimport.EditOf(form.Get("materials")).Parts...)
+			e.Kind = "" // a metal makes a piece of a loose stone
 		case "complete":
 			e.Open = false
 		case "skip":

@@ -1,6 +1,7 @@
 package shop
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -191,4 +192,13 @@ func (t *task) commitImport(i *stockimport.Import) error {
 	}
 	t.proposeStanding()
 	return nil
+}
+
+// sendBlankList sends an empty stock list with fixed columns.
+func (v *visit) sendBlankList() error {
+	var workbook bytes.Buffer
+	if err := stocklist.WriteBlank(&workbook); err != nil {
+		return err
+	}
+	return v.Download(stocklist.BlankFile, tableTypes["xlsx"], workbook.Bytes())
 }

@@ -19,6 +19,7 @@ func routes() site.Routes[*visit] {
 		"GET /tags/paper":            (*visit).sendTags,
 		"GET /shipping-line":         (*visit).sendShippingLine,
 		"GET /scan.js":               (*visit).sendShopScript,
+		"GET /blank-list":            (*visit).sendBlankList,
 		"GET /columns.js":            (*visit).sendShopScript,
 		"GET /grid.js":               (*visit).sendShopScript,
 		"GET /picker.js":             (*visit).sendShopScript,

@@ -14,7 +14,7 @@ async function send(row) {
   const body = new window.URLSearchParams();
   for (const input of form.querySelectorAll('input')) {
     const isOwn = row.contains(input) || input.parentElement === form;
-    if (isOwn && (input.type !== 'checkbox' || input.checked)) body.append(input.name, input.value);
+    if (isOwn && (input.checked || !['checkbox', 'radio'].includes(input.type))) body.append(input.name, input.value);
   }
   const id = `outcome-${row.dataset.row}`;
   const page = await fetch(form.action, { method: 'POST', body, keepalive: true }).then(answer => answer.text()).catch(() => '');
