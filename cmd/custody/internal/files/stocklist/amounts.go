@@ -36,17 +36,28 @@ func (t *table) presetAmounts() {
 		if c.preset != "" || t.stated(c) != "" || done[c.key] {
 			continue
 		}
-		switch done[c.key] = true; {
-		case shippedHeader.MatchString(c.key) && (c.share(isCount) >= 80 || c.filled == 0 && t.hasZero(c)) && has(isOrdered) && !has(isOnHand):
+		done[c.key] = true
+		replacesOrdered := func() bool {
+			return shippedHeader.MatchString(c.key) && (c.share(isCount) >= 80 || c.filled == 0 && t.hasZero(c)) &&
+				has(isOrdered) && !has(isOnHand)
+		}
+		isUnitOfQuantity := func() bool {
+			return unitHeader.MatchString(c.key) && c.filled > 0 && c.share(hasDigit) < 50 && (has(isOrdered) || has(isOnHand))
+		}
+		isMakersCharge := func() bool {
+			return chargeHeader.MatchString(c.key) && c.candidates == nil && c.share(isPrice) == 100 && c.share(isYesNo) < 100
+		}
+		switch {
+		case replacesOrdered():
 			c.preset = "shipped"
-		case unitHeader.MatchString(c.key) && c.filled > 0 && c.share(hasDigit) < 50 && (has(isOrdered) || has(isOnHand)):
+		case isUnitOfQuantity():
 			isWeightUnit := func(text string) bool { return isMassUnit(text) || parse.Unit(text) == "pt" }
 			hasWeights := hasRole("weight", "carat", "gross-weight", "metal-weight", "fine-weight", "materials") ||
 				has(func(c *column) bool { return c.mayMean("carat") })
 			if c.share(isWeightUnit) < 50 || !hasWeights {
 				c.preset = "quantity-unit"
 			}
-		case chargeHeader.MatchString(c.key) && c.candidates == nil && c.share(isPrice) == 100 && c.share(isYesNo) < 100:
+		case isMakersCharge():
 			c.preset, c.isCharge = "note", true
 		case perCaratKey.MatchString(c.key) && (c.key != "perct" || t.countsStonesPerCarat(c)):
 			c.preset = "stones-per-carat"
@@ -93,7 +104,8 @@ func (t *table) preferShipped() {
 
 // checkShipped refuses a row that does not say how much of it has come.
 func (r *reading) checkShipped(c *column) {
-	if c != nil && c.means("shipped") && !hasDigit(r.cells.Cell(c.index)) && r.text(c) == "" {
+	isLeftOpen := c != nil && c.means("shipped") && !hasDigit(r.cells.Cell(c.index)) && r.text(c) == ""
+	if isLeftOpen {
 		r.fail(c, "the number of pieces that were shipped, or 0")
 	}
 }
@@ -131,7 +143,8 @@ func timesPieces(count, factor uint32) uint32 {
 func (b *bill) readAmount() uint32 {
 	unitColumn, unit := b.quantityUnit()
 	c, text := b.roleCell("quantity")
-	if unit.Pieces == 1 || text == "" || strings.HasPrefix(text, "-") || b.isLong {
+	countsSinglePieces := unit.Pieces == 1 || text == "" || strings.HasPrefix(text, "-") || b.isLong
+	if countsSinglePieces {
 		return b.readQuantity()
 	}
 	b.pricedByUnit = true
@@ -165,7 +178,8 @@ func (t *guess) splitRepeatedGroups() {
 	repeats := map[string]int{} // how often the weight of a slot stands in the table
 	for _, c := range t.columns {
 		header := strings.ToLower(strings.TrimSuffix(c.text, numberAfterPoint.FindString(c.text)))
-		if t.stated(c) != "" || c.preset != "" || header == "" || twins[header] == nil && header != strings.ToLower(c.text) {
+		isNoTwin := t.stated(c) != "" || c.preset != "" || header == "" || twins[header] == nil && header != strings.ToLower(c.text)
+		if isNoTwin {
 			continue
 		}
 		twins[header] = append(twins[header], c)
@@ -181,7 +195,8 @@ func (t *guess) splitRepeatedGroups() {
 		if shared.meaning == "quantity" && len(columns) == repeats[shared.slot] {
 			shared.meaning = "pieces"
 		}
-		if !t.hasGoods || len(columns) < 2 || len(columns) != repeats[shared.slot] || !IsOfStones(shared.meaning) {
+		isNoRepeatedGroup := !t.hasGoods || len(columns) < 2 || len(columns) != repeats[shared.slot] || !IsOfStones(shared.meaning)
+		if isNoRepeatedGroup {
 			continue
 		}
 		for n, c := range columns {
@@ -262,7 +277,8 @@ func (b *bill) dropSharedAmounts() {
 		}
 		hasUnknownStone := slices.ContainsFunc(k.Suspect, mayBeStone) ||
 			k.column.plays("stones") && k.Unknown != nil && strings.ContainsAny(b.text(k.column), "/&+")
-		if isProse || k.column.plays("metal") || !hasUnknownStone && !slices.ContainsFunc(k.Parts, isMissing) {
+		lacksNoStone := isProse || k.column.plays("metal") || !hasUnknownStone && !slices.ContainsFunc(k.Parts, isMissing)
+		if lacksNoStone {
 			continue
 		}
 		for _, s := range b.stones {
@@ -311,7 +327,8 @@ func (t *table) fillSpans(row sheet.Row) sheet.Row {
 	for _, span := range slices.SortedFunc(slices.Values(row.Spans), func(a, b sheet.Span) int { return a.First - b.First }) {
 		for next = max(next, span.First+1); next <= span.Last && next < len(t.columns); next++ {
 			first, c := t.columns[span.First], t.columns[next]
-			if first.role.meaning != "" && c.plays(first.role.meaning) && !c.isAmount() || first.means("x") && c.means("y") {
+			asksTheSame := first.role.meaning != "" && c.plays(first.role.meaning) && !c.isAmount() || first.means("x") && c.means("y")
+			if asksTheSame {
 				row.Cells[next] = row.Cells[span.First]
 			}
 		}

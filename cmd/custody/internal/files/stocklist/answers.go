@@ -114,14 +114,18 @@ func (a Answers) Validate() error {
 		} else if meaning, ok := strings.CutSuffix(key, ".decimal"); ok {
 			choices, known = []string{"point", "comma"}, fieldNamed(meaning) != nil
 		}
-		switch value := a[key]; {
+		value := a[key]
+		isNoPlainMetal := func() bool {
+			return (key == KeyUnnamedMetal || key == KeyUnderPlating) && (!namesMetal(value) || parse.OtherThanMetals(value) != nil)
+		}
+		switch {
 		case !known:
 			problems = append(problems, fmt.Errorf("%s=%s answers no question that a list can raise", key, value))
 		case choices != nil && !slices.Contains(choices, value):
 			problems = append(problems, fmt.Errorf("%s=%s: expected %s", key, value, telling.List(choices, "or")))
 		case key == KeyMetal && !namesMetal(value):
 			problems = append(problems, fmt.Errorf("metal %q: expected one such as gold, gold 585 or sterling silver", value))
-		case (key == KeyUnnamedMetal || key == KeyUnderPlating) && (!namesMetal(value) || parse.OtherThanMetals(value) != nil):
+		case isNoPlainMetal():
 			problems = append(problems, fmt.Errorf("%s=%s: expected a metal such as 14K gold, sterling silver or base metal", key, value))
 		case key == KeySpecies && !isStoneName(value):
 			problems = append(problems, fmt.Errorf("species %q: expected one kind of stone, such as sapphire, or other", value))

@@ -21,7 +21,8 @@ type arrival struct {
 // checkArrival marks a row for all that its record lacks. The shop's own edit of the materials outranks the cells.
 func checkArrival(r *reading) {
 	isSigned := len(r.problems) == 0 && r.skip == ""
-	if !isSigned || !r.Materials.Sure() || IsTyped(r.answer) || r.isExported() {
+	needsNoCheck := !isSigned || !r.Materials.Sure() || IsTyped(r.answer) || r.isExported()
+	if needsNoCheck {
 		return
 	}
 	a := arrival{row: r}
@@ -216,7 +217,8 @@ func (a arrival) checkStatedFacts() {
 	lacksOrigin := answers[KeyListOrigin] != "" && !r.hasCell("origin")
 	lacksTreatment := answers[KeyListTreatment] != "" && !r.speaksOfTreatment()
 	for _, line := range a.stones {
-		if line.Nature == natural && lacksOrigin && (line.Origin == nil || line.Origin[0].Countries == nil) {
+		missesStatedOrigin := line.Nature == natural && lacksOrigin && (line.Origin == nil || line.Origin[0].Countries == nil)
+		if missesStatedOrigin {
 			r.mark(UnusedCell, "the mining country that you stated")
 		}
 		if line.Nature == natural && lacksTreatment && line.Treatments == nil {
@@ -225,7 +227,8 @@ func (a arrival) checkStatedFacts() {
 		// Pearls, zircon and other gems have questions of their own, which the list's nature does not answer.
 		stone := parse.Part{Material: line.Material, Species: line.Description.GetSpecies()}
 		isCovered := line.Material == diamond || line.Material == gem && answers[KeyGemNature] == "" && !isVague(stone) && stone.Species != "zircon"
-		if line.NatureUnknown && isCovered && r.nature == natural && !r.isSaidUnknown(stone) && !r.hasGroupOfUnknownNature() {
+		missesStatedNature := line.NatureUnknown && isCovered && r.nature == natural && !r.isSaidUnknown(stone) && !r.hasGroupOfUnknownNature()
+		if missesStatedNature {
 			r.mark(UnclearNature, partName(stone))
 		}
 	}
@@ -239,7 +242,9 @@ func (t *table) hasGroupOfUnknownNature() bool {
 func checkOnePiecePerRow(r *reading) {
 	g := r.Register
 	isSettled := len(r.problems) > 0 || IsTyped(r.answer) || r.isExported()
-	if !r.hasGoods || isSettled || g.Material == metal || slices.ContainsFunc(g.Bill, func(l *custodyv1.BillLine) bool { return l.Material == metal }) {
+	needsNoCheck := !r.hasGoods || isSettled || g.Material == metal ||
+		slices.ContainsFunc(g.Bill, func(l *custodyv1.BillLine) bool { return l.Material == metal })
+	if needsNoCheck {
 		return
 	}
 	namesMaterial := slices.ContainsFunc(r.columns, func(c *column) bool {

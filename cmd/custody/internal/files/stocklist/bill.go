@@ -109,10 +109,16 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 		if text == "" || isRepeated(c) || !c.plays("metal", "fineness", "materials", "metal-weight") {
 			continue
 		}
-		if c.role.alloy != nil && (isYes(text) || !isYesNo(text)) && !b.describesNamedMetal(c) {
+		headerNamesItsMetal := c.role.alloy != nil && (isYes(text) || !isYesNo(text)) && !b.describesNamedMetal(c)
+		if headerNamesItsMetal {
 			mentions = append(mentions, *c.role.alloy)
 		}
-		switch found := c.metalsIn(text); {
+		found := c.metalsIn(text)
+		isUnknownMetal := func() bool {
+			return found == nil && c.role.alloy == nil && strings.HasPrefix(c.key, "metal") &&
+				!isYesNo(text) && c.hasUnknownWord(c.gloss(text).text)
+		}
+		switch {
 		case c.plays("metal-weight"):
 		case isSolidAndPlated(text, found):
 			b.askRole(c, "one metal: this has the same one solid and plated", listedOptions(text)...)
@@ -125,7 +131,7 @@ func (b *bill) readMetals(isRepeated func(*column) bool) {
 		case found == nil && c.plays("fineness"):
 			b.askRole(c, "a fineness such as 14K, 585 or 925", "unknown")
 		case found == nil && b.describesNamedMetal(c): // such as "Two tone"
-		case found == nil && c.role.alloy == nil && strings.HasPrefix(c.key, "metal") && !isYesNo(text) && c.hasUnknownWord(c.gloss(text).text):
+		case isUnknownMetal():
 			b.askRole(c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
 		case found != nil && parse.OtherThanMetals(c.gloss(text).text) != nil:
 			b.askRole(c, "metals in words that are understood in full", metalChoices(text, found)...)
@@ -236,7 +242,8 @@ var askMetal = &Question{Key: KeyMetal, Text: "The list does not name the metal.
 
 // settleMetals fills in what the dealer answered, and doubts gold that may be only a colour.
 func (b *bill) settleMetals() {
-	if b.metals == nil && (b.anyMetal != 0 || b.fine != 0 || b.assay != 0 || b.form == single || b.form == bulk) {
+	needsMetal := b.metals == nil && (b.anyMetal != 0 || b.fine != 0 || b.assay != 0 || b.form == single || b.form == bulk)
+	if needsMetal {
 		for _, alloy := range parse.MergeMetals(parse.Metals(b.metalOfList())) {
 			b.metals = append(b.metals, &metalLine{Alloy: alloy})
 		}
@@ -260,7 +267,10 @@ func (b *bill) settleMetals() {
 	isLesser := func(m *metalLine) bool {
 		return m.Metal == custodyv1.Metal_METAL_SILVER || m.Metal >= custodyv1.Metal_METAL_COPPER
 	}
-	if at := slices.IndexFunc(b.metals, isBare); at >= 0 && (b.hasPlated || b.prose.costume && b.list.answers[KeyGold] != "" || slices.ContainsFunc(b.metals, isLesser)) && !b.isExported() && b.form != single {
+	at := slices.IndexFunc(b.metals, isBare)
+	mayBePlated := at >= 0 && (b.hasPlated || b.prose.costume && b.list.answers[KeyGold] != "" || slices.ContainsFunc(b.metals, isLesser)) &&
+		!b.isExported() && b.form != single
+	if mayBePlated {
 		switch b.list.answers[KeyGold] {
 		case "solid":
 		case "plated":
@@ -272,7 +282,9 @@ func (b *bill) settleMetals() {
 			b.assumeNoGold()
 		}
 	}
-	if len(b.metals) == 1 && b.metals[0].Plating && b.metals[0].proposed && !b.addAnsweredMetal(KeyUnderPlating, "under the plating") {
+	lacksBody := len(b.metals) == 1 && b.metals[0].Plating && b.metals[0].proposed &&
+		!b.addAnsweredMetal(KeyUnderPlating, "under the plating")
+	if lacksBody {
 		b.doubt(UnnamedParts, theMetalUnderPlating)
 	}
 	b.addBaseMetal()
@@ -436,10 +448,12 @@ func (b *bill) mass(c *column) uint64 {
 		answer = unit
 	}
 	style := c.roleStyle
-	switch style.Unit = b.unitOf(c); {
+	style.Unit = b.unitOf(c)
+	isOunceOfBullion := style.Unit == parse.AnyOunce && answer == "" && (b.form == single || b.form == bulk)
+	switch {
 	case style.Unit == unknownAnswer:
 		return 0
-	case style.Unit == parse.AnyOunce && answer == "" && (b.form == single || b.form == bulk):
+	case isOunceOfBullion:
 		style.Unit = "ozt"
 		b.assume(KeyMetalUnit, "ounces are troy ounces", "as is usual for bars and coins", nil)
 	case style.Unit == "" && answer == "":

@@ -136,7 +136,9 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 	var weighed *column
 	for _, c := range b.columns {
 		text := b.text(c)
-		if slices.Contains(b.unread, c) && c.role.slot == line.slot && c.plays("carat", "pieces") && !slices.Contains(b.unreadGroups, line.slot) {
+		isUnreadAmount := slices.Contains(b.unread, c) && c.role.slot == line.slot &&
+			c.plays("carat", "pieces") && !slices.Contains(b.unreadGroups, line.slot)
+		if isUnreadAmount {
 			present, implied = true, cmp.Or(implied, c.namedStone()) // the stones are there, although their amount is unknown
 		}
 		if text == "" || c.role.slot != line.slot || !c.plays("stones", "carat", "pieces") {
@@ -216,10 +218,13 @@ func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
 		if len(lacks) > 1 || usual != nil {
 			lacks = b.narrow(lacks, line, usual)
 		}
+		mayBeEitherKind := func() bool {
+			return len(lacks) == 1 && usual != nil && !lacks[0].SameKind(usual[0]) && !isCenter(line.slot)
+		}
 		switch {
 		case len(b.problems) > 0: // its name may be what is asked about
 			continue
-		case len(lacks) == 1 && usual != nil && !lacks[0].SameKind(usual[0]) && !isCenter(line.slot):
+		case mayBeEitherKind():
 			b.doubt(UnclearAmount, groupTitle(line.slot)+" may be "+partName(lacks[0].Part)+" or "+partName(usual[0]))
 			continue
 		case len(lacks) == 0 && usual != nil:
@@ -273,7 +278,8 @@ func (b *bill) narrow(stones []*stoneLine, group *stoneLine, usual []parse.Part)
 			for _, at := range caratsInText.FindAllStringIndex(text, -1) {
 				weight, _ := parse.Weight(text[at[0]:at[1]], parse.Style{Decimal: parse.Point}) // 0 matches no weight
 				before := parse.Stones(text[:at[0]])
-				if weight == group.Micrograms && s.Micrograms == 0 && before != nil && s.SameKind(before[len(before)-1]) {
+				isItsWeight := weight == group.Micrograms && s.Micrograms == 0 && before != nil && s.SameKind(before[len(before)-1])
+				if isItsWeight {
 					return weight != 0
 				}
 			}
@@ -294,7 +300,8 @@ var twoOfAKind = lazyregexp.New(`(?i)\b(ear\w*|ers?|studs?|hoops?|drops|pair|pr|
 
 // countCenterStone counts the stone of a confirmed center group as one, unless the row speaks of several.
 func (b *bill) countCenterStone(s *stoneLine) {
-	if !b.isConfirmed || !isCenter(s.slot) || s.Count != 0 || b.Materials.has(UnclearAmount) {
+	needsNoCount := !b.isConfirmed || !isCenter(s.slot) || s.Count != 0 || b.Materials.has(UnclearAmount)
+	if needsNoCount {
 		return
 	}
 	hasOtherKind := b.hasStone(func(other *stoneLine) bool { return other != s && other.slot == s.slot })
@@ -318,7 +325,9 @@ func (b *bill) mergeCounts(from int) {
 		return
 	}
 	above, line := b.stones[from-1], b.stones[from]
-	if line.Micrograms == 0 && line.Count > 0 && above.Micrograms > 0 && above.Count > 0 && line.SameKind(above.Part) && line.originColumns == nil {
+	sharesWeightAbove := line.Micrograms == 0 && line.Count > 0 && above.Micrograms > 0 &&
+		above.Count > 0 && line.SameKind(above.Part) && line.originColumns == nil
+	if sharesWeightAbove {
 		above.Count += line.Count
 		if line.shape != above.shape {
 			above.shape = ""
@@ -337,18 +346,23 @@ func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
 		if text == "" && !(c.plays("is-lab-grown", "is-natural") && isYesNo(b.cells.Cell(c.index))) {
 			continue
 		}
+		isOriginOfMetal := c.plays("origin") && len(stones) == 0 && !c.role.ofStone && (b.isLong || c.role.mined && c.role.slot == "")
+		isCountryOfMaking := func() bool {
+			return c.plays("origin") && !c.role.mined && !b.isLong && !b.isStonesOrigin(c, metals, stones)
+		}
+		countsOnlyStones := c.plays("quantity") && b.isLong && len(stones) == 1 && !c.means("in-stock")
 		switch {
 		case c.plays("origin") && c.statesNature(text):
 			b.describeStones(c, stones)
 		case c.plays("origin") && (typedgoods.CultivationPrefix.MatchString(text) || typedgoods.CultivationPrefix.MatchString(c.text)):
 			b.describeStones(c, stones)
-		case c.plays("metal-origin"), c.plays("origin") && len(stones) == 0 && !c.role.ofStone && (b.isLong || c.role.mined && c.role.slot == ""):
+		case c.plays("metal-origin"), isOriginOfMetal:
 			b.readMetalOrigin(c, metals)
-		case c.plays("made-in"), c.plays("origin") && !c.role.mined && !b.isLong && !b.isStonesOrigin(c, metals, stones):
+		case c.plays("made-in"), isCountryOfMaking():
 			if code, ok := parse.Country(text); ok && (c.plays("made-in") || b.list.answers[KeyOrigin] == "made-in") {
 				b.Register.CustomsOrigin = code
 			}
-		case c.plays("quantity") && b.isLong && len(stones) == 1 && !c.means("in-stock"):
+		case countsOnlyStones:
 			stones[0].Count, _ = parse.Count(text)
 		case c.plays("origin", "mine", "producer", "treatment", "nature", "is-lab-grown", "is-natural", "shape", "color", "clarity", "report"):
 			b.describeStones(c, stones)
@@ -416,11 +430,13 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 		meaning = "nature"
 	}
 	// A band's only stones are its side stones too. That is enough to call them grown, and not to give them a country.
-	if len(subjects) == 0 && len(stones) == 1 && stones[0].slot == "" && meaning == "nature" && c.saysNotNatural(text) &&
-		slices.ContainsFunc(c.stonesIn(text), stones[0].SameKind) {
+	callsOnlyStonesGrown := len(subjects) == 0 && len(stones) == 1 && stones[0].slot == "" && meaning == "nature" && c.saysNotNatural(text) &&
+		slices.ContainsFunc(c.stonesIn(text), stones[0].SameKind)
+	if callsOnlyStonesGrown {
 		subjects = stones
 	}
-	if c.role.slot == "" && len(subjects) > 1 && meaning != "nature" && !c.plays("is-lab-grown", "is-natural") {
+	mustPickStones := c.role.slot == "" && len(subjects) > 1 && meaning != "nature" && !c.plays("is-lab-grown", "is-natural")
+	if mustPickStones {
 		subjects = slices.DeleteFunc(subjects, func(s *stoneLine) bool {
 			return s.slot != "" && slices.Contains(b.slots, "") && slices.ContainsFunc(stones, func(o *stoneLine) bool { return o.slot == "" && o.byName }) ||
 				c.plays("treatment") && s.Material == diamond || c.plays("color", "clarity") && s.Material != diamond
@@ -466,7 +482,9 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 		case "clarity":
 			s.clarity, _ = c.words.read(text, parse.Clarity)
 		case "color":
-			if colour, err := c.words.read(text, parse.Colour); err == nil && (parse.IsLetterGrade(colour) == (s.Material == diamond)) && (c.role.slot != "" || s.Material == diamond) {
+			colour, err := c.words.read(text, parse.Colour)
+			isGradeOfStone := err == nil && (parse.IsLetterGrade(colour) == (s.Material == diamond)) && (c.role.slot != "" || s.Material == diamond)
+			if isGradeOfStone {
 				s.colour = colour
 			}
 		case "report":
@@ -499,13 +517,16 @@ func (b *bill) readStoneNature(c *column, s *stoneLine, isSole bool) {
 			kind.Nature = labGrown
 		}
 	}
+	contradictsOtherCells := s.Nature > natural && kind.Nature == natural && isSole && s.Name == ""
+	cannotHaveNature := (s.Material == pearl) != (kind.Nature == custodyv1.Nature_NATURE_CULTURED) &&
+		kind.Nature != custodyv1.Nature_NATURE_IMITATION && (s.Material == pearl || kind.Nature > labGrown)
 	switch {
 	case err != nil || kind.Nature == 0:
 		b.askRole(c, "natural, laboratory-grown, cultured, imitation or composite", "natural", "laboratory-grown", "unknown")
 	case s.Nature > natural && kind.Nature == natural && c.plays("origin"):
-	case s.Nature > natural && kind.Nature == natural && isSole && s.Name == "":
+	case contradictsOtherCells:
 		b.fail(c, "one nature: the row's other cells say that the stones are not natural; correct one of the two")
-	case s.Nature > natural, (s.Material == pearl) != (kind.Nature == custodyv1.Nature_NATURE_CULTURED) && kind.Nature != custodyv1.Nature_NATURE_IMITATION && (s.Material == pearl || kind.Nature > labGrown):
+	case s.Nature > natural, cannotHaveNature:
 	case kind.Nature == natural || isSole || s.Material == diamond:
 		if s.Nature == natural && kind.Nature != natural {
 			b.doubt(Competing, "natural", text)

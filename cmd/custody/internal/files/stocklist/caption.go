@@ -128,7 +128,9 @@ func (t *table) marks(row sheet.Row) (marks []string) {
 // nextHeadings returns the headings in force below a new one. Jewelry and stones last until other goods are named.
 func nextHeadings(before []caption, text string) (after []caption) {
 	next := newCaption("the heading", text)
-	if next.kind.Material == 0 && next.kind.Species == "" && next.kind.Nature != natural && !strings.Contains(strings.ToLower(text), "loose") {
+	namesNoOtherGoods := next.kind.Material == 0 && next.kind.Species == "" && next.kind.Nature != natural &&
+		!strings.Contains(strings.ToLower(text), "loose")
+	if namesNoOtherGoods {
 		for _, c := range before {
 			if c.kind.Jewelry || c.kind.Species != "" || c.kind.Nature > natural {
 				after = append(after, c)
@@ -158,7 +160,9 @@ func (r *reading) gatherCaptions() {
 				r.captions = append(r.captions, caption{source: "the " + c.name() + " code", text: code, topics: parse.Ownership})
 			}
 		}
-		if _, answered := r.raw(c); text != "" && (c.why == asAnswered || answered && !c.means("owner")) {
+		_, answered := r.raw(c)
+		mayStray := text != "" && (c.why == asAnswered || answered && !c.means("owner"))
+		if mayStray {
 			r.captions = appendCaption(r.captions, c.stray(text))
 		}
 	}
@@ -197,6 +201,7 @@ func (r *reading) withCaptions(said parse.Kind) parse.Kind {
 		answer := r.list.answers[c.key("kind")]
 		kind, err := parse.ReadKind(answer)
 		unnamed := said.Material == 0 && said.Species == ""
+		agreesOnNature := said.Nature != 0 || c.kind.Nature <= natural || r.nature == 0 || c.kind.Nature == r.nature
 		switch {
 		case answer == LeftOut:
 		case err == nil && !kind.Jewelry:
@@ -214,7 +219,7 @@ func (r *reading) withCaptions(said parse.Kind) parse.Kind {
 			}
 		case unnamed && r.contradictsStone(c.kind):
 			r.askCaption(c, stoneChoice(c.kind))
-		case said.Nature != 0 || c.kind.Nature <= natural || r.nature == 0 || c.kind.Nature == r.nature:
+		case agreesOnNature:
 		case c.kind.Nature != labGrown:
 			r.askCaption(c, words.InFull(c.kind.Nature))
 		case c.source == "the heading" && r.heading.Nature == labGrown: // assumedNature asks

@@ -46,7 +46,8 @@ func (t *guess) surveyRows() {
 		if t.isNoteRow(row) || slices.ContainsFunc(row.Cells, parse.Total) {
 			continue
 		}
-		if hasUsableWeight && !weight.isEmpty(row.Cell(weight.index)) && t.material != metal && !t.marksGoods(row) {
+		looksLoose := hasUsableWeight && !weight.isEmpty(row.Cell(weight.index)) && t.material != metal && !t.marksGoods(row)
+		if looksLoose {
 			t.hasLoose = true
 		} else {
 			t.hasPieces = true
@@ -134,7 +135,8 @@ func (t *guess) decide(c *column) {
 	best := -1
 	for _, option := range c.candidates {
 		share := t.fit(c, option)
-		if share >= 0 && (!option.weak || share >= 50) && (share > best || share == best && !option.weak && c.weak) {
+		isBetter := share >= 0 && (!option.weak || share >= 50) && (share > best || share == best && !option.weak && c.weak)
+		if isBetter {
 			c.candidate, best = option, share
 		}
 	}
@@ -146,25 +148,38 @@ func (t *guess) decide(c *column) {
 		c.topics |= parse.Growth
 	}
 	isFlag := c.share(isYesNo) == 100
+	flagsGrowth := func() bool { return isFlag && (c.field == nil || c.means("lab")) && growthFlag.MatchString(c.key) }
+	holdsStages := func() bool {
+		return c.field == nil && !c.isAside() && c.share(isStage) == 100 && c.share(mentionsRough) > 0
+	}
+	holdsUnknownSpecies := func() bool {
+		return c.field == nil && c.mayMean("species") && t.material != diamond && c.share(c.hasUnknownWord) >= 50
+	}
+	holdsLinksToReports := func() bool {
+		return c.field != nil && (c.field.name == "report" || c.field.name == "lab") && c.share(parse.Link) > 50
+	}
+	holdsNatures := func() bool {
+		return c.field == nil && c.filled*10 >= t.rowsCount*8 && c.share(isNatureOnly) == 100 && c.share(isGrown) > 0
+	}
 	switch {
-	case isFlag && (c.field == nil || c.means("lab")) && growthFlag.MatchString(c.key): // "Lab?": grown in one, or graded by one
+	case flagsGrowth(): // "Lab?": grown in one, or graded by one
 		c.candidate = candidate{}
 		c.topics |= parse.Growth
 	case c.field == nil && c.topics.Has(parse.Metal) && c.topics.Has(parse.Grams|parse.Jewelry|parse.OtherUnit):
 		c.field = fieldNamed("mounting")
 	case c.field == nil && isFlag && c.topics == parse.Treatment:
 		c.field = fieldNamed("treatment")
-	case c.field == nil && !c.isAside() && c.share(isStage) == 100 && c.share(mentionsRough) > 0:
+	case holdsStages():
 		c.field = fieldNamed("stage")
-	case c.field == nil && c.mayMean("species") && t.material != diamond && c.share(c.hasUnknownWord) >= 50:
+	case holdsUnknownSpecies():
 		c.field = fieldNamed("species") // unknown names are asked about
-	case c.field != nil && (c.field.name == "report" || c.field.name == "lab") && c.share(parse.Link) > 50,
+	case holdsLinksToReports(),
 		c.field != nil && c.key == "report" && c.share(isYesNo) == 100:
 		c.candidate, c.why = candidate{}, "by its cells"
 	case c.field == nil && c.share(isKindOnly) == 100:
 		c.candidate, c.why = candidate{field: fieldNamed("kind")}, "by its cells"
 	case c.key == "shade" || c.key == "tinge": // LG is light green there
-	case c.field == nil && c.filled*10 >= t.rowsCount*8 && c.share(isNatureOnly) == 100 && c.share(isGrown) > 0:
+	case holdsNatures():
 		c.candidate, c.why = candidate{field: fieldNamed("nature")}, "by its cells"
 	}
 }
@@ -193,18 +208,34 @@ func isKindOnly(text string) bool {
 
 // fit tells how well the cells suit a meaning, in percent; below 0 rules it out.
 func (t *guess) fit(c *column, option candidate) int {
-	switch name := option.field.name; {
+	name := option.field.name
+	isLengthInstead := c.unit == "mm" && (name == "carat" || name == "depth" || name == "table")
+	countsInstead := func() bool {
+		return name == "stock" && (len(c.candidates) > 1 && t.isQuantity(c) ||
+			option.weak && (c.countsRows() || c.distinct()*2 <= len(c.samples)))
+	}
+	isCategoryInstead := func() bool {
+		return name == "stock" && c.key == "item" && (c.share(isCode) < 100 || c.distinct() < len(c.samples))
+	}
+	isStatusInstead := func() bool {
+		return name == "stock" && len(c.candidates) > 1 && c.filled > 0 &&
+			c.share(option.field.fits) == 0 && c.distinct()*2 <= len(c.samples)
+	}
+	isPerOtherUnit := func() bool {
+		return slices.Contains(priceFields, name) && c.unit != "" && (c.unit != "ct" || name == "total-price")
+	}
+	switch {
 	case c.unit == "mm" && name == "measurements":
 		return 100
-	case c.unit == "mm" && (name == "carat" || name == "depth" || name == "table"), c.unit == "%" && (name == "z" || name == "carat"):
+	case isLengthInstead, c.unit == "%" && (name == "z" || name == "carat"):
 		return -1
-	case name == "stock" && (len(c.candidates) > 1 && t.isQuantity(c) || option.weak && (c.countsRows() || c.distinct()*2 <= len(c.samples))):
+	case countsInstead():
 		return -1
-	case name == "stock" && c.key == "item" && (c.share(isCode) < 100 || c.distinct() < len(c.samples)):
+	case isCategoryInstead():
 		return -1
-	case name == "stock" && len(c.candidates) > 1 && c.filled > 0 && c.share(option.field.fits) == 0 && c.distinct()*2 <= len(c.samples): // "in stock"
+	case isStatusInstead(): // "in stock"
 		return -1
-	case slices.Contains(priceFields, name) && c.unit != "" && (c.unit != "ct" || name == "total-price"):
+	case isPerOtherUnit():
 		return -1
 	case name == "carat" && strings.HasPrefix(c.key, "kara") && c.share(isGoldKarat) == 100:
 		if slices.ContainsFunc(t.columns, func(other *column) bool { return other != c && other.mayMean("carat") }) {
@@ -273,11 +304,13 @@ func (t *guess) keepBest(f *field) {
 	}
 	best, next := rivals[0], rivals[1]
 	tie := slices.Equal(order(best), order(next)) && !slices.Equal(best.samples, next.samples)
+	areRivalWeights := tie && f.name == "carat" && best.text != next.text && next.unit != "g" && best.rank > 0
+	areTwins := tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit
 	switch {
-	case tie && f.name == "carat" && best.text != next.text && next.unit != "g" && best.rank > 0:
+	case areRivalWeights:
 		t.askWeight("Two columns have weights, and they differ.", []string{best.text, next.text})
 	case f.name == "stock" && best.weak: // id and _id
-	case tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit:
+	case areTwins:
 		p := &Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
 			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)}
 		if !t.hasGoods || best.isCommon() {
@@ -314,16 +347,20 @@ func (t *guess) checkWeightColumn() {
 		return
 	}
 	t.foreign = !englishWeight.MatchString(c.key) || c.key == "carati"
-	if unit := t.list.answers[KeyUnit]; slices.Contains(weightUnits, unit) && (!t.hasGoods || c.plays("weight") || unit != "g") {
+	unit := t.list.answers[KeyUnit]
+	answerHolds := slices.Contains(weightUnits, unit) && (!t.hasGoods || c.plays("weight") || unit != "g")
+	if answerHolds {
 		c.unit = unit
 	}
 	if c.topics.Has(parse.Metal | parse.Jewelry) {
 		t.refuse(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
 	}
-	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
+	mayBeMillimeters := c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil
+	if mayBeMillimeters {
 		t.askWeight("Of coloured stones, "+c.text+" may be millimetres.", t.headers())
 	}
-	if t.shop != nil && t.shop.IsOwn(c.index) && c.plays("weight") && t.stated(c) == "" {
+	mayBeForShipping := t.shop != nil && t.shop.IsOwn(c.index) && c.plays("weight") && t.stated(c) == ""
+	if mayBeForShipping {
 		switch t.list.answers[KeyWeighs] {
 		case "":
 			t.preview.block(askWeighs(c, "stones", "shipping"))

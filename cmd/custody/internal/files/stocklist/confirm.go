@@ -51,7 +51,8 @@ func (r *reading) rowID() string {
 	var cells []string
 	for _, c := range r.columns {
 		isSource := slices.ContainsFunc(r.Materials.Source, func(s SourceCell) bool { return s.Header == c.name() })
-		if !isSource && !c.describesGoods() && (r.Stock != "" || c.plays("quantity") || c.preset == "note") {
+		isIrrelevant := !isSource && !c.describesGoods() && (r.Stock != "" || c.plays("quantity") || c.preset == "note")
+		if isIrrelevant {
 			continue
 		}
 		for n, row := range append([]sheet.Row{r.cells}, r.more...) {
@@ -144,7 +145,9 @@ func (b *bill) yieldToEdit() {
 func (b *bill) groupKey() string {
 	l := b.list
 	key, old := proposalPrefix+strings.ToLower(b.materials(true)), proposalPrefix+b.materials(false)
-	if l.answers[key] == "" && (l.Saved.Stated[old] != "" || l.Saved.Groups[old] != "" && l.Saved.Imported[[2]string{b.Stock, b.Name}]) {
+	hasOnlyOldAnswer := l.answers[key] == "" &&
+		(l.Saved.Stated[old] != "" || l.Saved.Groups[old] != "" && l.Saved.Imported[[2]string{b.Stock, b.Name}])
+	if hasOnlyOldAnswer {
 		return old
 	}
 	if b.loose { // they took these stones for a piece
@@ -204,8 +207,12 @@ func (b *bill) choose(answer string) {
 func (l *List) checkRowAnswers() error {
 	for _, key := range slices.Sorted(maps.Keys(l.answers)) {
 		subject, isProposal := strings.CutPrefix(key, proposalPrefix)
-		switch answer := l.answers[key]; {
-		case !IsRowKey(key) || l.used[key] || answer == Confirmed || answer == "" || l.Preview.Blocked:
+		answer := l.answers[key]
+		needsNoReport := func() bool {
+			return !IsRowKey(key) || l.used[key] || answer == Confirmed || answer == "" || l.Preview.Blocked
+		}
+		switch {
+		case needsNoReport():
 		case !isProposal:
 			l.Preview.warn(Place{}, "the edit "+quoted(answer)+" is not used: its line has changed or is gone", "")
 		case subject == strings.ToLower(subject) && !strings.ContainsAny(subject[:min(len(subject), 3)], "0123456789"):

@@ -35,7 +35,8 @@ func (b *bill) settleRivalStones(named []parse.Part) {
 	for _, p := range named {
 		lines := b.linesOf(p)
 		confirmed = append(confirmed, lines...)
-		if lines == nil && p.Material != otherMaterial && !isVague(p) && !b.isWatch() {
+		isRival := lines == nil && p.Material != otherMaterial && !isVague(p) && !b.isWatch()
+		if isRival {
 			rivals = append(rivals, p)
 		}
 	}
@@ -59,7 +60,8 @@ func (b *bill) settleRivalStones(named []parse.Part) {
 
 // settleRivalMetals drops the fineness, or the whole metal, that the name contradicts. A bare "gold" may be a color.
 func (b *bill) settleRivalMetals(named []parse.Alloy) {
-	if len(b.metals) != 1 || len(named) != 1 || named[0].Plating || b.hasMetal(named[0]) {
+	hasNoRival := len(b.metals) != 1 || len(named) != 1 || named[0].Plating || b.hasMetal(named[0])
+	if hasNoRival {
 		return
 	}
 	switch m, rival := b.metals[0], named[0]; {
@@ -132,7 +134,8 @@ func (r *reading) checkNamedKind() {
 
 // settleRivalWeight leaves a piece unweighed if its texts give one weight, and no column comes near that.
 func (b *bill) settleRivalWeight() {
-	if b.shop != nil || b.gross == 0 || b.form != finished || b.list.answers[KeyQuantity] == "all" {
+	isNotComparable := b.shop != nil || b.gross == 0 || b.form != finished || b.list.answers[KeyQuantity] == "all"
+	if isNotComparable {
 		return
 	}
 	stated := b.statedWeights(func(w parse.Weighing) []uint64 { return w.Piece })
@@ -146,7 +149,8 @@ func (b *bill) settleRivalWeight() {
 // settleRivalTraits takes from loose stones the count, origin and treatment that the words beside their name contradict.
 func (r *reading) settleRivalTraits(named parse.Part) {
 	g := r.Register
-	if named.Count > 1 && g.Count > 1 && named.Count != g.Count && !r.each {
+	countsDiffer := named.Count > 1 && g.Count > 1 && named.Count != g.Count && !r.each
+	if countsDiffer {
 		r.mark(Competing, "the number of stones")
 		g.Form, g.Count = bulk, 0
 	}

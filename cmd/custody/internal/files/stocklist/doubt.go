@@ -82,7 +82,8 @@ func (r *reading) checkMentions() {
 func (r *reading) checkUnread() {
 	for _, c := range r.columns {
 		unread := c.field == nil || c.means("name")
-		if c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c) {
+		isReadInFull := c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c)
+		if isReadInFull {
 			continue
 		}
 		text, _ := r.raw(c)
@@ -94,19 +95,28 @@ func (r *reading) checkUnread() {
 			topics |= r.headerTopics(c, text)
 		}
 		at := slices.IndexFunc(concerns, func(k concern) bool { return topics.Has(k.topics) })
+		asideNamesOtherStone := func() bool {
+			return unread && c.isAside() && !c.topics.Has(parse.Party) && r.contradictsDiamond(c, text) && namesOtherStone(text)
+		}
+		isForeignWord := func() bool {
+			return c.field == nil && r.isForeign(c) && (c.hasUnknownWord(text) || isYes(text) && text != "1")
+		}
+		mayNameRealStone := func() bool {
+			return r.guessedDiamond && (c.field == nil && !r.gradedInFull() || c.means("name", "kind")) && c.hasUnknownWord(text)
+		}
 		switch {
 		case at >= 0 && unread:
 			r.askColumn(c, concerns[at])
 		case at >= 0:
 			r.askCell(c, "words that are understood in full; this "+concerns[at].text)
-		case unread && c.isAside() && !c.topics.Has(parse.Party) && r.contradictsDiamond(c, text) && namesOtherStone(text):
+		case asideNamesOtherStone():
 			r.ask(c, "to be told what this column is: it "+namesStone.text, c.question(namesStone, text))
 		case c.isAside() || c.isEmpty(text):
 		case unread && r.contradictsDiamond(c, text):
 			r.askColumn(c, namesStone)
-		case c.field == nil && r.isForeign(c) && (c.hasUnknownWord(text) || isYes(text) && text != "1"):
+		case isForeignWord():
 			r.askColumn(c, notUnderstood)
-		case r.guessedDiamond && (c.field == nil && !r.gradedInFull() || c.means("name", "kind")) && c.hasUnknownWord(text):
+		case mayNameRealStone():
 			r.askColumn(c, namesStone)
 		}
 	}
@@ -121,7 +131,8 @@ func (r *reading) gradedInFull() bool {
 
 // contradictsDiamond reports whether a cell names another stone in a row that is only assumed to be a diamond.
 func (r *reading) contradictsDiamond(c *column, text string) bool {
-	if r.Register.Material != diamond || r.said.Material != 0 || r.material != 0 || len(text) >= nameBytesMax || parse.Link(text) {
+	cannotContradict := r.Register.Material != diamond || r.said.Material != 0 || r.material != 0 || len(text) >= nameBytesMax || parse.Link(text)
+	if cannotContradict {
 		return false
 	}
 	kind, _ := c.kinds.read(text, mentions)
@@ -136,10 +147,12 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 		if c.field == nil && !c.isAside() && parse.GrownCode(text) {
 			topics |= parse.Growth
 		}
-		if c.field == nil && (isEnhancedCode(text) || !c.isAside() && namesTreatment(text)) {
+		namesUnreadTreatment := c.field == nil && (isEnhancedCode(text) || !c.isAside() && namesTreatment(text))
+		if namesUnreadTreatment {
 			topics |= parse.Treatment
 		}
-		if !c.isAside() && !c.means("customer") && c.key != "source" && otherParty.MatchString(text) {
+		namesOtherOwner := !c.isAside() && !c.means("customer") && c.key != "source" && otherParty.MatchString(text)
+		if namesOtherOwner {
 			topics |= parse.Ownership
 		}
 		if c.hasJewelry && parse.Mentions(text) == (parse.Kind{}) && c.hasUnknownWord(text) {
@@ -158,17 +171,21 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 	if prose || strings.Contains(strings.ToLower(text), "loose") {
 		topics &^= parse.Jewelry | parse.Metal | parse.Growth
 	}
-	if c.isAside() || c.means("color") || c.field != nil && g.Description.GetSpecies() != "" { // "gold sheen sapphire"
+	metalIsOnlyColor := c.isAside() || c.means("color") || c.field != nil && g.Description.GetSpecies() != ""
+	if metalIsOnlyColor { // "gold sheen sapphire"
 		topics &^= parse.Metal
 	}
 	if g.Nature > natural || r.said.Nature != 0 && c.isAside() {
 		topics &^= parse.Growth
 	}
-	if g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.isCut() && c.key != "state" {
+	isStageSettled := g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.isCut() && c.key != "state"
+	if isStageSettled {
 		topics &^= parse.Stage
 	}
-	if _, stated := r.cell("treatment"); stated != "" || g.Nature == labGrown || c.statesStone() && r.treatmentsInAnswers() != nil ||
-		r.isDescription(c) && r.isDescribedAsTreated() {
+	_, stated := r.cell("treatment")
+	isTreatmentSettled := stated != "" || g.Nature == labGrown || c.statesStone() && r.treatmentsInAnswers() != nil ||
+		r.isDescription(c) && r.isDescribedAsTreated()
+	if isTreatmentSettled {
 		topics &^= parse.Treatment
 	}
 	return topics
@@ -181,17 +198,20 @@ func (r *reading) headerTopics(c *column, text string) parse.Topics {
 		return 0
 	}
 	yes, isFlag := parse.YesNo(text)
-	if isFlag && yes == topics.Has(parse.Affirms) || !isFlag && c.isEmpty(text) {
+	cellDeniesHeader := isFlag && yes == topics.Has(parse.Affirms) || !isFlag && c.isEmpty(text)
+	if cellDeniesHeader {
 		return 0
 	}
-	if r.Register.Nature > natural || !isFlag && (r.said.Nature != 0 || parse.Mentions(text).Nature == natural) {
+	isNatureSettled := r.Register.Nature > natural || !isFlag && (r.said.Nature != 0 || parse.Mentions(text).Nature == natural)
+	if isNatureSettled {
 		topics &^= parse.Growth
 	}
 	if text == "100%" {
 		topics &^= parse.Ownership
 	}
 	// A polished stone may list the weight or certificate of its rough.
-	if r.Register.Stage == rough || !isFlag && (r.statedStage || r.stage != 0 || r.looksPolished() && hasDigit(text)) {
+	isStageSettled := r.Register.Stage == rough || !isFlag && (r.statedStage || r.stage != 0 || r.looksPolished() && hasDigit(text))
+	if isStageSettled {
 		topics &^= parse.Stage
 	}
 	if topics.Has(parse.Grams) {
@@ -220,7 +240,8 @@ func (r *reading) askColumn(c *column, k concern) {
 	if k.topics.Has(parse.Stage) && c.topics.Has(parse.Stage) && hasDigit(r.text(c)) {
 		q = askStage.because(fmt.Sprintf("Column %q %s.", c.name(), k.text))
 	}
-	if k.topics != 0 && (c.isAside() || c.field != nil) && !c.topics.Has(k.topics) {
+	concernsOnlyItsRow := k.topics != 0 && (c.isAside() || c.field != nil) && !c.topics.Has(k.topics)
+	if concernsOnlyItsRow {
 		r.ask(c, "to be told what this column is: it "+k.text, q)
 		return
 	}

@@ -40,7 +40,8 @@ func (e *Entry) fill(r *reading) {
 	e.Proposed = r.proposal != nil
 	e.Bill, e.ShortBill = "", ""
 	e.Problem, e.Kind = "", ""
-	if r.trial != nil && r.goods && len(r.problems) == 0 && r.blocking == nil {
+	isUncheckedTrial := r.trial != nil && r.goods && len(r.problems) == 0 && r.blocking == nil
+	if isUncheckedTrial {
 		r.checkGoodsRules()
 	}
 	switch {
@@ -64,11 +65,12 @@ func (l *List) noteAnswer(r *reading) {
 	if r.id == "" {
 		return
 	}
+	isAcceptedWithDoubts := func() bool { return r.proposal == nil && r.isConfirmed && l.Reviewed && !r.Materials.Sure() }
 	switch {
 	case len(r.problems) > 0 && r.answer != Skip:
 	case r.answer != "":
 		l.RowAnswers[r.id] = r.answer
-	case r.proposal != nil && r.proposal.Answer != "", r.proposal == nil && r.isConfirmed && l.Reviewed && !r.Materials.Sure():
+	case r.proposal != nil && r.proposal.Answer != "", isAcceptedWithDoubts():
 		l.Accepted = append(l.Accepted, r.id)
 	}
 	if !l.Reviewed {

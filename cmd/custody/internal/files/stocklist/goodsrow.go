@@ -50,7 +50,8 @@ var partMeanings = []string{"materials", "stones", "carat", "pieces", "metal", "
 // continues reports whether a row has only further parts of the piece that a group begins.
 func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 	key, first := t.keyColumn(), group[0]
-	if key == nil || first.Cell(key.index) == "" || t.shop != nil || slices.ContainsFunc(row.Cells, parse.Total) {
+	cannotContinue := key == nil || first.Cell(key.index) == "" || t.shop != nil || slices.ContainsFunc(row.Cells, parse.Total)
+	if cannotContinue {
 		return false
 	}
 	repeatsKey := row.Cell(key.index) == first.Cell(key.index)
@@ -63,9 +64,10 @@ func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 	hasPart := false
 	for _, c := range t.columns {
 		text := row.Cell(c.index)
+		namesPart := c.plays(partMeanings...) && (t.isLong || !repeatsKey || !c.plays("metal", "metal-weight"))
 		switch {
 		case c.isEmpty(text):
-		case c.plays(partMeanings...) && (t.isLong || !repeatsKey || !c.plays("metal", "metal-weight")):
+		case namesPart:
 			hasPart = hasPart || !repeatsKey || text != group[len(group)-1].Cell(c.index)
 		case t.isLong && c.plays("weight"):
 			hasPart = hasPart || text != group[len(group)-1].Cell(c.index)
@@ -185,8 +187,10 @@ func (r *reading) form() custodyv1.Form {
 			return bulk
 		}
 	}
-	if c, serial := r.roleCell("serial"); r.material == metal ||
-		serial != "" && (r.byRole["fine-weight"] != nil || r.label("refiner") != "" && labels == nil || strings.HasPrefix(c.key, "bar")) {
+	c, serial := r.roleCell("serial")
+	isBar := r.material == metal ||
+		serial != "" && (r.byRole["fine-weight"] != nil || r.label("refiner") != "" && labels == nil || strings.HasPrefix(c.key, "bar"))
+	if isBar {
 		return cmp.Or(forms[r.list.answers[KeyForm]], single)
 	}
 	return cmp.Or(forms[r.list.answers[KeyForm]], finished)

@@ -62,6 +62,9 @@ func readHeader(text string) (h header) {
 	all := headerWords(text)
 	var bare, withCarat []string // without units; without the currency only
 	for _, word := range all {
+		isMeaningful := func() bool {
+			return word != "1" && word != "in" && word != "en" || word == "in" && all[len(all)-1] == word
+		}
 		switch {
 		case word == "dollar":
 			h.currency = "$"
@@ -73,7 +76,7 @@ func readHeader(text string) (h header) {
 			h.unit = "%"
 		case parse.Unit(word) != "" && parse.Unit(word) != "pcs" && parse.Unit(word) != "_":
 			h.unit = parse.Unit(word)
-		case word != "1" && word != "in" && word != "en" || word == "in" && all[len(all)-1] == word: // at the end, inches
+		case isMeaningful(): // at the end, inches
 			bare = append(bare, word)
 		}
 		withCarat = append(withCarat, word)

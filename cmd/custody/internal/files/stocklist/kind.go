@@ -74,7 +74,8 @@ func (r *reading) gemName() string {
 		texts = []string{name, r.list.answers[KeySpecies]}
 	}
 	for _, s := range parse.Stones(strings.Join(texts, "; ")) {
-		if s.Material == gem && s.Name != "" && (s.Nature == 0 || s.Nature == r.Register.Nature) && !slices.Contains(names, s.Name) {
+		isFurtherName := s.Material == gem && s.Name != "" && (s.Nature == 0 || s.Nature == r.Register.Nature) && !slices.Contains(names, s.Name)
+		if isFurtherName {
 			names = append(names, s.Name)
 		}
 	}
@@ -101,8 +102,11 @@ func (r *reading) assumeStone() {
 	g := r.Register
 	g.Material = cmp.Or(g.Material, r.material, r.stone.Material)
 	g.Description.Species = r.stone.Species
+	isGradedAsOtherStone := func() bool {
+		return r.stone.Species != "" && r.stone.Species != "other" && r.said.Material == 0 && r.hasLetterGrade()
+	}
 	switch {
-	case r.stone.Species != "" && r.stone.Species != "other" && r.said.Material == 0 && r.hasLetterGrade():
+	case isGradedAsOtherStone():
 		r.fail(r.column("color"), "the colour of a "+r.stone.Species+", as you said; name each row's stone in a column species")
 	case r.stone.Species != "":
 		g.Material = cmp.Or(g.Material, gem)
@@ -193,8 +197,9 @@ func (r *reading) askKind(c *column, err error) {
 func (c *column) readKind(text string) (parse.Kind, error) {
 	name := c.field.name
 	yes, isFlag := parse.YesNo(text)
+	flagsNatural := isFlag && (name == "is-lab-grown" && !yes || name == "is-natural" && yes)
 	switch {
-	case isFlag && (name == "is-lab-grown" && !yes || name == "is-natural" && yes):
+	case flagsNatural:
 		return parse.Kind{Nature: natural}, nil
 	case isFlag && name == "is-natural":
 		return parse.Kind{}, errors.New("what it is if it is not natural: laboratory-grown, imitation or composite")
@@ -204,7 +209,8 @@ func (c *column) readKind(text string) (parse.Kind, error) {
 		return parse.Kind{}, nil
 	}
 	kind, err := parse.ReadKind(text)
-	if kind.Material == 0 && !kind.Jewelry && !parse.Negated(text) && !strings.Contains(text, "?") {
+	mayNameStonePlainly := kind.Material == 0 && !kind.Jewelry && !parse.Negated(text) && !strings.Contains(text, "?")
+	if mayNameStonePlainly {
 		if parts := c.stonesIn(text); len(parts) == 1 && parts[0].Material != otherMaterial { // such as "LG dia"
 			kind.Material, kind.Species, kind.Nature, err = parts[0].Material, parts[0].Species, max(kind.Nature, parts[0].Nature), nil
 		}

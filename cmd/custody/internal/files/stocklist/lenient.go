@@ -56,7 +56,8 @@ func (t *table) listsAllRows() bool {
 
 // dispensableCells returns the columns with a problem that the row can do without.
 func (r *reading) dispensableCells() (found []*column) {
-	if len(r.problems) == 0 || !r.isConfirmed || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader() {
+	mustStayBad := len(r.problems) == 0 || !r.isConfirmed || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader()
+	if mustStayBad {
 		return nil
 	}
 	for _, p := range r.problems {
@@ -65,7 +66,8 @@ func (r *reading) dispensableCells() (found []*column) {
 		}
 		c := r.columns[p.Column-1]
 		awaitsAnswer := slices.ContainsFunc(r.questions, func(q *Question) bool { return q.Column == c.number })
-		if !awaitsAnswer && !r.isEssential(c) && !slices.Contains(r.unread, c) && !slices.Contains(found, c) {
+		isDispensable := !awaitsAnswer && !r.isEssential(c) && !slices.Contains(r.unread, c) && !slices.Contains(found, c)
+		if isDispensable {
 			found = append(found, c)
 		}
 	}
@@ -75,8 +77,9 @@ func (r *reading) dispensableCells() (found []*column) {
 // isEssential reports whether the row would be recorded wrongly without a cell. A piece can have parts of unknown
 // weight, kind or nature. Loose stones cannot.
 func (r *reading) isEssential(c *column) bool {
-	if r.cells.Cell(c.index) == "" || c.ignored || c.use.Meaning == "note" || c.plays("name", "description") ||
-		c.means("stock", "status", "owner", "shipped", "quantity-unit", "acquired", "weight-unit") {
+	isNeededByAnyRow := r.cells.Cell(c.index) == "" || c.ignored || c.use.Meaning == "note" || c.plays("name", "description") ||
+		c.means("stock", "status", "owner", "shipped", "quantity-unit", "acquired", "weight-unit")
+	if isNeededByAnyRow {
 		return true
 	}
 	return r.meantLoose && (c.means("carat", "stage") || c.plays("carat", "total-carat", "stones", "materials") || r.speaksOfNature(c))
@@ -107,7 +110,8 @@ func (b *bill) recordLess() {
 	for _, c := range b.unread {
 		b.incomplete = b.incomplete || c.plays("metal", "fineness", "materials", "stones") ||
 			c.plays("total-carat") || c.plays("metal-weight") && c.role.alloy != nil && !b.hasMetal(*c.role.alloy)
-		if c.plays("quantity") && b.list.answers[KeyQuantity] != "each" && !c.means("in-stock") && !b.meantLoose {
+		mayWeighSeveral := c.plays("quantity") && b.list.answers[KeyQuantity] != "each" && !c.means("in-stock") && !b.meantLoose
+		if mayWeighSeveral {
 			b.dropWeights()
 		}
 		if c.plays("metal") { // the cell may say that the gold in the name, or the karat beside it, is only a plating
@@ -211,13 +215,14 @@ func (r *reading) citeCells() {
 // withOwnAnswer applies the shop's answer for a row of loose stones. Only a row that needs a look keeps its id.
 func (r *reading) withOwnAnswer(start reading) *reading {
 	r.answer = r.ownAnswer("")
+	needsNoEntry := func() bool { return r.answer == "" && r.Materials.Sure() && len(r.problems) == 0 && !r.listsAllRows() }
 	switch {
 	case IsTyped(r.answer):
 		start.id, start.meantLoose, start.looks = r.id, true, r.looks
 		return start.readLeniently()
 	case r.answer == Skip:
 		r.skip = "left out, as you said"
-	case r.answer == "" && r.Materials.Sure() && len(r.problems) == 0 && !r.listsAllRows():
+	case needsNoEntry():
 		r.id, r.Materials = "", Materials{}
 		return r
 	}

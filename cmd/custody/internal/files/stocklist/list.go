@@ -215,8 +215,9 @@ func (l *List) chooseTables() {
 			l.tables, names = append(l.tables, t), append(names, s.Name)
 		}
 	}
+	wantsOtherSheet := func() bool { return len(names) == 1 && wanted != "all" && wanted != "" && names[0] != "" }
 	switch {
-	case len(names) > 1 && wanted != "all", len(names) == 1 && wanted != "all" && wanted != "" && names[0] != "":
+	case len(names) > 1 && wanted != "all", wantsOtherSheet():
 		l.Preview.block(&Question{Key: KeySheet, Text: "Which sheet has the stock to register?", Choices: append(names, "all")})
 	case len(names) == 0:
 		l.tables = []*table{slices.MaxFunc(all, func(a, b *table) int { return a.rowsCount - b.rowsCount })}

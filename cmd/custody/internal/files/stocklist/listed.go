@@ -42,9 +42,10 @@ func (r *reading) addListing(row *Row) {
 		columns = r.guess.columns // the hashes in a book were made from these meanings
 	}
 	for _, c := range columns {
-		if c.ignored || c.isCharge || c.field == nil && c.plays("") || c.means(priceFields...) ||
+		saysNothingOfGoods := c.ignored || c.isCharge || c.field == nil && c.plays("") || c.means(priceFields...) ||
 			c.plays("stock", "quantity", "supplier", "supplier-stock", "invoice", "purchased", "cost") ||
-			c.means("stock", "in-stock", "customer", "status", "available", "sold", "discount") {
+			c.means("stock", "in-stock", "customer", "status", "available", "sold", "discount")
+		if saysNothingOfGoods {
 			continue
 		}
 		for _, cells := range append([]sheet.Row{r.cells}, r.more...) {

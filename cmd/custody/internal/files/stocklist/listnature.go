@@ -70,10 +70,13 @@ func (r *reading) checkListNature() {
 	const expected = "to be told whether these stones are natural: only set stones can be of unknown nature"
 	c, text := r.cell("species")
 	stone := parse.Part{Material: r.said.Material, Species: r.said.Species}
+	isUnnamedGem := func() bool {
+		return r.isConfirmed && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == ""
+	}
 	switch {
 	case r.isSaidUnknown(stone):
 		r.fail(nil, expected)
-	case r.isConfirmed && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == "":
+	case isUnnamedGem():
 		r.askCell(c, expected, looseKindChoices...)
 	}
 }

@@ -53,7 +53,9 @@ func (r *reading) isDescribedAsTreated() bool {
 // readDescriptions takes what names and descriptions plainly state, and asks about what they may state.
 func (r *reading) readDescriptions() {
 	for _, c := range r.columns {
-		if text := r.text(c); mayStateFacts(text) && r.isDescription(c) && !parse.Link(text) && !r.isExported() {
+		text := r.text(c)
+		isWorthReading := mayStateFacts(text) && r.isDescription(c) && !parse.Link(text) && !r.isExported()
+		if isWorthReading {
 			said := readLooseText(plainText(text))
 			r.takeTreatments(c, said)
 			r.takeReport(c, said)
@@ -148,14 +150,18 @@ func (r *reading) takeTreatments(c *column, said looseText) {
 	isNew := slices.ContainsFunc(codes, func(code string) bool { return !slices.Contains(g.Treatments.GetCodes(), code) })
 	_, stated := r.cell("treatment")
 	isComposite := slices.Contains(codes, "F") && vocabulary.SpeciesGroup(g.Description.Species) == "corundum"
+	isStatedInColumn := func() bool {
+		return stated != "" && !isNew && g.Treatments != nil && !slices.Contains(g.Treatments.Codes, "N")
+	}
+	isOnlyPlainWord := stated == "" && g.Treatments == nil && said.unsure == "" && !said.untreated && !isComposite
 	switch {
 	case g.Nature == labGrown:
 	case !isNew && said.unsure == "":
 		if said.untreated && g.Treatments == nil {
 			r.warn("\"untreated\" is recorded only from a column treatment, not from a description", quoted(r.text(c)))
 		}
-	case stated != "" && !isNew && g.Treatments != nil && !slices.Contains(g.Treatments.Codes, "N"):
-	case stated == "" && g.Treatments == nil && said.unsure == "" && !said.untreated && !isComposite:
+	case isStatedInColumn():
+	case isOnlyPlainWord:
 		g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: codes}
 		for _, code := range codes {
 			r.assume(KeyTreatment, parse.TreatmentWords(code), fromDescription, nil)
@@ -164,7 +170,9 @@ func (r *reading) takeTreatments(c *column, said looseText) {
 		text := cmp.Or(said.unsure, r.text(c))
 		q := describedAs("treatment", text, "What was done to the stones described as %s?", "oiled", "heated", "filled", unknownAnswer)
 		answer := r.list.answers[q.Key]
-		if added, err := parse.Treatments(answer); err == nil && added != "" && (added != "N" || g.Treatments == nil) {
+		added, err := parse.Treatments(answer)
+		isUsableAnswer := err == nil && added != "" && (added != "N" || g.Treatments == nil)
+		if isUsableAnswer {
 			codes = append(slices.DeleteFunc(g.Treatments.GetCodes(), func(code string) bool { return code == "N" }), strings.Fields(added)...)
 			slices.Sort(codes)
 			g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, r.list.RulesVersion)}
@@ -186,8 +194,9 @@ func (r *reading) takeReport(c *column, said looseText) {
 	fits := func() bool {
 		return lab != "" && number != "" && (g.Nature == labGrown || !typedgoods.GrownNumber.MatchString(number))
 	}
-	if fits() && !said.unsureReport && len(said.reports) == 1 && g.Count < 2 && (labCell == "" || lab == rowLab) &&
-		(lab != "GIA" || typedgoods.GIANumber.MatchString(number)) {
+	isPlainlyItsReport := fits() && !said.unsureReport && len(said.reports) == 1 && g.Count < 2 && (labCell == "" || lab == rowLab) &&
+		(lab != "GIA" || typedgoods.GIANumber.MatchString(number))
+	if isPlainlyItsReport {
 		r.setReport(lab, number)
 		r.assume("report", "the laboratory's report number", fromDescription, nil)
 		return

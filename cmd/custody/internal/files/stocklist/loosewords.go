@@ -40,12 +40,15 @@ func (r *reading) namedStone() (stone parse.Part, isSeveral bool) {
 			isShape := p.Species == "emerald" && (r.gradedAsDiamond() || cmp.Or(r.material, r.stone.Material) == diamond)
 			isSameGroup := p.Material == stone.Material && vocabulary.SpeciesGroup(p.Species) == vocabulary.SpeciesGroup(stone.Species)
 			isBroader := isSameGroup && (p.Species == vocabulary.SpeciesGroup(p.Species) || stone.Species == vocabulary.SpeciesGroup(p.Species))
+			isOtherKind := func() bool {
+				return !stone.SameKind(p) && !isBroader && !(isSameGroup && nameOneStone(stone.Species, p.Species))
+			}
 			switch {
 			case p.Material == otherMaterial, p.Material == gem && p.Species == "", isShape:
 				continue
 			case stone.Material == 0:
 				stone.Material, stone.Species, stone.Name = p.Material, p.Species, p.Name
-			case !stone.SameKind(p) && !isBroader && !(isSameGroup && nameOneStone(stone.Species, p.Species)):
+			case isOtherKind():
 				return parse.Part{}, true
 			}
 			stone.Nature, stone.Rough = max(stone.Nature, p.Nature), stone.Rough || p.Rough
@@ -68,7 +71,8 @@ func nameOneStone(a, b string) bool {
 // withNamedStone adds what the name says and the columns do not.
 func (r *reading) withNamedStone(said parse.Kind) parse.Kind {
 	stone, _ := r.namedStone()
-	if stone.Material != 0 && said.Species == "" && (said.Material == 0 || said.Material == gem || said.Material == stone.Material) {
+	nameAddsSpecies := stone.Material != 0 && said.Species == "" && (said.Material == 0 || said.Material == gem || said.Material == stone.Material)
+	if nameAddsSpecies {
 		said.Material, said.Species = stone.Material, stone.Species
 		if stone.Species != "" {
 			r.assume(KeyMaterial, stone.Species, "by their names", nil)
@@ -86,7 +90,8 @@ func (r *reading) withNamedStone(said parse.Kind) parse.Kind {
 // mayBeRareGem reports whether a cell of kinds has a name that is not known, and that is neither shorthand nor a word of
 // growth. No other cell of the row may name a stone.
 func (r *reading) mayBeRareGem(c *column, text string) bool {
-	if !r.isConfirmed || !c.means("species") || len(text) < 5 || r.stone != (parse.Kind{}) || r.gradedAsDiamond() {
+	isRuledOut := !r.isConfirmed || !c.means("species") || len(text) < 5 || r.stone != (parse.Kind{}) || r.gradedAsDiamond()
+	if isRuledOut {
 		return false
 	}
 	stone, isSeveral := r.namedStone()
@@ -154,8 +159,9 @@ func (r *reading) growthWordIn(c *column) string {
 		}
 	}
 	isNote := c.ignored || c.use.Meaning == "note"
+	flagsGrowth := func() bool { return isNote && text != "" && isYesNo(text) && r.headerTopics(c, text).Has(parse.Growth) }
 	switch {
-	case isNote && text != "" && isYesNo(text) && r.headerTopics(c, text).Has(parse.Growth), isNote && !c.isAside() && parse.GrownCode(text):
+	case flagsGrowth(), isNote && !c.isAside() && parse.GrownCode(text):
 		return text
 	case !r.speaksOfGrowth(c):
 		return ""
@@ -213,7 +219,9 @@ func (r *reading) checkLooseWords() {
 			mayBeShorthand := r.list.suggestions(word) != nil || r.said.Material == 0 && !r.gradedAsDiamond()
 			mayBeBrand := slices.Contains(st.Brands, word) && g.Nature == natural && g.OutsideIds == nil
 			isHarmless := g.Nature == labGrown && parse.GrownCode(word) || !slices.Contains(parse.Leftover(r.text(c)), word)
-			if !isHarmless && !slices.Contains(r.cited, c) && (c.means("species", "material") || c.hasJewelry || mayBeShorthand || mayBeBrand) {
+			mayChangeStones := !isHarmless && !slices.Contains(r.cited, c) &&
+				(c.means("species", "material") || c.hasJewelry || mayBeShorthand || mayBeBrand)
+			if mayChangeStones {
 				r.mark(UnknownWords, word)
 			}
 		}
@@ -235,7 +243,9 @@ func (r *reading) checkLooseWords() {
 			continue
 		}
 		topics := r.cellTopics(c, text)
-		if topics.Has(parse.Stage) || topics.Has(parse.Jewelry) && r.mapping.Rows == Mixed || r.contradictsDiamond(c, text) && namesOtherStone(text) {
+		speaksOfOtherGoods := topics.Has(parse.Stage) || topics.Has(parse.Jewelry) && r.mapping.Rows == Mixed ||
+			r.contradictsDiamond(c, text) && namesOtherStone(text)
+		if speaksOfOtherGoods {
 			r.doubtCell(OtherKind, c)
 		}
 	}

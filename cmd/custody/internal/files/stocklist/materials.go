@@ -109,7 +109,10 @@ func (b *bill) noteSource() {
 		isSource := func(k claim) bool {
 			return k.column == c && (k.rank < inAside || k.Metals != nil || k.Parts != nil || k.Growth != nil)
 		}
-		if text := b.text(c); text != "" && (c.plays("name", "fineness") || slices.Contains(b.heeded, c) || c.plays(partMeanings...) || b.anyClaim(isSource)) {
+		text := b.text(c)
+		isShown := text != "" && (c.plays("name", "fineness") || slices.Contains(b.heeded, c) ||
+			c.plays(partMeanings...) || b.anyClaim(isSource))
+		if isShown {
 			b.Materials.Source = append(b.Materials.Source, SourceCell{c.name(), words.OneLine(plainText(text))})
 		}
 	}

@@ -52,7 +52,9 @@ func (t *table) overruledIn(c caption, add func(key, text string)) {
 		add(KeyMaterial, c.kind.Species)
 		add(KeySpecies, c.kind.Species)
 	}
-	if t.stage == rough && strings.Contains(strings.ToLower(c.text), "polished") || t.stage == polished && c.topics.Has(parse.Stage) {
+	namesOtherStage := t.stage == rough && strings.Contains(strings.ToLower(c.text), "polished") ||
+		t.stage == polished && c.topics.Has(parse.Stage)
+	if namesOtherStage {
 		add(KeyStage, c.text)
 	}
 	if c.topics.Has(parse.Ownership) {
@@ -73,13 +75,16 @@ func (t *table) overruledCells(add func(key, text string)) {
 	for row := range t.rows {
 		for i, c := range t.columns {
 			_, _ = seen[i].read(row.Cell(i), func(text string) (bool, error) {
+				isNoDiamondColor := func() bool {
+					return c.means("color") && !c.isEmpty(text) && !isDiamondColour(text) && (t.material == diamond || t.stone.Material == diamond)
+				}
 				switch {
 				case isMuted(c) && t.mayMatter(c, text):
 					add(ColumnKey(c.name()), text)
 				case c.field == nil && !c.ignored && !c.isAside(), c.means("name"):
 					kind, _ := mentions(text)
 					t.overruledIn(caption{kind: kind}, add)
-				case c.means("color") && !c.isEmpty(text) && !isDiamondColour(text) && (t.material == diamond || t.stone.Material == diamond):
+				case isNoDiamondColor():
 					add(KeyMaterial, text)
 					add(KeySpecies, text)
 				}

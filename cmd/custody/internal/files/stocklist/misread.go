@@ -226,7 +226,9 @@ func statedCountries(sentence string, stone parse.Part) []string {
 		countries = append(countries, parse.CountriesOf(st.Note.Places)...)
 	}
 	for _, p := range slices.Concat(st.Parts, parse.Stones(sentence)) {
-		if p.Name = ""; p.SameKind(stone) || p.Material == gem && stone.Material == gem && p.Species == "" {
+		p.Name = ""
+		isAboutStone := p.SameKind(stone) || p.Material == gem && stone.Material == gem && p.Species == ""
+		if isAboutStone {
 			countries = append(countries, p.Countries...)
 		}
 	}

@@ -239,7 +239,12 @@ func (t *table) fieldOf(c, weight *column) string {
 	has := func(meaning string) bool {
 		return slices.ContainsFunc(t.columns, func(other *column) bool { return other.use.Meaning == meaning })
 	}
-	switch meaning := c.use.Meaning; {
+	meaning := c.use.Meaning
+	countsStonesToo := func() bool { return meaning == "quantity" && t.hasGoods && c.mayMean("pieces") && !has("pieces") }
+	mayBeCountryOfMaking := func() bool {
+		return meaning == "origin" && t.hasGoods && !c.role.mined && !c.mayMean("origin") && t.list.answers[KeyOrigin] != "mined"
+	}
+	switch {
 	case c == weight:
 		return "carat"
 	case c.use.Group != "" && c.use.Group != t.mainGroup, meaning == "carat":
@@ -252,9 +257,9 @@ func (t *table) fieldOf(c, weight *column) string {
 		return "name"
 	case meaning == "serial" && c.mayMean("stock") && !has("stock"):
 		return "stock"
-	case meaning == "quantity" && t.hasGoods && c.mayMean("pieces") && !has("pieces"):
+	case countsStonesToo():
 		return "pieces" // "Pcs" counts rings in one row and the stones of a parcel in the next
-	case meaning == "origin" && t.hasGoods && !c.role.mined && !c.mayMean("origin") && t.list.answers[KeyOrigin] != "mined":
+	case mayBeCountryOfMaking():
 		return ""
 	case t.stated(c) != "", meaning == c.preset:
 		return meaning
@@ -290,11 +295,13 @@ func (b *bill) describesNamedMetal(c *column) bool {
 
 // fillFineness gives "yellow gold" in a column of metals the karat that the shop has stated for the whole list.
 func (b *bill) fillFineness() {
-	if b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness") {
+	isRuledOut := b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness")
+	if isRuledOut {
 		return
 	}
 	m, stated := b.metals[0], parse.MergeMetals(parse.Metals(b.metalOfList()))
-	if len(stated) == 1 && stated[0].Metal == m.Metal && isBare(m.Alloy) && !m.proposed && !b.hasPlated {
+	lacksOnlyFineness := len(stated) == 1 && stated[0].Metal == m.Metal && isBare(m.Alloy) && !m.proposed && !b.hasPlated
+	if lacksOnlyFineness {
 		m.Fineness = stated[0].Fineness
 		b.assume(KeyMetal, words.OneLine(b.metalOfList())+" where no fineness is named", asAnswered, nil)
 	}
@@ -342,7 +349,8 @@ func (b *bill) addListTreatment(s *stoneLine) {
 }
 
 func (b *bill) addListOrigin(s *stoneLine) {
-	if s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s) {
+	takesStatedOrigin := s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s)
+	if takesStatedOrigin {
 		s.Countries = b.listCountries(s.Part)
 	}
 }

@@ -68,10 +68,12 @@ func (r *reading) plausible(c *column, text string, countries []string) bool {
 	for _, code := range countries {
 		asCode := slices.Contains(parse.Words(text), strings.ToLower(code))
 		mines := !isDiamond || vocabulary.MinesDiamonds(code)
-		switch meant := parse.TradeCode(code); {
+		meant := parse.TradeCode(code)
+		mayBeTradeCode := asCode && meant != "" && (!isDiamond || !mines)
+		switch {
 		case text == "NA":
 			r.askOrigin(c, "Namibia or an empty cell: NA may be either", code)
-		case asCode && meant != "" && (!isDiamond || !mines):
+		case mayBeTradeCode:
 			r.askOrigin(c, fmt.Sprintf("the country's name: %s is the ISO code of %s, but dealers write it for %s", code, telling.Country(code), telling.Country(meant)), meant, code)
 		case !mines && !asCode && !r.isMinedWithoutMines(c, code):
 		default:

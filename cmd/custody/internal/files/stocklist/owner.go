@@ -117,7 +117,8 @@ func (r *reading) showsUnavailable(c *column) bool {
 
 // showsSale reports whether the row has an entry under a header such as "Date Sold".
 func (r *reading) showsSale(c *column) bool {
-	if !c.topics.Has(parse.Sale) || c.ignored || c.why == asAnswered || r.isConfirmed && !c.means("sold") {
+	isNoColumnOfSales := !c.topics.Has(parse.Sale) || c.ignored || c.why == asAnswered || r.isConfirmed && !c.means("sold")
+	if isNoColumnOfSales {
 		return false
 	}
 	text := r.text(c)

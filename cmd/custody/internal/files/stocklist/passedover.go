@@ -68,7 +68,8 @@ func (b *bill) readPassedOver() {
 				}
 			}
 		}
-		if c.namesStone && len(b.stones) == 0 && !saysNoStones(text) && !c.isEmpty(text) {
+		mayNameMissingStones := c.namesStone && len(b.stones) == 0 && !saysNoStones(text) && !c.isEmpty(text)
+		if mayNameMissingStones {
 			b.heeded = append(b.heeded, c)
 			b.doubt(UnnamedParts, example)
 		}

@@ -25,7 +25,8 @@ func (b *bill) register() {
 		b.registerLoose(count)
 		return
 	}
-	if b.meantLoose && b.mapping.Rows.isLoose() && len(b.metals) == 0 && len(b.problems) == 0 {
+	mustBeLoose := b.meantLoose && b.mapping.Rows.isLoose() && len(b.metals) == 0 && len(b.problems) == 0
+	if mustBeLoose {
 		b.fail(nil, "one kind of stone with its weight, since these are loose stones")
 		return
 	}
@@ -144,15 +145,18 @@ func (b *bill) weighMetal() {
 	if len(b.metals) == 1 {
 		sole = b.metals[0]
 		sole.Micrograms += b.anyMetal
-		if b.gross == 0 && sole.Micrograms == 0 && sole.Fineness != 0 && b.fine != 0 {
+		hasOnlyFineWeight := b.gross == 0 && sole.Micrograms == 0 && sole.Fineness != 0 && b.fine != 0
+		if hasOnlyFineWeight {
 			sole.Micrograms, sole.calculated = scale(b.fine, 10_000, uint64(sole.Fineness)), true
 		}
 	}
-	if len(b.stones) == 0 && b.gross == 0 && sole == nil && !b.incomplete {
+	isOnlyMetals := len(b.stones) == 0 && b.gross == 0 && sole == nil && !b.incomplete
+	if isOnlyMetals {
 		b.gross = b.anyMetal
 	}
 	b.incomplete = b.incomplete || len(b.metals) == 0
 	known, unknown := b.weighed()
+	onlyMetalIsUnweighed := sole != nil && sole.Micrograms == 0 && unknown == 1 && !b.incomplete
 	switch {
 	case b.gross == 0:
 	case known > b.gross+rounding(b.gross), known >= b.gross && sole != nil && sole.Micrograms == 0:
@@ -162,7 +166,7 @@ func (b *bill) weighMetal() {
 			return
 		}
 		b.fail(nil, "parts that weigh no more than the whole piece, "+grams(b.gross)+"; check the weights and their units").Got = "parts of " + grams(known)
-	case sole != nil && sole.Micrograms == 0 && unknown == 1 && !b.incomplete:
+	case onlyMetalIsUnweighed:
 		sole.Micrograms, sole.calculated = b.gross-known, known > 0
 		if known > 0 {
 			b.assume(KeyWeighs, "metal calculated as gross weight less stones", "the list does not weigh it", nil)
@@ -197,7 +201,8 @@ func scale(a, b, c uint64) uint64 {
 
 // isMetal reports whether the row can be registered as metal, which needs its weight and fineness.
 func (b *bill) isMetal() bool {
-	if b.form == finished || len(b.metals) != 1 || len(b.stones) > 0 || b.incomplete {
+	isMoreThanMetal := b.form == finished || len(b.metals) != 1 || len(b.stones) > 0 || b.incomplete
+	if isMoreThanMetal {
 		return false
 	}
 	m := b.metals[0]
@@ -385,7 +390,9 @@ func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 		name := "treated " + partName(s.Part)
 		s.Treatments = b.answeredTreatments(b.list.answers["treatment:"+name], "treatment:"+name, "that are listed as "+name)
 	}
-	if codes := slices.Sorted(slices.Values(s.Treatments)); len(codes) > 0 && (s.Nature == natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP")) {
+	codes := slices.Sorted(slices.Values(s.Treatments))
+	isRecordable := len(codes) > 0 && (s.Nature == natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP"))
+	if isRecordable {
 		line.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, b.list.RulesVersion)}
 	}
 	if origin := b.stoneOrigin(s); origin != nil {
@@ -416,6 +423,10 @@ const (
 // settleNature takes the dealer's answer for stones that do not say their nature. It stays 0 if it is unknown.
 func (b *bill) settleNature(s *stoneLine) {
 	answers := b.list.answers
+	answerIsInDoubt := func() bool {
+		return s.Doubtful && (s.Material == pearl && answers[KeyPearls] != "imitation" ||
+			s.Species == "zircon" && answers[KeyZircon] == "natural")
+	}
 	switch {
 	case s.Nature == labGrown && s.Material == pearl:
 		s.Nature = custodyv1.Nature_NATURE_CULTURED
@@ -423,7 +434,7 @@ func (b *bill) settleNature(s *stoneLine) {
 		s.Nature = custodyv1.Nature_NATURE_COMPOSITE
 		b.warn("a filled ruby or sapphire is recorded as composite, as the trade's rules demand", quoted(b.Name))
 	case s.Nature != 0, b.isExported():
-	case s.Doubtful && (s.Material == pearl && answers[KeyPearls] != "imitation" || s.Species == "zircon" && answers[KeyZircon] == "natural"):
+	case answerIsInDoubt():
 		b.warn(natureInDoubt, quoted(b.Name))
 	case s.Material == pearl:
 		if s.Nature = choice[custodyv1.Nature](answers, KeyPearls, 0); s.Nature == 0 {
@@ -494,7 +505,9 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 	if s.Nature == labGrown {
 		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
-	if origin != nil && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && s.Nature != natural && s.Nature != custodyv1.Nature_NATURE_COMPOSITE {
+	cannotBeMined := origin != nil && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_RECYCLED &&
+		s.Nature != natural && s.Nature != custodyv1.Nature_NATURE_COMPOSITE
+	if cannotBeMined {
 		if origin.Countries != nil {
 			b.warn("only natural stones have a mining country; it is kept in your private book", partName(s.Part))
 		}

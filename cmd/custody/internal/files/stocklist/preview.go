@@ -121,19 +121,23 @@ func (l *List) describeColumns() {
 				continue
 			}
 			column := Column{Sheet: t.sheet.Name, Header: c.name(), Why: c.why, Examples: c.examples()}
-			if c.ignored {
+			isPresetNote := c.preset == "note" && t.stated(c) == ""
+			isMostlyOfPieces := t.hasGoods && c.role.meaning != "" && (c.field == nil || t.goodsCount*2 >= t.readCount)
+			isOfSomeRow := !t.hasGoods || t.goodsCount < t.readCount || c.isCommon()
+			switch {
+			case c.ignored:
 				column.Meaning = LeftOut
-			} else if t.shop != nil && c.preset == "note" && t.stated(c) == "" && t.shop.Use(c.index) != "" {
-				column.Meaning = c.preset
-				column.Label = t.shop.Use(c.index)
-			} else if c.means("shipped") {
+			case isPresetNote && t.shop != nil && t.shop.Use(c.index) != "":
+				column.Meaning, column.Label = c.preset, t.shop.Use(c.index)
+			case c.means("shipped"):
 				column.Meaning, column.Label = c.field.name, c.field.label
-			} else if c.plays(sourceMeanings...) || t.hasGoods && c.role.meaning != "" && (c.field == nil || t.goodsCount*2 >= t.readCount) {
+			case c.plays(sourceMeanings...), isMostlyOfPieces:
 				column.Meaning, column.Label, column.Why = c.role.meaning, c.role.label(), ""
-			} else if c.field != nil && (c.preset != "note" || t.stated(c) != "") && (!t.hasGoods || t.goodsCount < t.readCount || c.isCommon()) {
+			case c.field != nil && !isPresetNote && isOfSomeRow:
 				column.Meaning, column.Label = c.field.name, c.field.label
 			}
-			if column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(parse.Stage) {
+			mayHideReports := column.Meaning == "" && t.column("report") == nil && c.mayHoldReports() && !c.topics.Has(parse.Stage)
+			if mayHideReports {
 				l.Preview.warn(Place{}, c.text+" is left off the ledger", "").Remedy = &Remedy{
 					When: "if it has the laboratory's report numbers", Statement: "Column " + quoted(c.text) + " has the report numbers",
 					Key: ColumnKey(c.text), Value: "report", Header: c.text,

@@ -143,13 +143,17 @@ func (r *reading) currency(c *column, sign string) string {
 			return ""
 		}
 	}
-	switch answer := strings.ToUpper(r.list.answers[KeyCurrency]); {
+	answer := strings.ToUpper(r.list.answers[KeyCurrency])
+	isOwnDollar := func() bool {
+		return answer == "" && slices.Contains(possible, "USD") && r.list.InDollars != nil && r.list.InDollars()
+	}
+	switch {
 	case len(possible) == 1:
 		if answer != "" && answer != possible[0] {
 			r.warn("the list names another currency than "+answer+", and that one is kept", possible[0])
 		}
 		return possible[0]
-	case answer == "" && slices.Contains(possible, "USD") && r.list.InDollars != nil && r.list.InDollars():
+	case isOwnDollar():
 		return "USD"
 	case answer == "":
 		r.blocking = append(r.blocking, askCurrency)

@@ -116,7 +116,8 @@ func (b *bill) isProposed() bool {
 	if namesMetal(true) && !namesMetal(false) {
 		return true
 	}
-	if len(b.metals) == 0 && !b.loose && b.blocking == nil && !b.isExported() { // it may be no piece at all
+	mayBeNoPiece := len(b.metals) == 0 && !b.loose && b.blocking == nil && !b.isExported()
+	if mayBeNoPiece { // it may be no piece at all
 		return true
 	}
 	isWeighed := len(b.metals) == 1 && b.gross != 0 && b.metals[0].Micrograms == b.gross

@@ -106,6 +106,10 @@ func (t *guess) proposeUse(c *column) ColumnUse {
 	if isOfLoose {
 		use.Group = ""
 	}
+	keepsField := func() bool {
+		return c.field != nil && (isOfLoose || c.isCommon() || c.means("in-stock") || c.means("nature") && c.role.stone == nil)
+	}
+	mayDescribeLoose := c.field != nil && (t.hasLoose || !t.hasGoods || t.weighsInNames || c.means("mounting"))
 	switch {
 	case t.stated(c) != "":
 		use.Meaning = t.stated(c)
@@ -114,7 +118,7 @@ func (t *guess) proposeUse(c *column) ColumnUse {
 	case c.preset != "":
 		use.Meaning = c.preset
 	case c.plays("serial") && !isOfLoose, c.plays(sourceMeanings...), c.plays("description", "cost"), c.plays("weight") && t.shop != nil:
-	case c.field != nil && (isOfLoose || c.isCommon() || c.means("in-stock") || c.means("nature") && c.role.stone == nil):
+	case keepsField():
 		use.Meaning = c.field.name
 	case isOfLoose && !(c.plays("name", "stock") && t.column(c.role.meaning) == nil):
 		use = t.proposeByCells(c)
@@ -123,7 +127,7 @@ func (t *guess) proposeUse(c *column) ColumnUse {
 	case c.plays("stock") && c != t.keyColumn():
 		use.Meaning = "note"
 	case c.role.meaning != "":
-	case c.field != nil && (t.hasLoose || !t.hasGoods || t.weighsInNames || c.means("mounting")):
+	case mayDescribeLoose:
 		use.Meaning = c.field.name
 	default:
 		use = t.proposeByCells(c)
@@ -140,10 +144,19 @@ func (t *guess) proposeByCells(c *column) ColumnUse {
 	}
 	isUsuallyFilled := c.filled*2 > t.rowsCount
 	sized := readRole(sizeWords.ReplaceAllString(c.text, ""))
+	holdsFlagsOrCounts := func() bool {
+		return c.saysAvailable && (c.filled == 0 || c.share(isYesNo) == 100 || c.share(isCount) == 100)
+	}
+	holdsSizesOfStones := func() bool {
+		return t.hasPieces && sized.meaning == "stones" && sizeWords.MatchString(c.text) && c.share(readBy(parse.Measurements)) >= 50
+	}
+	holdsOnlyTitles := func() bool {
+		return t.byRole["name"] == nil && t.byRole["description"] == nil && isUsuallyFilled && !c.isAside() && c.share(isTitle) >= 60
+	}
 	switch {
 	case c.saysUnavailable || c.topics.Has(parse.Sale):
 		return ColumnUse{Meaning: "sold"}
-	case c.saysAvailable && (c.filled == 0 || c.share(isYesNo) == 100 || c.share(isCount) == 100):
+	case holdsFlagsOrCounts():
 		return ColumnUse{Meaning: "available"}
 	case c.saysAvailable:
 		return ColumnUse{Meaning: "status"}
@@ -152,9 +165,9 @@ func (t *guess) proposeByCells(c *column) ColumnUse {
 		return ColumnUse{Meaning: "materials"}
 	case t.byRole["metal"] == nil && c.share(readBy(parse.Mark)) >= 50 && c.share(isMetalAndNoColor) >= 50:
 		return ColumnUse{Meaning: "metal"}
-	case t.hasPieces && sized.meaning == "stones" && sizeWords.MatchString(c.text) && c.share(readBy(parse.Measurements)) >= 50:
+	case holdsSizesOfStones():
 		return ColumnUse{Meaning: "measurements", Group: sized.slot}
-	case t.byRole["name"] == nil && t.byRole["description"] == nil && isUsuallyFilled && !c.isAside() && c.share(isTitle) >= 60:
+	case holdsOnlyTitles():
 		return ColumnUse{Meaning: "description"}
 	}
 	return ColumnUse{Meaning: "note"}
@@ -226,7 +239,8 @@ func (t *guess) concernOf(c *column) concern {
 	for _, q := range p.Questions {
 		for _, f := range q.findings {
 			isEvidence := f.topics != 0 || namesOtherStone(f.example)
-			if q.Key == key && isEvidence && (c.topics.Has(f.topics) || t.isMany(p.raised[key])) {
+			concernsWholeColumn := q.Key == key && isEvidence && (c.topics.Has(f.topics) || t.isMany(p.raised[key]))
+			if concernsWholeColumn {
 				return f.concern
 			}
 		}

@@ -39,17 +39,23 @@ func (c *column) hasUnreadCountries() bool {
 // checkProposal returns the use, or another one if the column's cells speak against it.
 func (t *guess) checkProposal(c *column, use ColumnUse) ColumnUse {
 	isAddress := func(text string) bool { return parse.Link(text) && !strings.Contains(text, " ") }
+	hasBetterRival := func() bool {
+		return use.Meaning == "origin" && c.share(readBy(parse.Countries)) == 0 && c.share(isNature) == 0 &&
+			slices.ContainsFunc(t.columns, (*column).hasUnreadCountries)
+	}
+	isOnlyWeight := func() bool {
+		return t.column("carat") == nil && t.byRole["carat"] == nil && !hasDigit(c.text) && c.holdsCarats()
+	}
 	switch {
 	case t.stated(c) != "" || c.preset != "":
 	case use.Meaning != "report" && c.share(isAddress) > 50:
 		return ColumnUse{Meaning: "note"}
-	case use.Meaning == "origin" && c.share(readBy(parse.Countries)) == 0 && c.share(isNature) == 0 &&
-		slices.ContainsFunc(t.columns, (*column).hasUnreadCountries):
+	case hasBetterRival():
 		return ColumnUse{Meaning: "note"}
 	case use.Meaning != "note":
 	case c.headerSays("+origin") && c.hasUnreadCountries():
 		return ColumnUse{Meaning: "origin"}
-	case t.column("carat") == nil && t.byRole["carat"] == nil && !hasDigit(c.text) && c.holdsCarats():
+	case isOnlyWeight():
 		return ColumnUse{Meaning: "carat"}
 	}
 	return use
@@ -66,7 +72,9 @@ func (t *guess) proposeNumberedGroups(uses map[int]ColumnUse) {
 	var numbers []string
 	for _, c := range t.columns {
 		match := numberedHeader.FindStringSubmatch(c.text)
-		if meaning := uses[c.number].Meaning; match == nil || t.stated(c) != "" || c.preset != "" || meaning != "note" && meaning != "" && meaning != "materials" {
+		meaning := uses[c.number].Meaning
+		isTaken := match == nil || t.stated(c) != "" || c.preset != "" || meaning != "note" && meaning != "" && meaning != "materials"
+		if isTaken {
 			continue
 		}
 		if !slices.Contains(numbers, match[2]) {

@@ -232,7 +232,8 @@ func (b *bill) checkClaims() {
 
 // impliedParts returns the words of a claim that imply a part which the bill may lack.
 func (b *bill) impliedParts(k claim) (found []string) {
-	if b.form != finished || k.Unnamed == nil && k.Settings == nil && k.Accents == nil {
+	impliesNothing := b.form != finished || k.Unnamed == nil && k.Settings == nil && k.Accents == nil
+	if impliesNothing {
 		return nil
 	}
 	if k.rank > inColumn && (len(b.stones) == 0 || !b.isSettledByColumns()) {
@@ -302,7 +303,8 @@ func (b *bill) checkAside(k claim) {
 	}
 	isLook := ofLooks.MatchString(k.column.key)
 	for _, a := range parse.MergeMetals(k.Metals) {
-		if !b.hasMetal(a) && b.form == finished && (!isLook || k.column.plays("color") && len(b.metals) > 0 && b.metals[0].proposed) {
+		isRivalMetal := !b.hasMetal(a) && b.form == finished && (!isLook || k.column.plays("color") && len(b.metals) > 0 && b.metals[0].proposed)
+		if isRivalMetal {
 			b.doubt(Competing, alloyName(a))
 			b.noteRival(k.column)
 		}
@@ -348,7 +350,8 @@ func (b *bill) checkNatures() {
 // "Amber Sunset" or "wooden texture".
 func (b *bill) checkStyleNames() {
 	for _, k := range b.claims {
-		if k.Parts == nil || k.rank != inName && (k.rank != inDescription || b.byRole["name"] != nil) {
+		isNoName := k.Parts == nil || k.rank != inName && (k.rank != inDescription || b.byRole["name"] != nil)
+		if isNoName {
 			continue
 		}
 		text := b.text(k.column)

@@ -57,7 +57,8 @@ func (b *bill) dropDenied() {
 			return len(b.byRole["stones"]) == 1 && c.role.slot == "" && noStones.MatchString(b.cells.Cell(c.index))
 		})
 	b.stones = slices.DeleteFunc(b.stones, func(s *stoneLine) bool {
-		if !s.proposed || s.byName || s.slot != "" || s.Material == otherMaterial {
+		isMoreThanProse := !s.proposed || s.byName || s.slot != "" || s.Material == otherMaterial
+		if isMoreThanProse {
 			return false
 		}
 		drop := none || !hasAmount(s.Part) && b.anyClaim(func(k claim) bool {
@@ -74,7 +75,8 @@ func (b *bill) dropDenied() {
 func (b *bill) dropPartialAmounts() {
 	for _, s := range b.stones {
 		from := s.amountsFrom
-		if from == nil || from.Total || !hasAmount(s.Part) || len(b.linesOf(s.Part)) > 1 {
+		cannotBePartial := from == nil || from.Total || !hasAmount(s.Part) || len(b.linesOf(s.Part)) > 1
+		if cannotBePartial {
 			continue
 		}
 		hasMore := func(k claim) bool {
@@ -169,7 +171,8 @@ func (b *bill) dropColors() {
 	b.doubtShortPlatings()
 	isMixed := len(b.metals) > 1 && !hasPlating
 	b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool {
-		if !m.proposed || !isBare(m.Alloy) || b.assay != 0 || b.form != finished || isListed(m) {
+		cannotBeColor := !m.proposed || !isBare(m.Alloy) || b.assay != 0 || b.form != finished || isListed(m)
+		if cannotBeColor {
 			return false
 		}
 		if answer := b.list.answers[words.Of(m.Metal)]; answer != "" && (m.Metal == gold || answer != unknownAnswer) {
@@ -180,7 +183,8 @@ func (b *bill) dropColors() {
 			}
 		}
 		drop := hasBase || isToned || m.Metal == silver && isMixed || m.Metal == gold && b.prose.costume && !b.isWatch()
-		if drop || isMixed || m.Metal == gold || b.prose.costume && !hasPlating {
+		mayBeColor := drop || isMixed || m.Metal == gold || b.prose.costume && !hasPlating
+		if mayBeColor {
 			b.doubt(MayBeColor, alloyName(m.Alloy))
 		}
 		if drop && m.Metal == gold {
@@ -207,7 +211,8 @@ func (b *bill) linesOf(part parse.Part) (lines []*stoneLine) {
 	for _, s := range b.stones {
 		isGem := s.Material == gem && part.Material == gem
 		isBroader := isGem && s.Name == part.Name && part.Species == vocabulary.SpeciesGroup(s.Species)
-		if s.SameKind(part) || isBroader || isGem && (s.Species == "" || part.Species == "") {
+		mayBeTheSame := s.SameKind(part) || isBroader || isGem && (s.Species == "" || part.Species == "")
+		if mayBeTheSame {
 			lines = append(lines, s)
 		}
 	}
@@ -224,10 +229,11 @@ func (b *bill) proposeStones(k claim, isListed bool) {
 		isFurther := slices.ContainsFunc(k.Parts[:i], func(p parse.Part) bool {
 			return p.SameKind(part) && (hasAmount(p) || p.Nature != 0 && part.Nature != 0 && p.Nature != part.Nature)
 		})
+		isRivalStone := lines == nil && part.Material != otherMaterial && (isListed || k.column.plays("kind") && len(b.stones) > 0)
 		switch {
 		case b.isWatch() && (part.Species == "sapphire" || part.Species == "quartz"), lines == nil && b.mayBeImitated(k, part):
 			b.doubt(Hedged, partName(part))
-		case lines == nil && part.Material != otherMaterial && (isListed || k.column.plays("kind") && len(b.stones) > 0):
+		case isRivalStone:
 			b.doubt(Competing, partName(part))
 		case lines == nil:
 			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, amountsFrom: k.Statement,
@@ -260,8 +266,9 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 		s.Species = part.Species
 		s.Name = part.Name
 	}
+	nameContradictsColumn := s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName && !b.isConfirmed
 	switch {
-	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName && !b.isConfirmed:
+	case nameContradictsColumn:
 		b.fail(nil, "one nature: a column says natural, but the name or description does not; correct one of the two")
 	case s.Nature != 0 && part.Nature != 0 && s.Nature != part.Nature:
 		b.doubt(Competing, partName(s.Part), partName(part))
@@ -281,6 +288,7 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 // refineAmounts fills in the weight and count that no column gives. Texts that disagree cancel each other.
 func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 	differs := func(a, b uint64) bool { return a != 0 && b != 0 && a != b }
+	areUnrelatedAmounts := hasAmount(s.Part) && (s.Micrograms == 0 || part.Micrograms == 0) && (s.Count == 0 || part.Count == 0)
 	switch {
 	case differs(s.Micrograms, part.Micrograms) || differs(uint64(s.Count), uint64(part.Count)):
 		if s.amountsFrom != nil {
@@ -289,7 +297,7 @@ func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 			b.doubt(Competing, partName(part)+" "+typedgoods.ExactWeight(part.Micrograms, gem))
 		}
 	case s.amountsFrom == nil:
-	case hasAmount(s.Part) && (s.Micrograms == 0 || part.Micrograms == 0) && (s.Count == 0 || part.Count == 0):
+	case areUnrelatedAmounts:
 		// One has the weight and the other the count, perhaps of other stones.
 		b.doubt(UnclearAmount, partName(part))
 	default:

@@ -27,7 +27,8 @@ func (b *bill) placeTotalCarats() {
 	totals := b.statedWeights(func(w parse.Weighing) []uint64 {
 		return slices.DeleteFunc([]uint64{w.Stones}, func(weight uint64) bool { return weight == 0 })
 	})
-	if len(totals) != 1 || len(b.stones) != 1 || b.stones[0].Material == otherMaterial || b.stones[0].amountsFrom == nil {
+	hasNoSoleOwner := len(totals) != 1 || len(b.stones) != 1 || b.stones[0].Material == otherMaterial || b.stones[0].amountsFrom == nil
+	if hasNoSoleOwner {
 		return
 	}
 	s := b.stones[0]
@@ -46,19 +47,24 @@ func (b *bill) placeTotalCarats() {
 // readTextWeights takes the weights of a finished piece and of its metal from its texts, if no column gives either.
 func (b *bill) readTextWeights() {
 	isWeighed := func(m *metalLine) bool { return m.Micrograms != 0 }
-	if b.form != finished || b.gross+b.fine+b.anyMetal > 0 || slices.ContainsFunc(b.metals, isWeighed) || len(b.metals) == 0 {
+	needsNoTextWeight := b.form != finished || b.gross+b.fine+b.anyMetal > 0 || slices.ContainsFunc(b.metals, isWeighed) || len(b.metals) == 0
+	if needsNoTextWeight {
 		return
 	}
 	gross := b.statedWeights(func(w parse.Weighing) []uint64 { return w.Piece })
 	metal := b.statedWeights(func(w parse.Weighing) []uint64 { return w.Metal })
 	known, _ := b.weighed()
-	if len(metal) == 1 && len(b.metals) == 1 && !b.metals[0].Plating && metal[0] <= textGrossMax {
+	weighsOnlyMetal := len(metal) == 1 && len(b.metals) == 1 && !b.metals[0].Plating && metal[0] <= textGrossMax
+	if weighsOnlyMetal {
 		b.metals[0].Micrograms = metal[0]
 		known += metal[0]
 	}
+	isImplausible := func() bool {
+		return len(gross) != 1 || len(metal) > 1 || gross[0] > textGrossMax || known > gross[0] || known == gross[0] && metal == nil
+	}
 	switch {
 	case gross == nil && len(metal) < 2:
-	case len(gross) != 1 || len(metal) > 1 || gross[0] > textGrossMax || known > gross[0] || known == gross[0] && metal == nil:
+	case isImplausible():
 		b.mark(UnclearAmount, "the weight of the piece")
 	default:
 		b.gross, b.grossIsFromText = gross[0], true

@@ -17,7 +17,8 @@ func (t *table) askCount() *Question {
 			Choices: []string{onePiece}, Labels: map[string]string{onePiece: "one piece"},
 		}
 		for _, c := range t.columns {
-			if c.role.meaning == "" && (c.field == nil || c.means("note")) && c.filled > 0 && c.share(isCount) >= 80 {
+			mayCount := c.role.meaning == "" && (c.field == nil || c.means("note")) && c.filled > 0 && c.share(isCount) >= 80
+			if mayCount {
 				q.Choices = append(q.Choices, c.name())
 				q.Labels[c.name()] = "as many as column " + quoted(c.name()) + " says"
 			}
@@ -31,7 +32,9 @@ func (t *table) askCount() *Question {
 func (r *reading) assumeQuantity() {
 	columns := r.byRole["quantity"]
 	hasCount := slices.ContainsFunc(columns, func(c *column) bool { return hasDigit(r.cells.Cell(c.index)) })
-	if form := r.Register.Form; hasCount || r.isLong || r.isExported() || form != finished && form != component {
+	form := r.Register.Form
+	needsNoQuantity := hasCount || r.isLong || r.isExported() || form != finished && form != component
+	if needsNoQuantity {
 		return
 	}
 	q := askUncounted

@@ -296,7 +296,9 @@ func (r *reading) readStock() {
 	if _, err := parse.WholeNumber(text); !r.accept(c, err) {
 		return
 	}
-	if len(text) > ledger.OpeningValueBytesMax || strings.ContainsFunc(text, unicode.IsControl) || strings.HasPrefix(text, "#") && strings.ContainsAny(text, "!?") {
+	isUnusable := len(text) > ledger.OpeningValueBytesMax || strings.ContainsFunc(text, unicode.IsControl) ||
+		strings.HasPrefix(text, "#") && strings.ContainsAny(text, "!?")
+	if isUnusable {
 		r.fail(c, fmt.Sprintf("a stock number of at most %d printable bytes on one line", ledger.OpeningValueBytesMax))
 		return
 	}
@@ -339,7 +341,8 @@ func (r *reading) readPieces() {
 		c := r.column(name)
 		quantity := r.inPieces(c, value(r, name, parse.Count))
 		r.checkShipped(c)
-		if c != nil && quantity == 0 && strings.HasPrefix(r.cells.Cell(c.index), "0") && r.text(c) == "" {
+		isZero := c != nil && quantity == 0 && strings.HasPrefix(r.cells.Cell(c.index), "0") && r.text(c) == ""
+		if isZero {
 			r.skip = "none in stock"
 		}
 		if quantity < 2 || quantity == count {
@@ -394,7 +397,9 @@ func (r *reading) readMeasurements() {
 		*into = cmp.Or(value(r, "xyz"[i:i+1], length), all[i])
 	}
 	// A round stone is given by diameter and height too.
-	if d.Shape == "round" && d.HeightUm == 0 && all[1] == d.WidthUm && all[1] > 0 && (d.WidthUm*10 < d.LengthUm*9 || d.LengthUm*10 < d.WidthUm*9) {
+	isDiameterAndHeight := d.Shape == "round" && d.HeightUm == 0 && all[1] == d.WidthUm && all[1] > 0 &&
+		(d.WidthUm*10 < d.LengthUm*9 || d.LengthUm*10 < d.WidthUm*9)
+	if isDiameterAndHeight {
 		d.LengthUm, d.WidthUm = 0, 0
 		r.keepPrivately(r.column("measurements"), "two unequal numbers are not length and width of a round stone")
 	}
@@ -414,12 +419,14 @@ func (r *reading) withDetails() *Row {
 	row.Details = map[string]string{}
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if text == "" || c.ignored || r.goods && len(text) > detailBytesMax {
+		isLeftOut := text == "" || c.ignored || r.goods && len(text) > detailBytesMax
+		if isLeftOut {
 			continue
 		}
 		isKept := c.plays(sourceMeanings...) || r.goods && !r.isExported() && !c.means("stock", "customer") && !c.means(priceFields...) && text != row.Name
-		if isKept || r.saysMoreThanRecord(c) || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
-			slices.Contains(r.partly, c) || r.isUnread(c) || c.means("stones-per-carat", "quantity-unit") {
+		isMissingFromRecord := isKept || r.saysMoreThanRecord(c) || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
+			slices.Contains(r.partly, c) || r.isUnread(c) || c.means("stones-per-carat", "quantity-unit")
+		if isMissingFromRecord {
 			key := strings.TrimSuffix(c.text, AsListed)
 			if key == "" || row.Details[key] != "" {
 				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.index+1))

@@ -47,7 +47,8 @@ func (b *bill) readRemarks() {
 		slices.ContainsFunc(b.captions, func(c caption) bool { return c.kind.Nature > natural })
 	for _, c := range b.columns {
 		text := b.text(c)
-		if text == "" || c.ignored || c.isCommon() || c.role.meaning != "" && !c.plays("name", "description") {
+		isNoRemark := text == "" || c.ignored || c.isCommon() || c.role.meaning != "" && !c.plays("name", "description")
+		if isNoRemark {
 			continue
 		}
 		if c.role.meaning != "" {
@@ -89,10 +90,13 @@ func (b *bill) readGrownName(text string) bool {
 	if !b.isLong && !b.anyClaim(func(k claim) bool { return k.Growth != nil && k.Hedged == nil }) {
 		return false
 	}
-	if slices.ContainsFunc(b.stones, isGrown) || !slices.ContainsFunc(b.stones, isOpen) || !parse.TopicsOf(text).Has(parse.Growth) && !parse.GrownCode(text) {
+	isAccountedFor := slices.ContainsFunc(b.stones, isGrown) || !slices.ContainsFunc(b.stones, isOpen) ||
+		!parse.TopicsOf(text).Has(parse.Growth) && !parse.GrownCode(text)
+	if isAccountedFor {
 		return false
 	}
-	if len(b.stones) == 1 && len(text) < nameBytesMax && grownWords.MatchString(text) && !parse.Negated(text) {
+	callsOnlyStoneGrown := len(b.stones) == 1 && len(text) < nameBytesMax && grownWords.MatchString(text) && !parse.Negated(text)
+	if callsOnlyStoneGrown {
 		b.stones[0].Nature, b.stones[0].proposed = labGrown, true
 	}
 	return true
@@ -153,12 +157,16 @@ func (r *reading) checkOwnerHints() {
 	}
 	for _, c := range r.columns {
 		text := r.text(c)
-		if text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock") {
+		needsNoCheck := text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
+		if needsNoCheck {
 			continue
 		}
 		topics := r.cellTopics(c, text)
+		headerSaysNotOwned := func() bool {
+			return c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership)
+		}
 		switch {
-		case c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership):
+		case headerSaysNotOwned():
 			r.askColumn(c, notOwned)
 		case topics.Has(parse.Ownership), len(text) > 3 && notStock.MatchString(text) && !howItIsSold.MatchString(text):
 			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})

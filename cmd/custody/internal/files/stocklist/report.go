@@ -114,7 +114,8 @@ func (r *reading) inscription(report string) string {
 	// A stone that was graded twice bears the other laboratory's number. Under the plain header,
 	// which earlier versions read too, the row's laboratory is the issuer by definition.
 	foreign := c.key != "inscription" && c.rank > 0 && (report == "" || !strings.HasSuffix(code, report))
-	if err != nil || foreign || r.Register.Count > 1 || !inscriptionForm.MatchString(code) || strings.ContainsAny(whole, "&,") {
+	identifiesNothing := err != nil || foreign || r.Register.Count > 1 || !inscriptionForm.MatchString(code) || strings.ContainsAny(whole, "&,")
+	if identifiesNothing {
 		r.keepPrivately(c, "this is not just the laboratory's number for this stone")
 		return ""
 	}

@@ -77,7 +77,13 @@ func (v *review) notStock(r *reading) string {
 	weight := r.Register.Mass.Micrograms
 	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
 	numbered := strings.ContainsAny(r.Stock, "0123456789") && !strings.ContainsFunc(r.Stock, unicode.IsSpace)
-	switch c := r.column("carat"); {
+	c := r.column("carat")
+	isLabeledTotal := func() bool {
+		return (!numbered && !r.described() || isSum && (!numbered || !r.described())) && slices.ContainsFunc(r.cells.Cells, parse.Total)
+	}
+	isBareSum := func() bool { return isSum && (!numbered || v.countsRows(r.Stock)) && v.isBare(r) }
+	mayBeSum := func() bool { return isSum && !r.described() && (v.describedCount > 0 || !numbered) }
+	switch {
 	case strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text):
 		if slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(words.OneLine(r.cells.Cell(c.index)), c.text) }) {
 			break
@@ -86,13 +92,13 @@ func (v *review) notStock(r *reading) string {
 	case r.isNote():
 		return "a heading or note"
 	case !numbered && parse.Total(r.Stock),
-		(!numbered && !r.described() || isSum && (!numbered || !r.described())) && slices.ContainsFunc(r.cells.Cells, parse.Total),
-		isSum && (!numbered || v.countsRows(r.Stock)) && v.isBare(r):
+		isLabeledTotal(),
+		isBareSum():
 		v.subtotal = 0
 		return "a total"
 	case isSum && r.Stock == "" && v.numberedCount == v.rowsCount:
 		r.fail(nil, "a stock number; delete the row if it is a total").Got = "the weight of the rows above together"
-	case isSum && !r.described() && (v.describedCount > 0 || !numbered):
+	case mayBeSum():
 		r.warn("weighs as much as the rows above together; delete it if it is a total", "")
 	}
 	v.total, v.subtotal = v.total+weight, v.subtotal+weight
@@ -126,7 +132,8 @@ func (v *review) mayBeTotal(r *reading) bool {
 }
 
 func (v *review) check(r *reading) {
-	if r.Register.Mass.GetMicrograms() == 0 && (!r.goods || len(r.problems) > 0) && r.isHeader() {
+	isSecondHeader := r.Register.Mass.GetMicrograms() == 0 && (!r.goods || len(r.problems) > 0) && r.isHeader()
+	if isSecondHeader {
 		v.Preview.Blocked = true
 		r.problems, r.questions = nil, nil
 		r.fail(nil, oneTable).Got = "another header"
@@ -272,7 +279,8 @@ func (r *reading) checkRow() {
 	if name := r.shownName(); len(name) > 8 && privateWords.MatchString(name) {
 		r.warn("buyers and customers will see these names, which seem to have private remarks; take those out of the list first", quoted(name))
 	}
-	if r.goods && r.Name != "" && r.byRole["name"] == nil && !r.isExported() {
+	isNamedByDescription := r.goods && r.Name != "" && r.byRole["name"] == nil && !r.isExported()
+	if isNamedByDescription {
 		r.assume(aboutName, "pieces are named as the list describes them", "buyers and customers see that name", nil)
 	}
 	if r.Stock == "" && r.column("stock") != nil {
@@ -294,7 +302,8 @@ func (r *reading) checkSingle() {
 func (r *reading) cellOfSeveral() string {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("name", "carat", "species") {
+		isNoWording := len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("name", "carat", "species")
+		if isNoWording {
 			continue
 		}
 		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {

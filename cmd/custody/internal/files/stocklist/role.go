@@ -83,12 +83,16 @@ func readRole(text string) (r role) {
 		for n > 0 && parts[strings.Join(all[:n], "")] == "" {
 			n--
 		}
-		switch word := all[0]; {
+		word := all[0]
+		isUnknown := func() bool {
+			return !hasDigit(word) && parse.MassUnit(word) == "" && parse.Metals(word) == nil && parse.Stones(word) == nil
+		}
+		switch {
 		case n > 0:
 			said[parts[strings.Join(all[:n], "")]] = true
 		case len(word) == 1 && hasDigit(word) && word != "9":
 			number = word
-		case !hasDigit(word) && parse.MassUnit(word) == "" && parse.Metals(word) == nil && parse.Stones(word) == nil:
+		case isUnknown():
 			return role{}
 		}
 		all = all[max(n, 1):]
@@ -125,6 +129,7 @@ func readRole(text string) (r role) {
 
 func meaningOf(said map[string]bool, ofStone, ofMetal bool, unit string) string {
 	weight := said["+weight"] || unit != "" && unit != "ct"
+	isFineness := func() bool { return !ofStone && !weight && (said["+fineness"] || ofMetal && said["+carat"]) }
 	switch {
 	case ofMetal && (said["+origin"] || said["+mined"]):
 		return "metal-origin"
@@ -134,7 +139,7 @@ func meaningOf(said map[string]bool, ofStone, ofMetal bool, unit string) string 
 		return "gross-weight"
 	case ofMetal && weight:
 		return "metal-weight"
-	case !ofStone && !weight && (said["+fineness"] || ofMetal && said["+carat"]):
+	case isFineness():
 		return "fineness"
 	case ofMetal && !ofStone:
 		return "metal"
@@ -229,8 +234,15 @@ func (t *table) isInventoryNumber(c *column) bool {
 // checkRole corrects a role by the column's cells.
 func (c *column) checkRole(afterStoneWeight bool) {
 	numeric := c.filled > 0 && c.share(isMass) >= 80
-	switch r := &c.role; {
-	case r.meaning == "carat" && r.slot == "" && c.filled > 0 && c.share(isGoldKarat) == 100 && !strings.Contains(c.key, "wt"):
+	r := &c.role
+	holdsKarats := func() bool {
+		return r.meaning == "carat" && r.slot == "" && c.filled > 0 && c.share(isGoldKarat) == 100 && !strings.Contains(c.key, "wt")
+	}
+	holdsWeightsOfMetal := func() bool {
+		return r.meaning == "metal" && r.alloy != nil && numeric && c.share(isGoldKarat) < 100 && c.share(isYesNo) < 100
+	}
+	switch {
+	case holdsKarats():
 		if strings.HasPrefix(c.key, "kara") || c.share(isWeight) < 100 {
 			r.meaning = "fineness"
 		}
@@ -240,7 +252,7 @@ func (c *column) checkRole(afterStoneWeight bool) {
 		r.meaning = "metal"
 	case r.meaning == "fineness" && c.share(isFineness) < 50:
 		*r = role{}
-	case r.meaning == "metal" && r.alloy != nil && numeric && c.share(isGoldKarat) < 100 && c.share(isYesNo) < 100:
+	case holdsWeightsOfMetal():
 		r.meaning = "metal-weight"
 	case r.meaning == "stones" && numeric && c.share(isYesNo) < 100:
 		if r.meaning = "carat"; c.share(isCount) == 100 {

@@ -93,7 +93,8 @@ func weightInName(text string) (micrograms uint64) {
 	parts := parse.Stones(text)
 	for _, p := range parts {
 		isVague := p.Material == gem && p.Species == "" // the "gemstone" of "amethyst, loose gemstone"
-		if !p.SameKind(parts[0]) && !isVague || micrograms != 0 && p.Micrograms != 0 {
+		isAmbiguous := !p.SameKind(parts[0]) && !isVague || micrograms != 0 && p.Micrograms != 0
+		if isAmbiguous {
 			return 0
 		}
 		micrograms += p.Micrograms
@@ -142,7 +143,8 @@ func (r *reading) looksLoose() bool {
 	if len(r.more) > 0 || r.material == metal || r.marksGoods(r.cells) {
 		return false
 	}
-	if r.saysLoose() || !r.hasGoods && r.column("carat") != nil && len(r.slots) < 2 {
+	isPlainlyLoose := r.saysLoose() || !r.hasGoods && r.column("carat") != nil && len(r.slots) < 2
+	if isPlainlyLoose {
 		return true
 	}
 	for _, c := range r.columns {
@@ -158,9 +160,12 @@ func (r *reading) looksLoose() bool {
 		return true
 	}
 	_, carats := r.cell("carat")
-	if r.hasGoods && carats != "" && r.column("carat").plays("weight") && r.names() != nil && !r.gradedAsDiamond() {
+	hasBareWeight := r.hasGoods && carats != "" && r.column("carat").plays("weight") && r.names() != nil && !r.gradedAsDiamond()
+	if hasBareWeight {
 		// Among jewelry, a bare weight makes no stone of a row that names none.
-		if stone, _ := r.namedStone(); stone.Material == 0 && !r.hasCell("stones") && !r.hasCell("shape") && r.unitOf(r.column("carat")) != "ct" {
+		stone, _ := r.namedStone()
+		namesNoStone := stone.Material == 0 && !r.hasCell("stones") && !r.hasCell("shape") && r.unitOf(r.column("carat")) != "ct"
+		if namesNoStone {
 			return false
 		}
 	}
@@ -218,12 +223,14 @@ func (b *bill) settleLoose() {
 	if !b.meantLoose && b.mapping.Rows != Mixed {
 		return
 	}
-	if b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{}) {
+	takesStatedStone := b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{})
+	if takesStatedStone {
 		b.stones = []*stoneLine{{Part: parse.Part{Material: cmp.Or(b.stone.Material, gem), Species: b.stone.Species}}}
 		b.checkNatures()
 	}
 	b.loose = b.mayBeLoose() && (b.meantLoose || b.saysLoose())
-	if b.loose && b.meantLoose && b.stones[0].Micrograms == 0 && !b.hasCell("carat") && b.suspects == nil {
+	isWeighedOnlyInName := b.loose && b.meantLoose && b.stones[0].Micrograms == 0 && !b.hasCell("carat") && b.suspects == nil
+	if isWeighedOnlyInName {
 		// In the name of a piece, "9 ct" may be the karat of its gold. Here it can only be a weight.
 		if b.stones[0].Micrograms = b.namedWeight(); b.stones[0].Micrograms > 0 {
 			b.Materials.Doubts = slices.DeleteFunc(b.Materials.Doubts, func(d MaterialDoubt) bool {
@@ -255,7 +262,8 @@ func (r *reading) settleParcel() {
 	g, weight := r.Register, r.column("carat")
 	_, count := r.cell("pieces")
 	_, name := r.cell("name")
-	if g.Form == single && count == "" && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones {
+	isNamedAsLot := g.Form == single && count == "" && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones
+	if isNamedAsLot {
 		g.Form = bulk
 	}
 	if _, perCarat := r.cell("stones-per-carat"); r.looks == Stones && (g.Form != single || perCarat != "") {
@@ -264,7 +272,8 @@ func (r *reading) settleParcel() {
 	if g.Form == single && count == "" && r.isParcelByList() {
 		g.Form = bulk
 	}
-	if count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight) {
+	mayBeWeightOfEach := count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight)
+	if mayBeWeightOfEach {
 		r.askEachStone(weight)
 	}
 	if weight.use.Unit == caratsEach {

@@ -60,9 +60,14 @@ var askSources = &Question{
 
 // nameSource adds mine and producer to an origin that has its mining countries.
 func (r *reading) nameSource(c *custodyv1.OriginComponent, mine, producer string) {
-	switch mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer)); {
+	mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer))
+	isUnrecordable := func() bool {
+		return len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) &&
+			mine != "" || !isName(mine) || !isName(producer)
+	}
+	switch {
 	case mine+producer == "" || r.list.answers[KeySources] == "private" || r.isExported():
-	case len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) && mine != "" || !isName(mine) || !isName(producer):
+	case isUnrecordable():
 		r.warn("a mine or producer is recorded only by a plain name and with its mining country; it is kept in your private book", quoted(strings.TrimSpace(mine+" "+producer)))
 	default:
 		c.Mine, c.Producer = mine, producer

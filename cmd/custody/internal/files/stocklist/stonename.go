@@ -23,6 +23,9 @@ func (r *reading) checkStoneNames() {
 	for _, c := range r.columns {
 		text, answered := r.raw(c)
 		isName := c.means("name") || c.field == nil && c.topics&^parse.Stone == 0
+		hasUnsignedWords := func() bool {
+			return isName && !reported && len(text) < nameBytesMax && !parse.Link(text) && r.unsignedWords(c, text) != ""
+		}
 		switch {
 		case c.ignored || text == "":
 		case c.statesStone():
@@ -32,7 +35,7 @@ func (r *reading) checkStoneNames() {
 			} else if answered {
 				r.partly = append(r.partly, c)
 			}
-		case isName && !reported && len(text) < nameBytesMax && !parse.Link(text) && r.unsignedWords(c, text) != "":
+		case hasUnsignedWords():
 			r.ask(c, "to be told what this column is: it "+qualifiesStone.text, c.question(qualifiesStone, text))
 		}
 	}
@@ -41,7 +44,9 @@ func (r *reading) checkStoneNames() {
 // unsignedWords returns the leftover words of a cell that names a stone, less those that the row signs.
 func (r *reading) unsignedWords(c *column, text string) string {
 	left, _ := c.leftover.read(text, func(text string) (string, error) {
-		if kind := parse.Mentions(text); kind.Species == "" && (kind.Material == 0 || kind.Material == gem && !c.statesStone()) {
+		kind := parse.Mentions(text)
+		namesNoStone := kind.Species == "" && (kind.Material == 0 || kind.Material == gem && !c.statesStone())
+		if namesNoStone {
 			return "", nil
 		}
 		return strings.Join(parse.Leftover(text), " "), nil

@@ -36,7 +36,8 @@ func (b *bill) doubtUnplaced(c *column) {
 	case (c.plays("clarity") || c.role.slot != "") && len(b.stones) == 0:
 		b.doubt(UnnamedParts, b.cite(c))
 	}
-	if c.saysNotNatural(text) && !c.plays("treatment") || c.plays("is-lab-grown") && isYes(text) {
+	saysNotNatural := c.saysNotNatural(text) && !c.plays("treatment") || c.plays("is-lab-grown") && isYes(text)
+	if saysNotNatural {
 		b.doubtNatures(c)
 	}
 }
@@ -78,7 +79,8 @@ func (r *reading) treatedCellBeyond(codes []string) *column {
 	isRecorded := slices.ContainsFunc(codes, func(code string) bool { return code != "N" })
 	for _, c := range r.columns {
 		text, _ := r.raw(c)
-		if (len(text) < 2 || !strings.ContainsFunc(text, unicode.IsLetter)) && c.topics == 0 || c.plays("metal") {
+		cannotSpeakOfTreatment := (len(text) < 2 || !strings.ContainsFunc(text, unicode.IsLetter)) && c.topics == 0 || c.plays("metal")
+		if cannotSpeakOfTreatment {
 			continue
 		}
 		says, _ := c.treated.read(text, func(text string) (bool, error) {
@@ -86,7 +88,8 @@ func (r *reading) treatedCellBeyond(codes []string) *column {
 			return isFlagged || isEnhancedCode(text) || parse.SaysTreated(text) || c.use.Meaning == "note" && !c.isAside() && namesTreatment(text), nil
 		})
 		isMissing := func(code string) bool { return !slices.Contains(codes, code) }
-		if says && (!isRecorded || !c.plays("treatment") && slices.ContainsFunc(parse.Annotation(text).Treatments, isMissing)) {
+		isUnrecorded := says && (!isRecorded || !c.plays("treatment") && slices.ContainsFunc(parse.Annotation(text).Treatments, isMissing))
+		if isUnrecorded {
 			return c
 		}
 	}
@@ -132,7 +135,8 @@ var beforeSubstitute = lazyregexp.New(`(?i)(\pL+)[ -](?:cz|cubic zirconia|moissa
 func mayNameColorOfSubstitute(text string) bool {
 	for _, match := range beforeSubstitute.FindAllStringSubmatch(text, -1) {
 		for _, stone := range parse.Stones(match[1]) {
-			if stone.Material == diamond || stone.Material == gem && stone.Species != "" && stone.Nature <= natural {
+			isNaturalName := stone.Material == diamond || stone.Material == gem && stone.Species != "" && stone.Nature <= natural
+			if isNaturalName {
 				return true
 			}
 		}
@@ -169,7 +173,8 @@ var platingWord = lazyregexp.New(`(?i)plated|plating|vermeil|filled|gilt|\dk?g[p
 func (b *bill) checkPlating(c *column) {
 	text := b.remarkText(c)
 	isPlated := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
-	if isPlated || len(text) < 4 || c.means("stock") || !platingWord.MatchString(text) || parse.Link(text) {
+	needsNoCheck := isPlated || len(text) < 4 || c.means("stock") || !platingWord.MatchString(text) || parse.Link(text)
+	if needsNoCheck {
 		return
 	}
 	for _, a := range parse.MergeMetals(c.metalsIn(text)) {

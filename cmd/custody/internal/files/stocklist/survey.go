@@ -42,7 +42,8 @@ func (t *Tally) add(r *reading) {
 		*t = Tally{Looks: map[RowKind]int{}, Kinds: map[RowKind]int{}, Trials: map[RowKind][]Trial{}, troubled: map[int]int{}}
 	}
 	kind := kindOfGoods(r.Register)
-	if r.mapping.Rows == Mixed && kind == Pieces && r.looks.isLoose() && len(r.problems) == 0 {
+	hasBecomePiece := r.mapping.Rows == Mixed && kind == Pieces && r.looks.isLoose() && len(r.problems) == 0
+	if hasBecomePiece {
 		r.looks = Pieces // such as a row with two kinds of stone
 	}
 	t.Looks[r.looks]++
@@ -143,6 +144,9 @@ func (l *List) MappedColumns() (all []MappedColumn) {
 
 func (t *table) usedUnit(c *column) string {
 	answers := t.list.answers
+	hasUnitInEachRow := func() bool {
+		return t.byRole["weight-unit"] != nil && (c.plays("weight") || c.means("carat") && !t.hasGoods)
+	}
 	switch {
 	case c.use.Unit != "" || unitsOf(c.use.Meaning) == nil:
 		return c.use.Unit
@@ -151,7 +155,7 @@ func (t *table) usedUnit(c *column) string {
 			return codes[0]
 		}
 		return strings.ToUpper(answers[KeyCurrency])
-	case t.byRole["weight-unit"] != nil && (c.plays("weight") || c.means("carat") && !t.hasGoods):
+	case hasUnitInEachRow():
 		return ""
 	case c.means("carat") && !t.hasGoods:
 		return cmp.Or(c.unit, "ct")

@@ -226,7 +226,9 @@ func (t *table) addUnits(row sheet.Row) {
 	for _, c := range t.columns {
 		if unit := row.Cell(c.index); isUnit(unit) {
 			with := readHeader(c.text + " " + unit)
-			if with.candidates == nil && (with.unit != c.unit || with.unit == parse.Unit(unit) && with.unit != "" || parse.Unit(unit) == "pcs") {
+			keepsMeaning := with.candidates == nil &&
+				(with.unit != c.unit || with.unit == parse.Unit(unit) && with.unit != "" || parse.Unit(unit) == "pcs")
+			if keepsMeaning {
 				with.candidates = c.candidates // "Carat" above "ct"
 			}
 			with.topics = parse.HeaderTopics(c.text + " " + unit)

@@ -48,8 +48,9 @@ func (r *reading) treatmentsIn(c *column) []string {
 	switch {
 	case !isFlag:
 		codes := r.wordIn(c, parse.Treatments)
-		if codes == "" && r.Register.Material == diamond && r.Register.Nature == natural && slices.Contains(r.partly, c) &&
-			(isEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment)) {
+		isUnnamedTreatment := codes == "" && r.Register.Material == diamond && r.Register.Nature == natural && slices.Contains(r.partly, c) &&
+			(isEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment))
+		if isUnnamedTreatment {
 			r.askCell(c, "the treatment itself, such as filled or laser drilled", treatmentChoices...)
 		}
 		return strings.Fields(codes)
@@ -103,7 +104,8 @@ func (r *reading) markedTreatments() (all []string) {
 			key := KeyTreatment + ":" + match[1] + " under " + strings.ToLower(c.name())
 			answer := r.list.answers[key]
 			codes, err := parse.Treatments(answer)
-			if err == nil && codes != "" || answer != "" && parse.Empty(answer) {
+			isAnswered := err == nil && codes != "" || answer != "" && parse.Empty(answer)
+			if isAnswered {
 				all = append(all, strings.Fields(codes)...)
 				continue
 			}

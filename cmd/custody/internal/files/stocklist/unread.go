@@ -36,7 +36,8 @@ func (t *table) checkUnreadColumns() {
 		key := ColumnKey(c.name())
 		isAsked := slices.ContainsFunc(p.Questions, func(q *Question) bool { return q.Key == key })
 		isRead := c.role.meaning != "" && t.goodsCount > 0 || c.field != nil || c.plays(sourceMeanings...) || c.saysAvailable || c.saysUnavailable
-		if isRead || isAsked || c.ignored || c.preset != "" || c.filled == 0 || c.why != "" && c.isAside() || t.isExport() {
+		needsNoQuestion := isRead || isAsked || c.ignored || c.preset != "" || c.filled == 0 || c.why != "" && c.isAside() || t.isExport()
+		if needsNoQuestion {
 			continue
 		}
 		k, example := t.mayHold(c)
@@ -73,18 +74,28 @@ func (t *table) mayHold(c *column) (_ concern, example string) {
 	isOther := c.isAboutOtherThings() || notOfStock.MatchString(header)
 	isFlag := c.share(isYesNo) == 100
 	hasCounts := t.byRole["quantity"] != nil || t.goodsCount == 0 && t.column("pieces") != nil
+	mayHoldStates := func() bool {
+		return stateHeader.MatchString(header) && c.share(isCount) < 100 && (!isFlag || c.filled < t.rowsCount || c.distinct() > 1)
+	}
+	mayHoldCounts := func() bool {
+		return !hasCounts && c.hasUnknownWord(c.text) && c.share(isSmallCount) == 100 && slices.Contains(c.samples, "1") && !c.countsRows()
+	}
+	mayHoldOnlyWeights := func() bool {
+		return t.goodsCount > 0 && c.share(mayBeGrams) >= 80 && t.byRole["gross-weight"] == nil &&
+			t.byRole["metal-weight"] == nil && t.byRole["weight"] == nil
+	}
 	switch {
 	case c.topics.Has(parse.Treatment) && !c.topics.Has(parse.Affirms) && t.goodsCount > 0:
 		return holdsTreatment, first(func(text string) bool { return isYes(text) || !isYesNo(text) })
 	case c.topics.Has(parse.Growth) && t.goodsCount > 0:
 		return holdsNature, c.samples[0]
 	case isOther:
-	case stateHeader.MatchString(header) && c.share(isCount) < 100 && (!isFlag || c.filled < t.rowsCount || c.distinct() > 1):
+	case mayHoldStates():
 		return holdsState, cmp.Or(first(func(text string) bool { return text != c.samples[0] }), c.samples[0])
 	case countHeader.MatchString(header) && c.share(isCount) >= 80,
-		!hasCounts && c.hasUnknownWord(c.text) && c.share(isSmallCount) == 100 && slices.Contains(c.samples, "1") && !c.countsRows():
+		mayHoldCounts():
 		return holdsCount, first(isSeveral)
-	case t.goodsCount > 0 && c.share(mayBeGrams) >= 80 && t.byRole["gross-weight"] == nil && t.byRole["metal-weight"] == nil && t.byRole["weight"] == nil,
+	case mayHoldOnlyWeights(),
 		c.share(hasUnit) >= 50 && t.goodsCount > 0, weightHeader.MatchString(header) && c.share(isMass) >= 50 && t.goodsCount > 0:
 		return holdsWeight, c.samples[0]
 	}

@@ -28,8 +28,9 @@ func (b *bill) checkStatedAmounts() {
 	}
 	const slack = parse.MicrogramsPerCarat / 20 // names round
 	for _, k := range b.claims {
-		if k.column.plays("stones", "materials") && b.hasUnusedAmount(k) ||
-			k.column.plays("name", "description") && b.mayHaveUnusedWeight(k) {
+		leavesAmountUnused := k.column.plays("stones", "materials") && b.hasUnusedAmount(k) ||
+			k.column.plays("name", "description") && b.mayHaveUnusedWeight(k)
+		if leavesAmountUnused {
 			b.doubtCell(UnclearAmount, k.column)
 		}
 		for _, p := range k.Parts {
@@ -58,8 +59,9 @@ var bareNumber = lazyregexp.New(`(?i)(\pL +[x×]? ?|\()\d{1,4}\)?$`)
 func (b *bill) hasUnusedAmount(k claim) bool {
 	for _, p := range k.Parts {
 		for _, s := range b.linesOf(p) {
-			if s.Micrograms == 0 && slices.ContainsFunc(k.Amounts, b.isNoKarat) ||
-				s.Count == 0 && k.Metals == nil && bareNumber.MatchString(b.text(k.column)) {
+			isUnused := s.Micrograms == 0 && slices.ContainsFunc(k.Amounts, b.isNoKarat) ||
+				s.Count == 0 && k.Metals == nil && bareNumber.MatchString(b.text(k.column))
+			if isUnused {
 				return true
 			}
 		}
@@ -113,7 +115,9 @@ func (r *reading) askAboutSilentTreatments() {
 			continue
 		}
 		// "No" under "Heated" rules out one treatment only.
-		if isYesNo(text) && (len(r.byRole["treatment"]) > 1 || c.topics.Has(parse.Affirms) || namesTreatmentCode(strings.TrimSuffix(c.text, "?"))) {
+		rulesOutOnlyOne := isYesNo(text) && (len(r.byRole["treatment"]) > 1 || c.topics.Has(parse.Affirms) ||
+			namesTreatmentCode(strings.TrimSuffix(c.text, "?")))
+		if rulesOutOnlyOne {
 			continue
 		}
 		r.doubtCell(UnusedCell, c)
