@@ -24,7 +24,7 @@ var (
 )
 
 // presetAmounts recognizes such columns by their header, their cells and the columns beside them.
-func (t *table) presetAmounts() {
+func (t headerReader) presetAmounts() {
 	has := func(fits func(*column) bool) bool { return slices.ContainsFunc(t.columns, fits) }
 	hasRole := func(meanings ...string) bool {
 		return has(func(c *column) bool { return c.filled > 0 && slices.Contains(meanings, readRole(c.text).meaning) })
@@ -68,7 +68,7 @@ func (t *table) presetAmounts() {
 	}
 }
 
-func (t *table) hasZero(c *column) bool {
+func (t headerReader) hasZero(c *column) bool {
 	for row := range t.rows {
 		if row.Cell(c.index) == "0" {
 			return true
@@ -78,7 +78,7 @@ func (t *table) hasZero(c *column) bool {
 }
 
 // countsStonesPerCarat tells "Per ct" from a price: in most rows, that many stones of the row's size weigh one carat.
-func (t *table) countsStonesPerCarat(c *column) bool {
+func (t headerReader) countsStonesPerCarat(c *column) bool {
 	at := slices.IndexFunc(t.columns, func(o *column) bool { return o.mayMean("measurements") })
 	fitting := 0
 	for row := range t.rows {
@@ -122,54 +122,9 @@ func (r *reading) quantityUnit() (*column, parse.QuantityUnit) {
 	return c, parse.QuantityUnit{Pieces: 1}
 }
 
-// inPieces converts a quantity of loose stones.
-func (r *reading) inPieces(quantity *column, count uint32) uint32 {
-	if quantity == nil || count == 0 {
-		return count
-	}
-	_, unit := r.quantityUnit()
-	if r.pricedByUnit = unit.Pieces != 1; unit.Pieces == 0 && count > 1 {
-		r.fail(quantity, "a number of stones, but the row's unit is a weight or a length")
-	}
-	return timesPieces(count, unit.Pieces)
-}
-
 // timesPieces saturates above the largest count, which the rules then refuse.
 func timesPieces(count, factor uint32) uint32 {
 	return uint32(min(uint64(count)*uint64(factor), ledger.PiecesMax+1))
-}
-
-// readAmount returns how many equal pieces the row stands for. A quantity in grams or carats becomes its weight.
-func (b *bill) readAmount() uint32 {
-	unitColumn, unit := b.quantityUnit()
-	c, text := b.roleCell("quantity")
-	countsSinglePieces := unit.Pieces == 1 || text == "" || strings.HasPrefix(text, "-") || b.isLong
-	if countsSinglePieces {
-		return b.readQuantity()
-	}
-	b.pricedByUnit = true
-	if b.hasWeights() && !IsTyped(b.answer) { // they may be those of a piece, of a unit or of the row
-		b.doubtCell(UnclearAmount, unitColumn)
-		b.warn("weights beside a quantity that does not count single pieces are not recorded", b.cite(unitColumn))
-		b.dropWeights()
-		b.fine, b.anyMetal = 0, 0
-	}
-	switch {
-	case unit.Pieces > 1:
-		b.quantityColumn = c
-		return timesPieces(b.readQuantity(), unit.Pieces)
-	case unit.Mass == parse.AnyOunce:
-		b.askCell(unitColumn, "ozt for troy ounces, or avdp for ordinary ones", "ozt", "avdp")
-	case unit.Mass != "":
-		style := c.roleStyle
-		style.Unit = unit.Mass
-		if mass, err := parse.Mass(text, style); b.accept(c, err) {
-			b.gross = mass
-		}
-	default:
-		b.warn("a length is recorded as one piece", text+" "+b.text(unitColumn))
-	}
-	return 1
 }
 
 // splitRepeatedGroups numbers the stone groups of a table that repeats its headers: Stone, Stone Wt, Stone, Stone Wt.
@@ -209,42 +164,6 @@ func (t *guess) splitRepeatedGroups() {
 // numberAfterPoint matches what programs add to a header that occurs again, as in "Stone Wt.1".
 var numberAfterPoint = lazyregexp.New(`\.\d+$`)
 
-// placeTotalWeight gives the only unweighed stones of a piece what the others leave of the total.
-func (b *bill) placeTotalWeight() {
-	c, text := b.roleCell("total-carat")
-	if text == "" {
-		return
-	}
-	total := b.carats(c)
-	var known uint64
-	var unweighed []*stoneLine
-	for _, s := range b.stones {
-		if s.Material == otherMaterial || c.role.stone != nil && !s.SameKind(*c.role.stone) {
-			continue
-		}
-		if known += s.Micrograms; s.Micrograms == 0 {
-			unweighed = append(unweighed, s)
-		}
-	}
-	const slack = parse.MicrogramsPerCarat / 50 // lists round each weight
-	switch {
-	case total == 0:
-	case b.incomplete && b.Materials.has(UnnamedParts), b.unreadGroups != nil, len(unweighed) > 1:
-		b.doubtCell(UnclearAmount, c)
-	case len(unweighed) == 1 && total > known:
-		unweighed[0].Micrograms, unweighed[0].mayShare = total-known, c.role.stone == nil
-	case known == 0 && c.role.stone != nil:
-		b.stones = append(b.stones, &stoneLine{Part: *c.role.stone})
-		b.stones[len(b.stones)-1].Micrograms = total
-	case known == 0:
-		b.placeUnnamed([]*stoneLine{{Part: parse.Part{Micrograms: total}, mayShare: true}}, 0)
-	case total > known+slack:
-		b.doubt(UnnamedParts, b.cite(c))
-	case total+slack < known || unweighed != nil:
-		b.doubtCell(Competing, c)
-	}
-}
-
 const sharedAmount = "it may be that of several kinds of stone"
 
 // accountsFor reports whether a weight or count only repeats what is known of one of the lines, or of all together.
@@ -263,33 +182,6 @@ func accountsFor(lines []*stoneLine, amount *stoneLine) bool {
 }
 
 var diamondTotal = lazyregexp.New(`(?i)tdw|dtw`)
-
-// dropSharedAmounts leaves a weight or count unknown if it may include stones that the bill lacks, as in "Morg/Dia".
-func (b *bill) dropSharedAmounts() {
-	if b.Materials.Sure() {
-		return
-	}
-	isMissing := func(p parse.Part) bool { return p.Material != otherMaterial && b.linesOf(p) == nil }
-	for _, k := range b.claims {
-		isProse := k.rank == inAside || k.rank == inDescription && b.byRole["name"] != nil
-		mayBeStone := func(word string) bool {
-			return !slices.ContainsFunc(b.list.suggestions(word), namesMetal) && !b.meantLoose
-		}
-		hasUnknownStone := slices.ContainsFunc(k.Suspect, mayBeStone) ||
-			k.column.plays("stones") && k.Unknown != nil && strings.ContainsAny(b.text(k.column), "/&+")
-		lacksNoStone := isProse || k.column.plays("metal") || !hasUnknownStone && !slices.ContainsFunc(k.Parts, isMissing)
-		if lacksNoStone {
-			continue
-		}
-		for _, s := range b.stones {
-			isInColumn := s.mayShare && (s.slot == "" || !s.byName || k.column.plays("stones") && k.column.role.slot == s.slot)
-			isInText := s.amountsFrom == k.Statement && s.Count == 0 && k.Total && !diamondTotal.MatchString(b.text(k.column))
-			if hasAmount(s.Part) && (isInColumn || isInText) {
-				b.dropAmounts(s)
-			}
-		}
-	}
-}
 
 func (c *column) isAmount() bool {
 	return c.plays("carat", "total-carat", "pieces", "weight", "gross-weight", "metal-weight", "fine-weight") || c.means("carat", "pieces")

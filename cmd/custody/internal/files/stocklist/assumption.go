@@ -60,7 +60,7 @@ func (r *reading) assume(about, value, why string, q *Question) {
 }
 
 // assumeDefaults notes the defaults of a good row that no reader has noted.
-func (r *reading) assumeDefaults() {
+func (r rowSummary) assumeDefaults() {
 	if !r.goods {
 		r.assumeOfStones()
 	}
@@ -75,7 +75,7 @@ func (r *reading) assumeDefaults() {
 	}
 }
 
-func (r *reading) assumeOfStones() {
+func (r rowSummary) assumeOfStones() {
 	r.assumeUnit()
 	if r.Register.Treatments == nil {
 		r.assume(KeyTreatment, "treatment not known", "none is recorded, and neither is \"untreated\"", nil)
@@ -88,7 +88,7 @@ func (r *reading) assumeOfStones() {
 	}
 }
 
-func (r *reading) assumeUnit() {
+func (r rowSummary) assumeUnit() {
 	c, text := r.cell("carat")
 	switch _, unit := r.cell("weight-unit"); {
 	case unit != "" || strings.ContainsFunc(text, unicode.IsLetter):

@@ -37,8 +37,11 @@ func (c *column) stonesIn(text string) []parse.Part {
 	return found
 }
 
+// stoneReader puts on a bill the stones of each group of columns, with all that the group says of them.
+type stoneReader struct{ *bill }
+
 // readStones reads the columns about stones. It returns the slots that have a weight or count and no kind.
-func (b *bill) readStones() (unnamed []*stoneLine) {
+func (b stoneReader) readStones() (unnamed []*stoneLine) {
 	from := len(b.stones)
 	for _, c := range b.byRole["materials"] {
 		if text := b.text(c); text != "" && (!b.isExported() || c.key == "bill") {
@@ -72,8 +75,8 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 				b.mark(UnclearAmount, sharedAmount)
 			}
 		case len(named) == 1:
-			named[0].Micrograms = agreed(b, named[0], line.Micrograms, named[0].Micrograms)
-			named[0].Count = agreed(b, named[0], line.Count, named[0].Count)
+			named[0].Micrograms = agreed(b.bill, named[0], line.Micrograms, named[0].Micrograms)
+			named[0].Count = agreed(b.bill, named[0], line.Count, named[0].Count)
 			line.Part = named[0]
 			b.stones = append(b.stones, line)
 		case present:
@@ -88,7 +91,7 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 
 // addListedStones adds the stones of a cell of materials. Stones that an earlier cell of the row names too are the same
 // stones, unless both cells weigh or count them. The row's own lines begin at from.
-func (b *bill) addListedStones(c *column, parts []parse.Part, from int) {
+func (b stoneReader) addListedStones(c *column, parts []parse.Part, from int) {
 	earlier := slices.Clone(b.stones[from:])
 	for _, part := range parts {
 		at := slices.IndexFunc(earlier, func(s *stoneLine) bool { return s.SameKind(part) && !(hasAmount(s.Part) && hasAmount(part)) })
@@ -103,7 +106,7 @@ func (b *bill) addListedStones(c *column, parts []parse.Part, from int) {
 }
 
 // dropRepeatedStones removes those of the first lines, from a column of materials, that only name the stones of a group.
-func (b *bill) dropRepeatedStones(listed int) {
+func (b stoneReader) dropRepeatedStones(listed int) {
 	ofGroups := slices.Clone(b.stones[listed:])
 	kept := slices.DeleteFunc(b.stones[:listed], func(s *stoneLine) (isRepeated bool) {
 		for _, other := range ofGroups {
@@ -131,7 +134,7 @@ func saysNoStones(text string) bool {
 }
 
 // readSlot sets a slot's weight and count, and returns the stones that its cells or headers name.
-func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
+func (b stoneReader) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 	var implied *parse.Part
 	var weighed *column
 	for _, c := range b.columns {
@@ -203,7 +206,7 @@ func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
 }
 
 // placeUnnamed finds the kind of stones that have only a weight or count. The row's own lines begin at from.
-func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
+func (b stoneReader) placeUnnamed(unnamed []*stoneLine, from int) {
 	// A name speaks of the center stone before any other.
 	slices.SortStableFunc(unnamed, func(a, b *stoneLine) int { return falseFirst(isCenter(b.slot), isCenter(a.slot)) })
 	for _, line := range unnamed {
@@ -271,7 +274,7 @@ var caratsInText = lazyregexp.New(`(?i)\d*\.?\d+ ?(?:cts?|carats?)\b`)
 
 // narrow returns the one of some stones that a group's weight belongs to: that with the same weight in the row's texts,
 // or else that of the group's usual kind. If there is no such one, it returns all.
-func (b *bill) narrow(stones []*stoneLine, group *stoneLine, usual []parse.Part) []*stoneLine {
+func (b stoneReader) narrow(stones []*stoneLine, group *stoneLine, usual []parse.Part) []*stoneLine {
 	hasWeight := func(s *stoneLine) bool { return group.Micrograms != 0 && s.Micrograms == group.Micrograms }
 	standsBeforeWeight := func(s *stoneLine) bool {
 		for _, text := range b.labels("name", "description") {
@@ -298,29 +301,12 @@ func (b *bill) narrow(stones []*stoneLine, group *stoneLine, usual []parse.Part)
 // twoOfAKind matches the name of a piece that has a center stone in each of its parts, or several in a row.
 var twoOfAKind = lazyregexp.New(`(?i)\b(ear\w*|ers?|studs?|hoops?|drops|pair|pr|cuff ?links?|set|(two|three|five|[2-9])[ -]?stones?|trilogy|toi)\b`)
 
-// countCenterStone counts the stone of a confirmed center group as one, unless the row speaks of several.
-func (b *bill) countCenterStone(s *stoneLine) {
-	needsNoCount := !b.isConfirmed || !isCenter(s.slot) || s.Count != 0 || b.Materials.has(UnclearAmount)
-	if needsNoCount {
-		return
-	}
-	hasOtherKind := b.hasStone(func(other *stoneLine) bool { return other != s && other.slot == s.slot })
-	isCountedOrPlural := slices.ContainsFunc(b.columns, func(c *column) bool {
-		text := b.cells.Cell(c.index)
-		isPlural := c.plays("stones") && (parse.Several(text) || b.anyClaim(func(k claim) bool { return k.column == c && k.Plural }))
-		return c.role.slot == s.slot && text != "" && (c.plays("pieces") || isPlural)
-	})
-	if !hasOtherKind && !isCountedOrPlural && !slices.ContainsFunc(b.names(), twoOfAKind.MatchString) {
-		s.Count = 1
-	}
-}
-
-func (b *bill) slotIsGraded(slot string) bool {
+func (b stoneReader) slotIsGraded(slot string) bool {
 	return slices.ContainsFunc(b.byRole["color"], func(c *column) bool { return c.role.slot == slot && b.text(c) != "" && isDiamondColour(b.text(c)) })
 }
 
 // mergeCounts adds a row that has only a count to the line above, whose weight is that of both.
-func (b *bill) mergeCounts(from int) {
+func (b stoneReader) mergeCounts(from int) {
 	if from == 0 || len(b.stones) != from+1 || b.isLong {
 		return
 	}
@@ -337,7 +323,7 @@ func (b *bill) mergeCounts(from int) {
 }
 
 // readSources reads all else that a row says of its own lines.
-func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
+func (b stoneReader) readSources(metals []*metalLine, stones []*stoneLine) {
 	if b.isExported() {
 		return
 	}
@@ -376,7 +362,7 @@ var askOrigin = &Question{
 }
 
 // isStonesOrigin reports whether a column called just "origin" is about the stones. Of jewelry it often means "made in".
-func (b *bill) isStonesOrigin(c *column, metals []*metalLine, stones []*stoneLine) bool {
+func (b stoneReader) isStonesOrigin(c *column, metals []*metalLine, stones []*stoneLine) bool {
 	switch answer := b.list.answers[KeyOrigin]; {
 	case answer == "mined" && len(stones) == 0, strings.EqualFold(b.text(c), "recycled"):
 		b.readMetalOrigin(c, metals)
@@ -391,7 +377,7 @@ func (b *bill) isStonesOrigin(c *column, metals []*metalLine, stones []*stoneLin
 	return false
 }
 
-func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
+func (b stoneReader) readMetalOrigin(c *column, metals []*metalLine) {
 	metals = slices.DeleteFunc(slices.Clone(metals), func(m *metalLine) bool {
 		return m.Metal >= custodyv1.Metal_METAL_COPPER || c.role.alloy != nil && c.role.alloy.Metal != m.Metal
 	})
@@ -408,10 +394,10 @@ func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
 	for _, m := range metals {
 		m.originColumns = columns
 	}
-	if b.originColumn(columns, 0) != c {
+	if (originReader{b.reading}).originColumn(columns, 0) != c {
 		return
 	}
-	origin := b.statedOrigin(c)
+	origin := originReader{b.reading}.statedOrigin(c)
 	for _, m := range metals {
 		m.origin = origin
 	}
@@ -419,7 +405,7 @@ func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
 
 // describeStones gives a cell to the stones of its slot. One without a slot is about the only stones, or else
 // about those that it can be said of.
-func (b *bill) describeStones(c *column, stones []*stoneLine) {
+func (b stoneReader) describeStones(c *column, stones []*stoneLine) {
 	text, _ := b.raw(c)
 	subjects := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool {
 		named := c.namedStone()
@@ -495,7 +481,7 @@ func (b *bill) describeStones(c *column, stones []*stoneLine) {
 	}
 }
 
-func (b *bill) readStoneTreatment(c *column, s *stoneLine) {
+func (b stoneReader) readStoneTreatment(c *column, s *stoneLine) {
 	text := b.text(c)
 	if isYes(text) {
 		text = strings.TrimSuffix(c.text, "?")
@@ -508,7 +494,7 @@ func (b *bill) readStoneTreatment(c *column, s *stoneLine) {
 }
 
 // readStoneNature takes a nature other than natural as a reason for doubt, unless it is clear which stones are meant.
-func (b *bill) readStoneNature(c *column, s *stoneLine, isSole bool) {
+func (b stoneReader) readStoneNature(c *column, s *stoneLine, isSole bool) {
 	text, _ := b.raw(c)
 	kind, err := parse.ReadKind(text)
 	if yes, isFlag := parse.YesNo(text); isFlag {
@@ -538,7 +524,7 @@ func (b *bill) readStoneNature(c *column, s *stoneLine, isSole bool) {
 }
 
 // readStoneReport puts a report's number on the piece, since a line of its bill has none.
-func (b *bill) readStoneReport(c *column, s *stoneLine) {
+func (b stoneReader) readStoneReport(c *column, s *stoneLine) {
 	lab, number, err := parse.Report(b.text(c))
 	for _, own := range b.byRole["lab"] {
 		if own.role.slot == c.role.slot && b.text(own) != "" {
@@ -558,5 +544,17 @@ func (b *bill) readStoneReport(c *column, s *stoneLine) {
 		b.fail(c, "the report of a natural stone: numbers with LG are for laboratory-grown ones")
 	} else if typedgoods.GrownNumber.MatchString(number) {
 		s.Nature = cmp.Or(s.Nature, labGrown)
+	}
+}
+
+// askSetStone asks which stones a cell of a piece means.
+func (b stoneReader) askSetStone(c *column) {
+	b.askRole(c, "a kind of stone, such as diamond, ruby or cubic zirconia", otherGem, "other laboratory-grown gem", "other material", "none")
+	q := b.questions[len(b.questions)-1]
+	q.Labels = map[string]string{otherGem: otherGem + parse.OfUnknownNature}
+	if c.saysNotNatural(b.text(c)) {
+		q.Choices = append(q.Choices, "laboratory-grown diamond")
+	} else {
+		q.Choices = append(q.Choices, "diamond", "cubic zirconia")
 	}
 }

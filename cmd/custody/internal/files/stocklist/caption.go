@@ -185,18 +185,8 @@ func (c *column) stray(text string) caption {
 	return rest
 }
 
-// captionOn returns the nearest caption that speaks of a topic, or nil.
-func (r *reading) captionOn(topic parse.Topics) *caption {
-	for i, c := range slices.Backward(r.captions) {
-		if c.topics.Has(topic) {
-			return &r.captions[i]
-		}
-	}
-	return nil
-}
-
 // withCaptions asks about captions that contradict what would be assumed of the row, and adds the answers to said.
-func (r *reading) withCaptions(said parse.Kind) parse.Kind {
+func (r kindReader) withCaptions(said parse.Kind) parse.Kind {
 	for _, c := range slices.Backward(r.captions) {
 		answer := r.list.answers[c.key("kind")]
 		kind, err := parse.ReadKind(answer)
@@ -232,7 +222,7 @@ func (r *reading) withCaptions(said parse.Kind) parse.Kind {
 }
 
 // contradictsStone reports whether a caption names another stone than the row would be taken for.
-func (r *reading) contradictsStone(kind parse.Kind) bool {
+func (r kindReader) contradictsStone(kind parse.Kind) bool {
 	switch {
 	case kind.Mixed && !strings.Contains(kind.Species, "other"): // "Diamonds and rubies"
 		return false
@@ -246,7 +236,7 @@ func stoneChoice(kind parse.Kind) string {
 	return words.OneLine(words.InFull(kind.Nature) + " " + kind.Species + " " + words.Of(max(kind.Material, gem)))
 }
 
-func (r *reading) askCaption(c caption, choices ...string) {
+func (r kindReader) askCaption(c caption, choices ...string) {
 	r.blocking = append(r.blocking, &Question{
 		Key:     c.key("kind"),
 		Text:    fmt.Sprintf("What are the goods with %s?", c),

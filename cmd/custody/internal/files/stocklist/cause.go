@@ -51,7 +51,7 @@ type cause struct {
 const theMetalUnderPlating = "the metal under the plating"
 
 // causes returns what the doubts of a row come from, as far as one answer can settle that for other rows too.
-func (r *reading) causes() (found []cause) {
+func (r rowSummary) causes() (found []cause) {
 	var plain []string
 	for _, d := range r.Materials.Doubts {
 		for _, word := range d.Words {
@@ -117,14 +117,14 @@ func (l *List) countCauses(r *reading) {
 	if r.Materials.Sure() || IsTyped(r.answer) {
 		return
 	}
-	for _, key := range r.causes() {
+	for _, key := range (rowSummary{r}).causes() {
 		c := l.causes[key]
 		if c == nil {
 			c = &Cause{}
 			l.causes[key] = c
 		}
 		if c.Lines++; c.Lines <= causeExamples {
-			c.Examples = append(c.Examples, Example{r.Place, r.excerpt(key)})
+			c.Examples = append(c.Examples, Example{r.Place, rowSummary{r}.excerpt(key)})
 		}
 	}
 }
@@ -138,7 +138,7 @@ func (l *List) countCellQuestion(r *reading, q *Question) {
 		l.causes[key] = c
 	}
 	if c.Lines++; c.Lines <= causeExamples {
-		c.Examples = append(c.Examples, Example{r.Place, r.excerpt(key)})
+		c.Examples = append(c.Examples, Example{r.Place, rowSummary{r}.excerpt(key)})
 	}
 }
 
@@ -146,7 +146,7 @@ func (l *List) countCellQuestion(r *reading, q *Question) {
 const excerptWords = 6
 
 // excerpt returns the row's stock number and name, and the words around the subject if the name lacks it.
-func (r *reading) excerpt(key cause) string {
+func (r rowSummary) excerpt(key cause) string {
 	name := words.OneLine(fmt.Sprintf("%s %.70s", r.Stock, cmp.Or(r.wording, r.Name)))
 	word, _, _ := strings.Cut(strings.ReplaceAll(key.subject, " ", ","), ",")
 	hasWord := func(text string) bool { return slices.Contains(parse.Words(text), word) }

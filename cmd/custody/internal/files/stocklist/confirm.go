@@ -98,8 +98,11 @@ func (l *List) use(key string) string {
 	return answer
 }
 
+// billEditor applies the shop's answer for a row or its group to a checked bill.
+type billEditor struct{ *bill }
+
 // confirm applies the shop's answer for the row, or else for its group.
-func (b *bill) confirm() {
+func (b billEditor) confirm() {
 	if b.id == "" { // edited loose stones have theirs already
 		b.id = b.rowID()
 	}
@@ -122,7 +125,7 @@ func (b *bill) confirm() {
 }
 
 // yieldToEdit drops what was wrong with the cells that an edit has replaced.
-func (b *bill) yieldToEdit() {
+func (b billEditor) yieldToEdit() {
 	var kept []*Problem
 	for _, p := range b.problems {
 		if p.Column > 0 && !b.columns[p.Column-1].plays(append(partMeanings, "fineness")...) {
@@ -142,7 +145,7 @@ func (b *bill) yieldToEdit() {
 
 // groupKey returns the key that the row's group is answered under. Earlier releases left origins out of it, and their
 // answers still hold.
-func (b *bill) groupKey() string {
+func (b billEditor) groupKey() string {
 	l := b.list
 	key, old := proposalPrefix+strings.ToLower(b.materials(true)), proposalPrefix+b.materials(false)
 	hasOnlyOldAnswer := l.answers[key] == "" &&
@@ -158,7 +161,7 @@ func (b *bill) groupKey() string {
 	return key
 }
 
-func (b *bill) confirmGroup(key string) {
+func (b billEditor) confirmGroup(key string) {
 	l := b.list
 	materials, shown := b.materials(true), b.materialsIn(hallmark, true)
 	answer := l.use(key)
@@ -183,7 +186,7 @@ func (b *bill) confirmGroup(key string) {
 }
 
 // choose applies an answer that names no materials.
-func (b *bill) choose(answer string) {
+func (b billEditor) choose(answer string) {
 	switch answer {
 	case confirmPart:
 		b.incomplete = true

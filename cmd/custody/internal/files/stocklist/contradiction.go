@@ -5,14 +5,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
 // This file makes a row whose cells contradict each other record only what all of them allow.
 
 // settleContradictions holds the columns of a piece against its name.
-func (b *bill) settleContradictions() {
+func (b billChecker) settleContradictions() {
 	// In a web shop's export, one name covers variants of several materials.
 	if b.shop != nil || !b.Materials.has(Competing) {
 		return
@@ -29,7 +28,7 @@ func (b *bill) settleContradictions() {
 }
 
 // settleRivalStones takes the kind from a column's stones if the name has another kind in their place.
-func (b *bill) settleRivalStones(named []parse.Part) {
+func (b billChecker) settleRivalStones(named []parse.Part) {
 	var confirmed []*stoneLine
 	var rivals []parse.Part
 	for _, p := range named {
@@ -59,7 +58,7 @@ func (b *bill) settleRivalStones(named []parse.Part) {
 }
 
 // settleRivalMetals drops the fineness, or the whole metal, that the name contradicts. A bare "gold" may be a color.
-func (b *bill) settleRivalMetals(named []parse.Alloy) {
+func (b billChecker) settleRivalMetals(named []parse.Alloy) {
 	hasNoRival := len(b.metals) != 1 || len(named) != 1 || named[0].Plating || b.hasMetal(named[0])
 	if hasNoRival {
 		return
@@ -74,7 +73,7 @@ func (b *bill) settleRivalMetals(named []parse.Alloy) {
 }
 
 // settleRivalFineness leaves the fineness unknown if the column of metals and that of finenesses give different ones.
-func (b *bill) settleRivalFineness() {
+func (b billChecker) settleRivalFineness() {
 	if len(b.byRole["fineness"]) != 1 {
 		return
 	}
@@ -112,28 +111,8 @@ func agreed[T uint32 | uint64](b *bill, stone parse.Part, first, second T) T {
 	return max(first, second)
 }
 
-// checkNamedKind refuses loose stones whose name has only other kinds than their columns, since they need a kind.
-func (r *reading) checkNamedKind() {
-	if d := r.Register.Description; len(parse.Stones(d.Species)) > 1 { // ruby and sapphire are both corundum
-		d.Species = vocabulary.SpeciesGroup(d.Species)
-		return
-	}
-	var named []parse.Part
-	for c, st := range r.stoneStatements {
-		if c.means("name") {
-			named = append(named, st.Parts...)
-		}
-	}
-	isRecorded := func(p parse.Part) bool {
-		return p.SameKind(parse.Part{Material: r.Register.Material, Species: r.Register.Description.Species, Name: p.Name})
-	}
-	if named != nil && !slices.ContainsFunc(named, isRecorded) {
-		r.fail(r.column("name"), "the same kind of stone as in the row's other cells")
-	}
-}
-
 // settleRivalWeight leaves a piece unweighed if its texts give one weight, and no column comes near that.
-func (b *bill) settleRivalWeight() {
+func (b billChecker) settleRivalWeight() {
 	isNotComparable := b.shop != nil || b.gross == 0 || b.form != finished || b.list.answers[KeyQuantity] == "all"
 	if isNotComparable {
 		return
@@ -143,29 +122,6 @@ func (b *bill) settleRivalWeight() {
 	if len(stated) == 1 && !isNear(b.gross) && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return isNear(m.Micrograms) }) {
 		b.mark(Competing, grams(stated[0]), grams(b.gross))
 		b.gross = 0
-	}
-}
-
-// settleRivalTraits takes from loose stones the count, origin and treatment that the words beside their name contradict.
-func (r *reading) settleRivalTraits(named parse.Part) {
-	g := r.Register
-	countsDiffer := named.Count > 1 && g.Count > 1 && named.Count != g.Count && !r.each
-	if countsDiffer {
-		r.mark(Competing, "the number of stones")
-		g.Form, g.Count = bulk, 0
-	}
-	isOther := func(code string) bool { return !slices.Contains(named.Countries, code) }
-	if origin := g.Origin[0]; named.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
-		r.mark(Competing, typedgoods.CountryNames(named.Countries), typedgoods.CountryNames(origin.Countries))
-		r.partly = append(r.partly, r.byField["origin"]...)
-		origin.Countries = eitherCountry(origin.Countries, named.Countries)
-		origin.Mine, origin.Producer = "", ""
-	}
-	// A stated treatment stays on the record, since a buyer must be told of it.
-	if codes := g.Treatments.GetCodes(); codes != nil && !slices.Contains(codes, "N") {
-		if c, name := r.cell("name"); name != "" && deniesTreatment.MatchString(name) {
-			r.doubtCell(Competing, c)
-		}
 	}
 }
 

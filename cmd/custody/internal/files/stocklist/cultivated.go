@@ -15,7 +15,7 @@ const (
 )
 
 // cultivatedOrigin returns nil, with a warning, unless the goods and the rules in force can have the origin.
-func (r *reading) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.Nature) *typedgoods.Origin {
+func (r originReader) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.Nature) *typedgoods.Origin {
 	switch place := typedgoods.CountryNames(origin.Countries); {
 	case origin.Kind != typedgoods.CultivationOf(nature):
 		r.warn("only cultured pearls are farmed, and only laboratory-grown stones are grown; the country is not recorded", place)
@@ -28,7 +28,7 @@ func (r *reading) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.N
 }
 
 // cultivationIn returns whether a cell or its header says "farmed in" or "grown in", or else 0, and the rest of the cell.
-func (r *reading) cultivationIn(c *column, nature custodyv1.Nature) (kind custodyv1.OriginKind, rest string) {
+func (r *rowCells) cultivationIn(c *column, nature custodyv1.Nature) (kind custodyv1.OriginKind, rest string) {
 	text, _ := r.raw(c)
 	kind, rest = typedgoods.CutCultivation(text)
 	if kind == 0 {
@@ -41,7 +41,7 @@ func (r *reading) cultivationIn(c *column, nature custodyv1.Nature) (kind custod
 }
 
 // cultivatedCell reads a cell that says, itself or by its header, where goods were farmed or grown.
-func (r *reading) cultivatedCell(c *column) (origin *typedgoods.Origin, says bool) {
+func (r originReader) cultivatedCell(c *column) (origin *typedgoods.Origin, says bool) {
 	text, _ := r.raw(c)
 	kind, rest := r.cultivationIn(c, r.Register.Nature)
 	if kind == 0 || c.isEmpty(text) {

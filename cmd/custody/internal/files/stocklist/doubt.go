@@ -8,7 +8,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
 // concern is something that an unread cell may say against what is assumed of its row.
@@ -35,9 +38,12 @@ var (
 	}
 )
 
+// looseChecker holds assembled loose stones against the words of their row.
+type looseChecker struct{ *reading }
+
 // checkUnconfirmedColumns asks about every cell of loose stones that the ledger does not get and that may change what
 // they are, until somebody has confirmed the columns.
-func (r *reading) checkUnconfirmedColumns() {
+func (r looseChecker) checkUnconfirmedColumns() {
 	if r.isConfirmed || r.isExported() {
 		return
 	}
@@ -49,13 +55,13 @@ func (r *reading) checkUnconfirmedColumns() {
 }
 
 // asksAbout reports whether the row has a question about what an unconfirmed column or its cell means.
-func (r *reading) asksAbout(c *column) bool {
+func (r looseChecker) asksAbout(c *column) bool {
 	isAsked := slices.ContainsFunc(r.problems, func(p *Problem) bool { return p.Column == c.index+1 })
 	return !r.isConfirmed && isAsked || slices.ContainsFunc(r.blocking, func(q *Question) bool { return q.Header == c.name() })
 }
 
 // checkMentions holds names and unread cells against the kind of goods that was assumed.
-func (r *reading) checkMentions() {
+func (r looseChecker) checkMentions() {
 	isAssumed := r.said.Material == 0 && r.said.Species == "" && (r.material == 0 || r.material == gem)
 	for _, c := range r.columns {
 		text, _ := r.raw(c)
@@ -79,7 +85,7 @@ func (r *reading) checkMentions() {
 	}
 }
 
-func (r *reading) checkUnread() {
+func (r looseChecker) checkUnread() {
 	for _, c := range r.columns {
 		unread := c.field == nil || c.means("name")
 		isReadInFull := c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c)
@@ -123,14 +129,14 @@ func (r *reading) checkUnread() {
 }
 
 // gradedInFull reports whether a row without a colour is otherwise graded as diamonds are.
-func (r *reading) gradedInFull() bool {
+func (r looseChecker) gradedInFull() bool {
 	d := r.Register.Description
 	graded := d.Cut != "" || hasDigit(d.Clarity) || d.Clarity == "IF" || len(r.Register.OutsideIds) > 0
 	return d.Colour == "" && graded && (r.hasDiamonds || r.column("table") != nil)
 }
 
 // contradictsDiamond reports whether a cell names another stone in a row that is only assumed to be a diamond.
-func (r *reading) contradictsDiamond(c *column, text string) bool {
+func (r looseChecker) contradictsDiamond(c *column, text string) bool {
 	cannotContradict := r.Register.Material != diamond || r.said.Material != 0 || r.material != 0 || len(text) >= nameBytesMax || parse.Link(text)
 	if cannotContradict {
 		return false
@@ -323,11 +329,6 @@ func (t *table) isForeign(c *column) bool {
 	return t.foreign || strings.ContainsFunc(c.text, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) })
 }
 
-// isExported reports whether the row comes from 'custody list', and so was checked when it was registered.
-func (r *reading) isExported() bool {
-	return slices.ContainsFunc(r.columns, func(c *column) bool { return c.key == "ledgeritem" && r.text(c) != "" })
-}
-
 // namesTreatment leaves out codes, which look like grades: G-H.
 func namesTreatment(text string) bool {
 	codes, err := parse.Treatments(text)
@@ -339,4 +340,115 @@ func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789")
 func isYes(text string) bool {
 	yes, _ := parse.YesNo(text)
 	return yes
+}
+
+// checkLooseWords raises a doubt for each word that may change what the stones are, and that is not recorded.
+func (r looseChecker) checkLooseWords() {
+	if r.isExported() {
+		return
+	}
+	g := r.Register
+	for c, st := range r.stoneStatements {
+		for _, word := range st.Unknown {
+			mayBeShorthand := r.list.suggestions(word) != nil || r.said.Material == 0 && !r.gradedAsDiamond()
+			mayBeBrand := slices.Contains(st.Brands, word) && g.Nature == natural && g.OutsideIds == nil
+			isHarmless := g.Nature == labGrown && parse.GrownCode(word) || !slices.Contains(parse.Leftover(r.text(c)), word)
+			mayChangeStones := !isHarmless && !slices.Contains(r.cited, c) &&
+				(c.means("species", "material") || c.hasJewelry || mayBeShorthand || mayBeBrand)
+			if mayChangeStones {
+				r.mark(UnknownWords, word)
+			}
+		}
+		if c.means("species") && st.Unknown == nil && namesTreatmentCode(r.unsignedWords(c, c.gloss(r.text(c)).text)) {
+			r.doubtCell(UnclearTreatment, c)
+		}
+	}
+	r.checkNamedAmounts()
+	if c := r.treatedCellBeyond(g.Treatments.GetCodes()); c != nil && g.Nature != labGrown {
+		r.doubtCell(UnclearTreatment, c)
+		r.warn(unrecordedTreatment, r.cite(c))
+		if slices.Contains(g.Treatments.GetCodes(), "N") {
+			g.Treatments = nil
+		}
+	}
+	for _, c := range r.columns {
+		text := r.text(c)
+		if text == "" || c.use.Meaning != "note" || c.field != nil {
+			continue
+		}
+		topics := r.cellTopics(c, text)
+		speaksOfOtherGoods := topics.Has(parse.Stage) || topics.Has(parse.Jewelry) && r.mapping.Rows == Mixed ||
+			r.contradictsDiamond(c, text) && namesOtherStone(text)
+		if speaksOfOtherGoods {
+			r.doubtCell(OtherKind, c)
+		}
+	}
+	tradeReader{r.reading}.checkOwnerHints()
+	if g.Nature == natural {
+		r.askAboutSilentTreatments()
+	}
+	looseReader{r.reading}.takeNamedColor()
+}
+
+// checkNamedAmounts holds the kind, count and weight in the name against those of the columns.
+func (r looseChecker) checkNamedAmounts() {
+	g := r.Register
+	stone, isSeveral := r.namedStone()
+	r.settleRivalTraits(stone)
+	weight := g.Mass.Micrograms
+	const slack = parse.MicrogramsPerCarat / 10 // names round
+	switch {
+	case isSeveral:
+		r.mark(Competing, "several kinds of stone")
+		r.checkNamedKind()
+	case stone.Count > 1 && g.Form == single:
+		g.Form = bulk
+		r.mark(UnclearAmount, telling.Count(int(stone.Count), "stone"))
+	case stone.Micrograms != 0 && g.Form == single && max(weight, stone.Micrograms)-min(weight, stone.Micrograms) > slack:
+		r.mark(Competing, typedgoods.ExactWeight(stone.Micrograms, gem), typedgoods.ExactWeight(weight, gem))
+		r.fail(r.column("carat"), "the same weight as beside the name of the stone")
+	}
+}
+
+// checkNamedKind refuses loose stones whose name has only other kinds than their columns, since they need a kind.
+func (r looseChecker) checkNamedKind() {
+	if d := r.Register.Description; len(parse.Stones(d.Species)) > 1 { // ruby and sapphire are both corundum
+		d.Species = vocabulary.SpeciesGroup(d.Species)
+		return
+	}
+	var named []parse.Part
+	for c, st := range r.stoneStatements {
+		if c.means("name") {
+			named = append(named, st.Parts...)
+		}
+	}
+	isRecorded := func(p parse.Part) bool {
+		return p.SameKind(parse.Part{Material: r.Register.Material, Species: r.Register.Description.Species, Name: p.Name})
+	}
+	if named != nil && !slices.ContainsFunc(named, isRecorded) {
+		r.fail(r.column("name"), "the same kind of stone as in the row's other cells")
+	}
+}
+
+// settleRivalTraits takes from loose stones the count, origin and treatment that the words beside their name contradict.
+func (r looseChecker) settleRivalTraits(named parse.Part) {
+	g := r.Register
+	countsDiffer := named.Count > 1 && g.Count > 1 && named.Count != g.Count && !r.each
+	if countsDiffer {
+		r.mark(Competing, "the number of stones")
+		g.Form, g.Count = bulk, 0
+	}
+	isOther := func(code string) bool { return !slices.Contains(named.Countries, code) }
+	if origin := g.Origin[0]; named.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
+		r.mark(Competing, typedgoods.CountryNames(named.Countries), typedgoods.CountryNames(origin.Countries))
+		r.partly = append(r.partly, r.byField["origin"]...)
+		origin.Countries = eitherCountry(origin.Countries, named.Countries)
+		origin.Mine, origin.Producer = "", ""
+	}
+	// A stated treatment stays on the record, since a buyer must be told of it.
+	if codes := g.Treatments.GetCodes(); codes != nil && !slices.Contains(codes, "N") {
+		if c, name := r.cell("name"); name != "" && deniesTreatment.MatchString(name) {
+			r.doubtCell(Competing, c)
+		}
+	}
 }

@@ -91,7 +91,7 @@ func (l *List) noteAnswer(r *reading) {
 func (t *table) restart(row sheet.Row, more []sheet.Row, heading parse.Kind, captions []caption) func() reading {
 	row.Cells = slices.Clone(row.Cells)
 	return func() reading {
-		return reading{table: t, cells: row, more: more, heading: heading, captions: slices.Clone(captions),
+		return reading{rowCells: rowCells{table: t, cells: row, more: more}, heading: heading, captions: slices.Clone(captions),
 			Row: Row{Place: Place{t.sheet.Name, row.Line}}}
 	}
 }

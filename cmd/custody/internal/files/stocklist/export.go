@@ -31,7 +31,7 @@ func (a Answers) namesColumn(meaning string) bool {
 }
 
 // applyProfile presets the meanings that the shop has not given to other columns.
-func (t *table) applyProfile() {
+func (t headerReader) applyProfile() {
 	for _, c := range t.columns {
 		uniform := c.share(func(text string) bool { return parse.Key(text) == parse.Key(c.samples[0]) }) == 100
 		c.preset = t.shop.Meaning(c.index, uniform)

@@ -95,52 +95,9 @@ func (b *bill) noteWord(word string) {
 	b.spelled = words.AppendOnce(b.spelled, word+"="+meaning)
 }
 
-// addImpliedParts adds what the shop says that "halo" or "bead" stands for, where the row lacks such a part.
-func (b *bill) addImpliedParts() {
-	if len(b.list.glossary) == 0 {
-		return
-	}
-	for _, k := range b.claims {
-		if k.rank == inAside {
-			continue
-		}
-		for _, word := range b.impliedParts(k) {
-			meaning := b.list.glossary[word]
-			if meaning == "" || !slices.Contains(b.impliedParts(k), word) {
-				continue
-			}
-			st := parse.ReadStatement(meaning)
-			if st.Parts == nil && st.Metals == nil && meaning != parse.NoMaterial {
-				continue
-			}
-			b.noteWord(word)
-			b.explained = append(b.explained, word)
-			b.proposeMetals(st.Metals)
-			b.proposeStones(claim{st, inDescription, k.column}, false)
-		}
-	}
-}
-
 // speciesAbbreviations are so ordinary that nobody is asked about them. "Aqua" and "peri" may be a color or a name, and
 // count only if a column of stones has them.
 var speciesAbbreviations = parse.Glossary{
 	"saph": "sapphire", "sapph": "sapphire", "sapp": "sapphire", "turq": "turquoise", "tanz": "tanzanite", "tourm": "tourmaline",
 	"ameth": "amethyst", "amth": "amethyst", "aqua": "aquamarine", "peri": "peridot",
-}
-
-// addAbbreviations adds those that the table uses to the list's glossary. The shop's own words outrank them.
-func (t *table) addAbbreviations() {
-	for _, c := range t.columns {
-		if !c.plays("stones", "materials", "name", "description") {
-			continue
-		}
-		for _, text := range c.samples {
-			for _, word := range parse.Words(text[:min(len(text), nameBytesMax)]) {
-				isClear := c.plays("stones") || word != "aqua" && word != "peri"
-				if meaning := speciesAbbreviations[word]; meaning != "" && isClear && t.list.glossary[word] == "" {
-					t.list.glossary[word] = meaning
-				}
-			}
-		}
-	}
 }

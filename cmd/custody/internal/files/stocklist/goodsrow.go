@@ -107,26 +107,6 @@ func (t *table) marksGoods(row sheet.Row) bool {
 
 var looseWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
 
-// saysLoose reports whether the row calls its goods loose stones. A "melee ring" is a ring.
-func (r *reading) saysLoose() bool {
-	names := r.names()
-	return slices.ContainsFunc(names, looseWord.MatchString) && !slices.ContainsFunc(names, describesJewelry)
-}
-
-// labels returns the cells with some roles, as plain text.
-func (r *reading) labels(meanings ...string) (texts []string) {
-	for _, meaning := range meanings {
-		for _, c := range r.byRole[meaning] {
-			if text := r.text(c); meaning == "description" && strings.Contains(text, "<") {
-				texts = append(texts, parse.HTMLText(text))
-			} else if text != "" {
-				texts = append(texts, text)
-			}
-		}
-	}
-	return texts
-}
-
 const (
 	metal = custodyv1.Material_MATERIAL_METAL
 	pearl = custodyv1.Material_MATERIAL_PEARL
@@ -151,51 +131,6 @@ var (
 	wornWord    = lazyregexp.New(`(?i)\b(chains?|bands?|charms?|cuffs?|pins?)\b`)
 )
 
-// names returns what the row calls its goods.
-func (r *reading) names() []string {
-	if r.byRole["name"] == nil {
-		return slices.DeleteFunc(r.labels("kind", "description"), func(text string) bool { return len(text) >= nameBytesMax })
-	}
-	return r.labels("kind", "name")
-}
-
-// form returns what the row is if it proves to be of one metal alone.
-func (r *reading) form() custodyv1.Form {
-	if form, ok := exportedForms[r.exportedCell("form")]; ok {
-		return form
-	}
-	labels := r.names()
-	if slices.ContainsFunc(labels, isSizingStock) { // whatever its category is, and also as "ring sizing stock"
-		return bulk
-	}
-	// A path in a web shop's tree of categories is less exact than the shop's own words.
-	slices.SortStableFunc(labels, func(a, b string) int { return falseFirst(strings.Contains(a, ">"), strings.Contains(b, ">")) })
-	for _, text := range labels {
-		text = withMore.ReplaceAllString(text, "")
-		worn := parse.Mentions(text).Jewelry || wornWord.MatchString(text) ||
-			parse.TopicsOf(text).Has(parse.Jewelry) && !barWord.MatchString(text) && !grainWord.MatchString(text) && !findingWord.MatchString(text) && !namesMetal(text)
-		switch {
-		case findingName.MatchString(text):
-			return component
-		case worn && !r.listsFindings():
-			return finished
-		case r.listsFindings(), findingWord.MatchString(text) && !grainWord.MatchString(text):
-			return component
-		case barWord.MatchString(text):
-			return single
-		case grainWord.MatchString(text):
-			return bulk
-		}
-	}
-	c, serial := r.roleCell("serial")
-	isBar := r.material == metal ||
-		serial != "" && (r.byRole["fine-weight"] != nil || r.label("refiner") != "" && labels == nil || strings.HasPrefix(c.key, "bar"))
-	if isBar {
-		return cmp.Or(forms[r.list.answers[KeyForm]], single)
-	}
-	return cmp.Or(forms[r.list.answers[KeyForm]], finished)
-}
-
 func isSizingStock(text string) bool { return strings.Contains(strings.ToLower(text), "sizing stock") }
 
 var exportedForms = map[string]custodyv1.Form{"single": single, "counted-parcel": single, "bulk": bulk, "part": component, "piece": finished}
@@ -204,14 +139,6 @@ func (t *table) listsFindings() bool {
 	return slices.ContainsFunc(t.columns, func(c *column) bool {
 		return strings.HasPrefix(c.key, "motif") || strings.HasPrefix(c.key, "finding")
 	})
-}
-
-// exportedCell returns a cell of a row that 'custody list' wrote, or "".
-func (r *reading) exportedCell(key string) string {
-	if at := slices.IndexFunc(r.columns, func(c *column) bool { return c.key == key }); at >= 0 && r.isExported() {
-		return r.text(r.columns[at])
-	}
-	return ""
 }
 
 // readGoods reads a row of jewelry or metal.
@@ -241,14 +168,15 @@ func (r *reading) readGoods() {
 	b.readVariations()
 	b.settleLoose()
 	b.noteSource()
-	b.confirm()
+	billEditor{b}.confirm()
 	r.Materials.Text = b.materialsText()
-	b.register()
+	registrar{b}.register()
 	r.assumeQuantity()
-	r.readPrice()
-	r.readPurchase()
-	r.checkOwnerHints()
-	r.readOwner()
+	trade := tradeReader{r}
+	trade.readPrice()
+	trade.readPurchase()
+	trade.checkOwnerHints()
+	trade.readOwner()
 	if slices.ContainsFunc(r.names(), noJewelry.MatchString) && len(b.stones) == 0 {
 		r.skip = "not jewelry"
 	}
@@ -279,44 +207,6 @@ func (r *reading) readQuantity() uint32 {
 		}
 	}
 	return 1
-}
-
-// isEach reports whether the weights of a row of several pieces are those of one. It asks if that is open.
-func (b *bill) isEach() bool {
-	c := b.quantityColumn
-	switch answer := b.list.answers[KeyQuantity]; {
-	case b.isExported():
-		return false
-	case answer != "":
-		return answer == "each"
-	case c.means("in-stock"): // a shop describes one of what it sells
-		return true
-	}
-	q := &Question{
-		Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: map[string]string{"each": "of each", "all": "of all together"},
-		Column: c.number,
-		Text:   "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
-	}
-	if b.hasOnlyTextWeights() {
-		b.dropWeights()
-		b.assume(KeyWeighs, "weights in the names of several equal pieces are not recorded", "they may be of each or of all", q)
-	} else {
-		b.blocking = append(b.blocking, q)
-	}
-	return true
-}
-
-// notGoodsRow says why a row of a list of jewelry is skipped, or "" if it is meant as goods.
-func (r *reading) notGoodsRow() string {
-	switch {
-	case r.isNote():
-		return "a heading or note"
-	case !slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(r.cells.Cell(c.index), c.text) }):
-		return "the header again"
-	case !hasDigit(r.Stock) && slices.ContainsFunc(r.cells.Cells, func(text string) bool { return len(text) < 20 && !hasDigit(text) && parse.Total(text) }):
-		return "a total"
-	}
-	return r.skip
 }
 
 var karatMark = lazyregexp.New(`(?i)\b(10|14|18|22)kt?([wyr]g?|tt)\b`)

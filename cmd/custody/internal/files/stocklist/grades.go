@@ -13,7 +13,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func (r *reading) readGrades() {
+func (r looseReader) readGrades() {
 	d := r.Register.Description
 	d.Shape, d.Clarity, d.Cut = r.word("shape", parse.Shape), r.word("clarity", parse.Clarity), r.word("cut", parse.Cut)
 	if d.Shape == "other" {
@@ -27,7 +27,7 @@ func (r *reading) readGrades() {
 
 // word reads a cell by a table of words. Coloured stones have no scale of grades, so an
 // unknown word is no typing error there.
-func (r *reading) word(name string, read func(string) (string, error)) string {
+func (r looseReader) word(name string, read func(string) (string, error)) string {
 	c, _ := r.cell(name)
 	if c == nil {
 		return ""
@@ -35,7 +35,7 @@ func (r *reading) word(name string, read func(string) (string, error)) string {
 	return r.wordIn(c, read)
 }
 
-func (r *reading) wordIn(c *column, read func(string) (string, error)) string {
+func (r looseReader) wordIn(c *column, read func(string) (string, error)) string {
 	name := c.field.name
 	text := r.text(c)
 	if text == "" {
@@ -59,7 +59,7 @@ func (r *reading) wordIn(c *column, read func(string) (string, error)) string {
 }
 
 // colour puts a fancy colour together as laboratories write it: intensity, overtone, hue.
-func (r *reading) colour() string {
+func (r looseReader) colour() string {
 	c, text := r.cell("color")
 	var plain string
 	if text != "" {
@@ -99,7 +99,7 @@ func (r *reading) colour() string {
 var leadingWords = []string{"faint", "light", "dark", "deep", "intense", "vivid", "fancy"}
 
 // hue takes the fullest of the columns of fancy colour: some feeds have a flag or a code beside the words.
-func (r *reading) hue() (hue string) {
+func (r looseReader) hue() (hue string) {
 	if len(r.byField["fancy-color"]) > 1 {
 		for _, c := range r.byField["fancy-color"] {
 			if text := r.text(c); text != "" && !isYesNo(text) {
@@ -119,7 +119,7 @@ func overallGrade(text string) (custodyv1.Grade, error) {
 	return words.Parse[custodyv1.Grade](strings.ToLower(text))
 }
 
-func (r *reading) readOverallGrade() {
+func (r looseReader) readOverallGrade() {
 	c, text := r.cell("grade")
 	if text == "" {
 		return

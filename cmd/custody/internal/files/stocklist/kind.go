@@ -27,9 +27,12 @@ var (
 	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
 )
 
+// kindReader settles the material, species and nature of loose stones.
+type kindReader struct{ *reading }
+
 // readKind settles material, species and nature. What the row says comes before the dealer's
 // answers, and an answer is not applied to a row that hints at something else.
-func (r *reading) readKind() {
+func (r kindReader) readKind() {
 	r.useGroupFacts()
 	said := r.withCaptions(r.withNamedStone(r.statedKind()))
 	r.said = said
@@ -63,7 +66,7 @@ func (r *reading) readKind() {
 }
 
 // gemName returns the only word that a row has for an other gem. A name counts if no column states the stone.
-func (r *reading) gemName() string {
+func (r kindReader) gemName() string {
 	var texts, names []string
 	for _, c := range r.columns {
 		if text := r.text(c); !c.ignored && c.statesStone() && parse.Stones(text) != nil {
@@ -85,7 +88,7 @@ func (r *reading) gemName() string {
 	return names[0]
 }
 
-func (r *reading) checkPearl() {
+func (r kindReader) checkPearl() {
 	r.Register.Nature = choice(r.list.answers, KeyPearls, natural)
 	farmed := slices.ContainsFunc(farmedPearls, func(name string) bool { return strings.Contains(r.Register.Description.Species, name) })
 	switch {
@@ -98,7 +101,7 @@ func (r *reading) checkPearl() {
 }
 
 // assumeStone settles material and species of a row that names no stone.
-func (r *reading) assumeStone() {
+func (r kindReader) assumeStone() {
 	g := r.Register
 	g.Material = cmp.Or(g.Material, r.material, r.stone.Material)
 	g.Description.Species = r.stone.Species
@@ -138,7 +141,7 @@ func isStoneName(text string) bool {
 }
 
 // statedKind gathers the columns that are there to say what the goods are.
-func (r *reading) statedKind() (said parse.Kind) {
+func (r kindReader) statedKind() (said parse.Kind) {
 	for _, name := range []string{"material", "nature", "species", "kind", "is-lab-grown", "is-natural"} {
 		for _, c := range r.byField[name] {
 			text, _ := r.raw(c)
@@ -186,7 +189,7 @@ func (c *column) namesUnknownStone(text string, kind parse.Kind) bool {
 		c.hasUnknownWord(text) && parse.ReadStatement(text).Unknown != nil
 }
 
-func (r *reading) askKind(c *column, err error) {
+func (r kindReader) askKind(c *column, err error) {
 	if c.means("species", "material") {
 		r.askCell(c, err.Error(), looseKindChoices...)
 	} else {
@@ -224,7 +227,7 @@ func (c *column) readKind(text string) (parse.Kind, error) {
 	return kind, err
 }
 
-func (r *reading) assumedNature() custodyv1.Nature {
+func (r kindReader) assumedNature() custodyv1.Nature {
 	if r.heading.Nature == labGrown && r.nature != labGrown && r.nature != 0 {
 		if r.list.answers[KeyHeading] == "" {
 			r.blocking = append(r.blocking, askHeading)
@@ -247,30 +250,13 @@ func (r *reading) assumedNature() custodyv1.Nature {
 	return r.nature
 }
 
-// gradedAsDiamond tells whether the row has a colour that only diamonds are given.
-func (r *reading) gradedAsDiamond() bool {
-	_, fancy := r.cell("fancy-color")
-	return fancy != "" || r.hasLetterGrade() || strings.HasPrefix(r.plainColour(), "fancy")
-}
-
-func (r *reading) hasLetterGrade() bool { return parse.IsLetterGrade(r.plainColour()) }
-
-func (r *reading) plainColour() string {
-	c, text := r.cell("color")
-	if text == "" {
-		return ""
-	}
-	colour, _ := c.words.read(text, parse.Colour)
-	return colour
-}
-
 func isDiamondColour(text string) bool {
 	colour, _ := parse.Colour(text)
 	return parse.IsLetterGrade(colour) || strings.HasPrefix(colour, "fancy")
 }
 
 // checkDiamond doubts that a row is a diamond just because it names no kind of stone.
-func (r *reading) checkDiamond() {
+func (r kindReader) checkDiamond() {
 	c, colour := r.cell("color")
 	_, name := r.cell("name")
 	switch {
@@ -292,7 +278,7 @@ func (r *reading) checkDiamond() {
 }
 
 // againstDiamond returns what makes the default unlikely for a row, or "".
-func (r *reading) againstDiamond() string {
+func (r kindReader) againstDiamond() string {
 	_, colour := r.cell("color")
 	_, shape := r.cell("shape")
 	_, treatment := r.cell("treatment")
@@ -315,11 +301,6 @@ func (r *reading) againstDiamond() string {
 	return ""
 }
 
-func (r *reading) hasFancyIntensity() bool {
-	_, intensity := r.cell("fancy-intensity")
-	return strings.HasPrefix(parse.Key(intensity), "f") && isIntensity(intensity)
-}
-
 // nameBytesMax tells a name from sales talk, which recommends any stone for a ring.
 const nameBytesMax = 100
 
@@ -328,4 +309,67 @@ func mentions(text string) (parse.Kind, error) {
 		return parse.Kind{}, nil
 	}
 	return parse.Mentions(text), nil
+}
+
+// withNamedStone adds what the name says and the columns do not.
+func (r kindReader) withNamedStone(said parse.Kind) parse.Kind {
+	stone, _ := r.namedStone()
+	nameAddsSpecies := stone.Material != 0 && said.Species == "" && (said.Material == 0 || said.Material == gem || said.Material == stone.Material)
+	if nameAddsSpecies {
+		said.Material, said.Species = stone.Material, stone.Species
+		if stone.Species != "" {
+			r.assume(KeyMaterial, stone.Species, "by their names", nil)
+		}
+	}
+	// Sellers call cultured pearls natural, so a name can make a pearl only cultured or an imitation.
+	if stone.Nature > natural || said.Material != pearl && r.nature <= natural {
+		said.Nature = cmp.Or(said.Nature, stone.Nature)
+	}
+	_, name := r.cell("name")
+	said.Rough = said.Rough || said.Material != pearl && (stone.Rough || len(name) < nameBytesMax && parse.Mentions(name).Rough)
+	return said
+}
+
+// mayBeRareGem reports whether a cell of kinds has a name that is not known, and that is neither shorthand nor a word of
+// growth. No other cell of the row may name a stone.
+func (r kindReader) mayBeRareGem(c *column, text string) bool {
+	isRuledOut := !r.isConfirmed || !c.means("species") || len(text) < 5 || r.stone != (parse.Kind{}) || r.gradedAsDiamond()
+	if isRuledOut {
+		return false
+	}
+	stone, isSeveral := r.namedStone()
+	return stone.Material == 0 && !isSeveral && c.hasUnknownWord(text) && !r.speaksOfNature(c) && r.shorthandIn(c) == nil
+}
+
+// takeForOtherGem asks what such a cell means, and makes the row doubtful instead of bad.
+func (r kindReader) takeForOtherGem(c *column) {
+	problems := r.problems
+	r.askCell(c, "", looseKindChoices...)
+	r.problems = problems
+	r.doubtCell(UnusedCell, c)
+}
+
+// useGroupFacts applies to loose stones what holds for the group whose columns they use.
+func (r kindReader) useGroupFacts() {
+	if named := r.column("carat").role.stone; named != nil && (named.Material != gem || named.Species != "") {
+		r.stone = parse.Kind{Material: named.Material, Species: named.Species}
+		r.nature = cmp.Or(named.Nature, r.nature)
+	}
+	r.nature = cmp.Or(r.mapping.Groups[r.mainGroup].nature(), r.nature)
+}
+
+// checkListNature holds back loose stones that the list's nature does not cover. The ledger needs their nature.
+func (r kindReader) checkListNature() {
+	const expected = "to be told whether these stones are natural: only set stones can be of unknown nature"
+	c, text := r.cell("species")
+	stone := parse.Part{Material: r.said.Material, Species: r.said.Species}
+	isUnnamedGem := func() bool {
+		return r.isConfirmed && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == ""
+	}
+	switch {
+	case r.isSaidUnknown(stone):
+		r.fail(nil, expected)
+	case isUnnamedGem():
+		r.askCell(c, expected, looseKindChoices...)
+	}
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,45 +84,6 @@ func (r *reading) isEssential(c *column) bool {
 	return r.meantLoose && (c.means("carat", "stage") || c.plays("carat", "total-carat", "stones", "materials") || r.speaksOfNature(c))
 }
 
-// speaksOfNature reports whether a cell may say that stones are not natural.
-func (r *reading) speaksOfNature(c *column) bool {
-	text := r.cells.Cell(c.index)
-	isGrownReport := (c.plays("report", "lab") || c.means("inscription")) && typedgoods.GrownCode.MatchString(text)
-	return c.plays("nature", "is-lab-grown", "is-natural") || isGrownReport || c.saysNotNatural(text)
-}
-
-// isUnread reports whether a cell is set aside, or means nothing without one that is.
-func (r *reading) isUnread(c *column) bool {
-	if r.unread == nil {
-		return false
-	}
-	return slices.Contains(r.unread, c) || IsOfStones(c.use.Meaning) && slices.Contains(r.unreadGroups, c.use.Group) ||
-		isMoney(c.use.Meaning) && slices.Contains(r.unread, r.column("currency"))
-}
-
-func (r *reading) hasUnread(meanings ...string) bool {
-	return slices.ContainsFunc(r.unread, func(c *column) bool { return c.plays(meanings...) })
-}
-
-// recordLess takes from a piece what its unread cells may contradict.
-func (b *bill) recordLess() {
-	for _, c := range b.unread {
-		b.incomplete = b.incomplete || c.plays("metal", "fineness", "materials", "stones") ||
-			c.plays("total-carat") || c.plays("metal-weight") && c.role.alloy != nil && !b.hasMetal(*c.role.alloy)
-		mayWeighSeveral := c.plays("quantity") && b.list.answers[KeyQuantity] != "each" && !c.means("in-stock") && !b.meantLoose
-		if mayWeighSeveral {
-			b.dropWeights()
-		}
-		if c.plays("metal") { // the cell may say that the gold in the name, or the karat beside it, is only a plating
-			b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return !m.Plating && (m.proposed || b.hasOnlyKarat(m)) })
-			b.addBaseMetal()
-		}
-		if b.speaksOfNature(c) {
-			b.doubtNatures(c)
-		}
-	}
-}
-
 // settleQuestions keeps a question about one row from blocking the list, and asks once about a word in several cells.
 func (r *reading) settleQuestions(questions []*Question) {
 	blocking := r.blocking
@@ -170,18 +130,6 @@ func (r *reading) settleQuestions(questions []*Question) {
 			r.questions = append(r.questions, q)
 		}
 	}
-}
-
-// shorthandIn returns the unknown words of a cell of materials, if all of them are usual abbreviations.
-func (r *reading) shorthandIn(c *column) []string {
-	if !c.plays("metal", "materials", "stones") {
-		return nil
-	}
-	unknown := parse.ReadStatement(c.gloss(r.cells.Cell(c.index)).text).Unknown
-	if slices.ContainsFunc(unknown, func(word string) bool { return !r.list.mayDefine(word) || r.list.suggestions(word) == nil }) {
-		return nil
-	}
-	return unknown
 }
 
 // cite returns a cell with its header, and has the review show it.
@@ -243,13 +191,4 @@ func (r *reading) looseText() string {
 		s.Countries = g.Origin[0].Countries
 	}
 	return s.text()
-}
-
-// hasOnlyKarat reports whether gold follows from a column of finenesses, and from no column that names metals.
-func (b *bill) hasOnlyKarat(m *metalLine) bool {
-	namesGold := func(c *column) bool {
-		isGold := func(a parse.Alloy) bool { return a.Metal == gold }
-		return c.plays("metal", "materials") && !b.isUnread(c) && slices.ContainsFunc(c.metalsIn(b.text(c)), isGold)
-	}
-	return m.Metal == gold && b.byRole["fineness"] != nil && !slices.ContainsFunc(b.columns, namesGold)
 }

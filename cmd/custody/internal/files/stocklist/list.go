@@ -1,6 +1,6 @@
 // Package stocklist reads a dealer's stock list, as it is, into registrations of stones, jewelry and metal.
 //
-// Open takes a file apart. File.Read decides what its columns mean, checks every row, and
+// Open takes a file apart. File.Read reads every row through a Mapping, stated or proposed, and
 // gives a List with a Preview of all that was understood. What the file leaves open is a
 // Question; the caller gets the answer and reads again. Nothing here prompts or prints.
 package stocklist
@@ -152,8 +152,8 @@ func (f *File) Read(answers Answers) (*List, error) {
 		return nil, err
 	}
 	for _, t := range l.tables {
-		t.obey()
-		t.addAbbreviations()
+		columnSetter{t}.obey()
+		columnSetter{t}.addAbbreviations()
 		t.settleColumns()
 		t.surveyKinds()
 		t.findCaptions()
@@ -278,7 +278,7 @@ func (l *List) Rows() iter.Seq[*Row] {
 		}
 		for _, t := range l.tables {
 			for r := range t.readings {
-				if !l.notGoods[r.Place] && !yield(r.withDetails()) {
+				if !l.notGoods[r.Place] && !yield((bookRow{r}).withDetails()) {
 					return
 				}
 			}

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Wording has hashes of a row's cells, which tell a changed row from a changed reading of it.
@@ -28,8 +30,11 @@ func (w Wording) SameGoods(earlier Wording) bool {
 	return w.Goods == earlier.Goods && w.SameMaterials(earlier)
 }
 
+// bookRow prepares a good row for the private book.
+type bookRow struct{ *reading }
+
 // addListing gives a row of jewelry or metal its Wording, and names it by its description instead of its category.
-func (r *reading) addListing(row *Row) {
+func (r bookRow) addListing(row *Row) {
 	if !r.goods {
 		return
 	}
@@ -81,4 +86,49 @@ func (r *reading) shownName() string {
 func hashOfSet(texts []string) string {
 	slices.Sort(texts)
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(texts, "\n"))))
+}
+
+// saysMoreThanRecord reports whether a cell about the kind or treatment of loose stones has words that the record lacks.
+func (r bookRow) saysMoreThanRecord(c *column) bool {
+	if !c.means("species", "material", "kind", "treatment") {
+		return false
+	}
+	g := r.Register
+	recorded := words.Join(" ", words.InFull(g.Nature), words.Of(g.Material), g.Description.GetSpecies())
+	for _, code := range g.Treatments.GetCodes() {
+		recorded += " " + parse.TreatmentWords(code)
+	}
+	return slices.ContainsFunc(parse.Words(r.cells.Cell(c.index)), func(word string) bool { return !strings.Contains(recorded, word) })
+}
+
+// withDetails gives the row with the cells that only the private book keeps.
+func (r bookRow) withDetails() *Row {
+	_, acquired := r.cell("acquired")
+	r.AcquisitionAssumed = acquired == "" && r.list.answers[KeyAcquired] == ""
+	row := r.Row
+	r.addListing(&row)
+	row.Item, _ = ledger.ParseItemID(r.exportedCell("ledgeritem")) // zero in any other list
+	row.Details = map[string]string{}
+	for _, c := range r.columns {
+		text := r.cells.Cell(c.index)
+		isLeftOut := text == "" || c.ignored || r.goods && len(text) > detailBytesMax
+		if isLeftOut {
+			continue
+		}
+		isKept := c.plays(sourceMeanings...) || r.goods && !r.isExported() && !c.means("stock", "customer") && !c.means(priceFields...) && text != row.Name
+		isMissingFromRecord := isKept || r.saysMoreThanRecord(c) || c.field == nil || c.means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
+			slices.Contains(r.partly, c) || r.isUnread(c) || c.means("stones-per-carat", "quantity-unit")
+		if isMissingFromRecord {
+			key := strings.TrimSuffix(c.text, AsListed)
+			if key == "" || row.Details[key] != "" {
+				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.index+1))
+			}
+			row.Details[key] = text
+		}
+	}
+	if r.goods {
+		row.vouchForOrigins(&r.list.misread)
+		r.keepPlatings(&row)
+	}
+	return &row
 }

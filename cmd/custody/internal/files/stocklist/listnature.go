@@ -1,12 +1,6 @@
 package stocklist
 
-import (
-	"slices"
-	"strings"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-)
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 
 // This file limits the nature that a shop states for a whole list to the stones whose kind is known.
 
@@ -23,7 +17,7 @@ func isVague(p parse.Part) bool {
 }
 
 // isTooVagueForList reports whether stones may be anything, glass included, whatever the list's other stones are.
-func (b *bill) isTooVagueForList(s *stoneLine) bool {
+func (b registrar) isTooVagueForList(s *stoneLine) bool {
 	if !isVague(s.Part) {
 		return false
 	}
@@ -34,7 +28,7 @@ func (b *bill) isTooVagueForList(s *stoneLine) bool {
 	return b.nature == natural && !b.loose && (b.list.NeedVersion3 == nil || b.list.NeedVersion3() == nil)
 }
 
-func (b *bill) assumeNoNature() {
+func (b registrar) assumeNoNature() {
 	var q *Question
 	if b.isConfirmed { // the answer is part of a mapping
 		q = b.unanswered(askGemNature)
@@ -42,58 +36,7 @@ func (b *bill) assumeNoNature() {
 	b.assume(KeyNature, "stones of no named kind: not known whether natural", unsaid, q)
 }
 
-// isSaidUnknown reports whether the shop has explained a word or cell of the row as such stones of unknown nature.
-func (r *reading) isSaidUnknown(stone parse.Part) bool {
-	says := func(meaning string) bool {
-		name, isUnknown := strings.CutSuffix(meaning, parse.OfUnknownNature)
-		return isUnknown && slices.ContainsFunc(parse.Stones(name), func(p parse.Part) bool {
-			p.Name = stone.Name // loose stones have none
-			return p.SameKind(stone)
-		})
-	}
-	for _, c := range r.columns {
-		text := r.cells.Cell(c.index)
-		if len(c.replaced) > 0 && says(c.replaced[strings.ToLower(words.OneLine(text))]) {
-			return true
-		}
-		for _, word := range c.gloss(text).words {
-			if says(c.glossary[word]) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// checkListNature holds back loose stones that the list's nature does not cover. The ledger needs their nature.
-func (r *reading) checkListNature() {
-	const expected = "to be told whether these stones are natural: only set stones can be of unknown nature"
-	c, text := r.cell("species")
-	stone := parse.Part{Material: r.said.Material, Species: r.said.Species}
-	isUnnamedGem := func() bool {
-		return r.isConfirmed && text != "" && r.Register.Nature == natural && stone.Species == "other" && r.gemName() == ""
-	}
-	switch {
-	case r.isSaidUnknown(stone):
-		r.fail(nil, expected)
-	case isUnnamedGem():
-		r.askCell(c, expected, looseKindChoices...)
-	}
-}
-
 var looseKindChoices = []string{"other natural gem", "other laboratory-grown gem", "diamond", "other imitation gem"}
-
-// askSetStone asks which stones a cell of a piece means.
-func (b *bill) askSetStone(c *column) {
-	b.askRole(c, "a kind of stone, such as diamond, ruby or cubic zirconia", otherGem, "other laboratory-grown gem", "other material", "none")
-	q := b.questions[len(b.questions)-1]
-	q.Labels = map[string]string{otherGem: otherGem + parse.OfUnknownNature}
-	if c.saysNotNatural(b.text(c)) {
-		q.Choices = append(q.Choices, "laboratory-grown diamond")
-	} else {
-		q.Choices = append(q.Choices, "diamond", "cubic zirconia")
-	}
-}
 
 // offerUnknownNature adds that choice to the question about a word, unless the trade uses the word for grown or plated goods.
 func (q *Question) offerUnknownNature(word string) {

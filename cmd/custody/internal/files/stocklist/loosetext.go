@@ -51,7 +51,7 @@ func (r *reading) isDescribedAsTreated() bool {
 }
 
 // readDescriptions takes what names and descriptions plainly state, and asks about what they may state.
-func (r *reading) readDescriptions() {
+func (r looseReader) readDescriptions() {
 	for _, c := range r.columns {
 		text := r.text(c)
 		isWorthReading := mayStateFacts(text) && r.isDescription(c) && !parse.Link(text) && !r.isExported()
@@ -144,7 +144,7 @@ func hasAnyOf(all, some []string) bool {
 	return slices.ContainsFunc(all, func(word string) bool { return slices.Contains(some, word) })
 }
 
-func (r *reading) takeTreatments(c *column, said looseText) {
+func (r looseReader) takeTreatments(c *column, said looseText) {
 	g := r.Register
 	codes := typedgoods.TreatmentCodes(slices.Sorted(slices.Values(said.codes)), r.list.RulesVersion)
 	isNew := slices.ContainsFunc(codes, func(code string) bool { return !slices.Contains(g.Treatments.GetCodes(), code) })
@@ -183,7 +183,7 @@ func (r *reading) takeTreatments(c *column, said looseText) {
 	}
 }
 
-func (r *reading) takeReport(c *column, said looseText) {
+func (r looseReader) takeReport(c *column, said looseText) {
 	g := r.Register
 	if _, stated := r.cell("report"); said.reports == nil || stated != "" || g.OutsideIds != nil {
 		return
@@ -214,7 +214,7 @@ func (r *reading) takeReport(c *column, said looseText) {
 	}
 }
 
-func (r *reading) setReport(lab, number string) {
+func (r looseReader) setReport(lab, number string) {
 	r.Register.OutsideIds = typedgoods.OutsideIDs(lab, number, "")
 	r.warnings = slices.DeleteFunc(r.warnings, func(w [2]string) bool { return strings.Contains(w[0], labAlone) })
 }

@@ -120,7 +120,7 @@ func (a Answers) Outranks(key, remembered string) bool {
 	return false
 }
 
-// WithoutMapping returns a copy of the answers with which the reader guesses.
+// WithoutMapping returns a copy of the answers with which the reader proposes a Mapping.
 func (a Answers) WithoutMapping() Answers {
 	rest := maps.Clone(a)
 	maps.DeleteFunc(rest, func(key, _ string) bool { return IsMappingKey(key) })

@@ -178,7 +178,7 @@ func (b *bill) materialsText() string {
 // setMaterials replaces the bill by typed text and clears its doubts. Call it between gather and register.
 // A material that stays keeps what other columns say of it, such as grades and origin.
 // After an error, which says what was expected, the bill is unchanged.
-func (b *bill) setMaterials(text string) error {
+func (b billEditor) setMaterials(text string) error {
 	var metals []*metalLine
 	var stones []*stoneLine
 	oldMetals := slices.Clone(b.metals)

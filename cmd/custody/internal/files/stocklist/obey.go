@@ -112,8 +112,11 @@ func (t *table) settleColumns() {
 	t.decidePrice()
 }
 
+// columnSetter gives a table's columns the fields and roles that their uses in the mapping stand for.
+type columnSetter struct{ *table }
+
 // obey gives each column the role and the field that its use stands for.
-func (t *table) obey() {
+func (t columnSetter) obey() {
 	speaksOfMetal := t.material == metal || t.mapping.Rows == Mixed && t.list.answers[KeyMetal]+t.list.answers[KeyForm] != ""
 	t.hasGoods = t.mapping.Rows == Pieces || t.mapping.Rows == Metal || speaksOfMetal
 	for _, c := range t.columns {
@@ -153,7 +156,7 @@ func (t *table) obey() {
 }
 
 // obeyRole sets what a column says of jewelry and metal. Of the header, only a named metal, stone or unit still counts.
-func (t *table) obeyRole(c *column) {
+func (t columnSetter) obeyRole(c *column) {
 	use, guessed := c.use, c.role
 	meaning := cmp.Or(rolesOfFields[use.Meaning], use.Meaning)
 	if isCurrency(use.Unit) {
@@ -197,7 +200,7 @@ func (c *column) namedStone() *parse.Part {
 var withoutRole = []string{LeftOut, "note", "mounting", "currency", "acquired", "basis", "discount", "measurements"}
 
 // looseWeightColumn returns the column that weighs loose stones, or nil.
-func (t *table) looseWeightColumn() *column {
+func (t columnSetter) looseWeightColumn() *column {
 	weighs := t.list.answers[KeyWeighs]
 	for _, fits := range []func(*column) bool{
 		func(c *column) bool { return c.plays("carat") && c.use.Group == "" },
@@ -214,7 +217,7 @@ func (t *table) looseWeightColumn() *column {
 	return nil
 }
 
-func (t *table) obeyWeightUnit(c *column) {
+func (t columnSetter) obeyWeightUnit(c *column) {
 	unit := strings.TrimSuffix(c.use.Unit, "-each")
 	if c.plays("weight") && t.hasGoods {
 		unit = "" // the unit is that of the pieces, and assumeUnit deals with the stones among them
@@ -235,7 +238,7 @@ func (t *table) obeyWeightUnit(c *column) {
 }
 
 // fieldOf returns what a column says of loose stones, or "".
-func (t *table) fieldOf(c, weight *column) string {
+func (t columnSetter) fieldOf(c, weight *column) string {
 	has := func(meaning string) bool {
 		return slices.ContainsFunc(t.columns, func(other *column) bool { return other.use.Meaning == meaning })
 	}
@@ -270,46 +273,9 @@ func (t *table) fieldOf(c, weight *column) string {
 	}
 }
 
-// useGroupFacts applies to loose stones what holds for the group whose columns they use.
-func (r *reading) useGroupFacts() {
-	if named := r.column("carat").role.stone; named != nil && (named.Material != gem || named.Species != "") {
-		r.stone = parse.Kind{Material: named.Material, Species: named.Species}
-		r.nature = cmp.Or(named.Nature, r.nature)
-	}
-	r.nature = cmp.Or(r.mapping.Groups[r.mainGroup].nature(), r.nature)
-}
-
 // metalOfList returns the metal of rows that weigh metal and name none.
 func (t *table) metalOfList() string {
 	return cmp.Or(t.list.answers[KeyMetal], t.list.answers[KeyUnnamedMetal])
-}
-
-// describesNamedMetal reports whether a column has only the purity or color of the metal that another column names.
-// "Gold purity" then has the 950 of a platinum ring too.
-func (b *bill) describesNamedMetal(c *column) bool {
-	isColor := func(c *column) bool { return strings.Contains(c.key, "color") }
-	return (c.plays("fineness") || isColor(c)) && slices.ContainsFunc(b.byRole["metal"], func(other *column) bool {
-		return other.role.alloy == nil && !isColor(other) && other.metalsIn(b.text(other)) != nil
-	})
-}
-
-// fillFineness gives "yellow gold" in a column of metals the karat that the shop has stated for the whole list.
-func (b *bill) fillFineness() {
-	isRuledOut := b.metalOfList() == "" || b.assay != 0 || len(b.metals) != 1 || b.hasUnread("fineness")
-	if isRuledOut {
-		return
-	}
-	m, stated := b.metals[0], parse.MergeMetals(parse.Metals(b.metalOfList()))
-	lacksOnlyFineness := len(stated) == 1 && stated[0].Metal == m.Metal && isBare(m.Alloy) && !m.proposed && !b.hasPlated
-	if lacksOnlyFineness {
-		m.Fineness = stated[0].Fineness
-		b.assume(KeyMetal, words.OneLine(b.metalOfList())+" where no fineness is named", asAnswered, nil)
-	}
-}
-
-// hasCell reports whether the row has any text, readable or not, in a column with a role.
-func (r *reading) hasCell(meaning string) bool {
-	return slices.ContainsFunc(r.byRole[meaning], func(c *column) bool { return r.cells.Cell(c.index) != "" })
 }
 
 // listTreatments returns the codes that the shop has stated for the whole list, unless the row speaks of treatment.
@@ -337,24 +303,6 @@ func (r *reading) listCountries(stone parse.Part) []string {
 	return countries
 }
 
-// hasOneKindOfStone reports whether a fact about "the stones" can mean only one kind in this piece.
-func (b *bill) hasOneKindOfStone(s *stoneLine) bool {
-	return !b.hasStone(func(other *stoneLine) bool { return other.Material != otherMaterial && !other.SameKind(s.Part) })
-}
-
-func (b *bill) addListTreatment(s *stoneLine) {
-	if s.Treatments == nil && b.hasOneKindOfStone(s) {
-		s.Treatments = b.listTreatments()
-	}
-}
-
-func (b *bill) addListOrigin(s *stoneLine) {
-	takesStatedOrigin := s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s)
-	if takesStatedOrigin {
-		s.Countries = b.listCountries(s.Part)
-	}
-}
-
 // unitKey returns the key of a column's unit. An answer by position would confirm the mapping, so a list whose mapping
 // is only proposed is asked under a key for the whole list.
 func (t *table) unitKey(c *column, ofList string) string {
@@ -362,4 +310,21 @@ func (t *table) unitKey(c *column, ofList string) string {
 		return UnitKey(c.number)
 	}
 	return ofList
+}
+
+// addAbbreviations adds those that the table uses to the list's glossary. The shop's own words outrank them.
+func (t columnSetter) addAbbreviations() {
+	for _, c := range t.columns {
+		if !c.plays("stones", "materials", "name", "description") {
+			continue
+		}
+		for _, text := range c.samples {
+			for _, word := range parse.Words(text[:min(len(text), nameBytesMax)]) {
+				isClear := c.plays("stones") || word != "aqua" && word != "peri"
+				if meaning := speciesAbbreviations[word]; meaning != "" && isClear && t.list.glossary[word] == "" {
+					t.list.glossary[word] = meaning
+				}
+			}
+		}
+	}
 }

@@ -1,7 +1,6 @@
 package stocklist
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,24 +17,11 @@ import (
 
 const grownIsNotMined = `laboratory-grown goods have no mining country (write "grown in" before it)`
 
-func (r *reading) readOrigin() {
-	origin := &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
-	if r.Register.Nature == labGrown {
-		origin.Kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
-	}
-	if countries := r.countriesBesideColumn(); countries != nil {
-		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
-	}
-	columns := slices.Concat(r.byField["origin"], r.byField["cultivated"])
-	if c := r.originColumn(columns, r.Register.Nature); c != nil {
-		origin = cmp.Or(r.statedOrigin(c), origin)
-	}
-	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
-	r.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
-}
+// originReader turns cells into origins, for loose stones and for the parts of a piece alike.
+type originReader struct{ *reading }
 
 // statedOrigin gives nil where the cell names no origin that the ledger can hold.
-func (r *reading) statedOrigin(c *column) *typedgoods.Origin {
+func (r originReader) statedOrigin(c *column) *typedgoods.Origin {
 	if origin, says := r.cultivatedCell(c); says {
 		return origin
 	}
@@ -63,7 +51,7 @@ func (r *reading) statedOrigin(c *column) *typedgoods.Origin {
 }
 
 // plausible doubts two letters that the trade uses otherwise, and places that only trade or cut.
-func (r *reading) plausible(c *column, text string, countries []string) bool {
+func (r originReader) plausible(c *column, text string, countries []string) bool {
 	isDiamond := r.Register.Material == diamond
 	for _, code := range countries {
 		asCode := slices.Contains(parse.Words(text), strings.ToLower(code))
@@ -87,7 +75,7 @@ func (r *reading) plausible(c *column, text string, countries []string) bool {
 	return true
 }
 
-func (r *reading) askOrigin(c *column, expected string, codes ...string) {
+func (r originReader) askOrigin(c *column, expected string, codes ...string) {
 	text := r.cells.Cell(c.index)
 	q := &Question{Key: "origin:" + text, Text: fmt.Sprintf("Where were goods with %s %s mined?", c.text, quoted(text)), Open: true}
 	for _, code := range codes {
@@ -97,4 +85,21 @@ func (r *reading) askOrigin(c *column, expected string, codes ...string) {
 	}
 	q.Choices = append(q.Choices, "unknown")
 	r.ask(c, expected, q)
+}
+
+// nameSource adds mine and producer to an origin that has its mining countries.
+func (r originReader) nameSource(c *custodyv1.OriginComponent, mine, producer string) {
+	mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer))
+	isUnrecordable := func() bool {
+		return len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) &&
+			mine != "" || !isName(mine) || !isName(producer)
+	}
+	switch {
+	case mine+producer == "" || r.list.answers[KeySources] == "private" || r.isExported():
+	case isUnrecordable():
+		r.warn("a mine or producer is recorded only by a plain name and with its mining country; it is kept in your private book", quoted(strings.TrimSpace(mine+" "+producer)))
+	default:
+		c.Mine, c.Producer = mine, producer
+		r.assume(KeySources, "mines and producers are recorded", "later owners see them", r.unanswered(askSources))
+	}
 }

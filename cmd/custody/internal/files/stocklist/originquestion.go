@@ -22,7 +22,7 @@ const (
 
 // answerAboutOrigin returns the answer to a question about a column of origins. If there is none, it returns "" and the
 // question. The key has the form of an answer about a cell, because older releases share the book and refuse other keys.
-func (r *reading) answerAboutOrigin(c *column, subject, text string, choices ...string) (string, *Question) {
+func (r originReader) answerAboutOrigin(c *column, subject, text string, choices ...string) (string, *Question) {
 	key := "origin:" + subject + " under " + strings.ToLower(c.name())
 	choices = append(choices, originPrivate)
 	answer := r.list.answers[key]
@@ -41,7 +41,7 @@ func (r *reading) answerAboutOrigin(c *column, subject, text string, choices ...
 }
 
 // ownersOfOrigin returns those of several stones that a column of origins is about, or nil if that is open.
-func (b *bill) ownersOfOrigin(c *column, stones []*stoneLine) []*stoneLine {
+func (b stoneReader) ownersOfOrigin(c *column, stones []*stoneLine) []*stoneLine {
 	subject := "center stone"
 	one := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool { return !isCenter(s.slot) })
 	if len(one) != 1 {
@@ -51,7 +51,7 @@ func (b *bill) ownersOfOrigin(c *column, stones []*stoneLine) []*stoneLine {
 	if len(one) != 1 {
 		subject, text, choices = "several stones", "Some pieces have several kinds of stone, and no center stone. Is %s the origin of them all?", choices[1:]
 	}
-	switch answer, q := b.answerAboutOrigin(c, subject, text, choices...); answer {
+	switch answer, q := (originReader{b.reading}).answerAboutOrigin(c, subject, text, choices...); answer {
 	case originOfOne:
 		return one
 	case originOfAll:
@@ -66,7 +66,7 @@ func isCenter(group string) bool { return strings.HasPrefix(group, "center") }
 
 // cultivatedBareOrigin returns the origin of cultured pearls or grown stones whose cell has only countries, if the shop
 // has said that they were farmed or grown there. Otherwise the cell stays private.
-func (r *reading) cultivatedBareOrigin(c *column, countries []string) *typedgoods.Origin {
+func (r originReader) cultivatedBareOrigin(c *column, countries []string) *typedgoods.Origin {
 	nature := r.Register.Nature
 	subject, text, why := "grown stones", "Were the laboratory-grown stones grown in the country under %s?", grownIsNotMined
 	if nature != labGrown {
@@ -84,7 +84,7 @@ func (r *reading) cultivatedBareOrigin(c *column, countries []string) *typedgood
 }
 
 // isMinedWithoutMines reports whether the shop stands by a country that is not known to mine diamonds.
-func (r *reading) isMinedWithoutMines(c *column, country string) bool {
+func (r originReader) isMinedWithoutMines(c *column, country string) bool {
 	const text = "%s has countries that are not known to mine diamonds. Were the diamonds mined there?"
 	answer, q := r.answerAboutOrigin(c, "diamonds", text, originHolds)
 	switch answer {

@@ -26,7 +26,7 @@ func askOwner(key, text string) *Question {
 }
 
 // readOwner skips a row that is sold or somebody else's, and asks where a cell or title leaves that open.
-func (r *reading) readOwner() {
+func (r tradeReader) readOwner() {
 	for _, c := range slices.Concat(r.byField["status"], r.byField["owner"]) {
 		text, _ := r.raw(c)
 		switch own, ok := c.owned(text); {
@@ -75,7 +75,7 @@ var goneWords = lazyregexp.New(`(?i)\b(sold|out[ -]of[ -]stock|not in stock|no s
 	`^(sld|scrapped|melted( down)?|missing|lost|stolen)[^\pL]*$`)
 
 // goneRemarks returns the remarks that may say that the goods are sold or not available.
-func (r *reading) goneRemarks() (found []caption) {
+func (r *rowCells) goneRemarks() (found []caption) {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
 		if text == "" || len(text) >= nameBytesMax || !c.isRemark() {
@@ -96,7 +96,7 @@ func (c *column) flagsUnavailable(text string) bool {
 }
 
 // showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.
-func (r *reading) showsUnavailable(c *column) bool {
+func (r *rowCells) showsUnavailable(c *column) bool {
 	text, _ := r.raw(c)
 	if text == "" || r.isPassedOver(c) {
 		return false
@@ -116,7 +116,7 @@ func (r *reading) showsUnavailable(c *column) bool {
 }
 
 // showsSale reports whether the row has an entry under a header such as "Date Sold".
-func (r *reading) showsSale(c *column) bool {
+func (r *rowCells) showsSale(c *column) bool {
 	isNoColumnOfSales := !c.topics.Has(parse.Sale) || c.ignored || c.why == asAnswered || r.isConfirmed && !c.means("sold")
 	if isNoColumnOfSales {
 		return false

@@ -15,28 +15,9 @@ func (t *table) isPassedOver(c *column) bool {
 	return c.ignored || c.means("note") && c.why == asAnswered
 }
 
-// passedOverText returns a cell that is passed over, or for "yes" its header. It is "" for any other column.
-func (r *reading) passedOverText(c *column) string {
-	if !r.isPassedOver(c) && !(slices.Contains(r.unread, c) && c.plays(partMeanings...)) {
-		return ""
-	}
-	return r.remarkText(c)
-}
-
 // isRemark reports whether the header calls a column a note, and nobody has given it another meaning.
 func (c *column) isRemark() bool {
 	return !c.ignored && (c.field == nil || c.means("note")) && remarkHeader.MatchString(c.key)
-}
-
-func (r *reading) remarkText(c *column) string {
-	if r.isExported() {
-		return ""
-	}
-	text := plainText(r.cells.Cell(c.index))
-	if isYes(text) {
-		return c.text
-	}
-	return text
 }
 
 func (c *column) saysNotNatural(text string) bool {
@@ -48,7 +29,7 @@ var metalTone = lazyregexp.New(`(?i)\b(gold|silver|platinum)[ -]?(toned?|colou?r
 	`\b(not (real |solid )?(gold|silver|platinum)|fake|brass|base metal)\b`)
 
 // readPassedOver flags a piece for such words. Its stones are then of unknown nature, and its metal is plated.
-func (b *bill) readPassedOver() {
+func (b proseReader) readPassedOver() {
 	for _, c := range b.columns {
 		text := b.passedOverText(c)
 		if text == "" && c.isRemark() && !b.cellTopics(c, b.cells.Cell(c.index)).Has(parse.Treatment) { // else it is read as one

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -18,8 +20,11 @@ import (
 
 const calculated = custodyv1.MassBasis_MASS_BASIS_CALCULATED
 
+// registrar turns a final bill into what the ledger records.
+type registrar struct{ *bill }
+
 // register turns the bill into a registration: metal if it is one known alloy and no finished piece, else a piece.
-func (b *bill) register() {
+func (b registrar) register() {
 	count := b.readAmount()
 	if b.loose {
 		b.registerLoose(count)
@@ -61,7 +66,7 @@ func (b *bill) mayBeLoose() bool {
 }
 
 // registerLoose registers the row's only stones as a single or a parcel.
-func (b *bill) registerLoose(quantity uint32) {
+func (b registrar) registerLoose(quantity uint32) {
 	s := b.stones[0]
 	if s.Micrograms = cmp.Or(s.Micrograms, b.gross); quantity > 1 && quantity != s.Count {
 		question, answer := b.parcelWeight(b.quantityColumn)
@@ -106,7 +111,7 @@ func (b *bill) hasWeights() bool {
 }
 
 // divide makes the weights and counts those of one piece.
-func (b *bill) divide(count uint32) {
+func (b registrar) divide(count uint32) {
 	n := uint64(count)
 	b.gross, b.fine, b.anyMetal = b.gross/n, b.fine/n, b.anyMetal/n
 	for _, m := range b.metals {
@@ -140,7 +145,7 @@ func (b *bill) weighed() (micrograms uint64, unknown int) {
 func rounding(gross uint64) uint64 { return max(50_000, gross/200) }
 
 // weighMetal calculates the metal as gross less stones where that is certain, and holds the parts against the whole.
-func (b *bill) weighMetal() {
+func (b registrar) weighMetal() {
 	var sole *metalLine
 	if len(b.metals) == 1 {
 		sole = b.metals[0]
@@ -200,7 +205,7 @@ func scale(a, b, c uint64) uint64 {
 }
 
 // isMetal reports whether the row can be registered as metal, which needs its weight and fineness.
-func (b *bill) isMetal() bool {
+func (b registrar) isMetal() bool {
 	isMoreThanMetal := b.form == finished || len(b.metals) != 1 || len(b.stones) > 0 || b.incomplete
 	if isMoreThanMetal {
 		return false
@@ -232,7 +237,7 @@ func (b *bill) isMetal() bool {
 	return false
 }
 
-func (b *bill) registerMetal(count uint32) {
+func (b registrar) registerMetal(count uint32) {
 	g, m := b.Register, b.metals[0]
 	line := b.metalLine(m, count)
 	g.Material, g.Form, g.Mass, g.Composition, g.Origin = metal, b.form, line.Mass, line.Composition, line.Origin
@@ -251,7 +256,7 @@ func (b *bill) registerMetal(count uint32) {
 	b.readSerial()
 }
 
-func (b *bill) readSerial() {
+func (b registrar) readSerial() {
 	c, number := b.roleCell("serial")
 	_, brand := b.roleCell("brand")
 	_, refiner := b.roleCell("refiner")
@@ -272,7 +277,7 @@ func (b *bill) readSerial() {
 	}
 }
 
-func (b *bill) registerPiece(count uint32) {
+func (b registrar) registerPiece(count uint32) {
 	g := b.Register
 	g.Form, g.BillIncomplete = finished, b.incomplete
 	for _, m := range b.metals {
@@ -301,7 +306,7 @@ func (b *bill) registerPiece(count uint32) {
 }
 
 // massOf returns the mass of so many equal things, or nil if it is unknown.
-func (b *bill) massOf(micrograms uint64, count uint32, isCalculated bool) *custodyv1.Mass {
+func (b registrar) massOf(micrograms uint64, count uint32, isCalculated bool) *custodyv1.Mass {
 	if micrograms == 0 {
 		return nil
 	}
@@ -312,7 +317,7 @@ func (b *bill) massOf(micrograms uint64, count uint32, isCalculated bool) *custo
 	return mass
 }
 
-func (b *bill) metalLine(m *metalLine, count uint32) *custodyv1.BillLine {
+func (b registrar) metalLine(m *metalLine, count uint32) *custodyv1.BillLine {
 	line := &custodyv1.BillLine{Material: metal, Form: component, Mass: b.massOf(m.Micrograms, count, m.calculated)}
 	if count > 1 {
 		line.Count = count
@@ -337,7 +342,7 @@ func (b *bill) metalLine(m *metalLine, count uint32) *custodyv1.BillLine {
 }
 
 // metalOrigin gives the precious metal its origin and refiner. The rest of the alloy has none.
-func (b *bill) metalOrigin(m *metalLine, composition []*custodyv1.Constituent) (components []*custodyv1.OriginComponent) {
+func (b registrar) metalOrigin(m *metalLine, composition []*custodyv1.Constituent) (components []*custodyv1.OriginComponent) {
 	if composition == nil {
 		composition = []*custodyv1.Constituent{{Metal: m.Metal}}
 	}
@@ -347,7 +352,7 @@ func (b *bill) metalOrigin(m *metalLine, composition []*custodyv1.Constituent) (
 		if part.Metal == m.Metal && typedgoods.IsPrecious(m.Metal) {
 			c = cmp.Or(m.origin, unknown).Component(part.Micrograms)
 			if len(b.stones) == 0 {
-				b.nameSource(c, b.label("mine"), b.label("producer"))
+				originReader{b.reading}.nameSource(c, b.label("mine"), b.label("producer"))
 			}
 			if c.Refiner = b.label("refiner"); c.Refiner != "" {
 				c.RefinerId = strings.ToUpper(b.label("refiner-id"))
@@ -359,7 +364,7 @@ func (b *bill) metalOrigin(m *metalLine, composition []*custodyv1.Constituent) (
 	return components
 }
 
-func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
+func (b registrar) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 	line := &custodyv1.BillLine{Material: s.Material, Form: bulk, Mass: b.massOf(s.Micrograms, count, false)}
 	switch total := uint64(s.Count) * uint64(count); {
 	case total == 1:
@@ -397,7 +402,7 @@ func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 	}
 	if origin := b.stoneOrigin(s); origin != nil {
 		c := origin.Component(line.Mass.GetMicrograms())
-		b.nameSource(c, s.mine, s.producer)
+		originReader{b.reading}.nameSource(c, s.mine, s.producer)
 		line.Origin = []*custodyv1.OriginComponent{c}
 	}
 	return line
@@ -421,7 +426,7 @@ const (
 )
 
 // settleNature takes the dealer's answer for stones that do not say their nature. It stays 0 if it is unknown.
-func (b *bill) settleNature(s *stoneLine) {
+func (b registrar) settleNature(s *stoneLine) {
 	answers := b.list.answers
 	answerIsInDoubt := func() bool {
 		return s.Doubtful && (s.Material == pearl && answers[KeyPearls] != "imitation" ||
@@ -471,25 +476,25 @@ func (b *bill) settleNature(s *stoneLine) {
 }
 
 // stoneOrigin returns nil if the origin is unknown.
-func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
+func (b registrar) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 	if s.Countries != nil {
 		origin = &typedgoods.Origin{Kind: cmp.Or(s.Cultivation, custodyv1.OriginKind_ORIGIN_KIND_MINED), Countries: s.Countries}
 		if s.Cultivation != 0 {
-			origin = b.cultivatedOrigin(origin, s.Nature)
+			origin = originReader{b.reading}.cultivatedOrigin(origin, s.Nature)
 		}
 	}
 	if s.originColumns != nil { // read as that of a loose stone, with the same questions
 		g, cells := b.Register, b.cells.Cells
 		b.Register, b.cells.Cells = &custodyv1.ItemRegister{Material: s.Material, Nature: s.Nature}, s.originRow
-		c := b.originColumn(s.originColumns, s.Nature)
+		c := originReader{b.reading}.originColumn(s.originColumns, s.Nature)
 		if s.Nature == labGrown {
-			stated, says := b.cultivatedCell(c)
+			stated, says := originReader{b.reading}.cultivatedCell(c)
 			if countries, _ := parse.Countries(b.text(c)); !says && len(countries) > 0 {
-				stated = b.cultivatedBareOrigin(c, countries)
+				stated = originReader{b.reading}.cultivatedBareOrigin(c, countries)
 			}
 			origin = cmp.Or(stated, origin)
 		} else {
-			origin = b.statedOrigin(c)
+			origin = originReader{b.reading}.statedOrigin(c)
 		}
 		b.Register, b.cells.Cells = g, cells
 		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }
@@ -514,4 +519,141 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 		return nil
 	}
 	return origin
+}
+
+// hasOnlyTextWeights reports whether every weight and count of the row comes from a name or description.
+func (b registrar) hasOnlyTextWeights() bool {
+	return !IsTyped(b.answer) && !slices.ContainsFunc(b.columns, func(c *column) bool {
+		text := b.text(c)
+		return text != "" && c.plays("gross-weight", "metal-weight", "fine-weight", "weight", "carat", "pieces") ||
+			c.plays("materials", "stones") && slices.ContainsFunc(c.stonesIn(text), hasAmount) ||
+			c.plays("materials", "metal") && slices.ContainsFunc(c.metalsIn(text), func(a parse.Alloy) bool { return a.Micrograms != 0 })
+	})
+}
+
+// isEach reports whether the weights of a row of several pieces are those of one. It asks if that is open.
+func (b registrar) isEach() bool {
+	c := b.quantityColumn
+	switch answer := b.list.answers[KeyQuantity]; {
+	case b.isExported():
+		return false
+	case answer != "":
+		return answer == "each"
+	case c.means("in-stock"): // a shop describes one of what it sells
+		return true
+	}
+	q := &Question{
+		Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: map[string]string{"each": "of each", "all": "of all together"},
+		Column: c.number,
+		Text:   "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
+	}
+	if b.hasOnlyTextWeights() {
+		b.dropWeights()
+		b.assume(KeyWeighs, "weights in the names of several equal pieces are not recorded", "they may be of each or of all", q)
+	} else {
+		b.blocking = append(b.blocking, q)
+	}
+	return true
+}
+
+// maySpeakOfSeveral reports whether uncounted loose stones may be more than one.
+func (b registrar) maySpeakOfSeveral() bool {
+	if slices.ContainsFunc(b.names(), parse.Several) {
+		return true
+	}
+	isPlural := b.anyClaim(func(k claim) bool { return k.Plural && k.column.plays("name") })
+	return b.meantLoose && (b.isParcelByList() || isPlural || slices.ContainsFunc(b.labels("name"), lotWord.MatchString))
+}
+
+// describeLoose adds what only loose stones have to a row that was read as a list of materials.
+func (b registrar) describeLoose() {
+	g := b.Register
+	if b.looks == Stones && g.Form != single {
+		b.looks = Parcels
+	}
+	g.Description = cmp.Or(g.Description, &custodyv1.Description{})
+	g.Description.Cut = looseReader{b.reading}.word("cut", parse.Cut)
+	looseReader{b.reading}.readMeasurements()
+	looseReader{b.reading}.checkSize()
+	if proto.Size(g.Description) == 0 {
+		g.Description = nil
+	}
+}
+
+// doubtFineWeight marks a piece whose only weight of metal is that of the pure metal. That gives neither its fineness
+// nor its whole weight.
+func (b registrar) doubtFineWeight() {
+	if b.fine != 0 && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
+		b.mark(UnclearAmount, grams(b.fine)+" of pure metal needs a fineness; "+
+			"without one the metal's weight is unknown, so even a coin or bar is recorded as a finished piece")
+		b.warn("a weight of pure metal without a fineness is kept in your private book only", grams(b.fine))
+	}
+}
+
+// readAmount returns how many equal pieces the row stands for. A quantity in grams or carats becomes its weight.
+func (b registrar) readAmount() uint32 {
+	unitColumn, unit := b.quantityUnit()
+	c, text := b.roleCell("quantity")
+	countsSinglePieces := unit.Pieces == 1 || text == "" || strings.HasPrefix(text, "-") || b.isLong
+	if countsSinglePieces {
+		return b.readQuantity()
+	}
+	b.pricedByUnit = true
+	if b.hasWeights() && !IsTyped(b.answer) { // they may be those of a piece, of a unit or of the row
+		b.doubtCell(UnclearAmount, unitColumn)
+		b.warn("weights beside a quantity that does not count single pieces are not recorded", b.cite(unitColumn))
+		b.dropWeights()
+		b.fine, b.anyMetal = 0, 0
+	}
+	switch {
+	case unit.Pieces > 1:
+		b.quantityColumn = c
+		return timesPieces(b.readQuantity(), unit.Pieces)
+	case unit.Mass == parse.AnyOunce:
+		b.askCell(unitColumn, "ozt for troy ounces, or avdp for ordinary ones", "ozt", "avdp")
+	case unit.Mass != "":
+		style := c.roleStyle
+		style.Unit = unit.Mass
+		if mass, err := parse.Mass(text, style); b.accept(c, err) {
+			b.gross = mass
+		}
+	default:
+		b.warn("a length is recorded as one piece", text+" "+b.text(unitColumn))
+	}
+	return 1
+}
+
+// hasOneKindOfStone reports whether a fact about "the stones" can mean only one kind in this piece.
+func (b registrar) hasOneKindOfStone(s *stoneLine) bool {
+	return !b.hasStone(func(other *stoneLine) bool { return other.Material != otherMaterial && !other.SameKind(s.Part) })
+}
+
+func (b registrar) addListTreatment(s *stoneLine) {
+	if s.Treatments == nil && b.hasOneKindOfStone(s) {
+		s.Treatments = b.listTreatments()
+	}
+}
+
+func (b registrar) addListOrigin(s *stoneLine) {
+	takesStatedOrigin := s.Countries == nil && s.rivals == nil && s.Nature == natural && b.hasOneKindOfStone(s)
+	if takesStatedOrigin {
+		s.Countries = b.listCountries(s.Part)
+	}
+}
+
+// countCenterStone counts the stone of a confirmed center group as one, unless the row speaks of several.
+func (b registrar) countCenterStone(s *stoneLine) {
+	needsNoCount := !b.isConfirmed || !isCenter(s.slot) || s.Count != 0 || b.Materials.has(UnclearAmount)
+	if needsNoCount {
+		return
+	}
+	hasOtherKind := b.hasStone(func(other *stoneLine) bool { return other != s && other.slot == s.slot })
+	isCountedOrPlural := slices.ContainsFunc(b.columns, func(c *column) bool {
+		text := b.cells.Cell(c.index)
+		isPlural := c.plays("stones") && (parse.Several(text) || b.anyClaim(func(k claim) bool { return k.column == c && k.Plural }))
+		return c.role.slot == s.slot && text != "" && (c.plays("pieces") || isPlural)
+	})
+	if !hasOtherKind && !isCountedOrPlural && !slices.ContainsFunc(b.names(), twoOfAKind.MatchString) {
+		s.Count = 1
+	}
 }

@@ -12,7 +12,7 @@ import (
 
 // keepPlatings adds a detail with the platings that papers could not read from the row's name and other details.
 // Those come from an answer, from the shop's own abbreviation, or from a cell that is too long to keep.
-func (r *reading) keepPlatings(row *Row) {
+func (r bookRow) keepPlatings(row *Row) {
 	platings := parse.Platings(format.PlatingKey, row.Plating)
 	for _, c := range r.columns {
 		if r.saysRhodium(c) { // any other plating has a line in the bill
@@ -35,7 +35,7 @@ func (r *reading) keepPlatings(row *Row) {
 }
 
 // saysRhodium reports whether the row's cell in a column says that the piece is plated with rhodium.
-func (r *reading) saysRhodium(c *column) bool {
+func (r *rowCells) saysRhodium(c *column) bool {
 	cell := r.cells.Cell(c.index)
 	if c.ignored || cell == "" {
 		return false

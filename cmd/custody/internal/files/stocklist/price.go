@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // decidePrice settles what a column "Price" is: price networks mean per carat by it, and
@@ -87,8 +88,11 @@ func (t *table) mostRows(a, b *column, related func(a, b, carats float64) bool) 
 	return count*3 >= seen*2 && count > 0
 }
 
+// tradeReader reads what any goods cost, where they were bought and whose they are.
+type tradeReader struct{ *reading }
+
 // readPrice takes the total if the row has one. A price per carat is kept as one, not multiplied.
-func (r *reading) readPrice() {
+func (r tradeReader) readPrice() {
 	for _, name := range priceFields {
 		c, text := r.cell(name)
 		if text == "" {
@@ -123,7 +127,7 @@ const diamondPriceMin = 20
 var askCurrency = &Question{Key: KeyCurrency, Text: "The list has prices without a currency. Which is it?", Choices: []string{"USD", "EUR", "INR", "HKD"}, Open: true}
 
 // currency gives the one that cell, row and header agree on, or else the dealer's answer.
-func (r *reading) currency(c *column, sign string) string {
+func (r tradeReader) currency(c *column, sign string) string {
 	own, text := r.cell("currency")
 	if text != "" && parse.Currencies(text) == nil {
 		r.fail(own, "a currency such as USD")
@@ -163,4 +167,28 @@ func (r *reading) currency(c *column, sign string) string {
 		return answer
 	}
 	return ""
+}
+
+// checkOwnerHints asks about a cell that may say that the goods are sold or somebody else's.
+func (r tradeReader) checkOwnerHints() {
+	if r.isExported() {
+		return
+	}
+	for _, c := range r.columns {
+		text := r.text(c)
+		needsNoCheck := text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
+		if needsNoCheck {
+			continue
+		}
+		topics := r.cellTopics(c, text)
+		headerSaysNotOwned := func() bool {
+			return c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership)
+		}
+		switch {
+		case headerSaysNotOwned():
+			r.askColumn(c, notOwned)
+		case topics.Has(parse.Ownership), len(text) > 3 && notStock.MatchString(text) && !howItIsSold.MatchString(text):
+			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
+		}
+	}
 }

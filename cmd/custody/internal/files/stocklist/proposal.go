@@ -78,9 +78,9 @@ func partName(p parse.Part) string {
 }
 
 // materials names what the piece is made of, without weights, in the same way for like pieces.
-func (b *bill) materials(withOrigins bool) string { return b.materialsIn(alloyName, withOrigins) }
+func (b billEditor) materials(withOrigins bool) string { return b.materialsIn(alloyName, withOrigins) }
 
-func (b *bill) materialsIn(name func(parse.Alloy) string, withOrigins bool) string {
+func (b billEditor) materialsIn(name func(parse.Alloy) string, withOrigins bool) string {
 	var metals, stones []string
 	for _, m := range b.metals {
 		metals = append(metals, name(m.Alloy))
@@ -104,7 +104,7 @@ func (b *bill) materialsIn(name func(parse.Alloy) string, withOrigins bool) stri
 }
 
 // isProposed reports whether a material, or the absence of stones, is known only from a name or description.
-func (b *bill) isProposed() bool {
+func (b billEditor) isProposed() bool {
 	if slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.proposed }) || slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.proposed }) {
 		return true
 	}
@@ -126,7 +126,7 @@ func (b *bill) isProposed() bool {
 
 // replaceMaterials makes the bill what the dealer typed, and keeps what is known of the materials that stay.
 // A metal that a column names is no part of the proposal, and stays. If the origins were shown, one that the dealer left out goes.
-func (b *bill) replaceMaterials(text string, originsShown bool) bool {
+func (b billEditor) replaceMaterials(text string, originsShown bool) bool {
 	alloys, parts := parse.MergeMetals(parse.Metals(text)), parse.TypedStones(text)
 	if alloys == nil && parts == nil {
 		return false
@@ -140,7 +140,7 @@ func (b *bill) replaceMaterials(text string, originsShown bool) bool {
 		}
 		b.metals = append(b.metals, line)
 	}
-	b.settleMetals()
+	metalReader{b.bill}.settleMetals()
 	b.stones = nil
 	for _, part := range parts {
 		kept := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool { return !s.SameKind(part) || slices.Contains(b.stones, s) })

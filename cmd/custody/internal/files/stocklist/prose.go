@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // rank orders a row's texts. A later one may add detail to an earlier one, and never overrules it.
@@ -137,38 +136,6 @@ type claim struct {
 	column *column
 }
 
-// readClaims reads every text of the row, in the order of rank.
-func (b *bill) readClaims() {
-	if b.prose == nil {
-		b.prose = b.surveyProse()
-	}
-	if b.isExported() || b.isLong {
-		return
-	}
-	for _, c := range b.prose.order {
-		if c.plays("stones") && saysNoStones(b.text(c)) {
-			continue
-		}
-		for _, st := range b.prose.statements(c, b.text(c)) {
-			b.claims = append(b.claims, claim{st, b.prose.ranks[c.index], c})
-		}
-		for _, word := range c.gloss(b.text(c)).words {
-			b.noteWord(word)
-		}
-	}
-}
-
-// mayNameMetal reports whether a claim has a metal, if only as a color, a choice or a word that shops use for one.
-// Rhodium is a surface that any metal may have.
-func (b *bill) mayNameMetal(k claim) bool {
-	isBody := func(a parse.Alloy) bool { return a.Metal != custodyv1.Metal_METAL_RHODIUM }
-	hasBody := slices.ContainsFunc(k.Metals, isBody) && (parse.MergeMetals(k.Metals) != nil || !b.saysRhodium(k.column))
-	mayBeMetal := func(word string) bool {
-		return k.column.plays("metal", "materials") || len(word) < 5 && slices.ContainsFunc(b.list.suggestions(word), namesMetal)
-	}
-	return k.rank < inAside && (hasBody || k.Toned || slices.ContainsFunc(k.Hedged, namesMetal) || slices.ContainsFunc(k.Unknown, mayBeMetal))
-}
-
 func (b *bill) anyClaim(fits func(claim) bool) bool { return slices.ContainsFunc(b.claims, fits) }
 
 // asserted returns the materials of a column's cell, less those that it hedges.
@@ -190,7 +157,7 @@ func (b *bill) isWatch() bool {
 }
 
 // checkClaims raises a doubt for every word that the finished bill does not account for.
-func (b *bill) checkClaims() {
+func (b billChecker) checkClaims() {
 	allWeighed := len(b.stones) > 0 && !b.hasStone(func(s *stoneLine) bool { return s.Micrograms == 0 && s.Material != otherMaterial })
 	mayBeNatural := b.hasStone(func(s *stoneLine) bool { return s.Nature == 0 })
 	settled := b.isSettledByColumns()
@@ -249,7 +216,7 @@ func (b *bill) impliedParts(k claim) (found []string) {
 }
 
 // doubtWord notes an unknown word. A ledger before rules version 3 has no open bills, so there the row is only marked.
-func (b *bill) doubtWord(word string) {
+func (b billChecker) doubtWord(word string) {
 	if b.list.NeedVersion3 != nil && b.list.NeedVersion3() != nil {
 		b.mark(UnknownWords, word)
 	} else {
@@ -272,7 +239,7 @@ func (b *bill) isSettledByColumns() bool {
 func (b *bill) hasStone(fits func(*stoneLine) bool) bool { return slices.ContainsFunc(b.stones, fits) }
 
 // isMakersName reports whether the row gives a word as its brand, collection or supplier too.
-func (b *bill) isMakersName(word string) bool {
+func (b billChecker) isMakersName(word string) bool {
 	return slices.ContainsFunc(b.columns, func(c *column) bool {
 		return slices.Contains([]string{"brand", "vendor", "supplier", "designer", "maker", "collection"}, c.key) &&
 			slices.Contains(parse.Words(b.text(c)), word)
@@ -285,7 +252,7 @@ func (b *bill) isNoKarat(amount string) bool {
 }
 
 // lacks reports whether a word is anything but a material of the bill.
-func (b *bill) lacks(word string) bool {
+func (b billChecker) lacks(word string) bool {
 	if alloys := parse.MergeMetals(parse.Metals(word)); len(alloys) > 0 {
 		return !b.hasMetal(alloys[0])
 	}
@@ -297,7 +264,7 @@ func (b *bill) lacks(word string) bool {
 }
 
 // checkAside holds tags, remarks and the like against the bill.
-func (b *bill) checkAside(k claim) {
+func (b billChecker) checkAside(k claim) {
 	if slices.Contains(b.prose.dismissed, k.column) {
 		return
 	}
@@ -324,7 +291,7 @@ func (b *bill) noteRival(c *column) {
 }
 
 // checkNatures rules out "natural" where any text speaks of growth or imitation, and for precious stones in cheap metal.
-func (b *bill) checkNatures() {
+func (b billChecker) checkNatures() {
 	var growth []string
 	for _, k := range b.claims {
 		if k.rank > inColumn || k.Parts == nil || k.Hedged != nil {
@@ -348,7 +315,7 @@ func (b *bill) checkNatures() {
 
 // checkStyleNames marks a material that only the name of the piece has, and only as the first word of a style such as
 // "Amber Sunset" or "wooden texture".
-func (b *bill) checkStyleNames() {
+func (b billChecker) checkStyleNames() {
 	for _, k := range b.claims {
 		isNoName := k.Parts == nil || k.rank != inName && (k.rank != inDescription || b.byRole["name"] != nil)
 		if isNoName {
@@ -368,7 +335,7 @@ func (b *bill) checkStyleNames() {
 }
 
 // isOnlyNamedIn reports whether the bill has some stones, and no other cell names, weighs or counts them.
-func (b *bill) isOnlyNamedIn(c *column, part parse.Part) bool {
+func (b billChecker) isOnlyNamedIn(c *column, part parse.Part) bool {
 	isBare := func(s *stoneLine) bool { return s.proposed && !s.byName && !hasAmount(s.Part) }
 	return slices.ContainsFunc(b.linesOf(part), isBare) &&
 		!b.anyClaim(func(k claim) bool { return k.column != c && slices.ContainsFunc(k.Parts, part.SameKind) })

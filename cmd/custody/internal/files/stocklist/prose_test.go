@@ -85,10 +85,10 @@ func TestProse(t *testing.T) {
 			t.Errorf("%q: got %q, %v; want %q, %s", c.list, m.Text, m.Doubts, c.want, c.doubt)
 		}
 		b := firstBill(l)
-		if err := b.setMaterials(m.Text); err != nil {
+		if err := (billEditor{b}).setMaterials(m.Text); err != nil {
 			t.Errorf("%q: %v", m.Text, err)
 		}
-		b.register()
+		registrar{b}.register()
 		if !proto.Equal(b.Register, rows[0].Register) {
 			t.Errorf("%q is read back as %v", m.Text, b.Register)
 		}
@@ -100,7 +100,7 @@ func firstBill(l *List) *bill {
 	for r := range l.tables[0].readings {
 		b := &bill{reading: r, form: r.form()}
 		b.Register.Bill = nil
-		b.Register.Mass = b.massOf(1, 1, false)
+		b.Register.Mass = registrar{b}.massOf(1, 1, false)
 		b.gather()
 		return b
 	}
@@ -120,7 +120,7 @@ func TestTypedMaterialsAreUnderstoodInFull(t *testing.T) {
 		"ruby or spinel":                            "",
 	} {
 		b := firstBill(l)
-		if err := b.setMaterials(text); (err != nil) != (want == "") || err == nil && b.materialsText() != want {
+		if err := (billEditor{b}).setMaterials(text); (err != nil) != (want == "") || err == nil && b.materialsText() != want {
 			t.Errorf("%q: got %q, %v; want %q", text, b.materialsText(), err, want)
 		}
 	}

@@ -20,8 +20,11 @@ const (
 
 func isCheap(a parse.Alloy) bool { return a.Plating || !typedgoods.IsPrecious(a.Metal) }
 
+// proseReader adds to a bill what names, descriptions and remarks say beyond the columns.
+type proseReader struct{ *bill }
+
 // propose adds what the row's texts assert, as far as no text of a higher rank says otherwise.
-func (b *bill) propose() {
+func (b proseReader) propose() {
 	for _, s := range b.stones {
 		if !hasAmount(s.Part) && b.byRole["carat"] == nil && b.byRole["pieces"] == nil {
 			s.amountsFrom = &parse.Statement{}
@@ -51,7 +54,7 @@ func (b *bill) propose() {
 }
 
 // dropDenied removes stones that only prose names, if the row also says that it has none or that the word is a name.
-func (b *bill) dropDenied() {
+func (b proseReader) dropDenied() {
 	none := b.anyClaim(func(k claim) bool { return k.Stoneless && k.rank > inColumn }) ||
 		slices.ContainsFunc(b.byRole["stones"], func(c *column) bool {
 			return len(b.byRole["stones"]) == 1 && c.role.slot == "" && noStones.MatchString(b.cells.Cell(c.index))
@@ -72,7 +75,7 @@ func (b *bill) dropDenied() {
 }
 
 // dropPartialAmounts removes a weight or count that may be of some of the stones only, since other sentences have more.
-func (b *bill) dropPartialAmounts() {
+func (b proseReader) dropPartialAmounts() {
 	for _, s := range b.stones {
 		from := s.amountsFrom
 		cannotBePartial := from == nil || from.Total || !hasAmount(s.Part) || len(b.linesOf(s.Part)) > 1
@@ -104,7 +107,7 @@ func (b *bill) hasMetal(a parse.Alloy) bool {
 }
 
 // proposeMetals takes solid metals if none is known, and otherwise only a fineness. Plating counts wherever it is said.
-func (b *bill) proposeMetals(mentions []parse.Alloy) {
+func (b proseReader) proposeMetals(mentions []parse.Alloy) {
 	if mentions == nil {
 		return
 	}
@@ -159,7 +162,7 @@ func isMetalAndNoColor(text string) bool {
 }
 
 // dropColors doubts precious metal that a text names without a fineness, and removes it where cheap metal is near.
-func (b *bill) dropColors() {
+func (b proseReader) dropColors() {
 	isListed := func(m *metalLine) bool {
 		return b.anyClaim(func(k claim) bool {
 			return k.rank == inColumn && slices.ContainsFunc(k.Metals, func(a parse.Alloy) bool { return a.Metal == m.Metal })
@@ -195,7 +198,7 @@ func (b *bill) dropColors() {
 }
 
 // doubtShortPlatings keeps gold from being solid beside a word that usually means plated, until the shop has said so.
-func (b *bill) doubtShortPlatings() {
+func (b proseReader) doubtShortPlatings() {
 	mayBePlated := b.anyClaim(func(k claim) bool {
 		return k.rank < inAside && slices.ContainsFunc(k.Unknown, func(word string) bool {
 			return len(word) < 4 && slices.ContainsFunc(b.list.suggestions(word), namesPlating)
@@ -222,7 +225,7 @@ func (b *bill) linesOf(part parse.Part) (lines []*stoneLine) {
 func hasAmount(p parse.Part) bool { return p.Micrograms != 0 || p.Count != 0 }
 
 // proposeStones adds the stones of a claim, or what it says of known ones. With isListed, a column has named them all.
-func (b *bill) proposeStones(k claim, isListed bool) {
+func (b proseReader) proposeStones(k claim, isListed bool) {
 	for i, part := range k.Parts {
 		lines := b.linesOf(part)
 		// "A 1 ct diamond and 12 diamonds" are two lines.
@@ -254,7 +257,7 @@ func (b *bill) proposeStones(k claim, isListed bool) {
 }
 
 // mayBeImitated reports whether "diamond" may be the sales name of an imitation that another sentence names.
-func (b *bill) mayBeImitated(k claim, part parse.Part) bool {
+func (b proseReader) mayBeImitated(k claim, part parse.Part) bool {
 	isImitation := func(p parse.Part) bool { return p.Name != "" && p.Nature > natural }
 	return part.Material == diamond && k.rank > inColumn && !slices.ContainsFunc(k.Parts, isImitation) &&
 		b.anyClaim(func(o claim) bool { return o.rank < inAside && slices.ContainsFunc(o.Parts, isImitation) })
@@ -286,7 +289,7 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 }
 
 // refineAmounts fills in the weight and count that no column gives. Texts that disagree cancel each other.
-func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
+func (b proseReader) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 	differs := func(a, b uint64) bool { return a != 0 && b != 0 && a != b }
 	areUnrelatedAmounts := hasAmount(s.Part) && (s.Micrograms == 0 || part.Micrograms == 0) && (s.Count == 0 || part.Count == 0)
 	switch {
@@ -308,7 +311,7 @@ func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 }
 
 // annotate gives a note such as "Burma / heated" to the stone that it is about.
-func (b *bill) annotate(k claim) {
+func (b proseReader) annotate(k claim) {
 	note := k.Note
 	s := b.subjectOf(note)
 	if s != nil && (note.Treatments != nil || note.Treated) {
@@ -349,15 +352,62 @@ func (s *stoneLine) dropProposedOrigin() {
 	}
 }
 
-// checkPlaces marks a row whose texts name a place beside a stone, and leave open whether it is the origin.
-func (b *bill) checkPlaces() {
-	for _, s := range b.stones {
-		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumns != nil
-		if s.Places != nil && !isRecorded && s.Nature <= natural {
-			b.mark(UnclearOrigin, s.Places...)
+// dropMovement removes the quartz of a watch, which is its movement and no stone.
+func (b proseReader) dropMovement() {
+	isQuartz := func(s *stoneLine) bool { return s.Species == "quartz" && s.Micrograms == 0 }
+	if !b.hasStone(isQuartz) || b.isExported() {
+		return
+	}
+	hasMovement := slices.ContainsFunc(b.columns, func(c *column) bool { return strings.Contains(c.key, "movement") && b.text(c) != "" })
+	if hasMovement || b.anyClaim(func(k claim) bool { return k.Watch }) {
+		b.stones = slices.DeleteFunc(b.stones, isQuartz)
+		b.doubt(UnnamedParts, "watch")
+	}
+}
+
+// addImpliedParts adds what the shop says that "halo" or "bead" stands for, where the row lacks such a part.
+func (b proseReader) addImpliedParts() {
+	if len(b.list.glossary) == 0 {
+		return
+	}
+	for _, k := range b.claims {
+		if k.rank == inAside {
+			continue
 		}
-		if s.rivals != nil {
-			b.mark(Competing, slices.DeleteFunc(s.rivals, func(name string) bool { return name == "" })...)
+		for _, word := range b.impliedParts(k) {
+			meaning := b.list.glossary[word]
+			if meaning == "" || !slices.Contains(b.impliedParts(k), word) {
+				continue
+			}
+			st := parse.ReadStatement(meaning)
+			if st.Parts == nil && st.Metals == nil && meaning != parse.NoMaterial {
+				continue
+			}
+			b.noteWord(word)
+			b.explained = append(b.explained, word)
+			b.proposeMetals(st.Metals)
+			b.proposeStones(claim{st, inDescription, k.column}, false)
+		}
+	}
+}
+
+// readClaims reads every text of the row, in the order of rank.
+func (b proseReader) readClaims() {
+	if b.prose == nil {
+		b.prose = b.surveyProse()
+	}
+	if b.isExported() || b.isLong {
+		return
+	}
+	for _, c := range b.prose.order {
+		if c.plays("stones") && saysNoStones(b.text(c)) {
+			continue
+		}
+		for _, st := range b.prose.statements(c, b.text(c)) {
+			b.claims = append(b.claims, claim{st, b.prose.ranks[c.index], c})
+		}
+		for _, word := range c.gloss(b.text(c)).words {
+			b.noteWord(word)
 		}
 	}
 }

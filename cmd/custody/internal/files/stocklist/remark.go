@@ -6,7 +6,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // remark is what a cell that has no role says of a piece. It can only make the piece less valuable or less certain.
@@ -39,7 +38,7 @@ var mayBePart = concern{
 }
 
 // readRemarks holds the cells that nothing else reads against the bill.
-func (b *bill) readRemarks() {
+func (b proseReader) readRemarks() {
 	if b.isExported() {
 		return
 	}
@@ -85,7 +84,7 @@ var grownWords = lazyregexp.New(`(?i)\blab(oratory)?[ -]?(grown|created)\b`)
 
 // readGrownName reports whether a name or description speaks of growth that no stone of the bill accounts for.
 // "Lab grown solitaire" is said of the only stone.
-func (b *bill) readGrownName(text string) bool {
+func (b proseReader) readGrownName(text string) bool {
 	isGrown, isOpen := func(s *stoneLine) bool { return s.Nature > natural }, func(s *stoneLine) bool { return s.Nature == 0 }
 	if !b.isLong && !b.anyClaim(func(k claim) bool { return k.Growth != nil && k.Hedged == nil }) {
 		return false
@@ -102,7 +101,7 @@ func (b *bill) readGrownName(text string) bool {
 	return true
 }
 
-func (b *bill) applyRemark(r remark, text string) {
+func (b proseReader) applyRemark(r remark, text string) {
 	if r.plating != nil {
 		b.proposeMetals(slices.Clone(r.plating))
 	}
@@ -149,27 +148,3 @@ var (
 	notStock    = lazyregexp.New(`(?i)\b(sold|repair)\b`)
 	howItIsSold = lazyregexp.New(`(?i)\bsold (as|by|in|per|with|without|separately|individually)\b`)
 )
-
-// checkOwnerHints asks about a cell that may say that the goods are sold or somebody else's.
-func (r *reading) checkOwnerHints() {
-	if r.isExported() {
-		return
-	}
-	for _, c := range r.columns {
-		text := r.text(c)
-		needsNoCheck := text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
-		if needsNoCheck {
-			continue
-		}
-		topics := r.cellTopics(c, text)
-		headerSaysNotOwned := func() bool {
-			return c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership)
-		}
-		switch {
-		case headerSaysNotOwned():
-			r.askColumn(c, notOwned)
-		case topics.Has(parse.Ownership), len(text) > 3 && notStock.MatchString(text) && !howItIsSold.MatchString(text):
-			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
-		}
-	}
-}

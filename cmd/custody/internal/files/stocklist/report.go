@@ -17,7 +17,7 @@ var askLab = &Question{Key: KeyLab, Choices: []string{"GIA", "IGI", "HRD"}, Open
 const labAlone = "a laboratory without a report number is not registered"
 
 // readReport reads laboratory, report number and inscription.
-func (r *reading) readReport() {
+func (r looseReader) readReport() {
 	lab, number := r.lab()
 	c := r.column("lab")
 	for _, own := range r.byField["report"] {
@@ -63,7 +63,7 @@ func (r *reading) readReport() {
 }
 
 // lab reads the laboratory, and the number if it stands in the same cell.
-func (r *reading) lab() (lab, number string) {
+func (r looseReader) lab() (lab, number string) {
 	c, text := r.cell("lab")
 	if text == "" {
 		return "", ""
@@ -104,7 +104,7 @@ func (c *column) labInHeader() string {
 }
 
 // inscription gives an inscription that identifies the stone. Most cells say yes, or name a brand.
-func (r *reading) inscription(report string) string {
+func (r looseReader) inscription(report string) string {
 	c, text := r.cell("inscription")
 	if text == "" || isYesNo(text) {
 		return ""

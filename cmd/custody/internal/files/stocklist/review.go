@@ -72,7 +72,7 @@ func (t *table) isNoteRow(row sheet.Row) bool {
 // notStock says why a row is skipped, or "" if it is meant as goods.
 func (v *review) notStock(r *reading) string {
 	if r.goods || r.column("carat") == nil {
-		return r.notGoodsRow()
+		return rowSummary{r}.notGoodsRow()
 	}
 	weight := r.Register.Mass.Micrograms
 	isSum := v.rowsCount > 1 && weight > 0 && (weight == v.total || weight == v.subtotal)
@@ -159,11 +159,6 @@ func (v *review) check(r *reading) {
 	}
 }
 
-func (r *reading) isHeader() bool {
-	known := slices.DeleteFunc(slices.Clone(r.cells.Cells), func(text string) bool { return len(text) < 2 || !r.list.answers.knowsHeader(text) })
-	return len(known) > 1 && len(known)*3 > r.cells.Filled()
-}
-
 // before gives the earlier line with the same number, or 0.
 func (v *review) before(kind, number string, r *reading) int32 {
 	if number == "" {
@@ -242,10 +237,10 @@ func (v *review) file(r *reading) {
 	if r.goods {
 		p.Jewelry++
 	} else {
-		r.checkOdd()
+		rowSummary{r}.checkOdd()
 	}
-	r.checkRow()
-	r.assumeDefaults()
+	rowSummary{r}.checkRow()
+	rowSummary{r}.assumeDefaults()
 	for _, a := range r.assumptions {
 		p.count(a)
 	}
@@ -259,8 +254,11 @@ func (v *review) file(r *reading) {
 	p.Micrograms += r.Register.Mass.GetMicrograms()
 }
 
+// rowSummary finds what the preview says of a finished row: its assumptions, oddities and causes of doubt.
+type rowSummary struct{ *reading }
+
 // checkOdd warns of what is possible, but more often a slip.
-func (r *reading) checkOdd() {
+func (r rowSummary) checkOdd() {
 	for _, d := range typedgoods.SizeDoubts(r.Register) {
 		if d.Text == typedgoods.VeryHeavy {
 			d.Text += "; a parcel needs a column pieces"
@@ -272,7 +270,7 @@ func (r *reading) checkOdd() {
 
 var privateWords = lazyregexp.New(`(?i)\b(cost|owes?|owed|layaway|paid|deposit|markup|mrs?|ms)\b|\$`)
 
-func (r *reading) checkRow() {
+func (r rowSummary) checkRow() {
 	if r.cells.Hidden {
 		r.warn("hidden or filtered out in the workbook, and read all the same", "")
 	}
@@ -289,7 +287,7 @@ func (r *reading) checkRow() {
 }
 
 // checkSingle warns of a pair or parcel that is registered as one stone, because its row has a count of 1 or a report.
-func (r *reading) checkSingle() {
+func (r rowSummary) checkSingle() {
 	if r.Register.Count > 1 || r.Register.Form == bulk {
 		return
 	}
@@ -298,17 +296,15 @@ func (r *reading) checkSingle() {
 	}
 }
 
-// cellOfSeveral returns the first cell of the row that speaks of more than one stone, or "".
-func (r *reading) cellOfSeveral() string {
-	for _, c := range r.columns {
-		text := r.cells.Cell(c.index)
-		isNoWording := len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("name", "carat", "species")
-		if isNoWording {
-			continue
-		}
-		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {
-			return text
-		}
+// notGoodsRow says why a row of a list of jewelry is skipped, or "" if it is meant as goods.
+func (r rowSummary) notGoodsRow() string {
+	switch {
+	case r.isNote():
+		return "a heading or note"
+	case !slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(r.cells.Cell(c.index), c.text) }):
+		return "the header again"
+	case !hasDigit(r.Stock) && slices.ContainsFunc(r.cells.Cells, func(text string) bool { return len(text) < 20 && !hasDigit(text) && parse.Total(text) }):
+		return "a total"
 	}
-	return ""
+	return r.skip
 }

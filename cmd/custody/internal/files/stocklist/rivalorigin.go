@@ -18,7 +18,7 @@ import (
 
 // originColumn returns the column to read the origin from, or nil if there are no columns. The other cells stay in the
 // private book. If cells name different origins, the row is refused until a person says which column is right.
-func (r *reading) originColumn(columns []*column, nature custodyv1.Nature) *column {
+func (r originReader) originColumn(columns []*column, nature custodyv1.Nature) *column {
 	if len(columns) == 0 {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (r *reading) originColumn(columns []*column, nature custodyv1.Nature) *colu
 	return chosen
 }
 
-func (r *reading) chooseOrigin(columns []*column, nature custodyv1.Nature) *column {
+func (r originReader) chooseOrigin(columns []*column, nature custodyv1.Nature) *column {
 	var naming []*column
 	var first *typedgoods.Origin
 	differ := false
@@ -62,7 +62,7 @@ func (r *reading) chooseOrigin(columns []*column, nature custodyv1.Nature) *colu
 
 // peekOrigin returns the origin that a cell names, without asking or warning. It returns nil if the cell leaves the
 // origin open, or if goods of this nature cannot have the origin. It returns an error if the cell cannot be read.
-func (r *reading) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.Origin, error) {
+func (r *rowCells) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.Origin, error) {
 	cultivation, text := r.cultivationIn(c, nature)
 	if nature != labGrown && cultivation == 0 && isGrown(text) {
 		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}, nil
@@ -87,7 +87,7 @@ func (r *reading) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.Or
 
 // askWhichOrigin returns the column that a person has chosen for the rows in which these columns differ.
 // Without that answer it refuses the row, and returns any of the columns.
-func (r *reading) askWhichOrigin(rivals []*column, nature custodyv1.Nature) *column {
+func (r originReader) askWhichOrigin(rivals []*column, nature custodyv1.Nature) *column {
 	rivals = slices.SortedFunc(slices.Values(rivals), func(a, b *column) int { return a.index - b.index })
 	var names []string
 	for _, c := range rivals {
@@ -122,7 +122,7 @@ func (r *reading) askWhichOrigin(rivals []*column, nature custodyv1.Nature) *col
 
 // warnOfSetAside warns if a column that lost to the chosen one names a country that import rules list. One answer
 // settles all rows, so the person may never have seen this row.
-func (r *reading) warnOfSetAside(chosen *column, rivals []*column, nature custodyv1.Nature) {
+func (r originReader) warnOfSetAside(chosen *column, rivals []*column, nature custodyv1.Nature) {
 	countriesIn := func(c *column) []string {
 		if origin, err := r.peekOrigin(c, nature); err == nil && origin != nil {
 			return origin.Countries

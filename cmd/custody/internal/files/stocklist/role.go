@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -196,8 +197,11 @@ var rolesOfFields = map[string]string{
 	"lab": "lab", "report": "report", "name": "name", "kind": "kind", "quantity": "quantity", "origin": "origin",
 }
 
+// headerReader notes what headers and a web shop's profile say by themselves, before any mapping.
+type headerReader struct{ *table }
+
 // decideRoles gives the columns their roles by header and cells, and finds out whether the table has jewelry or metal.
-func (t *table) decideRoles() {
+func (t headerReader) decideRoles() {
 	afterStoneWeight := false
 	for _, c := range t.columns {
 		c.role = readRole(strings.TrimSpace(c.text + " " + c.unitBelow))
@@ -224,7 +228,7 @@ func (t *table) decideRoles() {
 }
 
 // isInventoryNumber reports whether "Inv No" is the stock number: each row has its own, and no column a supplier or another such number.
-func (t *table) isInventoryNumber(c *column) bool {
+func (t headerReader) isInventoryNumber(c *column) bool {
 	return strings.HasPrefix(c.key, "invno") && len(c.samples) > 4 && c.distinct() == len(c.samples) &&
 		!slices.ContainsFunc(t.columns, func(o *column) bool {
 			return readRole(o.text).meaning == "supplier" || o.mayMean("stock") && o.filled*2 > t.rowsCount
@@ -361,16 +365,6 @@ func (t *table) keyColumn() *column {
 	return nil
 }
 
-// roleCell returns the first cell with a role that says something.
-func (r *reading) roleCell(meaning string) (*column, string) {
-	for _, c := range r.byRole[meaning] {
-		if text := r.text(c); text != "" {
-			return c, text
-		}
-	}
-	return nil, ""
-}
-
 // label returns the role for people.
 func (r role) label() string {
 	of := strings.TrimSpace(r.slot)
@@ -391,4 +385,20 @@ var roleLabels = map[string]string{
 // isOfPieces reports whether the header is about a piece or one kind of its stones, as "Dia Wt" beside "Carat".
 func (c *column) isOfPieces() bool {
 	return c.role.slot != "" || c.plays("gross-weight", "metal-weight", "fine-weight")
+}
+
+func (t headerReader) addUnits(row sheet.Row) {
+	t.headerLine = row.Line
+	for _, c := range t.columns {
+		if unit := row.Cell(c.index); isUnit(unit) {
+			with := readHeader(c.text + " " + unit)
+			keepsMeaning := with.candidates == nil &&
+				(with.unit != c.unit || with.unit == parse.Unit(unit) && with.unit != "" || parse.Unit(unit) == "pcs")
+			if keepsMeaning {
+				with.candidates = c.candidates // "Carat" above "ct"
+			}
+			with.topics = parse.HeaderTopics(c.text + " " + unit)
+			c.header, c.unitBelow = with, unit
+		}
+	}
 }

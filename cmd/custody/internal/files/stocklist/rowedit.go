@@ -19,7 +19,7 @@ var (
 )
 
 // edit is setMaterials for text that may give the origin of a metal. It refuses a weight or origin that would be lost.
-func (b *bill) edit(text string) error {
+func (b billEditor) edit(text string) error {
 	kind, text := CutKind(text)
 	var alloys []metalLine
 	parts := strings.Split(strings.ReplaceAll(text, "\n", ";"), ";")
@@ -86,7 +86,7 @@ func CutKind(text string) (_ RowKind, materials string) {
 }
 
 // setKind makes the row what the shop has chosen, whatever its cells suggest.
-func (b *bill) setKind(kind RowKind) error {
+func (b billEditor) setKind(kind RowKind) error {
 	switch {
 	case kind == "":
 		return nil

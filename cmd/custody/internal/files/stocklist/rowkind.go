@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -129,15 +127,6 @@ func (r *reading) needsBill() bool {
 	return weight == nil || hasOtherGroup || carats == "" && (r.hasGoods || r.namedWeight() > 0)
 }
 
-func (r *reading) namedWeight() (micrograms uint64) {
-	for _, c := range slices.Concat(r.byRole["name"], r.byRole["description"]) {
-		if text := r.text(c); text != "" {
-			return weightInName(plainText(c.gloss(text).text))
-		}
-	}
-	return 0
-}
-
 // looksLoose reports whether the row's own cells suggest stones without a setting.
 func (r *reading) looksLoose() bool {
 	if len(r.more) > 0 || r.material == metal || r.marksGoods(r.cells) {
@@ -172,28 +161,7 @@ func (r *reading) looksLoose() bool {
 	return carats != "" || r.label("carat")+r.label("total-carat") != "" || r.namedWeight() > 0 && r.otherWords() == nil
 }
 
-// otherWords returns the words of a name that describe no stone. Among jewelry, they may be what the piece is.
-func (r *reading) otherWords() []string {
-	c, name := r.cell("name")
-	if name == "" || !r.hasGoods {
-		return nil
-	}
-	return slices.DeleteFunc(parse.Leftover(c.gloss(name).text), func(word string) bool {
-		return word == "item" || parse.Stones(word) != nil || parse.GrownCode(word) || readBy(parse.Treatments)(word) // "item" is a glossed name
-	})
-}
-
 var settingWord = lazyregexp.New(`(?i)\b(solitaire|halo|cluster|pav[eé]|engagement|setting|semi[ -]?mount|neck|er|s/?s)\b`)
-
-// isSurelyJewelry reports whether the row is no loose stone, even in a list of loose stones.
-func (r *reading) isSurelyJewelry() bool {
-	isPiece := func(text string) bool { return describesJewelry(text) || namesJewelry(text) && isMetalAndNoColor(text) }
-	if r.byRole["name"] == nil && slices.ContainsFunc(r.labels("description"), isPiece) {
-		return true
-	}
-	return slices.ContainsFunc(r.labels("name", "kind"), isPiece) || slices.ContainsFunc(r.labels("description"), opensWithJewelry) ||
-		slices.ContainsFunc(r.labels("metal"), namesMetal) || r.labels("metal-weight", "fine-weight", "fineness") != nil
-}
 
 // obeyRowKind makes the form that the row's words suggest yield to the kind of rows that the shop has confirmed.
 func (b *bill) obeyRowKind() {
@@ -226,7 +194,7 @@ func (b *bill) settleLoose() {
 	takesStatedStone := b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{})
 	if takesStatedStone {
 		b.stones = []*stoneLine{{Part: parse.Part{Material: cmp.Or(b.stone.Material, gem), Species: b.stone.Species}}}
-		b.checkNatures()
+		billChecker{b}.checkNatures()
 	}
 	b.loose = b.mayBeLoose() && (b.meantLoose || b.saysLoose())
 	isWeighedOnlyInName := b.loose && b.meantLoose && b.stones[0].Micrograms == 0 && !b.hasCell("carat") && b.suspects == nil
@@ -241,59 +209,3 @@ func (b *bill) settleLoose() {
 }
 
 var lotWord = lazyregexp.New(`(?i)\b(lots?|pcs|pieces|set of|strands?|beads)\b|[\d ]td?w\b`)
-
-// maySpeakOfSeveral reports whether uncounted loose stones may be more than one.
-func (b *bill) maySpeakOfSeveral() bool {
-	if slices.ContainsFunc(b.names(), parse.Several) {
-		return true
-	}
-	isPlural := b.anyClaim(func(k claim) bool { return k.Plural && k.column.plays("name") })
-	return b.meantLoose && (b.isParcelByList() || isPlural || slices.ContainsFunc(b.labels("name"), lotWord.MatchString))
-}
-
-// isParcelByList reports whether a row of loose stones without a count must not be taken for one stone.
-func (r *reading) isParcelByList() bool {
-	_, perCarat := r.cell("stones-per-carat")
-	return perCarat != "" || r.mapping.Rows == Parcels || r.hasUnread("pieces", "quantity")
-}
-
-// settleParcel applies the kind of rows and the unit of the weight to loose stones whose count was read.
-func (r *reading) settleParcel() {
-	g, weight := r.Register, r.column("carat")
-	_, count := r.cell("pieces")
-	_, name := r.cell("name")
-	isNamedAsLot := g.Form == single && count == "" && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones
-	if isNamedAsLot {
-		g.Form = bulk
-	}
-	if _, perCarat := r.cell("stones-per-carat"); r.looks == Stones && (g.Form != single || perCarat != "") {
-		r.looks = Parcels
-	}
-	if g.Form == single && count == "" && r.isParcelByList() {
-		g.Form = bulk
-	}
-	mayBeWeightOfEach := count != "" && g.Count > 1 && !r.each && r.mayWeighEachStone(weight)
-	if mayBeWeightOfEach {
-		r.askEachStone(weight)
-	}
-	if weight.use.Unit == caratsEach {
-		if g.Mass.Micrograms = scale(g.Mass.Micrograms, uint64(max(g.Count, 1)), 1); g.Form == bulk {
-			r.fail(weight, "the number of stones too, since this is the weight of each")
-		}
-	}
-}
-
-// describeLoose adds what only loose stones have to a row that was read as a list of materials.
-func (b *bill) describeLoose() {
-	g := b.Register
-	if b.looks == Stones && g.Form != single {
-		b.looks = Parcels
-	}
-	g.Description = cmp.Or(g.Description, &custodyv1.Description{})
-	g.Description.Cut = b.word("cut", parse.Cut)
-	b.readMeasurements()
-	b.checkSize()
-	if proto.Size(g.Description) == 0 {
-		g.Description = nil
-	}
-}

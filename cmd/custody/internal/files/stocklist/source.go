@@ -8,9 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,13 +20,7 @@ type Purchase struct {
 	Day               time.Time // zero if the row has none
 }
 
-// label returns the cell with a role on one line, or "".
-func (r *reading) label(meaning string) string {
-	_, text := r.roleCell(meaning)
-	return words.OneLine(text)
-}
-
-func (r *reading) readPurchase() {
+func (r tradeReader) readPurchase() {
 	r.Purchase = Purchase{Supplier: r.label("supplier"), Invoice: r.label("invoice"), SupplierStock: r.label("supplier-stock")}
 	if c, text := r.roleCell("purchased"); text != "" {
 		day, err := parse.Day(text, c.dayOrder)
@@ -56,23 +47,6 @@ func (r *reading) readPurchase() {
 var askSources = &Question{
 	Key: KeySources, Text: "The list names mines or producers. Later owners of the goods see them if they are recorded. Record them?",
 	Choices: []string{"record", "private"}, Labels: map[string]string{"record": "yes", "private": "no, keep them in my private book"},
-}
-
-// nameSource adds mine and producer to an origin that has its mining countries.
-func (r *reading) nameSource(c *custodyv1.OriginComponent, mine, producer string) {
-	mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer))
-	isUnrecordable := func() bool {
-		return len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) &&
-			mine != "" || !isName(mine) || !isName(producer)
-	}
-	switch {
-	case mine+producer == "" || r.list.answers[KeySources] == "private" || r.isExported():
-	case isUnrecordable():
-		r.warn("a mine or producer is recorded only by a plain name and with its mining country; it is kept in your private book", quoted(strings.TrimSpace(mine+" "+producer)))
-	default:
-		c.Mine, c.Producer = mine, producer
-		r.assume(KeySources, "mines and producers are recorded", "later owners see them", r.unanswered(askSources))
-	}
 }
 
 // isName reports whether the ledger takes a text as the name of a mine or producer.

@@ -20,7 +20,7 @@ var askStage = &Question{
 }
 
 // readStage takes the stage from the row, else from the dealer's answer, else assumes polished.
-func (r *reading) readStage() {
+func (r looseReader) readStage() {
 	g := r.Register
 	if slices.Contains(strings.Fields(g.Description.Shape), "rough") && r.hasStage() {
 		g.Stage = rough
@@ -52,7 +52,7 @@ func (r *reading) readStage() {
 	}
 }
 
-func (r *reading) stageIn(c *column) custodyv1.Stage {
+func (r looseReader) stageIn(c *column) custodyv1.Stage {
 	text, _ := r.raw(c)
 	if yes, isFlag := parse.YesNo(text); isFlag {
 		// The header says what "yes" means.

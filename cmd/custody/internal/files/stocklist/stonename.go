@@ -17,7 +17,7 @@ var qualifiesStone = concern{text: "has a word beside the stone's name that may 
 func (c *column) statesStone() bool { return c.means("species", "material", "kind", "nature") }
 
 // checkStoneNames asks about every word beside a stone's name that is neither signed nor known to be harmless.
-func (r *reading) checkStoneNames() {
+func (r looseChecker) checkStoneNames() {
 	// A laboratory has said what a diamond with a report is, whatever the shop calls it.
 	reported := r.Register.Material == diamond && len(r.Register.OutsideIds) > 0
 	for _, c := range r.columns {
@@ -42,7 +42,7 @@ func (r *reading) checkStoneNames() {
 }
 
 // unsignedWords returns the leftover words of a cell that names a stone, less those that the row signs.
-func (r *reading) unsignedWords(c *column, text string) string {
+func (r looseChecker) unsignedWords(c *column, text string) string {
 	left, _ := c.leftover.read(text, func(text string) (string, error) {
 		kind := parse.Mentions(text)
 		namesNoStone := kind.Species == "" && (kind.Material == 0 || kind.Material == gem && !c.statesStone())
@@ -67,7 +67,7 @@ func (r *reading) unsignedWords(c *column, text string) string {
 	return left
 }
 
-func (r *reading) stoneChoices(left string) (choices []string) {
+func (r looseChecker) stoneChoices(left string) (choices []string) {
 	stone := cmp.Or(r.Register.Description.Species, words.Of(r.Register.Material))
 	kinds := []string{"laboratory-grown", "imitation", "composite", "coated", "filled", "irradiated", "natural"}
 	switch {

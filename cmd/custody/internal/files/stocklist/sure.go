@@ -6,11 +6,9 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // This file has the checks by which a row earns "sure": no cell that was passed over speaks against the row, and the
@@ -55,49 +53,23 @@ func (b *bill) doubtNatures(c *column) {
 
 var grownInLink = lazyregexp.New(`(?i)lab[-_]?(grown|created)|synthetic|moissanite`)
 
-// speaksOfGrowth reports whether a cell has a word of growth or imitation that its column is not there to state.
-func (r *reading) speaksOfGrowth(c *column) bool {
-	text, _ := r.raw(c)
-	switch {
-	case !strings.ContainsFunc(text, unicode.IsLetter), c.means("stock", "customer"), c.plays("nature", "is-lab-grown", "is-natural"):
-		return false
-	case c.plays("treatment", "supplier"): // "glass filled" is no imitation
-		return c.saysNotNatural(text) && parse.TopicsOf(text).Has(parse.Growth)
-	case parse.Link(text) && !strings.Contains(text, " "):
-		return grownInLink.MatchString(text[strings.LastIndexByte(strings.TrimRight(text, "/"), '/')+1:]) // not the name of the site
-	}
-	return c.saysNotNatural(text)
-}
+// billChecker holds an assembled bill against its row. It raises doubts, and takes back what cells contradict.
+type billChecker struct{ *bill }
 
-// speaksOfTreatment reports whether any cell of the row states or denies a treatment.
-func (r *reading) speaksOfTreatment() bool {
-	return r.hasCell("treatment") || slices.ContainsFunc(r.cells.Cells, anyTreatment.MatchString) || r.treatedCellBeyond(nil) != nil
-}
-
-// treatedCellBeyond returns the first column whose cell speaks of a treatment that is not among the codes, or nil.
-func (r *reading) treatedCellBeyond(codes []string) *column {
-	isRecorded := slices.ContainsFunc(codes, func(code string) bool { return code != "N" })
-	for _, c := range r.columns {
-		text, _ := r.raw(c)
-		cannotSpeakOfTreatment := (len(text) < 2 || !strings.ContainsFunc(text, unicode.IsLetter)) && c.topics == 0 || c.plays("metal")
-		if cannotSpeakOfTreatment {
-			continue
-		}
-		says, _ := c.treated.read(text, func(text string) (bool, error) {
-			isFlagged := c.topics.Has(parse.Treatment) && !c.topics.Has(parse.Affirms) && isYes(text)
-			return isFlagged || isEnhancedCode(text) || parse.SaysTreated(text) || c.use.Meaning == "note" && !c.isAside() && namesTreatment(text), nil
-		})
-		isMissing := func(code string) bool { return !slices.Contains(codes, code) }
-		isUnrecorded := says && (!isRecorded || !c.plays("treatment") && slices.ContainsFunc(parse.Annotation(text).Treatments, isMissing))
-		if isUnrecorded {
-			return c
-		}
-	}
-	return nil
+func (b billChecker) check() {
+	b.checkClaims()
+	b.checkPlaces()
+	b.checkStyleNames()
+	b.dropSharedAmounts()
+	b.checkOtherCells()
+	b.checkStatedAmounts()
+	b.settleRivalFineness()
+	b.settleRivalWeight()
+	b.settleContradictions()
 }
 
 // checkOtherCells holds a piece against the cells that were not read for its materials.
-func (b *bill) checkOtherCells() {
+func (b billChecker) checkOtherCells() {
 	if b.isExported() {
 		return
 	}
@@ -145,7 +117,7 @@ func mayNameColorOfSubstitute(text string) bool {
 }
 
 // checkKarat leaves a weight of "18" carats unknown beside gold without a fineness.
-func (b *bill) checkKarat() {
+func (b billChecker) checkKarat() {
 	c, text := b.roleCell("carat")
 	if isGoldKarat(text) && c.role.slot == "" && slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Metal == gold && isBare(m.Alloy) }) {
 		b.doubtCell(UnclearAmount, c)
@@ -156,7 +128,7 @@ func (b *bill) checkKarat() {
 }
 
 // checkFurtherRows doubts that rows with a price of their own are parts of the piece above.
-func (b *bill) checkFurtherRows() {
+func (b billChecker) checkFurtherRows() {
 	for _, row := range b.more {
 		hasPrice := func(c *column) bool {
 			return c.means(priceFields...) && row.Cell(c.index) != "" && !slices.Contains(row.Copied, c.index)
@@ -170,7 +142,7 @@ func (b *bill) checkFurtherRows() {
 var platingWord = lazyregexp.New(`(?i)plated|plating|vermeil|filled|gilt|\dk?g[pf]\b`)
 
 // checkPlating keeps a metal from being solid if any cell calls it plated.
-func (b *bill) checkPlating(c *column) {
+func (b billChecker) checkPlating(c *column) {
 	text := b.remarkText(c)
 	isPlated := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
 	needsNoCheck := isPlated || len(text) < 4 || c.means("stock") || !platingWord.MatchString(text) || parse.Link(text)
@@ -192,7 +164,7 @@ func (b *bill) checkPlating(c *column) {
 const unrecordedTreatment = "a cell speaks of a treatment that is not recorded"
 
 // checkTreatments doubts a piece with a word of treatment that none of its stones has taken.
-func (b *bill) checkTreatments() {
+func (b billChecker) checkTreatments() {
 	var codes []string
 	var subjects []*stoneLine
 	for _, s := range b.stones {
@@ -209,19 +181,6 @@ func (b *bill) checkTreatments() {
 		for _, s := range subjects {
 			s.Treatments = slices.DeleteFunc(slices.Clone(s.Treatments), func(code string) bool { return code == "N" })
 		}
-	}
-}
-
-// dropMovement removes the quartz of a watch, which is its movement and no stone.
-func (b *bill) dropMovement() {
-	isQuartz := func(s *stoneLine) bool { return s.Species == "quartz" && s.Micrograms == 0 }
-	if !b.hasStone(isQuartz) || b.isExported() {
-		return
-	}
-	hasMovement := slices.ContainsFunc(b.columns, func(c *column) bool { return strings.Contains(c.key, "movement") && b.text(c) != "" })
-	if hasMovement || b.anyClaim(func(k claim) bool { return k.Watch }) {
-		b.stones = slices.DeleteFunc(b.stones, isQuartz)
-		b.doubt(UnnamedParts, "watch")
 	}
 }
 
@@ -244,7 +203,7 @@ func sizeAllows(size [3]uint32, micrograms uint64, count uint32) (soMuch, soLitt
 }
 
 // checkSetSize leaves the weight of a group's stones unknown if their size rules it out.
-func (b *bill) checkSetSize(c *column) {
+func (b billChecker) checkSetSize(c *column) {
 	size, _ := parse.Measurements(b.text(c)) // a sieve size or a range proves nothing
 	lines := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.slot != c.use.Group })
 	if len(lines) != 1 || c.use.Group == "" && b.mapping.Rows == Mixed { // there it may be the size of a ring
@@ -257,47 +216,70 @@ func (b *bill) checkSetSize(c *column) {
 	}
 }
 
-// checkSize holds the size of loose stones against their weight.
-func (r *reading) checkSize() {
-	g, d := r.Register, r.Register.Description
-	if d.LengthUm == 0 || g.Mass.Micrograms == 0 {
-		return
-	}
-	c, text := r.cell("x")
-	if text == "" {
-		c = r.column("measurements")
-	}
-	soMuch, soLittle := sizeAllows([3]uint32{d.LengthUm, d.WidthUm, d.HeightUm}, g.Mass.Micrograms, g.Count)
-	if !soMuch && g.OutsideIds == nil {
-		r.looks = Parcels
-	}
-	if g.Form == bulk {
-		return
-	}
-	if r.each && !soMuch { // recording the multiplied weight would make stones out of nothing
-		q, _ := r.parcelWeight(c)
-		r.fail(r.column("carat"), "the weight of one stone of this size").Remedy = &Remedy{
-			When: "if it is the weight of all stones together", Statement: "The weights are of all stones together", Key: q.Key, Value: "all",
+// checkPlaces marks a row whose texts name a place beside a stone, and leave open whether it is the origin.
+func (b billChecker) checkPlaces() {
+	for _, s := range b.stones {
+		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumns != nil
+		if s.Places != nil && !isRecorded && s.Nature <= natural {
+			b.mark(UnclearOrigin, s.Places...)
 		}
+		if s.rivals != nil {
+			b.mark(Competing, slices.DeleteFunc(s.rivals, func(name string) bool { return name == "" })...)
+		}
+	}
+}
+
+// dropSharedAmounts leaves a weight or count unknown if it may include stones that the bill lacks, as in "Morg/Dia".
+func (b billChecker) dropSharedAmounts() {
+	if b.Materials.Sure() {
 		return
 	}
-	if !r.isConfirmed {
-		if !soMuch && !r.isExported() {
-			r.fail(c, "a size that fits the weight, "+parse.FormatCarats(g.Mass.Micrograms)+" ct").Remedy = &Remedy{
-				When: "if the rows are parcels", Statement: "The rows are parcels", Key: KeyRows, Value: string(Parcels),
+	isMissing := func(p parse.Part) bool { return p.Material != otherMaterial && b.linesOf(p) == nil }
+	for _, k := range b.claims {
+		isProse := k.rank == inAside || k.rank == inDescription && b.byRole["name"] != nil
+		mayBeStone := func(word string) bool {
+			return !slices.ContainsFunc(b.list.suggestions(word), namesMetal) && !b.meantLoose
+		}
+		hasUnknownStone := slices.ContainsFunc(k.Suspect, mayBeStone) ||
+			k.column.plays("stones") && k.Unknown != nil && strings.ContainsAny(b.text(k.column), "/&+")
+		lacksNoStone := isProse || k.column.plays("metal") || !hasUnknownStone && !slices.ContainsFunc(k.Parts, isMissing)
+		if lacksNoStone {
+			continue
+		}
+		for _, s := range b.stones {
+			isInColumn := s.mayShare && (s.slot == "" || !s.byName || k.column.plays("stones") && k.column.role.slot == s.slot)
+			isInText := s.amountsFrom == k.Statement && s.Count == 0 && k.Total && !diamondTotal.MatchString(b.text(k.column))
+			if hasAmount(s.Part) && (isInColumn || isInText) {
+				b.dropAmounts(s)
 			}
 		}
-		return
 	}
-	isOdd := slices.ContainsFunc(typedgoods.SizeDoubts(g), func(d typedgoods.Doubt) bool { return d.Field == "carat" && d.Text != typedgoods.VeryHeavy })
-	if soMuch && soLittle && !isOdd {
-		return
+}
+
+// recordLess takes from a piece what its unread cells may contradict.
+func (b billChecker) recordLess() {
+	for _, c := range b.unread {
+		b.incomplete = b.incomplete || c.plays("metal", "fineness", "materials", "stones") ||
+			c.plays("total-carat") || c.plays("metal-weight") && c.role.alloy != nil && !b.hasMetal(*c.role.alloy)
+		mayWeighSeveral := c.plays("quantity") && b.list.answers[KeyQuantity] != "each" && !c.means("in-stock") && !b.meantLoose
+		if mayWeighSeveral {
+			b.dropWeights()
+		}
+		if c.plays("metal") { // the cell may say that the gold in the name, or the karat beside it, is only a plating
+			b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return !m.Plating && (m.proposed || b.hasOnlyKarat(m)) })
+			b.addBaseMetal()
+		}
+		if b.speaksOfNature(c) {
+			b.doubtNatures(c)
+		}
 	}
-	r.doubtCell(UnlikelySize, c)
-	r.warn("a size that does not fit the weight is not recorded", r.cite(c))
-	r.partly = slices.Concat(r.partly, r.byField["measurements"], r.byField["x"], r.byField["y"], r.byField["z"])
-	d.LengthUm, d.WidthUm, d.HeightUm = 0, 0, 0
-	if !soMuch && g.OutsideIds == nil {
-		g.Form, g.Count = bulk, 0
+}
+
+// hasOnlyKarat reports whether gold follows from a column of finenesses, and from no column that names metals.
+func (b billChecker) hasOnlyKarat(m *metalLine) bool {
+	namesGold := func(c *column) bool {
+		isGold := func(a parse.Alloy) bool { return a.Metal == gold }
+		return c.plays("metal", "materials") && !b.isUnread(c) && slices.ContainsFunc(c.metalsIn(b.text(c)), isGold)
 	}
+	return m.Metal == gold && b.byRole["fineness"] != nil && !slices.ContainsFunc(b.columns, namesGold)
 }

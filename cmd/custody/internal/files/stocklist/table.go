@@ -195,7 +195,7 @@ func newTable(l *List, s *sheet.Sheet) *table {
 			t.above = append(t.above, row)
 		case row.Line == top.Line:
 		case t.rowsCount == 0 && t.headerLine == top.Line && isUnitsRow(row):
-			t.addUnits(row)
+			headerReader{t}.addUnits(row)
 		default:
 			t.rowsCount++
 			if t.isNoteRow(row) {
@@ -208,10 +208,10 @@ func newTable(l *List, s *sheet.Sheet) *table {
 		}
 	}
 	if shop != nil {
-		t.applyProfile()
+		headerReader{t}.applyProfile()
 	}
-	t.presetAmounts()
-	t.decideRoles()
+	headerReader{t}.presetAmounts()
+	headerReader{t}.decideRoles()
 	return t
 }
 
@@ -219,22 +219,6 @@ func isUnitsRow(row sheet.Row) bool {
 	// G is a colour too.
 	return slices.ContainsFunc(row.Cells, func(s string) bool { return s != "G" && isUnit(s) && parse.Unit(s) != "_" }) &&
 		!strings.ContainsAny(strings.Join(row.Cells, ""), "0123456789")
-}
-
-func (t *table) addUnits(row sheet.Row) {
-	t.headerLine = row.Line
-	for _, c := range t.columns {
-		if unit := row.Cell(c.index); isUnit(unit) {
-			with := readHeader(c.text + " " + unit)
-			keepsMeaning := with.candidates == nil &&
-				(with.unit != c.unit || with.unit == parse.Unit(unit) && with.unit != "" || parse.Unit(unit) == "pcs")
-			if keepsMeaning {
-				with.candidates = c.candidates // "Carat" above "ct"
-			}
-			with.topics = parse.HeaderTopics(c.text + " " + unit)
-			c.header, c.unitBelow = with, unit
-		}
-	}
 }
 
 func (c *column) survey(text string) {
@@ -291,7 +275,7 @@ func (t *table) readings(yield func(*reading) bool) {
 	var headings []caption
 	for group := range t.groups {
 		row := group[0]
-		start := reading{table: t, cells: t.fillSpans(row), more: group[1:], heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
+		start := reading{rowCells: rowCells{table: t, cells: t.fillSpans(row), more: group[1:]}, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
 		start.captions = slices.Concat(t.titles, headings)
 		r := start.read()
 		if r.isNote() && !t.footnoteLines[row.Line] {

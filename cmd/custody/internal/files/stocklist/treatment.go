@@ -14,7 +14,7 @@ import (
 
 var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
 
-func (r *reading) readTreatments() {
+func (r looseReader) readTreatments() {
 	all := r.treatmentsInAnswers()
 	for _, c := range r.byField["treatment"] {
 		codes := r.treatmentsIn(c)
@@ -42,7 +42,7 @@ func (r *reading) readTreatments() {
 }
 
 // treatmentsIn reads a cell that names treatments, or that says yes to the one in its header.
-func (r *reading) treatmentsIn(c *column) []string {
+func (r looseReader) treatmentsIn(c *column) []string {
 	text, _ := r.raw(c)
 	yes, isFlag := parse.YesNo(text)
 	switch {

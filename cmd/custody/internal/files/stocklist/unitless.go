@@ -39,7 +39,7 @@ func isUnitless(text string, stones parse.Part) bool {
 }
 
 // withoutGuessedWeights returns the stones of a cell without the weights for which neither cell nor column has a unit.
-func (b *bill) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part {
+func (b stoneReader) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part {
 	if b.isExported() || c.role.massUnit == "ct" || c.unit == "ct" {
 		return parts
 	}
@@ -56,7 +56,7 @@ func (b *bill) withoutGuessedWeights(c *column, parts []parse.Part) []parse.Part
 }
 
 // mayHaveUnusedWeight reports whether a name or description has stones without a weight, and a number that may be theirs.
-func (b *bill) mayHaveUnusedWeight(k claim) bool {
+func (b billChecker) mayHaveUnusedWeight(k claim) bool {
 	lacksWeight := func(s *stoneLine) bool { return s.Micrograms == 0 && s.Material != otherMaterial }
 	if !slices.ContainsFunc(k.Parts, func(p parse.Part) bool { return slices.ContainsFunc(b.linesOf(p), lacksWeight) }) {
 		return false

@@ -6,23 +6,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // This file sees to it that all of a cell is recorded, kept in the private book, or named in a doubt.
 
-// doubtFineWeight marks a piece whose only weight of metal is that of the pure metal. That gives neither its fineness
-// nor its whole weight.
-func (b *bill) doubtFineWeight() {
-	if b.fine != 0 && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
-		b.mark(UnclearAmount, grams(b.fine)+" of pure metal needs a fineness; "+
-			"without one the metal's weight is unknown, so even a coin or bar is recorded as a finished piece")
-		b.warn("a weight of pure metal without a fineness is kept in your private book only", grams(b.fine))
-	}
-}
-
 // checkStatedAmounts holds the weights and counts in a piece's texts against its stones.
-func (b *bill) checkStatedAmounts() {
+func (b billChecker) checkStatedAmounts() {
 	if b.meantLoose {
 		return
 	}
@@ -56,7 +45,7 @@ func (b *bill) checkStatedAmounts() {
 var bareNumber = lazyregexp.New(`(?i)(\pL +[x×]? ?|\()\d{1,4}\)?$`)
 
 // hasUnusedAmount reports whether a cell of stones has a number, while its stones lack a weight or count.
-func (b *bill) hasUnusedAmount(k claim) bool {
+func (b billChecker) hasUnusedAmount(k claim) bool {
 	for _, p := range k.Parts {
 		for _, s := range b.linesOf(p) {
 			isUnused := s.Micrograms == 0 && slices.ContainsFunc(k.Amounts, b.isNoKarat) ||
@@ -88,21 +77,6 @@ func (r *reading) askEachStone(c *column) {
 	}
 }
 
-// namesSurface reports whether the header makes a cell's metal a plating: "Plating", or "Finish" beside another metal.
-func (b *bill) namesSurface(c *column, found []parse.Alloy) bool {
-	if !strings.Contains(c.key, "plating") && !strings.Contains(c.key, "finish") {
-		return false
-	}
-	own := parse.MergeMetals(found)
-	if len(own) != 1 || isCheap(own[0]) {
-		return false
-	}
-	return c.key == "plating" || slices.ContainsFunc(slices.Concat(b.byRole["metal"], b.byRole["materials"]), func(other *column) bool {
-		body := parse.MergeMetals(other.metalsIn(b.text(other)))
-		return len(body) == 1 && body[0].Metal != own[0].Metal
-	})
-}
-
 // askAboutSilentTreatments asks about a cell of treatments that names none, such as "Natural" or "None". Some shops
 // mean untreated by that, and others only that they know of no treatment.
 func (r *reading) askAboutSilentTreatments() {
@@ -126,40 +100,6 @@ func (r *reading) askAboutSilentTreatments() {
 			Choices: []string{"untreated", unknownAnswer}, Open: true,
 		})
 	}
-}
-
-// takeNamedColor records the color of "Pink Sapphire", unless a column gives one.
-func (r *reading) takeNamedColor() {
-	d := r.Register.Description
-	if r.Register.Material != gem || d.Colour != "" || r.hasCell("color") {
-		return
-	}
-	for _, c := range r.byField["species"] {
-		if before, ok := strings.CutSuffix(strings.ToLower(r.text(c)), " "+d.Species); ok && len(before) > 2 {
-			if color, err := parse.Colour(before); err == nil && !parse.IsLetterGrade(color) {
-				d.Colour = color
-			}
-		}
-	}
-}
-
-// saysMoreThanRecord reports whether a cell about the kind or treatment of loose stones has words that the record lacks.
-func (r *reading) saysMoreThanRecord(c *column) bool {
-	if !c.means("species", "material", "kind", "treatment") {
-		return false
-	}
-	g := r.Register
-	recorded := words.Join(" ", words.InFull(g.Nature), words.Of(g.Material), g.Description.GetSpecies())
-	for _, code := range g.Treatments.GetCodes() {
-		recorded += " " + parse.TreatmentWords(code)
-	}
-	return slices.ContainsFunc(parse.Words(r.cells.Cell(c.index)), func(word string) bool { return !strings.Contains(recorded, word) })
-}
-
-// isNamedBeside reports whether another column of kinds names the stone, so that an unknown word is no error.
-func (r *reading) isNamedBeside(c *column) bool {
-	return r.isConfirmed && c.means("species") && c.stonesIn(r.text(c)) == nil && !r.speaksOfNature(c) &&
-		slices.ContainsFunc(r.byField["species"], func(other *column) bool { return len(other.stonesIn(r.text(other))) == 1 })
 }
 
 // readSentence is parse.ReadStatement, but takes the "EF" of "VVS/EF diamond" for a range of color grades.

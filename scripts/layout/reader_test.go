@@ -1,0 +1,109 @@
+package layout
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// The reader of stock lists grows with every odd list, so it has two limits that other packages do without.
+const (
+	readerFiles      = "../../cmd/custody/internal/files/stocklist/*.go"
+	readerMethodsMax = 60
+	unnamedTermsMax  = 3
+)
+
+func parseReader(t *testing.T) (*token.FileSet, []*ast.File) {
+	t.Helper()
+	paths, err := filepath.Glob(readerFiles)
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no files match %s: %v", readerFiles, err)
+	}
+	positions := token.NewFileSet()
+	var files []*ast.File
+	for _, path := range paths {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, file)
+	}
+	return positions, files
+}
+
+// TestReaderTypesHaveOneJob counts the methods that each type declares.
+func TestReaderTypesHaveOneJob(t *testing.T) {
+	t.Parallel()
+	_, files := parseReader(t)
+	counts := map[string]int{}
+	for _, file := range files {
+		for _, declaration := range file.Decls {
+			if method, ok := declaration.(*ast.FuncDecl); ok && method.Recv != nil {
+				counts[readerTypeName(method.Recv.List[0].Type)]++
+			}
+		}
+	}
+	t.Log(counts)
+	for name, count := range counts {
+		if count > readerMethodsMax {
+			t.Errorf("stocklist.%s has %d methods, and may have %d; give one of its jobs a type of its own", name, count, readerMethodsMax)
+		}
+	}
+}
+
+func readerTypeName(receiver ast.Expr) string {
+	switch e := receiver.(type) {
+	case *ast.StarExpr:
+		return readerTypeName(e.X)
+	case *ast.IndexExpr:
+		return readerTypeName(e.X)
+	}
+	return receiver.(*ast.Ident).Name
+}
+
+// TestReaderNamesLongConditions looks at the conditions of if, for and case. A condition that is assigned to a
+// variable, or returned by a function, has that name.
+func TestReaderNamesLongConditions(t *testing.T) {
+	t.Parallel()
+	positions, files := parseReader(t)
+	for _, file := range files {
+		ast.Inspect(file, func(node ast.Node) bool {
+			var conditions []ast.Expr
+			switch n := node.(type) {
+			case *ast.IfStmt:
+				conditions = []ast.Expr{n.Cond}
+			case *ast.ForStmt:
+				conditions = []ast.Expr{n.Cond}
+			case *ast.CaseClause:
+				conditions = n.List
+			}
+			for _, condition := range conditions {
+				if terms := countTerms(condition); terms > unnamedTermsMax {
+					t.Errorf("%s: a condition of %d terms; give it, or some of its terms, a name", positions.Position(condition.Pos()), terms)
+				}
+			}
+			return true
+		})
+	}
+}
+
+// countTerms counts the operands of && and ||.
+func countTerms(condition ast.Expr) int {
+	switch e := condition.(type) {
+	case *ast.ParenExpr:
+		return countTerms(e.X)
+	case *ast.UnaryExpr:
+		return countTerms(e.X)
+	case *ast.BinaryExpr:
+		if e.Op == token.LAND || e.Op == token.LOR {
+			return countTerms(e.X) + countTerms(e.Y)
+		}
+	}
+	return 1
+}
