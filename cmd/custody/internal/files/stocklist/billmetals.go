@@ -51,7 +51,7 @@ func (b metalReader) readMetals(isRepeated func(*column) bool) {
 		case found == nil && b.describesNamedMetal(c): // such as "Two tone"
 		case isUnknownMetal():
 			b.askRole(c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
-		case found != nil && parse.OtherThanMetals(c.gloss(text).text) != nil:
+		case found != nil && c.hasMoreThanMetals(text):
 			b.askRole(c, "metals in words that are understood in full", metalChoices(text, found)...)
 		case b.namesSurface(c, found):
 			for _, a := range parse.MergeMetals(found) {
@@ -225,4 +225,9 @@ func (b metalReader) mayNameMetal(k claim) bool {
 		return k.column.plays("metal", "materials") || len(word) < 5 && slices.ContainsFunc(b.list.suggestions(word), namesMetal)
 	}
 	return k.rank < inAside && (hasBody || k.Toned || slices.ContainsFunc(k.Hedged, namesMetal) || slices.ContainsFunc(k.Unknown, mayBeMetal))
+}
+
+func (c *column) hasMoreThanMetals(text string) bool {
+	has, _ := c.oddMetals.read(text, func(text string) (bool, error) { return parse.OtherThanMetals(c.gloss(text).text) != nil, nil })
+	return has
 }

@@ -178,3 +178,13 @@ func isReport(text string) bool {
 	_, number, err := parse.Report(text)
 	return errors.Is(err, parse.ErrShortened) || err == nil && len(number) > 2
 }
+
+// isPlainNumber reports whether a cell has only digits and points, and so no word that could matter.
+func isPlainNumber(text string) bool {
+	for i := range len(text) {
+		if text[i] != '.' && (text[i] < '0' || text[i] > '9') {
+			return false
+		}
+	}
+	return text != ""
+}

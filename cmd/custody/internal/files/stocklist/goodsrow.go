@@ -83,7 +83,11 @@ func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 func (t *table) marksGoods(row sheet.Row) bool {
 	return slices.ContainsFunc(t.columns, func(c *column) bool {
 		text := row.Cell(c.index)
-		if c.isEmpty(text) || c.plays("description") && t.isNamedLoose(row) {
+		mayMark := c.plays("metal-weight", "fine-weight", "fineness", "metal", "materials", "name", "kind", "description") || c.means("mounting")
+		if !mayMark || c.isEmpty(text) {
+			return false
+		}
+		if c.plays("description") && t.isNamedLoose(row) {
 			return false
 		}
 		marks, _ := c.marksGoods.read(text, func(text string) (bool, error) {

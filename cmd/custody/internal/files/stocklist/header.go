@@ -46,11 +46,12 @@ func headerWords(text string) []string { return parse.Words(signsAsWords.Replace
 
 // header is what the top of a column says.
 type header struct {
-	key        string
-	candidates []candidate
-	unit       string // as cell.Unit gives it, or %
-	currency   string // sign or code
-	topics     parse.Topics
+	key         string
+	candidates  []candidate
+	unit        string // as cell.Unit gives it, or %
+	currency    string // sign or code
+	topics      parse.Topics
+	callsRemark bool // it says note, remark or comment
 }
 
 const headerBytesMax = 120
@@ -85,6 +86,7 @@ func readHeader(text string) (h header) {
 		withCarat = append([]string{"price"}, withCarat...)
 	}
 	h.key = shorter.Replace(strings.Join(all, ""))
+	h.callsRemark = remarkHeader.MatchString(h.key)
 	for _, words := range [][]string{all, withCarat, bare} {
 		if h.candidates = lookUp(shorter.Replace(strings.Join(words, ""))); h.candidates != nil {
 			break

@@ -234,7 +234,7 @@ func (r kindReader) assumedNature() custodyv1.Nature {
 		}
 		return choice(r.list.answers, KeyHeading, r.nature)
 	}
-	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) || isGrown(origin) {
+	if _, origin := r.cell("origin"); origin != "" && r.takesNatureFrom(origin) {
 		kind, _ := parse.ReadKind(origin)
 		return kind.Nature
 	}
@@ -372,4 +372,9 @@ func (r kindReader) checkListNature() {
 	case isUnnamedGem():
 		r.askCell(c, expected, looseKindChoices...)
 	}
+}
+
+// takesNatureFrom reports whether a cell of origins gives the nature. "Lab grown" there outranks the list's nature.
+func (r kindReader) takesNatureFrom(origin string) bool {
+	return r.nature == 0 && isNature(origin) || isGrown(origin)
 }

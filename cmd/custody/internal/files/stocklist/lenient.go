@@ -15,8 +15,8 @@ func (start reading) readLeniently() *reading {
 	var questions []*Question
 	for {
 		r := start.readOnce()
-		if !r.goods && len(r.problems) == 0 && r.Register.Nature != 0 {
-			r.checkRules()
+		if r.isConfirmed { // a cell that breaks a rule may be dispensable; the review checks all other rows, once
+			r.checkLooseRules()
 		}
 		questions = append(questions, r.questions...)
 		dispensable := r.dispensableCells()

@@ -160,6 +160,9 @@ func (r looseReader) countriesBesideColumn() []string {
 // growthWordIn returns the words of a cell that may mean grown or imitation, or "".
 func (r looseReader) growthWordIn(c *column) string {
 	text := r.text(c)
+	if c.field != nil && c.use.Meaning != "note" && isPlainNumber(text) {
+		return ""
+	}
 	if c.statesStone() || c.means("name") {
 		if _, answered := r.raw(c); answered {
 			return ""

@@ -54,7 +54,7 @@ func (r *reading) isDescribedAsTreated() bool {
 func (r looseReader) readDescriptions() {
 	for _, c := range r.columns {
 		text := r.text(c)
-		isWorthReading := mayStateFacts(text) && r.isDescription(c) && !parse.Link(text) && !r.isExported()
+		isWorthReading := r.isDescription(c) && mayStateFacts(text) && !parse.Link(text) && !r.isExported()
 		if isWorthReading {
 			said := readLooseText(plainText(text))
 			r.takeTreatments(c, said)

@@ -98,7 +98,8 @@ func (c *column) flagsUnavailable(text string) bool {
 // showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.
 func (r *rowCells) showsUnavailable(c *column) bool {
 	text, _ := r.raw(c)
-	if text == "" || r.isPassedOver(c) {
+	mayShow := c.saysAvailable || c.saysUnavailable || c.means("available", "status")
+	if text == "" || !mayShow || r.isPassedOver(c) {
 		return false
 	}
 	yes, isFlag := parse.YesNo(text)

@@ -17,7 +17,7 @@ func (t *table) isPassedOver(c *column) bool {
 
 // isRemark reports whether the header calls a column a note, and nobody has given it another meaning.
 func (c *column) isRemark() bool {
-	return !c.ignored && (c.field == nil || c.means("note")) && remarkHeader.MatchString(c.key)
+	return !c.ignored && (c.field == nil || c.means("note")) && c.callsRemark
 }
 
 func (c *column) saysNotNatural(text string) bool {

@@ -176,7 +176,7 @@ func (r tradeReader) checkOwnerHints() {
 	}
 	for _, c := range r.columns {
 		text := r.text(c)
-		needsNoCheck := text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
+		needsNoCheck := text == "" || c.field != nil && isPlainNumber(text) || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
 		if needsNoCheck {
 			continue
 		}
@@ -187,7 +187,7 @@ func (r tradeReader) checkOwnerHints() {
 		switch {
 		case headerSaysNotOwned():
 			r.askColumn(c, notOwned)
-		case topics.Has(parse.Ownership), len(text) > 3 && notStock.MatchString(text) && !howItIsSold.MatchString(text):
+		case topics.Has(parse.Ownership), len(text) > 3 && c.saysNotStock(text):
 			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
 		}
 	}

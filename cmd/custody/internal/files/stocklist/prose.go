@@ -327,7 +327,8 @@ func (b billChecker) checkStyleNames() {
 		for i := 1; i < len(all); i++ {
 			meaning := cmp.Or(b.list.glossary[all[i]], parse.NoMaterial)
 			isStyle := slices.Contains(ownWords, all[i]) && meaning == parse.NoMaterial && len(all[i]) > 3 && b.list.suggestions(all[i]) == nil
-			if isStyle && slices.ContainsFunc(parse.Stones(all[i-1]), func(p parse.Part) bool { return b.isOnlyNamedIn(k.column, p) }) {
+			isWord := len(all[i-1]) > 3 // no style is named with shorthand such as DIA or CZ
+			if isStyle && isWord && slices.ContainsFunc(parse.Stones(all[i-1]), func(p parse.Part) bool { return b.isOnlyNamedIn(k.column, p) }) {
 				b.mark(StyleName, all[i-1]+" "+all[i])
 			}
 		}

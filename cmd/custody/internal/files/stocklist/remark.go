@@ -148,3 +148,13 @@ var (
 	notStock    = lazyregexp.New(`(?i)\b(sold|repair)\b`)
 	howItIsSold = lazyregexp.New(`(?i)\bsold (as|by|in|per|with|without|separately|individually)\b`)
 )
+
+func (c *column) saysNotStock(text string) bool {
+	if !strings.ContainsAny(text, "sSrR") { // most cells are numbers, which would only fill the memo
+		return false
+	}
+	says, _ := c.notStock.read(text, func(text string) (bool, error) {
+		return notStock.MatchString(text) && !howItIsSold.MatchString(text), nil
+	})
+	return says
+}

@@ -143,6 +143,8 @@ func (v *review) check(r *reading) {
 	}
 	if len(r.problems) == 0 && r.goods && r.blocking == nil {
 		r.checkGoodsRules()
+	} else if !r.isConfirmed {
+		r.checkLooseRules()
 	}
 	if line := v.before("stock", r.Stock, r); line > 0 && !(r.goods && r.isExported()) { // deliveries share a number
 		r.fail(r.column("stock"), fmt.Sprintf("a stock number of its own; line %d has this one already", line))
@@ -173,8 +175,11 @@ func (v *review) before(kind, number string, r *reading) int32 {
 	return 0
 }
 
-// checkRules asks the ledger's own code, so that list and ledger cannot disagree.
-func (r *reading) checkRules() {
+// checkLooseRules asks the ledger's own code, so that list and ledger cannot disagree.
+func (r *reading) checkLooseRules() {
+	if r.goods || len(r.problems) > 0 || r.Register.Nature == 0 {
+		return
+	}
 	column := func(field string) *column { return r.column(strings.Replace(field, "colour", "color", 1)) }
 	if field, err := typedgoods.CheckSense(r.Register); err != nil {
 		r.fail(column(field), err.Error())

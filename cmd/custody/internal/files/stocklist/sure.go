@@ -77,6 +77,9 @@ func (b billChecker) checkOtherCells() {
 	hasGrown := b.hasStone(func(s *stoneLine) bool { return s.Nature > natural && s.Material != pearl })
 	for _, c := range b.columns {
 		rank, text := b.prose.ranks[c.index], b.cells.Cell(c.index)
+		if text == "" || isPlainNumber(text) && c.isAmount() {
+			continue
+		}
 		isOfStone := c.plays("origin", "treatment", "shape", "clarity", "lab", "report", "made-in")
 		isUnchecked := isOfStone || rank == unread || parse.Link(text)
 		if isUnchecked && !hasGrown && b.speaksOfGrowth(c) {

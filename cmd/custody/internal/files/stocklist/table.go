@@ -106,7 +106,12 @@ type column struct {
 	replaced    map[string]string // by the dealer's answers
 	glossary    parse.Glossary    // nil unless its cells name materials
 
+	lastCell    string // see isEmpty
+	lastIsEmpty bool
+
 	words      memo[string]
+	oddMetals  memo[bool]
+	notStock   memo[bool]
 	countries  memo[[]string]
 	glossed    memo[glossed]
 	leftover   memo[string]
@@ -159,12 +164,17 @@ func (m *memo[T]) read(text string, read func(string) (T, error)) (T, error) {
 	return o.value, o.err
 }
 
+// isEmpty reports whether a cell says nothing. Each step asks this of the same cell, so the last answer is kept.
 func (c *column) isEmpty(text string) bool {
-	if text == "" || strings.ContainsAny(text, "123456789") {
-		return text == ""
+	if text == "" {
+		return true
 	}
-	empty, _ := c.empty.read(text, func(text string) (bool, error) { return parse.Empty(text), nil })
-	return empty
+	if text != c.lastCell {
+		if c.lastCell, c.lastIsEmpty = text, false; !strings.ContainsAny(text, "123456789") {
+			c.lastIsEmpty, _ = c.empty.read(text, func(text string) (bool, error) { return parse.Empty(text), nil })
+		}
+	}
+	return c.lastIsEmpty
 }
 
 // newTable finds the header of a sheet, and surveys the cells under it.
