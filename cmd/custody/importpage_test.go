@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +61,11 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	b.Shows("Registered 0 lines.")
 
 	upload("Stock #,Carat,Color,Nature,Metal\nR-1,0.30,G,natural,18k gold\n")
+	b.Shows(`Column "Metal" is new`) // the other columns keep the meanings that they had in the last list
+	if due := importKeys(b.Browser, "[data-due]"); !slices.Equal(due, []string{"column.5"}) {
+		t.Errorf("the list is asked %v, want only the new column", due)
+	}
+	answerImport(b.Browser, "column.5", "metal")
 	b.Click("Continue", "Continue")
 	b.Shows("1 bad line", "needs rules version 3") // the gold has no weight
 }
@@ -97,4 +103,14 @@ func TestImportGrid(t *testing.T) {
 	b.Shows("citrine", "mined in Tanzania", "other parts unknown", "Register 4 new lines?")
 	b.Click("Yes")
 	b.Shows("Registered 4 lines.")
+
+	// The shop says what a row is, and the typed weight holds.
+	b.Open(d.Address + "do/import")
+	b.Choose("Stock list", "made-up.csv", []byte("Lot No,Title\nL-3,Yellow Citrine Lot 50 ct size 0.50-1.00 ct\nL-1,Teal Sapphire 1.25 ct\n"))
+	b.Click("Look at it")
+	continueImport(b.Browser, b, "Review your list")
+	b.Fill("L-3, weight", "50 ct")
+	browsertest.Eval[bool](b.Browser, `() => !document.querySelector('[aria-label="L-3"] [value=parcels]').click()`)
+	b.Click("Continue")
+	b.Shows("1 single stone, 1 parcel", "citrine 50")
 }

@@ -9,10 +9,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const (
-	farmedIn = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
-	grownIn  = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
-)
+const grownIn = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
 
 // cultivatedOrigin returns nil, with a warning, unless the goods and the rules in force can have the origin.
 func (r originReader) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.Nature) *typedgoods.Origin {
