@@ -206,7 +206,7 @@ func (i *Import) read() error {
 	for key := range i.Answers {
 		if list.HasFollowed && stocklist.IsColumnKey(key) && i.Mapped[key] == "" && i.Mapped[stocklist.KeyHeaders] != "" {
 			return fault.New(fault.Invalid, "", "%s names a position, but the columns of %s have moved since its mapping was saved; "+
-				"name the column by its header, as in --column 'note=HEADER'", key, i.File.Name)
+				"name the column by its header instead", key, i.File.Name)
 		}
 	}
 	i.List = list
