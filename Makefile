@@ -160,6 +160,10 @@ chaos-revisions: ## search for amendments that end bad news or widen a document,
 chaos-growth: ## search for restatements that grow an origin without the mark, for DURATION; ARGS='-seed 5' starts at that seed
 	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestNoOriginGrows$$' -search $(DURATION) $(ARGS)
 
+.PHONY: chaos-lists
+chaos-lists: ## search for confirmed cells of stock lists that get lost, for DURATION; ARGS='-seed 5' starts at that seed
+	$(GO) test ./cmd/custody/internal/files/stocklist -count 1 -timeout 0 -v -run '^TestConfirmedCellsArrive$$' -search $(DURATION) $(ARGS)
+
 chaos-privacy: ## search for reads that show a business too much, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./node/api -count 1 -timeout 0 -v -run '^TestNobodySeesMore$$' -search $(DURATION) $(ARGS)
 
