@@ -64,6 +64,7 @@ func TestGuides(t *testing.T) {
 	defer s.stopOwnNodes()
 	s.follow(shopGuides)
 	t.Run("screenshots", s.screenshots)
+	t.Run("import screenshots", s.importScreenshots)
 	s.admitLaboratory()
 	s.follow(laterGuides)
 }

@@ -62,7 +62,33 @@ A supplier's answer or reply goes in the same way, as does a customer's request:
 or the saved e-mail or mailbox. So does a declaration from another ledger: its folder or its proof.zip.
 It is filed on the goods that you have from that invoice, and otherwise is a purchase.
 
-Headers are recognised as the trade writes them. For others, --column takes:
+A script can give each part of the table of columns with --answer:
+  rows=KIND            pieces, stones, parcels, metal or mixed
+  column.5=NAME        the fifth column's meaning, or none; --column outranks it
+  unit.5=UNIT          ct, ct-each (one stone), pt, g, dwt, ozt, or a currency
+  group.5=GROUP        which stones it describes, such as center, side or 2
+  group-stone.side, group-nature.side   their kind and nature, if no cell says
+  list-origin, list-treatment, unnamed-metal, gem-nature   for rows that give none
+Any of these, apart from unnamed-metal, confirms the columns. A cell that cannot be
+read then makes its row doubtful; otherwise it makes a bad line. Further answers are
+sources=private for mines and producers, uncounted=skip for rows without a quantity,
+and variants=skip for variations that share one quantity. In -o json, "questions" must
+be answered and "causes" may stay open. A correction of a group of materials in a
+--mapping file holds only for the first list that is imported with it.
+
+Where --record allows both a delivery and a correction, a row is a delivery. Name the
+row, as in P-6=correction, to correct a quantity or a row with another invoice, to
+repeat an identical delivery, or to deliver more on an invoice that is partly sold.
+--update reweigh takes up to 0.01 ct or 0.5 %. A list with one invoice is compared
+only with that invoice's goods. Nothing is reported as gone from such a list, or if
+more than twice as many items as it has rows are missing; the JSON says partial_list.
+
+Limits: 1,000 columns in a mapping; 250,000 rows and 10 million cells in a workbook.
+A stock number has up to 256 bytes, and a supplier, customer, invoice or header up to
+256 characters. Names are shortened to 256 characters (200 for jewelry), and other
+text to 4,096 bytes; of jewelry, a cell above 500 bytes is read but not kept.
+
+Headers are recognized as the trade writes them. For others, --column takes:
   ` + columnNames(),
 		Args: cli.Arguments("LIST"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// Limits of a workbook, each inclusive and for all sheets together. docs/reference/stock-lists.md states them.
+// Limits of a workbook, each inclusive and for all sheets together. A refusal names the limit.
 const (
 	unpackedBytesMax = 256 << 20 // of the parts that are read
 	textBytesMax     = 64 << 20  // of all cells, and again of the shared strings

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of text that may go into the book or on a paper. docs/reference/stock-lists.md states them.
+// Limits of text that may go into the book or on a paper. The help of 'custody import' states them.
 const (
 	NameRunesMax = 256
 	TextBytesMax = 4 << 10
