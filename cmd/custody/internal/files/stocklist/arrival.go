@@ -51,7 +51,7 @@ func (a arrival) hasCell(c *column, text string) bool {
 	g, answers := a.row.Register, a.row.list.answers
 	switch c.use.Meaning {
 	case "stones":
-		return saysNoStones(text) || a.hasStones(c, text)
+		return c.saysNoStones(text) || a.hasStones(c, text)
 	case "materials", "metal", "fineness":
 		return (a.metals != nil || c.metalsIn(text) == nil) && (!c.plays("materials") || a.hasStones(c, text))
 	case "carat":

@@ -129,8 +129,11 @@ func (t *table) hasTwin(c *column) bool {
 
 var noStones = lazyregexp.New(`(?i)^(\W*(none|plain|metal only|(no|without) (gem)?stones?))+\W*$`)
 
-func saysNoStones(text string) bool {
-	return isYesNo(text) && !isYes(text) || noStones.MatchString(text)
+func (c *column) saysNoStones(text string) bool {
+	says, _ := c.noStones.read(text, func(text string) (bool, error) {
+		return isYesNo(text) && !isYes(text) || noStones.MatchString(text), nil
+	})
+	return says
 }
 
 // readSlot sets a slot's weight and count, and returns the stones that its cells or headers name.
@@ -165,7 +168,7 @@ func (b stoneReader) readSlot(line *stoneLine) (named []parse.Part, present bool
 			} else {
 				line.Count += count
 			}
-		case saysNoStones(text):
+		case c.saysNoStones(text):
 			continue
 		case c.role.stone != nil && c.role.stone.Material == otherMaterial: // "Glass: sapphire" is no gem
 		case c.stonesIn(text) != nil:

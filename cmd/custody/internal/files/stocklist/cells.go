@@ -152,7 +152,7 @@ func (r *rowCells) isParcelByList() bool {
 func (r *rowCells) speaksOfGrowth(c *column) bool {
 	text, _ := r.raw(c)
 	switch {
-	case !strings.ContainsFunc(text, unicode.IsLetter), c.means("stock", "customer"), c.plays("nature", "is-lab-grown", "is-natural"):
+	case len(text) < 2, !strings.ContainsFunc(text, unicode.IsLetter), c.means("stock", "customer"), c.plays("nature", "is-lab-grown", "is-natural"):
 		return false
 	case c.plays("treatment", "supplier"): // "glass filled" is no imitation
 		return c.saysNotNatural(text) && parse.TopicsOf(text).Has(parse.Growth)

@@ -29,7 +29,7 @@ func (r originReader) statedOrigin(c *column) *typedgoods.Origin {
 	if c.isEmpty(text) && text != "NA" && text != "unknown" {
 		return nil
 	}
-	origin, err := typedgoods.ParseOrigin(text)
+	origin, err := c.parseOrigin(text)
 	if kind, _ := c.kinds.read(text, parse.ReadKind); kind.Nature == labGrown {
 		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
@@ -102,4 +102,15 @@ func (r originReader) nameSource(c *custodyv1.OriginComponent, mine, producer st
 		c.Mine, c.Producer = mine, producer
 		r.assume(KeySources, "mines and producers are recorded", "later owners see them", r.unanswered(askSources))
 	}
+}
+
+// parseOrigin is typedgoods.ParseOrigin for a cell. The caller may change the result.
+func (c *column) parseOrigin(text string) (*typedgoods.Origin, error) {
+	shared, err := c.origins.read(text, typedgoods.ParseOrigin)
+	if err != nil || shared == nil {
+		return nil, err
+	}
+	own := *shared
+	own.Countries = slices.Clone(own.Countries)
+	return &own, nil
 }

@@ -49,7 +49,7 @@ func (b proseReader) readPassedOver() {
 				}
 			}
 		}
-		mayNameMissingStones := c.namesStone && len(b.stones) == 0 && !saysNoStones(text) && !c.isEmpty(text)
+		mayNameMissingStones := c.namesStone && len(b.stones) == 0 && !c.saysNoStones(text) && !c.isEmpty(text)
 		if mayNameMissingStones {
 			b.heeded = append(b.heeded, c)
 			b.doubt(UnnamedParts, example)

@@ -400,7 +400,7 @@ func (b proseReader) readClaims() {
 		return
 	}
 	for _, c := range b.prose.order {
-		if c.plays("stones") && saysNoStones(b.text(c)) {
+		if c.plays("stones") && c.saysNoStones(b.text(c)) {
 			continue
 		}
 		for _, st := range b.prose.statements(c, b.text(c)) {

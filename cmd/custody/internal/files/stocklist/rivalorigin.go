@@ -70,7 +70,7 @@ func (r *rowCells) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.O
 	if c.isEmpty(text) || c.statesNature(text) || cultivation != typedgoods.CultivationOf(nature) {
 		return nil, nil
 	}
-	origin, err := typedgoods.ParseOrigin(text)
+	origin, err := c.parseOrigin(text)
 	if err != nil {
 		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
 		origin.Countries, err = parse.Countries(text)

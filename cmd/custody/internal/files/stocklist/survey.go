@@ -185,7 +185,7 @@ func (t *table) readSample(c *column, text string) string {
 			return t.shop.Use(c.index)
 		}
 	case "metal", "fineness", "materials", "stones":
-		if isYesNo(text) || saysNoStones(text) {
+		if isYesNo(text) || c.saysNoStones(text) {
 			return ""
 		}
 		return cmp.Or(c.materialsIn(text), natureIn(text), notUnderstood)

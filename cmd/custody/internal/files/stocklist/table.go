@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -110,6 +111,8 @@ type column struct {
 	lastIsEmpty bool
 
 	words      memo[string]
+	origins    memo[*typedgoods.Origin]
+	noStones   memo[bool]
 	oddMetals  memo[bool]
 	notStock   memo[bool]
 	countries  memo[[]string]
