@@ -198,6 +198,9 @@ func (a arrival) hasNature(c *column, text string) bool {
 }
 
 func (a arrival) hasGrade(c *column, text string, read func(string) (string, error), of func(*custodyv1.Description) string) bool {
+	if !a.row.isConfirmed { // a header such as "Cut" or "Color" often means something else, and nobody has said what
+		return true
+	}
 	word, _ := c.words.read(text, read)
 	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
 		recorded := of(line.Description)
