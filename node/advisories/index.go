@@ -18,7 +18,7 @@ import (
 
 const (
 	// format is the version of the keys and records. An index of another one is rebuilt.
-	format = 8
+	format = 9
 	// chunkEntries is the number of entries that are indexed in one batch.
 	chunkEntries = 1024
 	// patience is how long a read helps an index that lags before it gives up.

@@ -8,17 +8,18 @@ import (
 
 // The keys of late news begin with keyLate and one of these.
 const (
-	lateStatement = 'S' // head of a lot, 0, topic -> lotStatement
-	lateFiling    = 'F' // topic, entry -> lotFiling
-	lateSaid      = 'D' // head of a lot, entry -> Said
-	lateTrade     = 'T' // item, entry -> 1 if it changed owners, 0 if that was voided
-	lateBench     = 'B' // piece, party -> nothing: it added a line, or revised the item
-	lateAdded     = 'A' // piece -> the first line that a rework added, numbered as if none was removed
-	lateDropped   = 'R' // first item of a parcel -> nothing: a revision dropped a line of some of it
-	lateSilence   = 'X' // head of a lot, party, entry -> the entry of its dismissed document
-	lateNews      = 'N' // entry -> announcement
-	lateMark      = 'M' // item, entry -> nothing: associations recalled it, or an accredited issuer found against it
-	lateEvent     = 'E' // id of an announced event -> its entry
+	lateStatement   = 'S' // head of a lot, 0, topic -> lotStatement
+	lateFiling      = 'F' // topic, entry -> lotFiling
+	lateSaid        = 'D' // head of a lot, entry -> Said
+	lateTrade       = 'T' // item, entry -> 1 if it changed owners, 0 if that was voided
+	lateBench       = 'B' // piece, party -> nothing: it added a line, or revised the item
+	lateAdded       = 'A' // piece -> the first line that a rework added, numbered as if none was removed
+	lateDropped     = 'R' // first item of a parcel -> nothing: a revision dropped a line of some of it
+	lateSilence     = 'X' // head of a lot, party, entry -> the entry of its dismissed document
+	lateNews        = 'N' // entry -> announcement
+	lateMark        = 'M' // item, entry -> nothing: associations recalled it, or an accredited issuer found against it
+	lateEvent       = 'E' // id of an announced event -> its entry
+	lateDismissible = 'W' // id of a correction or of a listed claim, its entry, item -> nothing: the event counts for the item
 )
 
 func lateKey(kind byte, subject []byte, numbers ...uint64) []byte {

@@ -296,4 +296,7 @@ func (s *step) claim(c claim, line uint32) {
 func (s *step) listClaim(c firstClaim) {
 	s.put(key(keyFact, c.Goods[:], c.Index, c.Written<<8), &fact{Kind: claimed, Index: c.Index, Line: c.Line, Claim: c.claim})
 	s.put(key(keyClaim, c.Topic[:], c.Index, c.Written), &c.claim)
+	if c.Of == advisory.Number { // the claim may tie its goods to another record
+		s.noteDismissible(c.cause, c.Goods)
+	}
 }

@@ -2,7 +2,7 @@ package advisories
 
 import (
 	"cmp"
-	"encoding/binary"
+	"context"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -109,9 +109,7 @@ func (s *step) fileInLot(d *document, body *custodyv1.Attest, outer rules.Item, 
 		s.mark(d.Subjects)
 	}
 	if d.Counts && (subject.Status != rules.Live || outer.Owner().Outside != nil || found.Document != 0) {
-		for _, item := range d.Subjects {
-			s.announce(item, s.Index)
-		}
+		s.announceSubjects(*d)
 	}
 	isAnswer := body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
 	if !isAnswer && isEmpty(named) && found.Document == 0 {
@@ -246,9 +244,13 @@ func (s *step) noteLateNews() {
 		}
 	case *custodyv1.Downgrade:
 		s.noteCorrection(false)
+		s.noteWarning()
 	case *custodyv1.Correct:
 		if len(body.Origin) > 0 || body.ProcessedIn+body.CustomsOrigin+body.ExportedFrom != "" {
 			s.noteCorrection(len(body.Origin) > 0)
+		}
+		if len(body.Origin) > 0 {
+			s.noteWarning()
 		}
 	case *custodyv1.Specify:
 		s.noteBench(body.Added)
@@ -263,6 +265,8 @@ func (s *step) noteLateNews() {
 		if body.ForCause {
 			s.announced.Topics = []topic{partyTopic(ledger.PartyID(body.Party))}
 		}
+	case *custodyv1.AttestReview:
+		s.announceRefilings(s.reviewedBy(body))
 	case *custodyv1.Dismiss:
 		s.noteDismissal(ledger.EventID(body.Event))
 	case *custodyv1.Incident, *custodyv1.Hold, *custodyv1.Ruling:
@@ -274,6 +278,12 @@ func (s *step) noteLateNews() {
 		s.put(lateKey(lateNews, nil, s.Index), &s.announced)
 		s.put(lateKey(lateEvent, s.Event.ID[:]), &statement{s.Index})
 	}
+}
+
+// reviewedBy returns the document that a review is about.
+func (s *step) reviewedBy(review *custodyv1.AttestReview) document {
+	attestation, _ := s.Before.Attestation(ledger.EventID(review.Attestation))
+	return s.document(attestation.Index)
 }
 
 func (s *step) noteCorrection(restates bool) {
@@ -308,23 +318,57 @@ func (s *step) noteBench(added []*custodyv1.BillLine) {
 	}
 }
 
-// noteDismissal announces the dismissed event again, and silences the filer of a late document.
-func (s *step) noteDismissal(dismissed ledger.EventID) {
-	var at statement
-	if !s.get(lateKey(lateEvent, dismissed[:]), &at) {
-		return
-	}
-	index := at.Index
-	s.get(lateKey(lateNews, nil, index), &s.announced)
-	if d := new(document); s.get(key(keyDocument, nil, index), d) && d.Lot != (ledger.ItemID{}) {
-		s.fail(s.Set(lateKey(lateSilence, slices.Concat(d.Lot[:], d.Party[:]), s.Index), binary.BigEndian.AppendUint64(nil, index)))
-	}
-}
-
 func (s *step) announce(item ledger.ItemID, from uint64) {
 	if start := (newsStart{item, from}); !slices.Contains(s.announced.Starts, start) {
 		s.announced.Starts = append(s.announced.Starts, start)
 	}
+}
+
+// announceSubjects announces the goods that a document is about, and what was made of them since.
+// A treatment is also news to what left those goods earlier. Advisories tell those goods of any other finding.
+func (s *step) announceSubjects(d document) {
+	from := d.Index
+	if findsOnlyTreatment := d.Finds && len(d.Findings) == 0; findsOnlyTreatment {
+		from = 0
+	}
+	for _, item := range d.Subjects {
+		s.announce(item, from)
+	}
+}
+
+// announceRefilings announces the later filings of a copy's file whose standing the event changes. The event is
+// a review of the copy, or the dismissal of one. Advisory lists do not show these changes.
+func (s *step) announceRefilings(copied document) {
+	about := fileTopic(copied.Hash[:])
+	wasDenied := func(e discredit) bool { return e.Kind == denied && e.Filing == copied.Index }
+	if !slices.ContainsFunc(s.discreditsOf(about, rivalsMax), wasDenied) {
+		return
+	}
+	var filings []uint64
+	s.scan(key(keyMention, about[:]), func(index uint64, _, _ []byte) bool {
+		if index > copied.Index {
+			filings = append(filings, index)
+		}
+		return len(filings) <= rivalsMax
+	})
+	if len(filings) > rivalsMax { // one event must not cost more, so readers trace the file
+		s.announced.Topics = append(s.announced.Topics, about)
+		return
+	}
+	before, after := newView(context.Background(), s.table, s.Index, nil), newView(context.Background(), s.table, s.size, nil)
+	for _, index := range slices.Compact(filings) {
+		d := s.document(index)
+		isChanged := before.Refiled(d.Subjects[0], index) != after.Refiled(d.Subjects[0], index) ||
+			!slices.Equal(before.Fate(index), after.Fate(index))
+		if !isChanged {
+			continue
+		}
+		s.announceAgain(index)
+		if s.countsForGoods(d) {
+			s.announceSubjects(d)
+		}
+	}
+	s.fail(cmp.Or(before.err, after.err))
 }
 
 // announceFate announces that a document was withdrawn or reviewed.
@@ -332,10 +376,8 @@ func (s *step) announceFate(d document) {
 	if d.Lot != (ledger.ItemID{}) {
 		s.announce(d.Lot, 0)
 	}
-	if _, reviewed := s.Event.Body.(*custodyv1.AttestReview); d.Counts || reviewed {
-		for _, item := range d.Subjects {
-			s.announce(item, d.Index)
-		}
+	if _, reviewed := s.Event.Body.(*custodyv1.AttestReview); reviewed || s.countsForGoods(d) {
+		s.announceSubjects(d)
 	}
 	if party, _ := s.Before.Party(s.Event.Party); party.Association { // it may discredit other filings of the file
 		s.announced.Topics = []topic{fileTopic(d.Hash[:])}
