@@ -32,17 +32,20 @@ func TestNoOriginGrows(t *testing.T) {
 		first = uint64(rand.Uint32())
 	}
 	var histories, grown int
+	accepted := acceptedOffers{}
 	end := time.Now().Add(*searchFor)
 	for seed := first; !t.Failed() && (seed < first+suitetest.Size[uint64](4, 30) || time.Now().Before(end)); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := newGrowthHistory(t, seed)
 			h.play(70)
+			accepted.add(h.lateHistory)
 			histories++
 			if h.check(t) {
 				grown++
 			}
 		})
 	}
+	accepted.wantSalesAndMemos(t)
 	if t.Logf("%d histories from seed %d; in %d, only the mark kept the invariant", histories, first, grown); grown == 0 {
 		t.Error("no history grew an origin, so the mark was not tested")
 	}

@@ -24,6 +24,8 @@ type lateHistory struct {
 	random    *rand.Rand
 	items     []ledger.ItemID
 	documents []filing
+	// omitsExpiry has the rules refuse the offers of trade and lend. See playRestatements.
+	omitsExpiry bool
 }
 
 type filing struct {
@@ -75,9 +77,49 @@ func (h *lateHistory) register() {
 func (h *lateHistory) trade(id ledger.ItemID, owner *pt.Party) {
 	to, m := pick(h, h.parties()...), h.Matter(id)
 	part := pick(h, nil, &custodyv1.Portion{Micrograms: m.Mass / 2})
-	body := &custodyv1.Offer{Item: h.Ref(id), To: to.ID[:], Mode: sale, Part: part}
+	body := &custodyv1.Offer{Item: h.Ref(id), To: to.ID[:], Mode: sale, ExpiresAtMs: h.offerExpiry(), Part: part}
 	if offer, ok := h.try(owner, body); ok {
 		h.try(to, &custodyv1.Accept{Item: h.Ref(id), Offer: offer[:], From: owner.ID[:], Received: part})
+	}
+}
+
+func (h *lateHistory) lend(id ledger.ItemID, owner *pt.Party) {
+	to := pick(h, h.parties()...)
+	body := &custodyv1.Offer{Item: h.Ref(id), To: to.ID[:], Mode: custodyv1.Mode_MODE_MEMO, ExpiresAtMs: h.offerExpiry(), UntilMs: h.Now + pt.Day}
+	if offer, ok := h.try(owner, body); ok {
+		h.try(to, &custodyv1.Accept{Item: h.Ref(id), Offer: offer[:], From: owner.ID[:]})
+	}
+}
+
+func (h *lateHistory) offerExpiry() uint64 {
+	if h.omitsExpiry {
+		return 0
+	}
+	return h.Now + pt.Day
+}
+
+// acceptedOffers counts, by mode, the offers that members accepted in the histories of a search. A history drops the
+// events that the rules refuse, so a faulty offer would otherwise end all trade unnoticed.
+type acceptedOffers map[custodyv1.Mode]int
+
+func (accepted acceptedOffers) add(h *lateHistory) {
+	modes := map[ledger.EventID]custodyv1.Mode{}
+	for _, entry := range h.Applied {
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Offer:
+			modes[entry.Event.ID] = body.Mode
+		case *custodyv1.Accept:
+			accepted[modes[ledger.EventID(body.Offer)]]++
+		}
+	}
+}
+
+func (accepted acceptedOffers) wantSalesAndMemos(t *testing.T) {
+	t.Helper()
+	sales, memos := accepted[sale], accepted[custodyv1.Mode_MODE_MEMO]
+	t.Logf("members accepted %d sales and %d memos", sales, memos)
+	if sales == 0 || memos == 0 {
+		t.Error("the search needs both sales and memos between members; check why the rules refuse its offers")
 	}
 }
 
@@ -148,16 +190,31 @@ func (h *lateHistory) step() {
 	}
 }
 
+// lendSome sends a few goods out on memo, and plays on while they are away.
+func (h *lateHistory) lendSome() {
+	for range 8 {
+		if id, owner := h.live(); owner != nil {
+			h.lend(id, owner)
+		}
+		h.step()
+		h.step()
+	}
+}
+
 func lateHistories(t *testing.T, steps int, use func(*testing.T, *lateHistory)) {
+	accepted := acceptedOffers{}
 	for seed := range suitetest.Size[uint64](1, 12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			h := &lateHistory{lateWorld: newLateWorld(t), random: rand.New(rand.NewPCG(2, seed))}
 			for range steps {
 				h.step()
 			}
+			h.lendSome()
+			accepted.add(h)
 			use(t, h)
 		})
 	}
+	accepted.wantSalesAndMemos(t)
 }
 
 // Version 2 keeps every stop and country of version 1 and raises no level, and nodes compute it as the whole log gives it.

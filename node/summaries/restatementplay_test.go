@@ -32,7 +32,9 @@ const (
 
 // playRestatements returns a ledger of about so many entries.
 func playRestatements(t testing.TB, seed uint64, entries int) *lateWorld {
-	late := &lateHistory{lateWorld: newRevisionWorld(t), random: rand.New(rand.NewPCG(7, seed))}
+	// The frozen vectors were recorded while the rules refused the offers of trade and lend. Those offers are still
+	// refused here, so that each seed gives the same history. Members trade through sell instead.
+	late := &lateHistory{lateWorld: newRevisionWorld(t), random: rand.New(rand.NewPCG(7, seed)), omitsExpiry: true}
 	h := &restatementHistory{revisionHistory: &revisionHistory{lateHistory: late}}
 	if seed == seedWithTwoChains {
 		h.mergeTwoChains()

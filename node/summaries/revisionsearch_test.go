@@ -24,7 +24,7 @@ import (
 
 var (
 	searchFor  = flag.Duration("search", 0, "TestRevisionsWashNothing and TestNoOriginGrows: try random seeds for this long")
-	searchSeed = flag.Uint64("seed", 0, "TestRevisionsWashNothing and TestNoOriginGrows: the first seed")
+	searchSeed = flag.Uint64("seed", 0, "TestRevisionsWashNothing, TestNoOriginGrows and TestChangedListsEveryChange: the first seed")
 )
 
 // TestRevisionsWashNothing plays random trade, and compares the summaries before and after each revision and undo.
@@ -35,18 +35,52 @@ func TestRevisionsWashNothing(t *testing.T) {
 		first = uint64(rand.Uint32())
 	}
 	var revisions int
+	accepted := acceptedOffers{}
 	end := time.Now().Add(*searchFor)
 	for seed := first; !t.Failed() && (seed < first+suitetest.Size[uint64](8, 30) || time.Now().Before(end)); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := &revisionHistory{lateHistory: &lateHistory{lateWorld: newRevisionWorld(t), random: rand.New(rand.NewPCG(5, seed))}}
 			h.play(90)
+			accepted.add(h.lateHistory)
 			revisions += len(h.revised)
 			h.check(t)
 		})
 	}
+	accepted.wantSalesAndMemos(t)
 	if t.Logf("checked %d revisions", revisions); revisions == 0 {
 		t.Error("the rules accepted no revision")
 	}
+}
+
+// A restatement that gives a place to goods without one is taken to replace the place that their lot has at that entry.
+// Parts that were sold earlier then show that place, even if a later owner of the rest of the lot stated it.
+// Summaries are frozen, so only a new version of them can close this gap.
+func TestRestatingPassesOnAnotherOwnersPlace(t *testing.T) {
+	t.Parallel()
+	w := newRevisionWorld(t)
+	exportedFrom := func(country string, mass uint64) *custodyv1.ItemRegister {
+		goods := pt.Rough(pt.Mined(mass, "CA"))
+		goods.ExportedFrom = country
+		return goods
+	}
+	lot := w.parcel("CA")
+	_, parcel := w.sellPart(lot, w.shop, 20*pt.Carat)
+	portion := &custodyv1.Portion{Micrograms: 10 * pt.Carat}
+	offer := w.Offer(parcel, w.shop, w.buyer, sale, portion, false)
+	part := w.Make(w.buyer, &custodyv1.Accept{Item: w.Ref(parcel), Offer: offer[:], From: w.shop.ID[:], Received: portion})[0]
+
+	w.Pass(lot, w.seller, w.rival, sale)
+	w.revise(w.rival, lot, exportedFrom("RU", 30*pt.Carat))
+	w.equal("exports after the rival's restatement", len(w.today(part).Parts[0].Route.ExportedFrom), 0)
+
+	w.revise(w.shop, parcel, exportedFrom("BE", 10*pt.Carat))
+	shown := w.today(part).Parts[0]
+	w.equal("exports after the shop's restatement", shown.Route.ExportedFrom, []string{"RU"})
+	w.equal("screened exports", shown.Screening.ExportedFrom, summary.Place{Countries: []string{"RU"}, Known: true})
+	w.equal("what the shop is said to have replaced", w.today(parcel).Parts[0].Route.Replaced, []string{"RU"})
+
+	w.Do(w.shop, w.Undo(parcel))
+	w.equal("exports after the undo", len(w.today(part).Parts[0].Route.ExportedFrom), 0)
 }
 
 // revisionHistory is a lateHistory with memos, more bench work, revisions and undos.
@@ -98,10 +132,7 @@ func (h *revisionHistory) handle() {
 	line := uint32(min(len(m.Bill), 1+h.random.IntN(len(m.Bill)+1)))
 	switch h.random.IntN(8) {
 	case 0:
-		to := pick(h.lateHistory, h.parties()...)
-		if offer, ok := h.try(owner, &custodyv1.Offer{Item: h.Ref(id), To: to.ID[:], Mode: custodyv1.Mode_MODE_MEMO, UntilMs: h.Now + pt.Day}); ok {
-			h.try(to, &custodyv1.Accept{Item: h.Ref(id), Offer: offer[:], From: owner.ID[:]})
-		}
+		h.lend(id, owner)
 	case 1, 2:
 		other, _ := h.live()
 		rework := h.Change(custodyv1.Process_PROCESS_REWORK, slices.Compact([]ledger.ItemID{id, other}))
@@ -229,7 +260,7 @@ func (h *revisionHistory) check(t *testing.T) {
 			endedConcerns(before.summaries[piece], after.summaries[piece]),
 		)
 		if revision.HadOtherOwner() {
-			problems = append(problems, reachedOthers(before, after, piece)...)
+			problems = append(problems, reachedOthers(before, after, piece, borrowedExport(before.graph.Item(r.item), revision))...)
 		}
 		if r.isUndone {
 			undone := at(r.index + 2)
@@ -367,10 +398,27 @@ func endedConcerns(before, after *summary.Summary) (problems []string) {
 	return problems
 }
 
-func reachedOthers(before, after snapshot, revised ledger.ItemID) (problems []string) {
+// borrowedExport returns the country of export that a restatement borrows from the goods that its item was parted
+// from, for each piece or loose item that was made of the item earlier. See TestRestatingPassesOnAnotherOwnersPlace.
+func borrowedExport(before *provenance.Item, revision *provenance.Amendment) map[ledger.ItemID]provenance.Mentions {
+	if before.ExportedFrom != "" || revision.Before.ExportedFrom == "" {
+		return nil
+	}
+	borrowed := map[ledger.ItemID]provenance.Mentions{}
+	for open := slices.Clone(before.Outputs); len(open) > 0; open = open[1:] {
+		heir := open[0].Item
+		borrowed[heir.Outermost().ID] = provenance.Mentions{Countries: []string{"from " + revision.Before.ExportedFrom}}
+		open = append(open, heir.Outputs...)
+	}
+	return borrowed
+}
+
+// reachedOthers allows other goods to gain what is borrowed for them, and nothing else.
+func reachedOthers(before, after snapshot, revised ledger.ItemID, borrowed map[ledger.ItemID]provenance.Mentions) (problems []string) {
 	for id, was := range before.summaries {
 		now := after.summaries[id]
-		if id != revised && text([]any{was.Concerns.Adverse(), screened(was)}) != text([]any{now.Concerns.Adverse(), screened(now)}) {
+		screensAlike := text(screened(now)) == text(screened(was)) || text(screened(now)) == text(provenance.UnionOf(screened(was), borrowed[id]))
+		if id != revised && (!screensAlike || text(was.Concerns.Adverse()) != text(now.Concerns.Adverse())) {
 			problems = append(problems, "other goods were\n"+text(was)+"\nand are\n"+text(now))
 		}
 	}
