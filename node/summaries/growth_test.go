@@ -130,6 +130,9 @@ func (h *growthHistory) play(steps int) {
 	}
 	for range steps {
 		pick(h.lateHistory, h.registerNamed, h.step, h.step, h.step, h.step, h.handle, h.weigh, h.cut, h.grow, h.grow, h.grow, h.undo)()
+		if id, owner := h.live(); owner != nil && h.oneIn(25) { // handle alone lends too rarely for a short search
+			h.lend(id, owner)
+		}
 		if h.oneIn(10) { // readers tell restatements from other amendments by their month
 			h.Now += 20 * pt.Day
 		}
