@@ -112,7 +112,10 @@ func (d *pageDealer) types(args ...string) string {
 }
 
 func (d *pageDealer) open(args ...string) {
-	cmd := d.command(append(args, "open", "--no-browser", "--lan=127.0.0.1", "-o", "json")...)
+	d.openWith(d.command(append(args, "open", "--no-browser", "--lan=127.0.0.1", "-o", "json")...))
+}
+
+func (d *pageDealer) openWith(cmd invocation) {
 	cmd.Stderr = os.Stderr
 	out := sure(cmd.StdoutPipe())
 	sure(0, cmd.Start())

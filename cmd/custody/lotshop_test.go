@@ -1,0 +1,146 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+)
+
+// This file has the business on which the tests of divided lots run. They use only commands, routes and forms, so that
+// they can run any release. All their data is made up.
+
+var lotProgram = flag.String("lot-program", "", "path of another build of custody, which the tests of lots then run")
+
+const (
+	lotNumber   = "L"
+	lotSupplier = "West"
+	lotBuyer    = "Corner Shop"
+)
+
+// lotShop is a seller of chains under the stock number L, and a member that buys from it.
+type lotShop struct {
+	t             *testing.T
+	net           *localnet.Net
+	seller, buyer *pageDealer
+	program       string // empty for this build
+}
+
+func newLotShop(t *testing.T, program string) *lotShop {
+	options := localnet.Options{
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], RulesVersion: ledger.RulesVersion5,
+	}
+	net := sure(localnet.Run(t.Context(), options))
+	t.Cleanup(net.Close)
+	s := &lotShop{t: t, net: net, program: program}
+	s.seller = newPageDealer(t, net, 0, "North Gems")
+	s.buyer = newPageDealer(t, net, 0, lotBuyer)
+	s.seller.types("contact", "add", lotBuyer, s.buyer.author.Party().String())
+	s.buyer.types("inbox") // it opens the mailbox
+	return s
+}
+
+// lotOutput is what a command printed.
+type lotOutput struct {
+	stdout, stderr string
+	failed         bool
+}
+
+// invocation returns a command of the program under test.
+func (s *lotShop) invocation(d *pageDealer, args ...string) invocation {
+	cmd := d.command(append(args, "--passphrase-file=passphrase")...)
+	cmd.Path = cmp.Or(s.program, cmd.Path)
+	return cmd
+}
+
+// run runs a command line of the seller, or of the buyer if the line begins with "buyer: ".
+func (s *lotShop) run(line string) lotOutput {
+	d := s.seller
+	if rest, isBuyers := strings.CutPrefix(line, "buyer: "); isBuyers {
+		d, line = s.buyer, rest
+	}
+	args := argument.FindAllString(line, -1)
+	for i := range args {
+		args[i] = strings.Trim(args[i], `"`)
+	}
+	var stdout, stderr bytes.Buffer
+	cmd := s.invocation(d, args...)
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	run := cmd.Run
+	if s.program != "" {
+		run = cmd.Cmd.Run
+	}
+	err := run()
+	if _, couldNotStart := err.(*exec.Error); couldNotStart {
+		s.t.Fatal(err)
+	}
+	return lotOutput{stdout.String(), stderr.String(), err != nil}
+}
+
+// must runs a command line that has to succeed, and returns its output.
+func (s *lotShop) must(line string) string {
+	s.t.Helper()
+	out := s.run(line)
+	if out.failed {
+		s.t.Fatalf("custody %s:\n%s%s", line, out.stdout, out.stderr)
+	}
+	return out.stdout
+}
+
+// jsonDocuments decodes output that has one document for each event.
+func jsonDocuments[T any](output string) (all []T) {
+	for decoder := json.NewDecoder(strings.NewReader(output)); ; {
+		var document T
+		err := decoder.Decode(&document)
+		if err == io.EOF {
+			return all
+		}
+		all = append(all, sure(document, err))
+	}
+}
+
+// listedLot is a row of 'custody list'.
+type listedLot struct {
+	Item, Stock string
+	State       stock.State
+	Pieces      int
+}
+
+// inStock returns the seller's items that are in stock.
+func (s *lotShop) inStock() (items []listedLot) {
+	for _, item := range jsonDocuments[struct{ Items []listedLot }](s.must("list -o json"))[0].Items {
+		if item.State == stock.InStock {
+			item.Pieces = max(item.Pieces, 1)
+			items = append(items, item)
+		}
+	}
+	return items
+}
+
+// salesByCustomer returns the seller's sales.
+func (s *lotShop) salesByCustomer() map[string]*retail.CustomerRecord {
+	all := map[string]*retail.CustomerRecord{}
+	for _, customer := range jsonDocuments[retail.SalesRecords](s.must("sales -o json"))[0].Customers {
+		all[customer.Name] = customer
+	}
+	return all
+}
+
+// deliveryOf returns the command that registers chains of 3 g each as L.
+func deliveryOf(count, invoice int) string {
+	return fmt.Sprintf(`register --stock L --name chain --is "form=piece count=%d mass=%dg" --bill "silver 925 form=part count=%[1]d mass=%[2]dg" `+
+		"--acquired bought-from-non-member --supplier %s --invoice %d --yes", count, 3*count, lotSupplier, invoice)
+}
