@@ -107,8 +107,11 @@ func euros(amounts ...string) (sum int) {
 	return sum
 }
 
-func (s *lotShop) checkMoney(want lotModel) {
-	type balance struct{ bought, open int }
+// balance is in euros.
+type balance struct{ bought, open int }
+
+// balances returns what each customer has bought and kept, and how much of that is not paid.
+func (s *lotShop) balances() map[string]balance {
 	got := map[string]balance{}
 	for name, customer := range s.salesByCustomer() {
 		b := balance{bought: euros(customer.Total...)}
@@ -119,6 +122,11 @@ func (s *lotShop) checkMoney(want lotModel) {
 		}
 		got[name] = b
 	}
+	return got
+}
+
+func (s *lotShop) checkMoney(want lotModel) {
+	got := s.balances()
 	for _, sale := range want.sales {
 		wanted := balance{sale.pieces * piecePrice, sale.open()}
 		if sale.isVoided {

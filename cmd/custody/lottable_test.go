@@ -125,6 +125,7 @@ func (l *lotTable) play(lines []string) {
 var (
 	anyItemID    = regexp.MustCompile(`\b[0-9A-Z]{33}\b`)
 	chosenItem   = regexp.MustCompile(`"(?:item|item_id)": ?"\w+"`)
+	otherPieces  = regexp.MustCompile(`"other_pieces": \[[^\]]*\]`)
 	refusalCode  = regexp.MustCompile(`"code": ?"([\w-]+)"`)
 	salePieces   = regexp.MustCompile(`How many, of[^<]*`)
 	goodsInWords = regexp.MustCompile(`(?:Sell|Send|Release|Noted|Removed)[^(]*?((?:\d+ of )?L[.\d]*) \(`)
@@ -138,9 +139,10 @@ func (l *lotTable) add(request, output string, failed bool) {
 	} else if failed {
 		facts = []string{"refused"}
 	} else {
-		ids := anyItemID.FindAllString(strings.Join(chosenItem.FindAllString(output, -1), " "), -1)
+		result := otherPieces.ReplaceAllString(output, "")
+		ids := anyItemID.FindAllString(strings.Join(chosenItem.FindAllString(result, -1), " "), -1)
 		if ids == nil {
-			ids = anyItemID.FindAllString(output, -1)
+			ids = anyItemID.FindAllString(result, -1)
 		}
 		for _, id := range ids {
 			facts = append(facts, l.numbers[id])

@@ -19,7 +19,7 @@ var clientGroups = []string{"shoptest", "cli", "web", "office", "enroll", "shop"
 // coreParts are the packages of the group dealer. A part imports only earlier ones.
 var coreParts = []string{
 	"dealer/business", "dealer/records", "dealer/lineage", "dealer/unrecorded", "dealer/syncing", "dealer/stock",
-	"dealer/planning", "dealer/outbox", "dealer",
+	"dealer/holding", "dealer/planning", "dealer/outbox", "dealer",
 }
 
 // flowsBackward reports whether an import inside the core goes against the direction of its data.

@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -207,8 +207,8 @@ func warningText(w business.Warning) string {
 
 // warnOf prints a warning that does not stop the command. A dry run has it in its output instead.
 func (a *App) warnOf(w business.Warning) {
-	// Every first offer has this one, and a script may read its JSON together with standard error.
-	inResult := w.Code == shipping.OfferReveals && a.Output == "json"
+	// These two are common, and a script may read its JSON together with standard error.
+	inResult := (w.Code == shipping.OfferReveals || w.Code == holding.OtherPieces) && a.Output == "json"
 	if !a.DryRun && !inResult {
 		a.Warn(errors.New(warningText(w)))
 	}
@@ -229,7 +229,7 @@ func confirmByAsking(a *App, d planning.Decision) error {
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
 var stopScripts = []fault.Code{
-	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, retail.Further,
+	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, holding.Further,
 }
 
 func (c *Action) confirmUnasked(a *App, d planning.Decision) error {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -55,9 +56,10 @@ type App struct {
 	isInbox      bool // see InboxShop
 	synced       bool
 	syncErr      error
-	naming       string          // see Everyday and KeepsIDs
-	typedName    bool            // an argument was a name, not an id
-	items        []ledger.ItemID // that the arguments named
+	naming       string              // see Everyday and KeepsIDs
+	typedName    bool                // an argument was a name, not an id
+	items        []ledger.ItemID     // that the arguments named
+	leftOut      []holding.OtherItem // the other pieces of the stock numbers that they named
 }
 
 // Run executes one command line of the commands and gives the exit code.

@@ -2,10 +2,8 @@ package cli
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -92,16 +89,3 @@ func (r Preview) Text(w io.Writer) {
 // dryRunLimits ends the text of every dry run.
 const dryRunLimits = "The ledger may still refuse. Only the real run checks in full who may act (members, keys, offers, memos, co-owners),\n" +
 	"whether weights, descriptions and documents fit the record, and stock numbers that your book lacks.\n"
-
-// writeDryRunJSON is jsonout.Write that adds "dry_run" to an object without it.
-func writeDryRunJSON(w io.Writer, r Result) error {
-	line, err := jsonout.Line(r)
-	if err != nil {
-		return err
-	}
-	var fields map[string]json.RawMessage
-	if json.Unmarshal(line, &fields) == nil && len(fields) > 0 && fields["dry_run"] == nil {
-		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])
-	}
-	return jsonout.WriteIndented(w, line)
-}

@@ -71,7 +71,7 @@ func (a *App) Item(text string) (ledger.ItemID, error) {
 	return target.Item, err
 }
 
-// Target reads an id, a number of the inbox, or whatever shop.ResolveItem takes. Of several items
+// Target reads an id, a number of the inbox, or whatever holding.Finder.ResolveItem takes. Of several items
 // that fit, one in a preferred state is meant. It warns if a stock number leaves out pieces that a seller counts toward it.
 func (a *App) Target(text string, prefer ...stock.State) (stock.Target, error) {
 	earlier := a.items
@@ -79,14 +79,18 @@ func (a *App) Target(text string, prefer ...stock.State) (stock.Target, error) {
 	if err != nil {
 		return t, err
 	}
-	// A script may read its JSON together with standard error, and finds the item in the result.
-	mayWarn := a.typedName && a.Output != "json" && !slices.Contains(earlier, t.Item)
-	if !mayWarn {
+	if !a.typedName || slices.Contains(earlier, t.Item) {
 		return t, nil
 	}
-	warnings, err := a.shop.Retail.WarnOfOtherPieces(text, t.Item)
-	a.Advise(warnings)
-	return t, err
+	left, err := a.shop.Holdings.One(text, t.Item)
+	if left == nil {
+		return t, err
+	}
+	a.leftOut = append(a.leftOut, left.Items()...)
+	if a.Output != "json" { // a script may read its JSON together with standard error, so Print has the warning instead
+		a.Advise([]business.Warning{left.Warning()})
+	}
+	return t, nil
 }
 
 // TargetInLot is Target without the warning, for a command that passes the text on, and so covers the other pieces too.
@@ -111,7 +115,7 @@ func (a *App) TargetInLot(text string, prefer ...stock.State) (t stock.Target, e
 	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) {
 		return t, syncErr
 	}
-	if t, err = s.ResolveTarget(a.Context(), account.SessionLeader(), text, prefer...); err != nil {
+	if t, err = s.Holdings.ResolveTarget(a.Context(), account.SessionLeader(), text, prefer...); err != nil {
 		err = cmp.Or(syncErr, err)
 	}
 	return t, err

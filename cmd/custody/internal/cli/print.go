@@ -3,7 +3,10 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+
+	"encoding/json"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -19,10 +22,7 @@ type Result interface {
 // Print writes a result to standard output as --output says.
 func (a *App) Print(r Result) error {
 	if a.Output == "json" {
-		if a.DryRun {
-			return writeDryRunJSON(a.Out, r)
-		}
-		return jsonout.Write(a.Out, r)
+		return a.printJSON(r)
 	}
 	var b strings.Builder
 	r.Text(words.Output{Writer: &b, Reader: a.Reader})
@@ -34,6 +34,32 @@ func (a *App) Print(r Result) error {
 	}
 	_, err := io.WriteString(a.Out, a.notice()+a.Named(b.String()))
 	return err
+}
+
+// printJSON adds to a result the fields that any command may have: dry_run and other_pieces.
+func (a *App) printJSON(r Result) error {
+	if !a.DryRun && a.leftOut == nil {
+		return jsonout.Write(a.Out, r)
+	}
+	line, err := jsonout.Line(r)
+	if err != nil {
+		return err
+	}
+	var fields map[string]json.RawMessage
+	if isObject := json.Unmarshal(line, &fields) == nil && len(fields) > 0; !isObject {
+		return jsonout.WriteIndented(a.Out, line)
+	}
+	if a.leftOut != nil {
+		others, err := json.Marshal(a.leftOut)
+		if err != nil {
+			return err
+		}
+		line = slices.Concat([]byte(`{"other_pieces":`), others, []byte(","), line[1:])
+	}
+	if a.DryRun && fields["dry_run"] == nil {
+		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])
+	}
+	return jsonout.WriteIndented(a.Out, line)
 }
 
 // Show prints the result of a call, unless that failed.

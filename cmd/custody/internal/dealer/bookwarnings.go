@@ -27,7 +27,7 @@ const (
 // bookWarnings returns the warnings about the private book and its backup. The warnings are valid even with an error.
 func (s *Core) bookWarnings(own *custodyv1.PartyView, ofFeatures []business.Warning) ([]business.Warning, error) {
 	warnings := append(s.Syncer.LossCheck.Findings(), ofFeatures...)
-	renumbered, err := s.Book.Renumberings(time.Now().Add(-outbox.FailureShown))
+	renumbered, err := s.Holdings.Renumberings(time.Now().Add(-outbox.FailureShown))
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -34,6 +35,7 @@ type Core struct {
 	Unrecorded *unrecorded.Finder
 	Syncer     *syncing.Syncer
 	Stock      *stock.Service
+	Holdings   *holding.Finder
 	Planner    *planning.Planner
 	Outbox     *outbox.Outbox
 
@@ -80,6 +82,7 @@ func (s *Core) Connect(hooks Hooks) {
 	s.Unrecorded = unrecorded.New(s.Business, s.Records, s.Lineage, hooks.CorrectOffered)
 	s.Syncer = syncing.New(s.Business, s.Records, s.Lineage, s.Unrecorded)
 	s.Stock = stock.New(s.Business, s.Records, s.Lineage, s.Unrecorded, hooks.WaitingSales)
+	s.Holdings = holding.New(s.Business, s.Stock)
 	s.Planner = planning.New(s.Business, s.Records, s.Stock, s.Syncer)
 	s.Outbox = outbox.New(s.Business, s.Records, s.Planner, outbox.Hooks{
 		StoreEnclosure: hooks.StoreEnclosure,

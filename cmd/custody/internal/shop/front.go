@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
@@ -31,6 +32,7 @@ type front struct {
 	AddressBook *business.AddressBook
 	LossCheck   *syncing.LossCheck
 	Drafts      *outbox.Drafts
+	Holdings    holdings
 
 	goods
 	ledgerFacts
@@ -50,6 +52,7 @@ func frontOf(core *dealer.Core) front {
 		AddressBook: core.AddressBook,
 		LossCheck:   core.Syncer.LossCheck,
 		Drafts:      core.Outbox.Drafts,
+		Holdings:    core.Holdings,
 		goods:       core.Stock,
 		ledgerFacts: core.Records,
 		trades:      core.Lineage,
@@ -71,9 +74,6 @@ type goods interface {
 	Arrivals() ([]stock.Arrival, error)
 	Item(id ledger.ItemID) (*stock.Item, error)
 	Look(ctx context.Context, view *custodyv1.ItemView) (*stock.Item, []records.Duplicate, error)
-	Scanned(text string) (*stock.Item, error)
-	ResolveItem(ctx context.Context, text string, prefer ...stock.State) (ledger.ItemID, error)
-	ResolveTarget(ctx context.Context, terminal int, text string, prefer ...stock.State) (t stock.Target, err error)
 	Describe(lines ...*stock.Item) error
 	Described(lines []*stock.Item) ([]*stock.Item, error)
 	AddRecord(l *stock.Item, r *proof.Summarized) error
@@ -87,6 +87,17 @@ type goods interface {
 	Explain(ctx context.Context, item ledger.ItemID, err error) error
 	MissingSales() ([]*stock.Item, error)
 	MarkHandled(items ...ledger.ItemID) error
+}
+
+// holdings says what a stock number means, and is the only way from a name to an item; see holding.Finder.
+type holdings interface {
+	ResolveItem(ctx context.Context, name string, prefer ...stock.State) (ledger.ItemID, error)
+	ResolveTarget(ctx context.Context, terminal int, name string, prefer ...stock.State) (stock.Target, error)
+	Scanned(code string) (*stock.Item, error)
+	Of(name string) (*holding.Holding, error)
+	One(name string, item ledger.ItemID) (*holding.LeftOut, error)
+	IsSoldInParts(name string) (bool, error)
+	Deliveries() (*holding.Deliveries, error)
 }
 
 // ledgerFacts asks a node for single facts; see records.Reader.

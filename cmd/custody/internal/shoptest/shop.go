@@ -113,3 +113,6 @@ func (s *Shop) Unsettled() ([]string, error) { return s.Service.Unsettled() }
 func (s *Shop) Warnings(ctx context.Context) ([]business.Warning, error) {
 	return s.Service.Warnings(ctx)
 }
+
+// Shelf syncs, and returns the stock that a quantity of a number is taken from.
+func (s *Shop) Shelf(number string) []*stock.Item { return Must(s.Fresh().Holdings.Of(number)).Shelf() }

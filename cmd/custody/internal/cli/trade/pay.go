@@ -96,7 +96,7 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 	if err != nil {
 		return err
 	}
-	if r.Item, err = soldItem(a, s, item); err != nil {
+	if r.Item, err = soldItem(s, item, a.TargetInLot); err != nil {
 		return err
 	}
 	r.Name = item
@@ -112,12 +112,12 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 
 // soldItem finds the item of a sale. It returns zero for a stock number that fits several items, if the number alone
 // leads to their sales.
-func soldItem(a *cli.App, s *shop.Service, name string) (none ledger.ItemID, _ error) {
-	t, lookupErr := a.TargetInLot(name, stock.Gone)
+func soldItem(s *shop.Service, name string, find func(string, ...stock.State) (stock.Target, error)) (none ledger.ItemID, _ error) {
+	t, lookupErr := find(name, stock.Gone)
 	if !errors.Is(lookupErr, stock.ErrChoose) {
 		return t.Item, lookupErr
 	}
-	hasSales, err := s.Retail.HasSalesUnder(name)
+	hasSales, err := s.Holdings.IsSoldInParts(name)
 	if err != nil || hasSales {
 		return none, err
 	}

@@ -45,7 +45,7 @@ func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, acti
 	action.Prefer = []stock.State{stock.Gone, stock.Out}
 	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		for _, name := range f.with {
-			item, err := s.ResolveItem(cmd.Context(), name, stock.Out)
+			item, err := s.Holdings.ResolveItem(cmd.Context(), name, stock.Out)
 			if err != nil {
 				return nil, err
 			}

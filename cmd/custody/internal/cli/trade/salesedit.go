@@ -5,7 +5,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -53,11 +52,10 @@ func (f *saleEditFlags) run(a *cli.App, cmd *cobra.Command, sale string) (err er
 	if err != nil {
 		return err
 	}
-	t, err := a.Target(f.item, stock.Gone)
-	if err != nil {
+	if f.Item, err = soldItem(s, f.item, a.Target); err != nil {
 		return err
 	}
-	f.Item = t.Item
+	f.Name = f.item
 	f.Sale = sale
 	text, err := s.Retail.EditSale(cmd.Context(), f.SaleEdit, func(w business.Warning) error {
 		if a.Interactive() {

@@ -122,7 +122,7 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 	mayAsk := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes
 	if f.fromMemo || mayAsk && isOnMemo(a, items) {
 		return f.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-			item, err := s.ResolveItem(cmd.Context(), items[0], stock.Borrowed)
+			item, err := s.Holdings.ResolveItem(cmd.Context(), items[0], stock.Borrowed)
 			if err != nil {
 				return nil, err
 			}
@@ -152,7 +152,7 @@ func isOnMemo(a *cli.App, items []string) bool {
 	if err != nil || len(items) != 1 {
 		return false
 	}
-	item, err := s.ResolveItem(a.Context(), items[0], stock.InStock, stock.Borrowed)
+	item, err := s.Holdings.ResolveItem(a.Context(), items[0], stock.InStock, stock.Borrowed)
 	if err != nil {
 		return false
 	}

@@ -23,7 +23,7 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 		return f.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
 			checkout := retail.Checkout{Sale: f.Sale, Queue: true}
 			checkout.Number = name
-			checkout.Target.Item, checkout.LookupErr = s.ResolveItem(a.Context(), name, stock.InStock)
+			checkout.Target.Item, checkout.LookupErr = s.Holdings.ResolveItem(a.Context(), name, stock.InStock)
 			return s.Retail.PlanCheckout(a.Context(), checkout)
 		})
 	})

@@ -136,7 +136,7 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string)
 func (flags *shipmentSendFlags) addParts(a *cli.App, s *shop.Service, lines []shipping.LineRequest) error {
 	for _, text := range flags.parts {
 		name, part, _ := strings.Cut(text, "=")
-		item, err := s.ResolveItem(a.Context(), name, stock.InStock, stock.Borrowed)
+		item, err := s.Holdings.ResolveItem(a.Context(), name, stock.InStock, stock.Borrowed)
 		at := slices.IndexFunc(lines, func(l shipping.LineRequest) bool { return l.Item == item })
 		if err != nil || at < 0 || part == "" {
 			return fault.New(fault.Invalid, "part", "%.60q: expected one of the shipment's items and its part, such as M-7=2.5ct/10", text)

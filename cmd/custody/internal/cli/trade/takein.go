@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -26,7 +27,8 @@ func TakeIn(a *cli.App) *cobra.Command {
 		Short: "Take back a piece that you sold, or register anything else as a trade-in",
 		Long: `Take goods in from a customer. A piece that you sold comes back with its history: name
 it by its stock number or report number. 'custody find' looks for it by customer or invoice.
-If it stays the customer's, use 'custody repair' instead.
+If it stays the customer's, use 'custody repair' instead. Of equal pieces that were sold
+together, --part says how many come back; the others stay sold, with their share of the price.
 
 Goods also come back from a setter who is no member. If a piece is lighter by --mass, you
 are shown the loss of metal and asked to confirm it.
@@ -43,6 +45,8 @@ its QR code to --earlier. That is your own statement, and does not let you read 
 				return cli.Usage(cmd, "expected either an ITEM that you sold, or a trade-in described with --carat or --is")
 			case described && len(back.with)+len(back.TakingIn.Add)+int(back.Metal) > 0:
 				return cli.Usage(cmd, "--set-with, --setter-added and --lost-of are for an ITEM that comes back")
+			case described && back.Part > 0:
+				return cli.Usage(cmd, "--part is for an ITEM that comes back")
 			case described:
 				return register(cmd.Context(), a, fields, tradeIn)
 			case fields["earlier"] != "":
@@ -56,6 +60,7 @@ its QR code to --earlier. That is your own statement, and does not let you read 
 	}
 	addRegisterFlags(a, cmd, tradeIn)
 	back.Add(cmd)
+	cli.Parsed(cmd, &back.Part, workshop.ParseCount, "part", "the `number` of equal pieces that come back, if not all")
 	cmd.Flags().StringArrayVar(&back.with, "set-with", nil, "another `item` that the setter has made into one piece with ITEM; may be repeated")
 	cmd.Flags().StringArrayVar(&back.TakingIn.Add, "setter-added", nil, "`metal` of the setter's own in that piece, such as 'gold 18k 4.2g'")
 	cmd.Flags().Uint32Var(&back.Metal, "lost-of", 0, "of a lighter piece with several metals: the `number` of the one that was worked on")

@@ -48,6 +48,9 @@ func (p *Plan) verb() (book.Verb, book.ActionKind) {
 			return book.Registered, ""
 		}
 	case *custodyv1.Release:
+		if p.change.Reduces != nil { // it only completes a return
+			return "", ""
+		}
 		if p.change.Trade != nil && !p.reserved { // a queued sale is not an action, because any sync may record it
 			return book.Sold, book.SaleAction
 		}

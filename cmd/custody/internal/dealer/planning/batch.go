@@ -36,5 +36,13 @@ func Planned(plans ...*Plan) func() (*Batch, error) {
 	return func() (*Batch, error) { return Several(plans, nil) }
 }
 
+// Warn adds warnings that are about the request as a whole.
+func (b *Batch) Warn(warnings ...business.Warning) {
+	b.Warnings = append(b.Warnings, warnings...)
+	if len(b.Plans) > 0 { // results and questions take their warnings from the plans
+		b.Plans[0].Warnings = append(b.Plans[0].Warnings, warnings...)
+	}
+}
+
 // NeedsDraft reports whether the batch is one event that others sign too.
 func (b *Batch) NeedsDraft() bool { return len(b.Plans) == 1 && b.Plans[0].NeedsDraft() }

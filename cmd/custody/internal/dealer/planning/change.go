@@ -40,6 +40,8 @@ type Change struct {
 	Labels []business.Label `json:"labels,omitzero"`
 	// PaidUnder is the event under which Trade's payments were noted while it waited.
 	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
+	// Reduces is set if Trade is of the pieces that a customer keeps after returning others.
+	Reduces *book.Reduction `json:"reduces,omitzero"`
 	// OfferedPart is the part that an accepted offer was of.
 	OfferedPart *custodyv1.Portion `json:"offered_part,omitzero"`
 	// Restocks is the product that the item is a further delivery of.
@@ -185,6 +187,9 @@ func (c Change) applyTrade(tx *book.Tx, item ledger.ItemID, receipt ledger.Recei
 		trade.Entry = receipt.Index
 	}
 	tx.AddTrade(trade)
+	if c.Reduces != nil {
+		tx.ReduceSale(*c.Reduces)
+	}
 	if c.PaidUnder != (ledger.EventID{}) {
 		tx.AdoptPayments(trade.Event, c.PaidUnder)
 	}

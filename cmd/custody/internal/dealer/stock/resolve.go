@@ -25,7 +25,7 @@ var ErrChoose = errors.New("name one of them")
 
 // ResolveItem finds the item that a person means: by its id, tag, share link, stock number, report number, name,
 // or the start of its id. Goods in a preferred state come first, then those that the shop has;
-// beyond that it never chooses between two. Call Sync first.
+// beyond that it never chooses between two. It knows nothing of the parts of a lot; see package holding. Call Sync first.
 func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error) {
 	id, idErr := ledger.ParseItemID(words.Unspaced(text))
 	if idErr == nil {
@@ -34,8 +34,7 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	if text = strings.TrimSpace(text); text == "" {
 		return id, errors.New("no item is named; give its stock number or report number")
 	}
-	byNumber := s.byNumber(slices.Contains(prefer, InStock))
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
 		if rows, err := find(text); err != nil {
 			return id, err
 		} else if len(rows) > 0 {
@@ -59,20 +58,10 @@ func (l *Item) HasNumber(name string) bool {
 	return l.Stock != "" && strings.EqualFold(l.Stock, NumberIn(name))
 }
 
-// byNumber returns the search by stock number or report number. Only for a caller that wants goods in stock does the
-// number of a sold lot stand for the lot's returned parts. Any other caller means the goods that were sold.
-func (s *Service) byNumber(wantsStock bool) func(string) ([]*book.Row, error) {
-	return func(text string) ([]*book.Row, error) { return s.rowsNumbered(text, wantsStock) }
-}
-
-func (s *Service) rowsNumbered(text string, wantsStock bool) ([]*book.Row, error) {
+// byNumber searches by stock number or report number.
+func (s *Service) byNumber(text string) ([]*book.Row, error) {
 	number, onlyStock := strings.CutPrefix(text, "stock:")
 	rows, err := s.Book.Rows(book.WithStock(number))
-	isLeft := func(row *book.Row) bool { return row.Place != book.Gone }
-	isSoldOutLot := len(rows) > 1 && !slices.ContainsFunc(rows, isLeft)
-	if err == nil && wantsStock && isSoldOutLot {
-		rows, err = s.orReturnedPart(number, rows)
-	}
 	lab, report, _ := parse.Report(text)
 	if err != nil || onlyStock || report == "" {
 		return rows, err
@@ -84,17 +73,6 @@ func (s *Service) rowsNumbered(text string, wantsStock bool) ([]*book.Row, error
 		}
 	}
 	return rows, err
-}
-
-// orReturnedPart replaces the rows of a lot that is sold out with its first part that has come back from a shipment, if
-// there is such a part.
-func (s *Service) orReturnedPart(number string, soldOut []*book.Row) ([]*book.Row, error) {
-	parts, err := s.Items(book.SentPartsOf(number))
-	parts = slices.DeleteFunc(parts, func(part *Item) bool { return part.State != InStock })
-	if err != nil || len(parts) == 0 {
-		return soldOut, err
-	}
-	return s.Book.Rows(book.WithID(slices.MinFunc(parts, ByNumber).ID))
 }
 
 // byReference finds a stock number that another computer registered, or one that was lost.

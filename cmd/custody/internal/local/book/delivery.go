@@ -48,6 +48,21 @@ func (b *Book) Deliveries() (*Deliveries, error) {
 	return all, cmp.Or(notesErr, err)
 }
 
+// DeliveriesAmong is like Book.Deliveries for some items, which must include all that they were split off.
+func DeliveriesAmong(relatives []Relative) *Deliveries {
+	all := &Deliveries{Splits{}, map[ledger.ItemID]Delivery{}, map[ledger.ItemID][]ledger.ItemID{}}
+	for _, r := range relatives {
+		if r.Split != (Split{}) {
+			all.Splits[r.Item] = r.Split
+		}
+		if d := r.Delivery; d != (Delivery{}) {
+			all.notes[r.Item] = d
+			all.restocked[d.Product] = append(all.restocked[d.Product], r.Item)
+		}
+	}
+	return all
+}
+
 // Of returns the delivery of an item.
 func (all *Deliveries) Of(item ledger.ItemID) ledger.ItemID {
 	for _, split := range all.Splits.Of(item) {

@@ -32,8 +32,33 @@ func (b *Book) IsSplitOff(item ledger.ItemID) (bool, error) {
 	return value != "", err
 }
 
+// A member may return only a part of an item for credit. The acceptance separates that part, but is in the history of
+// the member's item, which a sync does not read. These fragments find such a split in the copy of the return's offer.
+const (
+	creditedSplit  = `o.item || ' ' || back.entry`
+	isCreditedPart = `o.event = back.event AND back.purchase AND back.entry > 0 AND o.received NOT IN ('', o.item)`
+)
+
 // Splits returns all that the book has copied.
-func (b *Book) Splits() (Splits, error) { return b.splits(splitFrom.Kind()) }
+func (b *Book) Splits() (Splits, error) {
+	all, err := b.splits(splitFrom.Kind())
+	if err != nil {
+		return nil, err
+	}
+	credited := Splits{}
+	var part, split string
+	err = b.each(`SELECT o.received, `+creditedSplit+` FROM notes n CROSS JOIN trades back ON back.event = n.subject CROSS JOIN offers o
+		WHERE n.kind = ? AND `+isCreditedPart, []any{&part, &split}, func() error {
+		credited.add(part, split)
+		return nil
+	}, string(creditFor))
+	for item, split := range credited {
+		if _, isNoted := all[item]; !isNoted {
+			all[item] = split
+		}
+	}
+	return all, err
+}
 
 // AddMadeFrom copies from the ledger that an item was made of one other item alone.
 func (t *Tx) AddMadeFrom(item, from ledger.ItemID, entry uint64) {
@@ -52,17 +77,32 @@ func (b *Book) splits(kind Kind) (Splits, error) {
 	notes, err := b.notes(kind)
 	all := Splits{}
 	for subject, value := range notes {
-		fromText, rest, _ := strings.Cut(value, " ")
-		entryText, sentText, _ := strings.Cut(rest, " ")
-		sent, _ := strconv.ParseUint(sentText, 10, 64)
-		item, itemErr := ledger.ParseItemID(subject)
-		from, fromErr := ledger.ParseItemID(fromText)
-		entry, entryErr := strconv.ParseUint(entryText, 10, 64)
-		if itemErr == nil && fromErr == nil && entryErr == nil {
-			all[item] = Split{from, entry, sent}
-		}
+		all.add(subject, value)
 	}
 	return all, err
+}
+
+// add passes over a note that cannot be read.
+func (all Splits) add(subject, value string) {
+	item, err := ledger.ParseItemID(subject)
+	if split, ok := parseSplit(value); ok && err == nil {
+		all[item] = split
+	}
+}
+
+func parseSplit(value string) (Split, bool) {
+	fromText, rest, _ := strings.Cut(value, " ")
+	entryText, sentText, _ := strings.Cut(rest, " ")
+	sent, _ := strconv.ParseUint(sentText, 10, 64)
+	entry, err := strconv.ParseUint(entryText, 10, 64)
+	if err != nil {
+		return Split{}, false
+	}
+	from, err := ledger.ParseItemID(fromText)
+	if err != nil {
+		return Split{}, false
+	}
+	return Split{from, entry, sent}, true
 }
 
 // Of returns the splits that led to an item, the latest first.

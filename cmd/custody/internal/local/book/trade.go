@@ -47,18 +47,6 @@ type Trade struct {
 	Clash     string         `json:"-"` // the code of what a person must decide
 }
 
-// IsSoldAs reports whether the trade was made under a stock number that stood for several items.
-func (t Trade) IsSoldAs(number string) bool {
-	return t.SoldAs != "" && strings.EqualFold(t.SoldAs, number)
-}
-
-// IsOneSaleWith reports whether two trades are the same, or are parts of the same sale. A part whose customer was
-// changed to another is a sale of its own.
-func (t Trade) IsOneSaleWith(other Trade) bool {
-	arePartsOfOneSale := t.PartOf != "" && t.PartOf == other.PartOf && t.Name == other.Name
-	return t.Event == other.Event || arePartsOfOneSale
-}
-
 // Waits reports whether the trade is a sale that is not on the ledger yet.
 func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
 
@@ -84,6 +72,15 @@ const shareMark = " shared with "
 func (p Payment) IsShareWith(other Payment) bool {
 	whole, _, isShare := strings.Cut(p.ID, shareMark)
 	return isShare && strings.HasPrefix(other.ID, whole+shareMark)
+}
+
+// Copy returns a stored payment as a new one for another trade. A share stays a share of the same payment.
+func (p Payment) Copy() Payment {
+	if whole, _, isShare := strings.Cut(p.ID, shareMark); isShare {
+		p.ShareOf = whole
+	}
+	p.ID = ""
+	return p
 }
 
 // mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that

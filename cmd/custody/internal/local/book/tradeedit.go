@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -110,4 +111,24 @@ func (t *Tx) revivePurchase(id ledger.EventID, r Trade, atMs int64) {
 	t.exec(`INSERT INTO notes SELECT column1, ?1, column2, `+now+` FROM (VALUES (?2, ?3), (?4, ?5), (?6, ?7), (?8, ?9), (?10, ''))
 		WHERE `+noteOf(tradeVoided.Kind(), "?1")+` != ''`+replaceNote, id.String(), string(tradeName), r.Name,
 		string(tradeInvoice), r.Invoice, string(tradePrice), r.Price, string(tradeDay), atMs, string(tradeVoided))
+}
+
+// Reduction is what a return of some pieces leaves of their sale. The outbox stores it as JSON.
+type Reduction struct {
+	Sale     ledger.EventID `json:"sale"`
+	Was      money.Price    `json:"was,omitzero"`
+	Price    money.Price    `json:"price,omitzero"`    // of the returned pieces
+	Removed  []string       `json:"removed,omitzero"`  // the ids of the payments that go to the kept pieces
+	Payments []Payment      `json:"payments,omitzero"` // what stays of those payments
+}
+
+// ReduceSale stores a reduction, and keeps the sale's earlier price.
+func (t *Tx) ReduceSale(r Reduction) {
+	t.EditSale(Trade{Event: r.Sale, Price: r.Was}, Trade{Price: r.Price})
+	for _, id := range r.Removed {
+		t.RemovePayment(id)
+	}
+	for _, p := range r.Payments {
+		t.AddPayment(r.Sale, p)
+	}
 }

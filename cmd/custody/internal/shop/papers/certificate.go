@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -152,7 +151,7 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
-	deliveries, err := retail.LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return nil, nil, err
 	}

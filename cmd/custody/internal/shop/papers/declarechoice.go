@@ -230,7 +230,7 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 		}
 		c.invoice.PartnerName = names[first.Partner]
 	}
-	soldAs, err := s.book.NumbersAtSale(trades)
+	soldAs, err := s.core.Holdings.NumbersAtSale(trades)
 	if err != nil {
 		return err
 	}

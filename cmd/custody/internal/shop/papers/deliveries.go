@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -59,7 +60,7 @@ type knownSummaries = map[ledger.ItemID]*stock.Summary
 
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
 func (s *Service) claimOf(
-	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
+	ctx context.Context, x *holding.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
 ) (claim, error) {
 	c, err := s.commonClaim(ctx, x, item, candidates, known)
 	c.isOwnRecord = c.Summary == known[item].Summary
@@ -79,7 +80,7 @@ func (s *Service) claimOf(
 }
 
 func (s *Service) commonClaim(
-	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
+	ctx context.Context, x *holding.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known knownSummaries,
 ) (claim, error) {
 	own := known[item].Summary
 	c := claim{Summary: own, linkable: true}
@@ -163,17 +164,17 @@ func paperTrail(s *summary.Summary) []string {
 
 // claimOfPiece is claimOf for one item. If it was named by its stock number, any piece on that shelf may be meant.
 func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *stock.Summary, number string) (claim, error) {
-	x, err := retail.LoadDeliveries(s.core)
+	x, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return claim{}, err
 	}
-	shelf, err := x.Shelf(number)
+	h, err := s.core.Holdings.Of(number)
 	if err != nil {
 		return claim{}, err
 	}
 	candidates := x.OfPiece(item)
-	if shelf != nil {
-		candidates = x.OnShelf(shelf)
+	if h.Shelf() != nil {
+		candidates = x.OnShelf(h.Shelf())
 	}
 	return s.claimOf(ctx, x, item, candidates, knownSummaries{item: own})
 }
@@ -185,7 +186,7 @@ func (s *Service) unknownDelivery(item ledger.ItemID) error {
 
 // checkDeliveries refuses pieces whose delivery is not known, for a paper that shows one record in full.
 func (s *Service) checkDeliveries(items ...ledger.ItemID) error {
-	x, err := retail.LoadDeliveries(s.core)
+	x, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return err
 	}
@@ -199,7 +200,7 @@ func (s *Service) checkDeliveries(items ...ledger.ItemID) error {
 
 // Undeclarable returns the items whose own record says more than holds for all deliveries that they may be from.
 func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omitted []proof.Omission, _ error) {
-	x, err := retail.LoadDeliveries(s.core)
+	x, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -140,7 +139,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	}
 	list.Omitted = records.NameOmissions(omitted, s.core.ItemName)
 	list.Notes = append(list.Notes, list.Omitted.Notes()...)
-	deliveries, err := retail.LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}
@@ -162,9 +161,11 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		}
 		var shelf []*stock.Item
 		if deliveries.IsRestocked(l.ID) {
-			if shelf, err = deliveries.Shelf(l.Stock); err != nil {
+			h, err := s.core.Holdings.Of(l.Stock)
+			if err != nil {
 				return nil, err
 			}
+			shelf = h.Shelf()
 		}
 		for _, other := range shelf {
 			listed[other.ID] = true

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -112,7 +112,7 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 	if err := s.readRecords(ctx, page); err != nil {
 		return nil, err
 	}
-	deliveries, err := retail.LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func (p *shipmentPage) explainSign() {
 }
 
 // describeLine fills in what the line's record says.
-func (s *Service) describeLine(ctx context.Context, line *printedLine, deliveries *retail.Deliveries) error {
+func (s *Service) describeLine(ctx context.Context, line *printedLine, deliveries *holding.Deliveries) error {
 	line.Adverse = line.Shown.Adverse().Public()
 	candidates := deliveries.OfPiece(line.Subject)
 	if line.record == nil || line.IsStale && len(candidates) > 1 {

@@ -100,11 +100,10 @@ func (s *Service) addSales(x *subject, member *book.Row) (err error) {
 	outside := outermost.View.GetTitle().GetManagingOwner().GetOutside()
 	isConsumers := outside.GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER
 	isAncestor := slices.ContainsFunc(x.splits.Of(x.item), func(split book.Split) bool { return split.From == member.ID })
-	lotNumber, err := s.book.LotNumber(member.Stock)
+	wasSplitOffToBeSent, err := s.core.Holdings.WasSentFrom(member.Stock, x.outermost.Stock)
 	if err != nil {
 		return err
 	}
-	wasSplitOffToBeSent := lotNumber != member.Stock && lotNumber == x.outermost.Stock
 	for i, trade := range trades {
 		sale := saleOf{member: member.ID, Outgoing: unrecorded.Outgoing{
 			Sale: trade.Event, Item: trade.Item, Entry: trade.Entry, To: trade.Partner, IsPart: isPart(trade, x.splits),

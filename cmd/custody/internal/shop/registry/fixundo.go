@@ -24,6 +24,11 @@ import (
 // ErrChangedSinceFix is returned by PlanUndo once anything else was recorded about the item or its piece.
 var ErrChangedSinceFix = errors.New("the goods were moved, changed or given a document since this fix; fix the value again instead")
 
+// IsUndoable reports whether the ledger would still take an item's restatement back.
+func IsUndoable(view *custodyv1.ItemView, restatement ledger.EventID) bool {
+	return view.GetUndoable() && bytes.Equal(view.GetPrev(), restatement[:])
+}
+
 // PlanUndo plans to take back the restatement that a step of the book's log has made. The plan is nil if the ledger has
 // that undo already. Its warnings name the stolen numbers that the record loses or gets back.
 func (s *Service) PlanUndo(ctx context.Context, item ledger.ItemID, restatement book.Step) (*planning.Plan, error) {
@@ -37,7 +42,7 @@ func (s *Service) PlanUndo(ctx context.Context, item ledger.ItemID, restatement 
 		}
 	}
 	view := p.Goods.Raw().View
-	if !view.Undoable || !bytes.Equal(view.Prev, restatement.Event[:]) {
+	if !IsUndoable(view, restatement.Event) {
 		return nil, ErrChangedSinceFix
 	}
 	r := &record{Plan: p}

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -30,15 +30,15 @@ func (s *Service) restock(ctx context.Context, p *planning.Plan, r Registration)
 	if err := s.core.Sync(ctx); err != nil {
 		return err
 	}
-	product, err := retail.ProductNumbered(s.core, r.Stock)
+	product, err := s.core.Holdings.ProductNumbered(r.Stock)
 	if err != nil || product == (ledger.ItemID{}) {
 		return err
 	}
 	if !r.Delivery {
-		p.Warn(retail.MixedWarning(r.Stock))
+		p.Warn(holding.MixedWarning(r.Stock))
 	}
 	first, firstErr := s.book.PrivateOf(product)
-	all, allErr := s.book.Deliveries()
+	all, allErr := s.core.Holdings.Products()
 	purchases, err := s.book.Trades(book.Purchases)
 	p.Change().Restocks = product
 	p.Change().Label.Name = cmp.Or(r.Name, first.Name)

@@ -98,7 +98,7 @@ func (s *Service) soldTo(c *customer) (all []sold, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	numbers, err := s.book.NumbersAtSale(c.sales)
+	numbers, err := s.core.Holdings.NumbersAtSale(c.sales)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -26,8 +27,8 @@ func transactionOf(sale book.Trade) string {
 	switch {
 	case sale.Invoice != "":
 		return "#invoice " + sale.Invoice
-	case sale.PartOf != "":
-		return "#parts " + sale.PartOf
+	case holding.MarkOf(sale).Sale != "":
+		return "#parts " + holding.MarkOf(sale).Sale
 	}
 	return "#event " + sale.Event.String()
 }
@@ -37,7 +38,7 @@ func transactionOf(sale book.Trade) string {
 func link(all []book.Trade) (groups [][]book.Trade) {
 	customers := map[string]string{} // by transaction
 	for _, sale := range all {
-		if sale.Invoice != "" || sale.PartOf != "" {
+		if sale.Invoice != "" || holding.MarkOf(sale).Sale != "" {
 			transaction := transactionOf(sale)
 			customers[transaction] = cmp.Or(NameKey(sale.Name), customers[transaction])
 		}

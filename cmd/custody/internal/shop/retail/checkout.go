@@ -31,8 +31,8 @@ type Checkout struct {
 	Queue bool
 }
 
-// PlanCheckout chooses how to sell the business's own goods, and plans that. A restocked number is sold from its oldest
-// delivery on, and any other name sells the Target.
+// PlanCheckout chooses how to sell the business's own goods, and plans that. A stock number that has a shelf is sold from
+// its oldest delivery on, and then from the parts that have come back. Any other name sells the Target.
 //
 // Goods that are here on memo must be bought from their owner too; see PlanMemoSale in package shipping.
 func (s *Service) PlanCheckout(ctx context.Context, c Checkout) (*planning.Batch, error) {
@@ -57,21 +57,29 @@ func (s *Service) PlanCheckout(ctx context.Context, c Checkout) (*planning.Batch
 		}
 	}
 
-	// The name is not a restocked number with pieces left, so it has to be that of one item.
+	// The name has no shelf, so it has to be that of one item.
 	if c.LookupErr != nil {
 		return nil, c.LookupErr
 	}
+	left, err := s.core.Holdings.One(c.Number, c.Target.Item)
+	if err != nil {
+		return nil, err
+	}
 	c.Number = ""
-	return planning.One(s.PlanRelease(ctx, c.Target, c.Reason, c.Sale))
+	p, err := s.PlanRelease(ctx, c.Target, c.Reason, c.Sale)
+	if takesAll := c.Count == 0 && c.Cut == nil && c.Part == nil; err == nil && left != nil && takesAll {
+		p.Warn(left.Warning())
+	}
+	return planning.One(p, err)
 }
 
 func (s *Service) planQueuedCheckout(c Checkout) (*planning.Batch, error) {
 	if c.LookupErr != nil { // there is no item to fall back on
-		shelf, err := s.ShelfOf(c.Number)
+		h, err := s.core.Holdings.Of(c.Number)
 		if err != nil {
 			return nil, err
 		}
-		if shelf == nil {
+		if h.Shelf() == nil {
 			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock; check the stock number, or enter the new delivery first", c.Number)
 		}
 	}

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -20,7 +22,7 @@ const Mixed fault.Code = "deliveries-mixed"
 
 // WarnIfMixed warns of goods that go out under one delivery's record, if sales by stock number may have left pieces of
 // a different delivery in their place. It asks no node.
-func (x *Deliveries) WarnIfMixed(p *planning.Plan, lot *stock.Item) error {
+func WarnIfMixed(core *dealer.Core, x *holding.Deliveries, p *planning.Plan, lot *stock.Item) error {
 	if !x.IsRestocked(lot.ID) {
 		return nil
 	}
@@ -28,7 +30,7 @@ func (x *Deliveries) WarnIfMixed(p *planning.Plan, lot *stock.Item) error {
 	if err != nil || complete && others == nil {
 		return err
 	}
-	known, err := x.core.Records.Summaries(append(others, lot.ID)...)
+	known, err := core.Records.Summaries(append(others, lot.ID)...)
 	if !complete || slices.ContainsFunc(others, func(id ledger.ItemID) bool { return differ(known[lot.ID], known[id]) }) {
 		p.Warn(business.Warning{Code: Mixed, Routine: true, Message: lot.Label + " has deliveries that differ, and some were " +
 			"sold without their tags, so the pieces may be mixed. Check each tag: this delivery's record holds only for its own."})

@@ -85,7 +85,7 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
 		return err
 	}
-	deliveries, err := LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return err
 	}

@@ -133,7 +133,7 @@ const (
 type PaymentRequest struct {
 	Item ledger.ItemID
 	// Name is what a person called the item, if anything. A stock number also stands for the other items that were sold
-	// under it. Item may then be zero; see HasSalesUnder.
+	// under it. Item may then be zero; see holding.Finder.IsSoldInParts.
 	Name string
 	Sale string // buyer, invoice or event id; needed if several sales out of a parcel or lot are unpaid
 	book.Payment

@@ -5,9 +5,9 @@ import (
 	"crypto/rand"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -44,7 +44,7 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 	}
 
 	// Whoever names one part and gives no amount pays the rest of that part.
-	if open := Unpaid(total); r.Amount.IsZero() && !named.IsSoldAs(r.number()) && !open.IsZero() {
+	if open := Unpaid(total); r.Amount.IsZero() && !holding.IsSoldAs(named, r.number()) && !open.IsZero() {
 		if r.Amount = Unpaid(named); r.Amount.IsZero() {
 			return nil, fault.New(fault.Missing, "amount", "%s is paid, but %s is open for the other parts of its sale; say how much was paid",
 				s.core.ItemName(named.Item), s.core.Signs().Price(open))
@@ -73,15 +73,13 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 // checkNothingOffered refuses a payment under a stock number if a member has yet to accept some of its pieces. The
 // payment is then more likely that member's than a second one for a sale that is paid.
 func (s *Service) checkNothingOffered(number string) error {
-	parts, err := s.core.Stock.Items(book.SentPartsOf(number))
+	h, err := s.core.Holdings.Of(number)
 	if err != nil {
 		return err
 	}
-	for _, part := range parts {
-		if part.State == stock.Sent {
-			return fault.New(SeveralSales, "sale", "the recorded sales of %.60q are paid, and %s is %s; wait until that shipment is "+
-				"accepted, or name the buyer of a recorded sale", number, part.Label, part.Status())
-		}
+	if offered := h.Offered(); len(offered) > 0 {
+		return fault.New(SeveralSales, "sale", "the recorded sales of %.60q are paid, and %s is %s; wait until that shipment is "+
+			"accepted, or name the buyer of a recorded sale", number, offered[0].Label, offered[0].Status())
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -98,7 +99,7 @@ func (s *Service) paymentsMeant(r PaymentRequest, sale book.Trade) (meant []note
 	if err != nil {
 		return nil, err
 	}
-	namesWholeSale := sale.IsSoldAs(r.number())
+	namesWholeSale := holding.IsSoldAs(sale, r.number())
 	for _, whole := range joinShares(append([]book.Trade{sale}, others...)) {
 		own := notedPayment{Payment: whole.shares[0], shares: whole.shares[:1], sales: whole.sales[:1]}
 		if len(whole.sales) > 1 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -162,10 +163,10 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 	p.Item = item
 	p.Goods = l
 	if l.Queued > 0 {
-		sale.Count = cmp.Or(sale.Count, Pieces(l))
+		sale.Count = cmp.Or(sale.Count, holding.Pieces(l))
 	}
 	part, partErr := partOf(p, sale)
-	deliveries, err := LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err := cmp.Or(partErr, err); err != nil {
 		return nil, nil, err
 	}
@@ -227,8 +228,8 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 		return nil, fault.New(fault.Invalid, "", "%s is not in your stock: %s", l.Title(), l.Status())
 	case records.Blocked(l.Raw().View, records.Selling) != "":
 		return nil, fault.New(fault.Invalid, "", "the ledger would refuse the sale of %s: %s", l.Title(), l.Standing())
-	case l.Queued > 0 && count > Pieces(l):
-		return nil, fault.New(fault.Invalid, "part", "sales that are not recorded yet leave only %d of %s; sell fewer, or cancel one of those sales", Pieces(l), l.Label)
+	case l.Queued > 0 && count > holding.Pieces(l):
+		return nil, fault.New(fault.Invalid, "part", "sales that are not recorded yet leave only %d of %s; sell fewer, or cancel one of those sales", holding.Pieces(l), l.Label)
 	}
 	return l, nil
 }
@@ -262,7 +263,7 @@ func (s *Service) findRest(sale *WaitingSale) (err error) {
 			return nil
 		}
 		item = ledger.NewItemID(ledger.EventID(q.view.Prev), planning.KeptOutput)
-		if isRest, err := book.Rest.Get(s.book, item); !isRest {
+		if isRest, err := s.core.Holdings.IsRest(item); !isRest {
 			return err
 		}
 	}

@@ -135,7 +135,7 @@ func (s *Service) catchUp(ctx context.Context) error {
 }
 
 func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*planning.Plan, error) {
-	deliveries, loadErr := LoadDeliveries(s.core)
+	deliveries, loadErr := s.core.Holdings.Deliveries()
 	p, err := s.core.StartPlan(ctx, stock.Target{Item: sale.Item})
 	if err := cmp.Or(loadErr, err); err != nil {
 		return nil, err
@@ -250,5 +250,5 @@ func (s *Service) ResolveWaiting(ctx context.Context, name string) (ledger.ItemI
 	if len(named) == 1 {
 		return named[0], err
 	}
-	return s.core.Stock.ResolveItem(ctx, name, stock.Borrowed, stock.Waiting)
+	return s.core.Holdings.ResolveItem(ctx, name, stock.Borrowed, stock.Waiting)
 }

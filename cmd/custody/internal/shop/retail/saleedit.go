@@ -23,6 +23,7 @@ import (
 // SaleEdit corrects a sale in the book. Empty fields change nothing.
 type SaleEdit struct {
 	Item                       ledger.ItemID
+	Name                       string      // as in PaymentRequest; it counts only if Item has no sale
 	Sale                       string      // buyer, invoice or event id; empty for the last sale
 	Price                      money.Price // as ParseAmount returns it
 	Customer, Address, Invoice string
@@ -34,13 +35,13 @@ type SaleEdit struct {
 
 // FindSale returns the recorded sale of an item that a buyer, invoice or event id names, or else its last one.
 func (s *Service) FindSale(item ledger.ItemID, named string) (SaleRecord, error) {
-	sale, err := s.saleToEdit(item, named)
+	sale, err := s.saleToEdit(PaymentRequest{Item: item, Sale: named})
 	sale.Credits = nil // an edit is of the price before credits
 	return newSale(sale, nil), err
 }
 
-func (s *Service) saleToEdit(item ledger.ItemID, named string) (none book.Trade, err error) {
-	sales, err := s.salesMeant(PaymentRequest{Item: item, Sale: named})
+func (s *Service) saleToEdit(r PaymentRequest) (none book.Trade, err error) {
+	sales, err := s.salesMeant(r)
 	if err != nil {
 		return none, err
 	}
@@ -48,7 +49,7 @@ func (s *Service) saleToEdit(item ledger.ItemID, named string) (none book.Trade,
 	switch {
 	case last.Waits():
 		return none, fault.New(fault.Invalid, "", "this sale is not recorded yet; cancel it and enter it again")
-	case last.WithMember() && len(sales) > 1:
+	case (last.WithMember() || r.Name != "") && len(sales) > 1:
 		return none, severalSales("there are several sales", sales)
 	}
 	return last, nil
@@ -62,7 +63,10 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 			return "", err
 		}
 	}
-	was, err := s.saleToEdit(e.Item, e.Sale)
+	was, err := s.saleToEdit(PaymentRequest{Item: e.Item, Sale: e.Sale})
+	if fault.CodeOf(err) == NoSale && e.Name != "" {
+		was, err = s.saleToEdit(PaymentRequest{Item: e.Item, Name: e.Name, Sale: e.Sale})
+	}
 	if err != nil {
 		return "", err
 	}
@@ -82,7 +86,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 		}
 	}
 	_, err = s.core.Outbox.Once(ctx, planning.RequestKey{}, func() (*outbox.Result, error) {
-		if current, err := s.saleToEdit(e.Item, was.Event.String()); err != nil || !reflect.DeepEqual(current, was) {
+		if current, err := s.saleToEdit(PaymentRequest{Item: was.Item, Sale: was.Event.String()}); err != nil || !reflect.DeepEqual(current, was) {
 			return nil, cmp.Or[error](err, fault.New(planning.ItemChanged, "", "the sale has just changed; look at it again"))
 		}
 		return nil, s.core.WriteNotesAnd(nil, func(t *book.Tx) { storeEdit(t, was, now) })

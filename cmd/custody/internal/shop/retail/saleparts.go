@@ -4,23 +4,26 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// A sale by stock number may take its pieces from items that have other numbers: from further deliveries, or from parts
-// of a lot that came back from a shipment. The book then has one trade for each item, and book.Trade.SoldAs keeps the
-// number that the seller gave. This file finds those trades again.
+// This file completes the sales of a holding with what only this package knows: credits that are set off, and sales that wait.
 
-// salesUnder returns the sales that book.SalesUnder returns, with their credits set off, followed by the waiting sales
+// salesUnder returns the standing sales of holding.Holding.Sales, with their credits set off, followed by the waiting sales
 // under the same number.
 func (s *Service) salesUnder(number string) ([]book.Trade, error) {
-	recorded, err := s.book.SalesUnder(number)
+	h, err := s.core.Holdings.Of(number)
 	if err != nil {
 		return nil, err
 	}
+	sales, err := h.Sales()
+	if err != nil {
+		return nil, err
+	}
+	recorded := sales.Standing
 	if slices.ContainsFunc(recorded, book.Trade.WithMember) { // another line's credit may pay for such a sale
 		isUnder := map[ledger.EventID]bool{}
 		for _, sale := range recorded {
@@ -36,7 +39,7 @@ func (s *Service) salesUnder(number string) ([]book.Trade, error) {
 		return nil, err
 	}
 	for _, sale := range waiting {
-		if sale.Trade.IsSoldAs(number) {
+		if holding.IsSoldAs(sale.Trade, h.Number) {
 			recorded = append(recorded, sale.trade())
 		}
 	}
@@ -47,13 +50,13 @@ func (s *Service) salesUnder(number string) ([]book.Trade, error) {
 // The result is in the order of the ledger, with waiting sales last. A sale in several parts is represented by one
 // part, which is that of the item if there is such a part.
 func (s *Service) withSalesUnder(name string, own []book.Trade) ([]book.Trade, error) {
-	others, err := s.salesUnder(stock.NumberIn(name))
+	others, err := s.salesUnder(name)
 	if err != nil || len(others) == 0 {
 		return own, err
 	}
 	sales := slices.Clone(own)
 	for _, other := range others {
-		represents := func(sale book.Trade) bool { return sale.TakenBack.IsZero() && sale.IsOneSaleWith(other) }
+		represents := func(sale book.Trade) bool { return sale.TakenBack.IsZero() && holding.AreOneSale(sale, other) }
 		if other.TakenBack.IsZero() && !slices.ContainsFunc(sales, represents) {
 			sales = append(sales, other)
 		}
@@ -70,29 +73,17 @@ func splitAtItem(sales []book.Trade, item ledger.ItemID) (earlier, rest []book.T
 	return sales[:at:at], sales[at:]
 }
 
-// HasSalesUnder reports whether a name is a stock number under which several items were sold. A payment or an undo
-// then needs no item, and so is possible even if the number fits several.
-func (s *Service) HasSalesUnder(name string) (bool, error) {
-	number := stock.NumberIn(name)
-	standing, err := s.salesUnder(number)
-	if err != nil || len(standing) > 0 {
-		return len(standing) > 0, err
-	}
-	voided, err := s.book.VoidedSales()
-	return slices.ContainsFunc(voided, func(sale book.Trade) bool { return sale.IsSoldAs(number) }), err
-}
-
 // OtherParts returns the other trades of a sale in several parts, except for those that were voided or taken back.
 func (s *Service) OtherParts(sale book.Trade) ([]book.Trade, error) {
-	if sale.PartOf == "" {
+	if holding.MarkOf(sale).Sale == "" {
 		return nil, nil
 	}
-	sales, err := s.salesUnder(sale.SoldAs)
+	sales, err := s.salesUnder(holding.MarkOf(sale).Number)
 	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(sales, func(other book.Trade) bool {
-		return other.Event == sale.Event || !other.IsOneSaleWith(sale) || !other.TakenBack.IsZero()
+		return other.Event == sale.Event || !holding.AreOneSale(other, sale) || !other.TakenBack.IsZero()
 	}), nil
 }
 
@@ -104,3 +95,6 @@ func goodsOfSales(sales []book.Trade) string {
 	}
 	return words.Some(items, namedItemsMax, "and")
 }
+
+// namedItemsMax is how many items a message names.
+const namedItemsMax = 5

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -44,8 +45,7 @@ type Sale struct {
 
 	shipment   string // the id that several lines share
 	partNumber string // for what goes; empty for the next free one
-	partOf     string // see book.Trade.PartOf
-	soldAs     string // see book.Trade.SoldAs
+	mark       holding.Mark
 }
 
 func (s Sale) hasDetails() bool {
@@ -70,7 +70,7 @@ func (s *Service) PlanRelease(ctx context.Context, t stock.Target, reason custod
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
 		return nil, err
 	}
-	deliveries, err := LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (s *Service) PlanRelease(ctx context.Context, t stock.Target, reason custod
 // release makes p the release of its goods, without checking their concerns. It returns an item of each other
 // delivery that they may be from.
 func (s *Service) release(
-	ctx context.Context, p *planning.Plan, deliveries *Deliveries, reason custodyv1.OutsideReason, to Sale,
+	ctx context.Context, p *planning.Plan, deliveries *holding.Deliveries, reason custodyv1.OutsideReason, to Sale,
 ) (others []ledger.ItemID, err error) {
 	whole := p.Goods
 	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
@@ -99,7 +99,7 @@ func (s *Service) release(
 		}
 	} else {
 		p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, to.Customer)
-		if err := deliveries.WarnIfMixed(p, whole); err != nil {
+		if err := WarnIfMixed(s.core, deliveries, p, whole); err != nil {
 			return nil, err
 		}
 	}
@@ -221,10 +221,8 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	}
 	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
 	p.WarnIfRate("price", to.Price)
-	sale := book.Trade{
-		At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note,
-		PartOf: to.partOf, SoldAs: to.soldAs,
-	}
+	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
+	to.mark.Put(&sale)
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
 		payment.At = cmp.Or(payment.At, to.Day)
@@ -241,7 +239,7 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	}
 	p.Say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.Change().Trade = &sale
-	if to.partOf != "" { // see remarksOnWhole
+	if to.mark.Sale != "" { // see remarksOnWhole
 		return nil
 	}
 	if reminder := s.CashReminder(sale); reminder != "" {
@@ -256,6 +254,8 @@ type TakingIn struct {
 	Identity custodyv1.Identity // zero: on the shop's word
 	Mass     *custodyv1.Mass    // nil: as before
 	Count    uint32
+	// Part is how many of several equal pieces a customer returns; 0 for all.
+	Part uint32
 	// Exactly takes only the named item. Otherwise a set stone stands for its piece, because
 	// customers bring a ring with its stone's report.
 	Exactly bool
@@ -270,6 +270,9 @@ type TakingIn struct {
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
 func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
 	if len(in.With)+len(in.Add) > 0 {
+		if in.Part > 0 {
+			return nil, fault.New(fault.Invalid, "part", "a piece that a setter has made comes back whole; leave the part out")
+		}
 		return s.planMadeOutside(ctx, t, in)
 	}
 	line, err := s.core.Stock.ItemOrNil(t.Item)
@@ -307,9 +310,17 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 		return nil, err
 	}
 	if len(p.Goods.Raw().View.GetStolenNumbers()) > 0 {
-		return s.core.Planner.FindDuplicates(ctx, p)
+		if p, err = s.core.Planner.FindDuplicates(ctx, p); err != nil {
+			return nil, err
+		}
 	}
-	return p, nil
+	if in.Part == 0 {
+		return p, nil
+	}
+	if p.Obstacle != nil { // if the ledger judged, it might accept the return of all pieces
+		return nil, p.Obstacle
+	}
+	return s.planReturnOfPart(ctx, p, in)
 }
 
 // mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.

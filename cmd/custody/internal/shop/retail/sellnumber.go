@@ -7,18 +7,17 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// planByNumber plans the release of pieces of a restocked number, from the oldest delivery on, with one plan for each
-// delivery. It returns nil if to.Number is no such number, or is sold out.
+// planByNumber plans the release of pieces from the shelf of to.Number, with one plan for each item that they come from.
+// It returns nil if the number has no shelf; see holding.Holding.Shelf.
 func (s *Service) planByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*planning.Plan, error) {
 	to.shipment = newShipmentID()
 	return s.byNumber(to, func(item ledger.ItemID, part Sale) (*planning.Plan, error) {
@@ -27,40 +26,43 @@ func (s *Service) planByNumber(ctx context.Context, reason custodyv1.OutsideReas
 }
 
 func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Plan, error)) (plans []*planning.Plan, _ error) {
-	all, err := ShelfOf(s.core, to.Number)
-	shelf := Like(all, to.Like)
-	if err != nil || shelf == nil {
+	h, err := s.core.Holdings.Of(to.Number)
+	if err != nil || h.Shelf() == nil {
 		return nil, err
 	}
-	to.soldAs = stock.NumberIn(to.Number)
-	if to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 {
-		if to.Count, err = s.countOfWholeLot(to.Number, shelf); err != nil {
-			return nil, err
+	to.mark.Number = h.Number
+	shelf := holding.Like(h.Shelf(), to.Like)
+
+	// Without a quantity, all of one lot goes, or else the oldest single piece.
+	if hasNoQuantity := to.Count == 0 && to.Cut == nil && to.Part == nil; hasNoQuantity && len(shelf) > 1 {
+		if count, isOneLot := h.All(); isOneLot && len(shelf) == len(h.Shelf()) {
+			to.Count = count
+		} else if holding.Pieces(shelf[0]) > 1 {
+			return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, holding.Pieces(shelf...))
 		}
 	}
-	switch total := Pieces(shelf...); {
-	case to.Count > total:
-		return nil, s.errTooFewPieces(shelf)
-	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && Pieces(shelf[0]) > 1:
-		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
-	case to.Count <= Pieces(shelf[0]):
+	shares, isEnough := holding.Take(shelf, to.Count)
+	if !isEnough {
+		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", holding.Pieces(shelf...))
+	}
+	if len(shares) < 2 {
 		p, err := plan(shelf[0].ID, to)
 		return []*planning.Plan{p}, err
 	}
-	shortest := slices.MinFunc(all, func(a, b *stock.Item) int { return len(a.Stock) - len(b.Stock) })
-	numbers, err := s.workshop.PartNumbers(shortest.Stock, len(shelf))
+
+	shortest := slices.MinFunc(h.Shelf(), func(a, b *stock.Item) int { return len(a.Stock) - len(b.Stock) })
+	numbers, err := s.workshop.PartNumbers(shortest.Stock, len(shares))
 	if err != nil {
 		return nil, err
 	}
-	to.partOf = newShipmentID()
-	for i, before := 0, uint32(0); before < to.Count; i++ {
-		part := to.share(before, min(Pieces(shelf[i]), to.Count-before))
-		before += part.Count
+	to.mark.Sale = newShipmentID()
+	for i, share := range shares {
+		part := to.share(share)
 		part.partNumber = numbers[i]
-		if before == Pieces(all...) { // the last piece keeps the number in the book
-			part.partNumber = shelf[i].Stock
+		if share.Before+share.Count == holding.Pieces(h.Shelf()...) { // the last piece keeps the number in the book
+			part.partNumber = share.Item.Stock
 		}
-		p, err := plan(shelf[i].ID, part)
+		p, err := plan(share.Item.ID, part)
 		if err != nil {
 			return nil, err
 		}
@@ -68,45 +70,6 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Pl
 	}
 	planning.Combine(plans, s.remarksOnWhole(plans, to)...)
 	return plans, nil
-}
-
-// errTooFewPieces refuses a sale of more pieces than a shelf has. It names the other parts of the same lot that are in
-// stock under numbers of their own, such as after a voided sale.
-func (s *Service) errTooFewPieces(shelf []*stock.Item) error {
-	deliveries, err := s.book.Deliveries()
-	if err != nil {
-		return err
-	}
-	relatives, err := s.core.Stock.Items(book.WithID(deliveries.Splits.From(deliveries.Of(shelf[0].ID))...))
-	if err != nil {
-		return err
-	}
-	slices.SortFunc(relatives, stock.ByNumber)
-	var others []string
-	for _, part := range relatives {
-		isOnShelf := slices.ContainsFunc(shelf, func(goods *stock.Item) bool { return goods.ID == part.ID })
-		if part.State == stock.InStock && !isOnShelf {
-			others = append(others, part.Label)
-		}
-	}
-	advice := ""
-	if others != nil {
-		advice = "; more of this lot is in stock as " + words.Some(others, namedItemsMax, "and") + ", which you sell separately"
-	}
-	return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d%s", Pieces(shelf...), advice)
-}
-
-// countOfWholeLot counts the pieces of a shelf that is one lot with its returned parts. It returns 0 for any other shelf.
-func (s *Service) countOfWholeLot(number string, shelf []*stock.Item) (uint32, error) {
-	deliveries, err := LoadDeliveries(s.core)
-	if err != nil {
-		return 0, err
-	}
-	lot, err := deliveries.WithReturnedParts(stock.NumberIn(number))
-	if err != nil || !slices.EqualFunc(lot, shelf, func(a, b *stock.Item) bool { return a.ID == b.ID }) {
-		return 0, err
-	}
-	return Pieces(lot...), nil
 }
 
 // remarksOnWhole returns the total of a divided sale, and any reminder about the cash of all its parts.
@@ -130,38 +93,31 @@ func (s *Service) remarksOnWhole(parts []*planning.Plan, whole Sale) []string {
 	return remarks
 }
 
-// share returns the sale of count pieces after the first ones. The shares of each amount add up to the cent.
-func (s Sale) share(before, count uint32) Sale {
-	all := uint64(s.Count)
-	divide := func(amount money.Price) money.Price {
-		cents, ok := amount.Cents()
-		if !ok || !amount.Is(money.Total) {
-			return amount
-		}
-		return money.New(money.Prorate(cents, uint64(before+count), all)-money.Prorate(cents, uint64(before), all), amount.Currency())
-	}
+// share returns the sale of a share of the pieces. The shares of each amount add up to the cent.
+func (s Sale) share(share holding.Share) Sale {
 	s.Payments = slices.Clone(s.Payments)
 	for i, p := range s.Payments {
 		if amount, err := money.ParseLike(p.Amount.String(), s.Price); err == nil {
 			p.Amount = amount
 		}
-		s.Payments[i].Amount = divide(p.Amount)
-		s.Payments[i].ShareOf = fmt.Sprint(s.partOf, " ", i)
+		s.Payments[i].Amount = share.Of(p.Amount, s.Count)
+		s.Payments[i].ShareOf = fmt.Sprint(s.mark.Sale, " ", i)
 	}
-	s.Price = divide(s.Price)
-	s.Count = count
+	s.Price = share.Of(s.Price, s.Count)
+	s.Count = share.Count
 	return s
 }
 
 // noteDeliveries has the book keep which deliveries a piece may be from, and returns an item of each other one.
-func (s *Service) noteDeliveries(p *planning.Plan, x *Deliveries, lot *stock.Item, to Sale) ([]ledger.ItemID, error) {
+func (s *Service) noteDeliveries(p *planning.Plan, x *holding.Deliveries, lot *stock.Item, to Sale) ([]ledger.ItemID, error) {
 	if !x.IsRestocked(lot.ID) && to.Number == "" {
 		return nil, nil
 	}
-	shelf, err := x.Shelf(cmp.Or(to.Number, lot.Stock))
+	h, err := s.core.Holdings.Of(cmp.Or(to.Number, lot.Stock))
 	if err != nil {
 		return nil, err
 	}
+	shelf := h.Shelf()
 	c := p.Change()
 	sharesNumber := slices.ContainsFunc(shelf, func(l *stock.Item) bool { return l.ID != lot.ID && l.Stock == lot.Stock })
 	if sharesNumber && c.Trade != nil && c.Label.Stock == "" && to.Cut == nil && to.partNumber != lot.Stock {
@@ -171,8 +127,8 @@ func (s *Service) noteDeliveries(p *planning.Plan, x *Deliveries, lot *stock.Ite
 		}
 		c.Label.Stock = cmp.Or(to.partNumber, next)
 	}
-	shelf = Like(shelf, to.Like)
-	if to.Number != "" && len(Like(shelf, lot.ID)) < len(shelf) {
+	shelf = holding.Like(shelf, to.Like)
+	if to.Number != "" && len(holding.Like(shelf, lot.ID)) < len(shelf) {
 		p.Warn(business.Warning{Code: Mixed, Routine: true, Message: fmt.Sprintf(
 			"The deliveries of %s differ in material or nature, and this sale is taken from: %s. To sell another, scan its tag.",
 			to.Number, lot.Specs())})

@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -49,7 +48,7 @@ func (s *Service) mentionLinks(p *planning.Plan, lot ledger.ItemID) error {
 	if s.core.IsSelfKept() {
 		return nil
 	}
-	rest, err := book.Rest.Get(s.book, lot)
+	rest, err := s.core.Holdings.IsRest(lot)
 	if err == nil && !rest {
 		p.Text += " Each sale of a part ends the lot's links: print its certificates and labels, and export its web-shop text, again."
 	}

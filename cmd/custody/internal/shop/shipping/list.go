@@ -197,7 +197,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 		if found := byStock[t.Item]; len(found) == 1 && t.Item != "" {
 			lines[i].Item = found[0]
 		} else {
-			lines[i].Item, errs[0] = s.core.Stock.ResolveItem(ctx, t.Item, stock.InStock, stock.Borrowed)
+			lines[i].Item, errs[0] = s.core.Holdings.ResolveItem(ctx, t.Item, stock.InStock, stock.Borrowed)
 		}
 		lines[i].SplitOff = !IsItemID(t.Item)
 		if t.Part != "" {

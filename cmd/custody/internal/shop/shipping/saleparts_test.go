@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -42,8 +43,8 @@ func newLotSeller(t *testing.T) lotSeller {
 
 // item returns zero for a name that fits several items, as the commands do.
 func (s lotSeller) item(name string) ledger.ItemID {
-	id, err := s.Fresh().Stock.ResolveItem(s.ctx, name, stock.Gone)
-	if errors.Is(err, stock.ErrChoose) && Must(s.Retail.HasSalesUnder(name)) {
+	id, err := s.Fresh().Holdings.ResolveItem(s.ctx, name, stock.Gone)
+	if errors.Is(err, stock.ErrChoose) && Must(s.Holdings.IsSoldInParts(name)) {
 		return ledger.ItemID{}
 	}
 	return Must(id, err)
@@ -180,14 +181,13 @@ func TestWarningOfOtherPieces(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	namedWith := func(name string) (numbers []string) {
-		for _, warning := range Must(s.Retail.WarnOfOtherPieces(name, s.item(name))) {
-			WantEqual(t, "code", warning.Code, retail.OtherPieces)
-			for _, number := range []string{"C.1", "C.1.1", "C.3"} {
-				if strings.Contains(warning.Message, " "+number+" ") {
-					numbers = append(numbers, number)
-				}
+		if left := Must(s.Holdings.One(name, s.item(name))); left != nil {
+			WantEqual(t, "code", left.Warning().Code, holding.OtherPieces)
+			for _, other := range left.Others {
+				numbers = append(numbers, other.Stock)
 			}
 		}
+		slices.Sort(numbers)
 		return numbers
 	}
 	WantEqual(t, "in stock", fmt.Sprint(namedWith("C")), "[C.1]")
@@ -206,7 +206,7 @@ func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false, "card")
-	rest := Must(s.Fresh().Stock.ResolveItem(s.ctx, "C", stock.InStock))
+	rest := Must(s.Fresh().Holdings.ResolveItem(s.ctx, "C", stock.InStock))
 	sent := s.Ship(shipping.SaleShipment, s.buyer, shipping.LineRequest{Item: rest, Price: money.Stored("150 EUR")})
 	_, err := s.Retail.Pay(s.ctx, s.request("C", "transfer 100"))
 	WantEqual(t, "before the member accepts", fault.CodeOf(err), retail.SeveralSales)
@@ -293,13 +293,31 @@ func TestVoidingEqualPartsGivesThePriceOfEach(t *testing.T) {
 func TestShippingALotWithoutACountNamesThePiecesThatStay(t *testing.T) {
 	s := newLotSeller(t)
 	line := func(number string) shipping.LineRequest {
-		return shipping.LineRequest{Item: Must(s.Fresh().Stock.ResolveItem(s.ctx, number)), Price: money.Stored("900 EUR"), SplitOff: true}
+		return shipping.LineRequest{Item: Must(s.Fresh().Holdings.ResolveItem(s.ctx, number)), Price: money.Stored("900 EUR"), SplitOff: true}
 	}
 	warns := func(lines ...shipping.LineRequest) bool {
 		request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: s.buyer.Book.Party, Lines: lines}
-		return slices.Contains(Must(s.Shipping.PlanShipment(s.ctx, request)).Codes(), retail.OtherPieces)
+		return slices.Contains(Must(s.Shipping.PlanShipment(s.ctx, request)).Codes(), holding.OtherPieces)
 	}
 	WantEqual(t, "the rest alone", warns(line("C")), true)
 	WantEqual(t, "both items", warns(line("C"), line("C.1")), false)
 	WantEqual(t, "a count", warns(pieces(s.Shop, "C", 3, "300 EUR")), false)
+}
+
+func TestCustomerReturnsOneOfThreePieces(t *testing.T) {
+	s := newLotSeller(t)
+	s.sell(3, "A Customer", false, "cash 50", "card 200") // as C.2
+	sold := stock.Target{Item: s.item("C.2")}
+	_, err := s.Retail.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 4})
+	WantEqual(t, "more than was sold", fault.CodeOf(err), fault.Invalid)
+
+	s.Do(s.Retail.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 1}))
+	WantEqual(t, "pieces in stock", holding.Pieces(s.Shelf("C")...), 8)
+	WantEqual(t, "the kept pieces are paid, and 50 EUR were paid for the other", s.balances(), "200:0 100:50")
+	sales := Must(s.Book.Trades(book.Sales))
+	returned, kept := sales[0], sales[1]
+	WantEqual(t, "only one sale is taken back", !returned.TakenBack.IsZero() && kept.TakenBack.IsZero(), true)
+	WantEqual(t, "customer and day", kept.Name == returned.Name && kept.At.Equal(returned.At), true)
+	keptItem := Must(s.Stock.Item(kept.Item))
+	WantEqual(t, "the customer has two", keptItem.State == stock.Gone && holding.Pieces(keptItem) == 2, true)
 }

@@ -332,9 +332,9 @@ func askingPriceOf(l *stock.Item, part *custodyv1.Portion) money.Price {
 }
 
 func (s *Service) warnIfMixed(plans ...*planning.Plan) error {
-	deliveries, err := retail.LoadDeliveries(s.core)
+	deliveries, err := s.core.Holdings.Deliveries()
 	for i := 0; i < len(plans) && err == nil; i++ {
-		err = deliveries.WarnIfMixed(plans[i], plans[i].Goods)
+		err = retail.WarnIfMixed(s.core, deliveries, plans[i], plans[i].Goods)
 	}
 	return err
 }

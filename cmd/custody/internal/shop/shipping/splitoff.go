@@ -8,12 +8,10 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -74,7 +72,7 @@ func (s *splitter) splitOff(ctx context.Context, p *planning.Plan) error {
 	}
 	split.Change().Label.Price = cmp.Or(label.Price, split.Change().Label.Price)
 	if lot != "" {
-		note, err := s.book.SentPartNote(label.Stock, lot)
+		note, err := s.core.Holdings.SentPartNote(label.Stock, lot)
 		if err != nil {
 			return err
 		}
@@ -84,7 +82,7 @@ func (s *splitter) splitOff(ctx context.Context, p *planning.Plan) error {
 	// Make the offer one of the new item.
 	p.SplitFirst(split)
 	offer.Part = nil
-	isRest, err := book.Rest.Get(s.book, p.Item)
+	isRest, err := s.core.Holdings.IsRest(p.Item)
 	if err == nil && !isRest {
 		listingOf(p).endsLinks = true
 	}
@@ -127,16 +125,16 @@ func (s *Service) drawOnReturnedParts(requested []LineRequest) (lines []LineRequ
 	if !slices.ContainsFunc(requested, isByCount) {
 		return requested, nil
 	}
-	deliveries, err := retail.LoadDeliveries(s.core)
+	items, err := s.itemsOfLines(requested)
 	if err != nil {
 		return nil, err
 	}
 	for _, line := range requested {
-		if !isByCount(line) {
+		if !isByCount(line) || items[line.Item] == nil {
 			lines = append(lines, line)
 			continue
 		}
-		shelf, err := s.shelfBehind(deliveries, line.Item)
+		shelf, err := s.shelfBehind(items[line.Item])
 		if err != nil {
 			return nil, err
 		}
@@ -151,69 +149,62 @@ func (s *Service) drawOnReturnedParts(requested []LineRequest) (lines []LineRequ
 // warnOfPiecesLeft warns of each line without a count whose lot has further pieces in stock under other numbers.
 // Such a line takes only one item, although the sender may mean all pieces, and may have priced the line so.
 func (s *Service) warnOfPiecesLeft(lines []LineRequest) (warnings []business.Warning, _ error) {
-	isSent := map[ledger.ItemID]bool{}
-	for _, line := range lines {
-		isSent[line.Item] = true
-	}
-	items, err := s.core.Stock.ItemsByID(slices.Collect(maps.Keys(isSent)))
+	items, err := s.itemsOfLines(lines)
 	if err != nil {
 		return nil, err
 	}
+	sent := slices.Collect(maps.Keys(items))
 	for _, line := range lines {
 		item := items[line.Item]
 		isWholeByNumber := line.SplitOff && line.Part == nil && item != nil && item.Stock != ""
-		if !isWholeByNumber || item.Goods.GetForm() != custodyv1.Form_FORM_PIECE {
+		if !isWholeByNumber {
 			continue
 		}
-		lot, err := s.book.LotNumber(item.Stock)
+		left, err := s.core.Holdings.LeftInStock(item, sent)
 		if err != nil {
 			return nil, err
 		}
-		left, err := s.retail.OtherStock(lot)
-		if err != nil {
-			return nil, err
-		}
-		if left = slices.DeleteFunc(left, func(other *stock.Item) bool { return isSent[other.ID] }); len(left) > 0 {
-			warnings = append(warnings, retail.OtherPiecesWarning(item, left))
+		if left != nil {
+			warnings = append(warnings, left.Warning())
 		}
 	}
 	return warnings, nil
 }
 
-// shelfBehind returns a lot with its returned parts, if the item is what the lot's number stands for: the rest of the
-// lot, or the first returned part once the rest is gone.
-func (s *Service) shelfBehind(deliveries *retail.Deliveries, item ledger.ItemID) ([]*stock.Item, error) {
-	own, err := s.book.PrivateOf(item)
+func (s *Service) itemsOfLines(lines []LineRequest) (map[ledger.ItemID]*stock.Item, error) {
+	ids := make([]ledger.ItemID, len(lines))
+	for i, line := range lines {
+		ids[i] = line.Item
+	}
+	return s.core.Stock.ItemsByID(ids)
+}
+
+// shelfBehind returns the shelf of a lot, if the item is what the lot's number stands for: the rest of the lot, or the
+// first returned part once the rest is gone. It returns nil for several deliveries, among which the sender chooses.
+func (s *Service) shelfBehind(item *stock.Item) ([]*stock.Item, error) {
+	h, err := s.core.Holdings.OfItem(item)
 	if err != nil {
 		return nil, err
 	}
-	lot, err := s.book.LotNumber(own.Stock)
-	if err != nil {
-		return nil, err
+	shelf := h.Shelf()
+	if _, isOneLot := h.All(); !isOneLot || shelf == nil || !item.HasNumber(h.Number) && shelf[0].ID != item.ID {
+		return nil, nil
 	}
-	shelf, err := deliveries.WithReturnedParts(lot)
-	if len(shelf) == 0 || own.Stock != lot && shelf[0].ID != item {
-		return nil, err
-	}
-	return shelf, err
+	return slices.Clone(shelf), nil
 }
 
 // spreadOver returns a line for each item that the pieces are taken from. The shares of a total price add up to the cent.
 func (l LineRequest) spreadOver(shelf []*stock.Item) (lines []LineRequest) {
-	wanted := uint64(l.Part.Count)
-	if uint64(retail.Pieces(shelf...)) < wanted {
+	shares, isEnough := holding.Take(shelf, l.Part.Count)
+	if !isEnough {
 		return []LineRequest{l}
 	}
-	for i, before := 0, uint64(0); before < wanted; i++ {
-		count := min(uint64(retail.Pieces(shelf[i])), wanted-before)
+	for _, share := range shares {
 		line := l
-		line.Item = shelf[i].ID
-		line.Part = &custodyv1.Portion{Count: uint32(count)}
-		if cents, ok := l.Price.Cents(); ok && l.Price.Is(money.Total) {
-			line.Price = money.New(money.Prorate(cents, before+count, wanted)-money.Prorate(cents, before, wanted), l.Price.Currency())
-		}
+		line.Item = share.Item.ID
+		line.Part = &custodyv1.Portion{Count: share.Count}
+		line.Price = share.Of(l.Price, l.Part.Count)
 		lines = append(lines, line)
-		before += count
 	}
 	return lines
 }
@@ -228,10 +219,13 @@ func (s *Service) offeredPartOf(item ledger.ItemID) (ledger.ItemID, error) {
 	if lot == nil || lot.Stock == "" || len(lot.Raw().View.GetOpenOffers()) > 0 {
 		return item, nil
 	}
-	parts, err := s.core.Stock.Items(book.SentPartsOf(lot.Stock))
-	parts = slices.DeleteFunc(parts, func(part *stock.Item) bool { return part.State != stock.Sent })
-	if err != nil || len(parts) == 0 {
+	h, err := s.core.Holdings.Of(lot.Stock)
+	if err != nil {
 		return item, err
+	}
+	parts := h.Offered()
+	if len(parts) == 0 {
+		return item, nil
 	}
 	if len(parts) == 1 {
 		return parts[0].ID, nil

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -20,13 +21,13 @@ import (
 )
 
 func pieces(s *Shop, number string, count uint32, price string) shipping.LineRequest {
-	item := Must(s.Fresh().Stock.ResolveItem(context.Background(), number))
+	item := Must(s.Fresh().Holdings.ResolveItem(context.Background(), number))
 	return shipping.LineRequest{Item: item, Part: &custodyv1.Portion{Count: count}, Price: money.Stored(price), SplitOff: true}
 }
 
 func sellPieces(s *Shop, number string, count uint32) error {
 	ctx, checkout := context.Background(), retail.Checkout{Sale: retail.Sale{Number: number, Count: count}}
-	checkout.Target.Item, checkout.LookupErr = s.Fresh().Stock.ResolveItem(ctx, number)
+	checkout.Target.Item, checkout.LookupErr = s.Fresh().Holdings.ResolveItem(ctx, number)
 	plan := func() (*planning.Batch, error) { return s.Retail.PlanCheckout(ctx, checkout) }
 	_, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})
 	return err
@@ -52,11 +53,11 @@ func TestRestOfALotStaysFreeAndThePartComesBack(t *testing.T) {
 			case "withdrawn":
 				seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
 			case "withdrawn by the lot":
-				seller.Do(seller.Shipping.PlanWithdrawal(ctx, stock.Target{Item: Must(seller.Stock.ResolveItem(ctx, "C"))}))
+				seller.Do(seller.Shipping.PlanWithdrawal(ctx, stock.Target{Item: Must(seller.Holdings.ResolveItem(ctx, "C"))}))
 			case "expired":
 				m.Backend.Advance(15 * 24 * time.Hour)
 			}
-			WantEqual(t, "pieces in stock", retail.Pieces(Must(seller.Fresh().Retail.ShelfOf("C"))...), 9)
+			WantEqual(t, "pieces in stock", holding.Pieces(seller.Shelf("C")...), 9)
 			again := buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 6, "100 EUR")))
 			WantEqual(t, "sent again", fmt.Sprint(again.Status(), again.Total), "2 accepted[100 EUR]")
 			Must(0, sellPieces(seller, "C", 1))
@@ -73,13 +74,13 @@ func TestNumberOfASoldLotMeansTheSoldGoods(t *testing.T) {
 	seller.Lots(t)
 	id := seller.Ship(shipping.SaleShipment, buyer, pieces(seller, "C", 4, "120 EUR each"))
 	seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
-	rest := Must(seller.Fresh().Stock.ResolveItem(ctx, "C"))
+	rest := Must(seller.Fresh().Holdings.ResolveItem(ctx, "C"))
 	Must(0, sellPieces(seller, "C", 7)) // the rest, and one piece of the returned part
 
-	WantEqual(t, "for a paper or a theft", Must(seller.Fresh().Stock.ResolveItem(ctx, "C")), rest)
-	WantEqual(t, "for a payment", Must(seller.Stock.ResolveItem(ctx, "C", stock.Gone)), rest)
-	toShip := Must(seller.Stock.Item(Must(seller.Stock.ResolveItem(ctx, "C", stock.InStock))))
-	WantEqual(t, "pieces for a shipment", retail.Pieces(toShip), 3)
+	WantEqual(t, "for a paper or a theft", Must(seller.Fresh().Holdings.ResolveItem(ctx, "C")), rest)
+	WantEqual(t, "for a payment", Must(seller.Holdings.ResolveItem(ctx, "C", stock.Gone)), rest)
+	toShip := Must(seller.Stock.Item(Must(seller.Holdings.ResolveItem(ctx, "C", stock.InStock))))
+	WantEqual(t, "pieces for a shipment", holding.Pieces(toShip), 3)
 	Must(0, sellPieces(seller, "C", 3))
 }
 
@@ -93,7 +94,7 @@ func TestSplitPartOfAParcelKeepsItsGrades(t *testing.T) {
 		plan := Must(seller.Shipping.PlanShipment(t.Context(), request))
 		WantEqual(t, "warned", slices.Contains(plan.Codes(), shipping.LotLocked), discreet)
 		id := seller.CarryOut(plan, nil).Shipment
-		rest := Must(seller.Stock.Item(Must(seller.Fresh().Stock.ResolveItem(t.Context(), "MEL"))))
+		rest := Must(seller.Stock.Item(Must(seller.Fresh().Holdings.ResolveItem(t.Context(), "MEL"))))
 		WantEqual(t, "locked", rest.State == stock.Sent, discreet)
 		WantEqual(t, "asking price", rest.Price.String(), "400 USD/ct")
 		bought := buyer.AcceptAll(id)

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -74,7 +74,7 @@ func (n *numberer) reordered(theirs string, goods *custodyv1.ItemRegister) (numb
 	if goods.GetForm() != custodyv1.Form_FORM_PIECE {
 		return "", product, nil
 	}
-	if product, err = retail.ProductNumbered(n.core, n.bought[theirs]); product != (ledger.ItemID{}) {
+	if product, err = n.core.Holdings.ProductNumbered(n.bought[theirs]); product != (ledger.ItemID{}) {
 		number = n.bought[theirs]
 	}
 	return number, product, err
@@ -101,12 +101,12 @@ func (n *numberer) next(m custodyv1.Material) string {
 func (s *Service) checkNumber(p *planning.Plan, r *Receipt) (err error) {
 	label := r.Label
 	if p.Goods.IsPurchase && format.IsJewelryOrMetal(p.Goods.Raw().Goods) && p.Goods.Stock != r.Stock {
-		if r.restocks, err = retail.ProductNumbered(s.core, r.Stock); err != nil {
+		if r.restocks, err = s.core.Holdings.ProductNumbered(r.Stock); err != nil {
 			return err
 		}
 	}
 	if r.restocks != (ledger.ItemID{}) {
-		w := retail.MixedWarning(r.Stock)
+		w := holding.MixedWarning(r.Stock)
 		w.Routine = s.core.CheckLabel(p.Item, label) == nil // the number of sold goods is free
 		p.Warn(w)
 		label.Stock = ""

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -35,30 +35,30 @@ func (s *Service) shelfOf(code string) ([]*stock.Item, error) {
 	if _, isTag := parse.Tag(code); isTag {
 		return nil, nil
 	}
-	shelf, err := retail.ShelfOf(s.core, code)
-	if len(shelf) < 2 {
+	h, err := s.core.Holdings.Of(code)
+	if err != nil || len(h.Shelf()) < 2 {
 		return nil, err
 	}
-	return shelf, err
+	return h.Shelf(), nil
 }
 
 // unsoldWeight leaves out the pieces whose sale waits for a node.
 func unsoldWeight(l *stock.Item) uint64 {
 	m := l.Raw().View.GetMatter()
-	return money.Prorate(m.GetMicrograms(), uint64(retail.Pieces(l)), uint64(max(m.GetCount(), 1)))
+	return money.Prorate(m.GetMicrograms(), uint64(holding.Pieces(l)), uint64(max(m.GetCount(), 1)))
 }
 
 // quantity returns what the book has of the goods.
 func (s Sighting) quantity() (q book.Quantity) {
 	if s.Shelf == nil {
 		m := s.Line.Raw().View.GetMatter()
-		return book.Quantity{Count: min(m.GetCount(), retail.Pieces(s.Line)), Micrograms: unsoldWeight(s.Line)}
+		return book.Quantity{Count: min(m.GetCount(), holding.Pieces(s.Line)), Micrograms: unsoldWeight(s.Line)}
 	}
 	for _, l := range s.Shelf {
 		m := l.Raw().View.GetMatter()
 		q.Micrograms += unsoldWeight(l)
 		if m.GetForm() != custodyv1.Form_FORM_BULK {
-			q.Count += retail.Pieces(l)
+			q.Count += holding.Pieces(l)
 		}
 	}
 	return q
@@ -167,7 +167,7 @@ func (s *Service) AddScans(codes ...string) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		switch l, err := s.core.Stock.Scanned(code); {
+		switch l, err := s.core.Holdings.Scanned(code); {
 		case shelf != nil:
 			scans = append(scans, book.Scan{Code: code, Expected: true})
 		case err == nil:
@@ -196,7 +196,7 @@ func (s *Service) CountLot(code, quantity string) error {
 	if shelf != nil {
 		l = shelf[0]
 	} else {
-		if l, err = s.core.Stock.Scanned(code); err != nil {
+		if l, err = s.core.Holdings.Scanned(code); err != nil {
 			return err
 		}
 		code = l.ID.String()
@@ -258,7 +258,7 @@ func (s *Service) UndoScan(code string) error {
 	if err != nil {
 		return err
 	}
-	meant, _ := s.core.Stock.Scanned(code) // else only the same text is removed
+	meant, _ := s.core.Holdings.Scanned(code) // else only the same text is removed
 	seen = slices.DeleteFunc(seen, func(one Sighting) bool {
 		return one.Code != words.OneLine(code) && (meant == nil || one.Line == nil || one.Line.ID != meant.ID)
 	})
@@ -316,7 +316,7 @@ func (s *Service) sighting(scan book.Scan, l *stock.Item) (_ Sighting, err error
 		if shelf, err := s.shelfOf(scan.Code); shelf != nil {
 			return Sighting{Scan: scan, Line: shelf[0], Shelf: shelf, IsHere: true}, err
 		}
-		switch l, err = s.core.Stock.Scanned(scan.Code); {
+		switch l, err = s.core.Holdings.Scanned(scan.Code); {
 		case fault.CodeOf(err) == business.UnknownItem:
 			return Sighting{Scan: scan, Unknown: "unknown code" + stock.TypoHint(scan.Code)}, nil
 		case fault.CodeOf(err) != "":

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
@@ -102,7 +103,7 @@ type orderMatcher struct {
 	returned   map[string]bool            // orders of which a piece came back
 	skus       map[string]*skuState
 	notes      []book.Note
-	deliveries *retail.Deliveries
+	deliveries *holding.Deliveries
 	arrivals   *arrivals
 	// installments are those of earlier files.
 	installments map[orderSKU][]installment
@@ -171,7 +172,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.deliveries, err = retail.LoadDeliveries(s.core); err != nil {
+	if m.deliveries, err = s.core.Holdings.Deliveries(); err != nil {
 		return nil, err
 	}
 	if m.arrivals, err = s.loadArrivals(); err != nil {

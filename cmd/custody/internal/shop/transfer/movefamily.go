@@ -26,7 +26,7 @@ type family struct {
 
 // readFamilies returns the families of the goods that a business owns, oldest first.
 func readFamilies(ctx context.Context, s *dealer.Core, rows map[ledger.ItemID]*book.Row) (all []*family, _ error) {
-	deliveries, err := s.Book.Deliveries()
+	deliveries, err := s.Holdings.Products()
 	if err != nil {
 		return nil, err
 	}

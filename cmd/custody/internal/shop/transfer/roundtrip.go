@@ -55,7 +55,7 @@ func (r *planner) loadDeparted() error {
 		}
 		return t.WithMember() || !t.TakenBack.IsZero() || !isSupplier[t.Name]
 	})
-	numbers, err := r.book.NumbersAtSale(sales)
+	numbers, err := r.core.Holdings.NumbersAtSale(sales)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -227,9 +228,9 @@ func (s *Service) saleAction(event ledger.EventID) (*Action, error) {
 	return a, s.describe(a)
 }
 
-// wholeSaleAction returns all parts of the sale whose book.Trade.PartOf is id, or nil.
+// wholeSaleAction returns all parts of the sale whose holding.Mark has an id, or nil.
 func (s *Service) wholeSaleAction(id string) (*Action, error) {
-	parts, err := s.book.PartsOfSale(id)
+	parts, err := s.core.Holdings.PartsOfSale(id)
 	if err != nil || len(parts) == 0 {
 		return nil, err
 	}
@@ -249,25 +250,23 @@ func (s *Service) LastSale(item ledger.ItemID) (string, error) { return s.LastSa
 // items were sold too, the id is that of the last sale under the number, with all its parts. The item may then be zero.
 func (s *Service) LastSaleAs(item ledger.ItemID, name string) (string, error) {
 	number := stock.NumberIn(name)
-	own, ownErr := s.book.TradesOf(item, book.Sales)
-	others, othersErr := s.book.SalesUnder(number)
-	voided, err := s.book.VoidedSales()
-	if err := cmp.Or(ownErr, othersErr, err); err != nil {
+	sales, err := s.salesOf(item, number)
+	if err != nil {
 		return "", err
 	}
-	voided = slices.DeleteFunc(voided, func(sale book.Trade) bool { return sale.Item != item && !sale.IsSoldAs(number) })
-	sales := slices.Concat(own, others, voided)
 	goods := words.OneLine(number)
 	if item != (ledger.ItemID{}) {
 		goods = s.core.ItemName(item)
 	}
 	if len(sales) == 0 {
-		return "", fault.New(retail.NoSale, "", "your book has no recorded sale of %s; a piece out of a lot has a number "+
-			"of its own, which your sales show", goods)
+		return "", fault.New(retail.NoSale, "", "your book has no recorded sale of %s", goods)
 	}
 	last := slices.MaxFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) })
-	hasOtherCustomer := func(part book.Trade) bool { return part.PartOf == last.PartOf && !part.IsOneSaleWith(last) }
-	isWholeSaleMeant := last.PartOf != "" && last.IsSoldAs(number) && !slices.ContainsFunc(sales, hasOtherCustomer)
+	wholeSale := holding.MarkOf(last).Sale
+	hasOtherCustomer := func(part book.Trade) bool {
+		return holding.MarkOf(part).Sale == wholeSale && !holding.AreOneSale(part, last)
+	}
+	isWholeSaleMeant := wholeSale != "" && holding.IsSoldAs(last, number) && !slices.ContainsFunc(sales, hasOtherCustomer)
 	switch {
 	case last.WithMember() && last.Item != item:
 		return "", fault.New(WithMember, "", "a member has bought the last pieces of %s; ask them to return those for credit, "+
@@ -275,7 +274,26 @@ func (s *Service) LastSaleAs(item ledger.ItemID, name string) (string, error) {
 	case last.WithMember():
 		return "", fault.New(WithMember, "", "a member has bought %s; ask them to return it for credit", goods)
 	case isWholeSaleMeant:
-		return last.PartOf, nil
+		return wholeSale, nil
 	}
 	return last.Event.String(), nil
+}
+
+// salesOf returns the sales of an item and those under a stock number, including the voided ones.
+func (s *Service) salesOf(item ledger.ItemID, number string) ([]book.Trade, error) {
+	h, err := s.core.Holdings.Of(number)
+	if err != nil {
+		return nil, err
+	}
+	ofNumber, err := h.Sales()
+	if err != nil {
+		return nil, err
+	}
+	own, err := s.book.TradesOf(item, book.Sales)
+	if err != nil {
+		return nil, err
+	}
+	voided, err := s.book.VoidedSales()
+	voided = slices.DeleteFunc(voided, func(sale book.Trade) bool { return sale.Item != item })
+	return slices.Concat(own, voided, ofNumber.Standing, ofNumber.Voided), err
 }

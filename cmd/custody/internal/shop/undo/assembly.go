@@ -57,7 +57,7 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 	if r.action.Kind != book.AssemblyAction && r.action.Kind != book.BenchAction {
 		return lines, nil
 	}
-	restOf, err := r.rests()
+	restOf, err := r.core.Holdings.Rests()
 	if err != nil {
 		return nil, err
 	}
@@ -104,19 +104,6 @@ func batchLots(lines []*Line) map[ledger.ItemID]ledger.ItemID {
 		}
 	}
 	return lotOf
-}
-
-// rests maps each lot that was split to the item that continues it.
-func (r *planner) rests() (map[ledger.ItemID]ledger.ItemID, error) {
-	splits, splitsErr := r.book.Splits()
-	isRest, err := book.Rest.All(r.book)
-	restOf := map[ledger.ItemID]ledger.ItemID{}
-	for item, split := range splits {
-		if isRest.Of(item) && split.Entry > splits[split.From].Entry {
-			restOf[split.From] = item
-		}
-	}
-	return restOf, cmp.Or(splitsErr, err)
 }
 
 // putBack plans the return of those parts that are loose. It waits while some are in pieces that are pending.

@@ -115,6 +115,26 @@ func (s *Service) finalSteps(steps []book.Step) (map[ledger.EventID]error, error
 	return final, nil
 }
 
+// addChangedSince adds to final the restatements whose goods have changed since, as far as the book's copy shows.
+func (s *Service) addChangedSince(final map[ledger.EventID]error, steps []book.Step) error {
+	var items []ledger.ItemID
+	for _, step := range steps {
+		items = append(items, step.Item)
+	}
+	rows, err := s.book.RowsByID(items)
+	if err != nil {
+		return err
+	}
+	for _, step := range steps {
+		row := rows[step.Item]
+		isCopied := row != nil && row.View.GetLastIndex() >= step.Entry
+		if step.Verb == book.Restated && final[step.Event] == nil && isCopied && !registry.IsUndoable(row.View, step.Event) {
+			final[step.Event] = registry.ErrChangedSinceFix
+		}
+	}
+	return nil
+}
+
 // whyFinal says why no step of an action could ever be undone. It returns "" for any other action.
 func (s *Service) whyFinal(a *Action) (string, error) {
 	if work := workOf(a.steps).Work; work != nil && work.Final != "" {
@@ -124,6 +144,9 @@ func (s *Service) whyFinal(a *Action) (string, error) {
 		return "", nil
 	}
 	final, err := s.finalSteps(a.steps)
+	if err == nil && !a.Undone && !a.Partly { // an undo is a change too
+		err = s.addChangedSince(final, a.steps)
+	}
 	if err != nil || slices.ContainsFunc(a.steps, func(step book.Step) bool { return final[step.Event] == nil }) {
 		return "", err
 	}

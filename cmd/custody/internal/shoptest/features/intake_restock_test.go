@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
@@ -93,8 +94,8 @@ func (s store) order(receipt, count int) ledger.ItemID {
 }
 
 func (s store) shelf() (text string) {
-	for _, l := range Must(retail.ShelfOf(s.Fresh().Core, "C-1")) {
-		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(s.Lineage.SupplierOf(l.ID)), " ",
+	for _, l := range s.Shelf("C-1") {
+		text = words.Join("; ", text, fmt.Sprint(holding.Pieces(l), " ", Must(s.Lineage.SupplierOf(l.ID)), " ",
 			typedgoods.ValuesOf(l.Raw().Goods)["1.origin"]))
 	}
 	return text
@@ -149,7 +150,7 @@ func TestRestock(t *testing.T) {
 	products := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products
 	WantEqual(t, "web shop", fmt.Sprint(len(products), claimed(products[0].Origin, products[0].Link)), "1[Canada Peru] false")
 
-	south := Must(s.Stock.Scanned(parse.TagCode(Must(retail.ShelfOf(s.Core, "C-1"))[1].ID)))
+	south := Must(s.Stock.Scanned(parse.TagCode(s.Shelf("C-1")[1].ID)))
 	scanned := s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: south.ID}, retail.Sale{Count: 1})).Item
 	s.m.SyncBooks(s.Shop, other.Shop)
 	WantEqual(t, "second computer", other.shelf(), "2 North Peru; 3 South Canada")
@@ -313,7 +314,7 @@ func TestNumbersOfBoughtGoods(t *testing.T) {
 		lines = nil
 	}
 	WantEqual(t, "stone", s.item("S-0001").Raw().Goods.Material, custodyv1.Material_MATERIAL_DIAMOND)
-	WantEqual(t, "deliveries", len(Must(retail.ShelfOf(s.Core, "S-0002"))), 2)
+	WantEqual(t, "deliveries", len(s.Shelf("S-0002")), 2)
 }
 
 func TestMeltKeepsSuppliers(t *testing.T) {
@@ -351,7 +352,7 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 			s.imports(chains + "3,North,Peru\n")
 			s.imports(chains+second, stockimport.Delivery)
 			warns := func() string {
-				shelf := Must(retail.ShelfOf(s.Fresh().Core, "C-1"))
+				shelf := s.Shelf("C-1")
 				last := stock.Target{Item: shelf[len(shelf)-1].ID}
 				has := func(p *planning.Plan, err error) bool {
 					return slices.Contains(planning.WarningCodes(Must(p, err)), retail.Mixed)
@@ -393,16 +394,16 @@ func TestUndoneDeliveryKeepsDoubt(t *testing.T) {
 	title := s.certificate(sold).Title
 	r := Must(s.Undo.Plan(t.Context(), second))
 	Must(0, cmp.Or(s.Undo.Commit(t.Context(), r, true), r.Err()))
-	WantEqual(t, "deliveries", len(Must(retail.ShelfOf(s.Fresh().Core, "C-1"))), 1)
+	WantEqual(t, "deliveries", len(s.Shelf("C-1")), 1)
 	WantEqual(t, "title", s.certificate(sold).Title, title)
 	WantEqual(t, "claims", s.claims(sold), "[] false")
 }
 
 func TestChosenNatureIsSold(t *testing.T) {
 	s := twoNatures(t)
-	grown := Must(retail.ShelfOf(s.Core, "C-1"))[1]
+	grown := s.Shelf("C-1")[1]
 	sold := s.Do(s.planOne(grown.ID), nil).Item
-	WantEqual(t, "natural pieces", retail.Pieces(Must(retail.ShelfOf(s.Fresh().Core, "C-1"))[0]), 3)
+	WantEqual(t, "natural pieces", holding.Pieces(s.Shelf("C-1")[0]), 3)
 	facts := fmt.Sprint(certificate.FactsOf(Must(s.Core.Records.FreshSummary(t.Context(), nil, sold)).Summary))
 	WantEqual(t, facts, strings.Contains(facts, "0.50 ctw") && strings.Contains(facts, "Total weight Unknown"), true)
 	found := Must(s.Stock.Table(stock.TableQuery{Query: stock.Query{Text: "C-1", Past: true}}))

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -36,7 +37,7 @@ func chainsCounted(count int) string {
 
 func (s store) chainsInStock() (count uint32) {
 	for _, l := range Must(s.Fresh().Stock.List(stock.Query{State: stock.InStock, Text: "C-1"})).Items {
-		count += retail.Pieces(l)
+		count += holding.Pieces(l)
 	}
 	return count
 }

@@ -22,7 +22,7 @@ func TestCheckoutChoosesTheGoods(t *testing.T) {
 	s.imports(chains + "1,North,Peru")
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
 	stone := s.Stone("A-1").Item
-	shelf := Must(s.Fresh().Retail.ShelfOf("C-1"))
+	shelf := s.Shelf("C-1")
 	older, newer := shelf[0].ID, shelf[1].ID
 	several := fault.New(business.SeveralDeliveries, "", "made up")
 	unknown := fault.New(business.UnknownItem, "", "made up")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -93,7 +94,7 @@ func TestQueuedSalesOfALot(t *testing.T) {
 	wantWaiting(t, s)
 	var sold uint32
 	for _, sale := range Must(s.Lineage.Trades(book.Sales)) {
-		sold += retail.Pieces(Must(s.Stock.Item(sale.Item)))
+		sold += holding.Pieces(Must(s.Stock.Item(sale.Item)))
 		WantEqual(t, "payments", len(sale.Payments), 1)
 	}
 	WantEqual(t, "sold", sold, 10)

@@ -12,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
@@ -61,6 +62,9 @@ type call struct {
 	key     planning.RequestKey
 	accept  []string
 	lookups []lookup
+
+	// leftOut has the warnings about the other pieces of the stock numbers that the request has named.
+	leftOut []business.Warning
 }
 
 type callKey struct{}

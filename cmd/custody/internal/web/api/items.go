@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -40,6 +41,7 @@ type Item struct {
 	Status      string             `json:"status,omitempty" doc:"Where it is, in words. Needs the scope prices."`
 	Price       string             `json:"price,omitempty" doc:"The asking price. Needs the scope prices."`
 	Details     map[string]string  `json:"details,omitempty" doc:"Notes, and other cells of its row in a list. Needs the scope prices."`
+	Warnings    []Warning          `json:"warnings,omitempty" doc:"Has other-pieces if the item was read by a stock number that has other pieces too."`
 }
 
 // Concern is something that speaks against goods, or that a careful reader should know.
@@ -171,15 +173,31 @@ func getItem(c *call, in *itemPath) (Item, error) {
 	if err != nil {
 		return Item{}, err
 	}
-	return c.newItem(l, watch), nil
+	item := c.newItem(l, watch)
+	item.Warnings = c.warnings(c.leftOut)
+	return item, nil
 }
 
-// item takes an id or a stock number, and none of the other names that a person may type.
+// item returns the one item that an id or a stock number names. If the number has other pieces too, the answer warns of them.
 func (c *call) item(name string, prefer ...stock.State) (ledger.ItemID, error) {
+	id, err := c.itemInLot(name, prefer...)
+	if err != nil {
+		return id, err
+	}
+	left, err := c.shop.Holdings.One("stock:"+name, id)
+	if left != nil {
+		c.leftOut = planning.WithWarnings(c.leftOut, []business.Warning{left.Warning()})
+	}
+	return id, err
+}
+
+// itemInLot is item without the warning, for a feature that deals with the other pieces itself. It takes an id or a
+// stock number, and none of the other names that a person may type.
+func (c *call) itemInLot(name string, prefer ...stock.State) (ledger.ItemID, error) {
 	if id, err := ledger.ParseItemID(name); err == nil {
 		return id, nil
 	}
-	id, err := c.shop.ResolveItem(c.ctx, "stock:"+name, prefer...)
+	id, err := c.shop.Holdings.ResolveItem(c.ctx, "stock:"+name, prefer...)
 	if err == nil {
 		c.lookups = append(c.lookups, lookup{name, prefer, id})
 		return id, nil

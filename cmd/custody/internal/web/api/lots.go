@@ -23,6 +23,7 @@ type lookup struct {
 func (c *call) followLots(run func() error) error {
 	for range attemptsMax {
 		c.lookups = nil
+		c.leftOut = nil
 		err := run()
 		if err == nil || len(c.lookups) == 0 || c.problemOf(err).Status >= http.StatusInternalServerError {
 			return err
@@ -39,7 +40,7 @@ func (c *call) hasStaleLookup() bool {
 	isStale := false
 	err := c.shop.WhileLotsRest(c.ctx, func() error {
 		for _, used := range c.lookups {
-			item, err := c.shop.ResolveItem(c.ctx, "stock:"+used.number, used.prefer...)
+			item, err := c.shop.Holdings.ResolveItem(c.ctx, "stock:"+used.number, used.prefer...)
 			if err != nil {
 				return err
 			}

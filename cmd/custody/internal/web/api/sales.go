@@ -58,7 +58,7 @@ func sell(c *call, in SaleRequest) (Result, error) {
 	}
 	return c.execute(func() (*planning.Batch, error) {
 		checkout := retail.Checkout{Sale: sale}
-		checkout.Target.Item, checkout.LookupErr = c.item(in.Item)
+		checkout.Target.Item, checkout.LookupErr = c.itemInLot(in.Item)
 		if isID := checkout.Target.Item.String() == in.Item; !isID {
 			checkout.Number = "stock:" + in.Item
 		}
@@ -73,11 +73,11 @@ func sell(c *call, in SaleRequest) (Result, error) {
 // explainOnePiece words the refusal to sell one piece, which is the default count. The caller is pointed to the field
 // "all", unless the stock number has several deliveries.
 func (c *call) explainOnePiece(number string, refusal error) error {
-	shelf, err := c.shop.Retail.ShelfOf(number)
+	h, err := c.shop.Holdings.Of(number)
 	if err != nil {
 		return err
 	}
-	if shelf != nil {
+	if h.Shelf() != nil {
 		return refusal
 	}
 	return invalid("all", errors.New("these goods are not equal pieces; set all to sell the whole, or split them first"))
@@ -86,7 +86,8 @@ func (c *call) explainOnePiece(number string, refusal error) error {
 // ReturnRequest takes goods that a customer bought back into stock, with their history.
 type ReturnRequest struct {
 	Envelope
-	Item string `json:"item" maxLength:"200" doc:"As in the result of the sale."`
+	Item  string `json:"item" maxLength:"200" doc:"As in the result of the sale."`
+	Count uint32 `json:"count,omitempty" minimum:"1" doc:"Of equal pieces. Default: all. The others stay sold under a new id, with their share of the price."`
 }
 
 func takeBack(c *call, in ReturnRequest) (Result, error) {
@@ -95,6 +96,6 @@ func takeBack(c *call, in ReturnRequest) (Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		return planning.One(c.shop.Retail.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{}))
+		return planning.One(c.shop.Retail.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{Part: in.Count}))
 	})
 }

@@ -180,7 +180,7 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 			}
 		}
 		for i := 0; i < len(r.Lines) && err == nil; i++ {
-			r.Lines[i].Item, err = c.item(in.Lines[i].Item, stock.InStock, stock.Borrowed)
+			r.Lines[i].Item, err = c.itemInLot(in.Lines[i].Item, stock.InStock, stock.Borrowed)
 		}
 		if err != nil {
 			return nil, err

@@ -138,7 +138,12 @@ func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
 		if err := c.shop.SyncLedger(c.ctx); err != nil {
 			return nil, err
 		}
-		return plan()
+		c.leftOut = nil
+		b, err := plan()
+		if err == nil {
+			b.Warn(c.leftOut...)
+		}
+		return b, err
 	}
 	done, err := c.shop.Execute(c.ctx, outbox.Operation{Key: c.key, Plan: planAfterSync, TakesPart: true, Decide: func(b *planning.Batch) error {
 		decided = b
@@ -181,7 +186,9 @@ func once[In, Out any](handle func(*call, In) (Out, error)) func(*call, In) (Out
 			outcome.Repeated = true
 			return out, err
 		}
-		if out, err = handle(c, in); err != nil || c.shop.DryRun {
+		out, err = handle(c, in)
+		outcome.Warnings = append(outcome.Warnings, c.warnings(c.leftOut)...)
+		if err != nil || c.shop.DryRun {
 			return out, err
 		}
 		worded := outcome.Warnings

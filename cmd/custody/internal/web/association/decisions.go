@@ -363,7 +363,7 @@ func recallGoods(t *task) (err error) {
 	recall := oversight.Recall{Producer: t.Values["producer"], Ground: chosen[custodyv1.RecallGround](t, "ground")}
 	var r site.Review
 	if goods := t.Values["goods"]; goods != "" {
-		if recall.Item, err = t.Dealer.ResolveItem(t.Ctx, goods); err != nil {
+		if recall.Item, err = t.Dealer.Holdings.ResolveItem(t.Ctx, goods); err != nil {
 			return fault.At("goods", err)
 		}
 		r.Facts.Add("Named as", goods)

@@ -186,7 +186,7 @@ func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 	var from client.TraceFrom
 	switch kind {
 	case fromGoods:
-		from.Item, err = v.Dealer.ResolveItem(v.R.Context(), text)
+		from.Item, err = v.Dealer.Holdings.ResolveItem(v.R.Context(), text)
 	case fromProducer:
 		from.Producer = text
 	case fromMember:

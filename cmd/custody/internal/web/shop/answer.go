@@ -96,7 +96,7 @@ func typeAnswer(t *task) error {
 	}
 	return t.takeAnswer(func() (*origin.Answer, error) {
 		for _, name := range site.SplitList(v["numbers"], ",;") {
-			item, err := t.Dealer.ResolveItem(t.Ctx, name)
+			item, err := t.itemNamed(name)
 			if err != nil {
 				return nil, fault.At("numbers", err)
 			}

@@ -82,7 +82,7 @@ func planOutwork(t *task, item stock.Target) (*planning.Plan, error) {
 // itemsOf resolves the stock numbers in a field.
 func (t *task) itemsOf(field string, prefer stock.State) (items []ledger.ItemID, err error) {
 	for _, name := range site.SplitList(t.Values[field], ",;") {
-		item, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), prefer)
+		item, err := t.itemNamed(strings.TrimSpace(name), prefer)
 		if err != nil {
 			return nil, fault.At(field, err)
 		}

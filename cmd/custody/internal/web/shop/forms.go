@@ -97,10 +97,9 @@ var forms = []*form{
 	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
 		Note: "You sign that the goods are with you."},
 	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
-	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, scope: anItem,
+	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, complete: fitTakeBack, scope: anItem,
 		Note: "It becomes your stock again. Its history shows the sale, and the time with the customer. " +
 			"The sale leaves your totals; your till keeps the refund. " +
-			"Pieces that were sold together all come back; sell again those that the customer keeps. " +
 			"For a mistake, choose Change the sale or Void this sale instead.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,

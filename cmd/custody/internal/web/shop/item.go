@@ -40,6 +40,7 @@ type itemPage struct {
 	*stock.Item
 	Facts, Notes look.Facts
 	Deliveries   int    // that it may be from, if it was sold by stock number
+	OtherPieces  string // the other items of its stock number, in a sentence
 	Tag          string // the scanned code that led here
 	Listed       string // see stock.Watch.Summary
 	Unmatched    string // see stock.Service.UnmatchedWarning
@@ -111,11 +112,18 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		return nil, err
 	}
 	p := &itemPage{Item: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
-	deliveries, err := v.Dealer.Retail.Deliveries()
+	deliveries, err := v.Dealer.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}
 	p.Deliveries = len(deliveries.OfPiece(l.ID))
+	left, err := v.Dealer.Holdings.One(l.Stock, l.ID)
+	if err != nil {
+		return nil, err
+	}
+	if left != nil {
+		p.OtherPieces = left.Sentence()
+	}
 	said, err := v.Dealer.SupplierWords(l)
 	if err != nil {
 		return nil, err

@@ -46,7 +46,7 @@ func (v *visit) sendParts() error {
 	rows := []pickerRow{}
 	for _, l := range lines {
 		row := pickerRow{Key: l.Label, Title: l.Title(), Concern: format.Concerns(format.Problems(l.Concerns))}
-		if id, _ := v.Dealer.ResolveItem(v.R.Context(), l.Label, l.State); id != l.ID || strings.ContainsAny(l.Label, ",;=") {
+		if id, _ := v.Dealer.Holdings.ResolveItem(v.R.Context(), l.Label, l.State); id != l.ID || strings.ContainsAny(l.Label, ",;=") {
 			row.Key = l.ID.String()
 		}
 		if kind != pickWhole && kind != pickOut {
@@ -76,7 +76,7 @@ func (v *visit) pickable(kind string) (lines []*stock.Item, more int, err error)
 		q.Kind = stock.Metal
 	}
 	if key := v.R.FormValue("key"); key != "" {
-		id, _ := v.Dealer.ResolveItem(v.R.Context(), key, state)
+		id, _ := v.Dealer.Holdings.ResolveItem(v.R.Context(), key, state)
 		if l, err := v.Dealer.Item(id); err == nil {
 			return []*stock.Item{l}, 0, nil
 		}
@@ -120,7 +120,7 @@ func (t *task) supplies() (with workshop.Supplies, err error) {
 	for _, text := range site.SplitList(t.Values["parts"], ";") {
 		name, amount, hasAmount := strings.Cut(text, "=")
 		var pick workshop.Pick
-		if pick.Item, err = t.Dealer.ResolveItem(t.Ctx, name, stock.InStock); err == nil && hasAmount {
+		if pick.Item, err = t.itemNamed(name, stock.InStock); err == nil && hasAmount {
 			pick.Take, err = workshop.ParseTake(strings.TrimSpace(amount))
 		}
 		if err != nil {

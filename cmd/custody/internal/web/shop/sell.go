@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -27,12 +28,16 @@ var tagField = site.Field{
 
 // fitSale asks for the tag of a restocked product, and proposes one piece of several.
 func fitSale(v *visit, f *filled) error {
-	shelf, err := v.Dealer.Retail.ShelfOf(f.Line.Stock)
+	h, err := v.Dealer.Holdings.Of(f.Line.Stock)
+	if err != nil {
+		return err
+	}
+	shelf := h.Shelf()
 	if shelf != nil && f.Line.State == stock.InStock {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
 	m := f.Line.Goods
-	count := max(m.GetCount(), retail.Pieces(retail.Like(shelf, f.Line.ID)...))
+	count := max(m.GetCount(), holding.Pieces(holding.Like(shelf, f.Line.ID)...))
 	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && count > 1 && !workshop.IsSpool(f.Line) {
 		f.Values["pieces"] = "1"
 		if f.Line.Price.Is(money.Total) && m.GetCount() > 1 { // of all pieces
@@ -44,9 +49,6 @@ func fitSale(v *visit, f *filled) error {
 		if count > m.GetCount() {
 			f.Fields[at].Label = fmt.Sprintf("How many, of all %d with this stock number", count)
 		}
-	}
-	if err != nil {
-		return err
 	}
 	return fitToSpool(v, f)
 }
@@ -113,7 +115,7 @@ func (t *task) soldGoods() (item stock.Target, sale retail.Sale, err error) {
 	item = t.target()
 	restocked := slices.ContainsFunc(t.Fields, func(f site.Field) bool { return f.Name == tagField.Name })
 	if code := t.Values[tagField.Name]; code != "" && !strings.EqualFold(code, t.Line.Stock) {
-		l, err := t.Dealer.Scanned(code)
+		l, err := t.Dealer.Holdings.Scanned(code)
 		if err != nil {
 			return item, sale, fault.New(fault.Invalid, tagField.Name, "%v", err)
 		}
@@ -138,6 +140,9 @@ func (t *task) planCheckout(checkout retail.Checkout) (_ *planning.Batch, err er
 		return nil, err
 	}
 	batch, err := t.Dealer.Retail.PlanCheckout(t.Ctx, checkout)
+	if err == nil && checkout.Number == "" && t.Values[tagField.Name] == "" {
+		err = t.warnOfOtherPieces(batch)
+	}
 	return batch, atPieces(err)
 }
 

@@ -106,7 +106,7 @@ func newShippingRow(l *stock.Item) shippingRow {
 // sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
 func (v *visit) sendShippingLine() error {
 	v.Sync(site.PagePatience)
-	l, err := v.Dealer.Scanned(v.R.FormValue("code"))
+	l, err := v.Dealer.Holdings.Scanned(v.R.FormValue("code"))
 	if err == nil && (l.State == stock.Gone || l.State == stock.Sent || l.State == stock.Waiting) {
 		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status())
 	}

@@ -94,7 +94,41 @@ func (t *task) commit() error {
 func (t *task) planForm() (*planning.Batch, error) {
 	plan, err := t.form.plan(t, t.target())
 	t.Outgoing = err == nil && plan != nil && plan.Change().Outgoing != nil
-	return planning.One(plan, cmp.Or(t.Invalid, err))
+	b, err := planning.One(plan, cmp.Or(t.Invalid, err))
+	if err != nil {
+		return nil, err
+	}
+	return b, t.warnOfOtherPieces(b)
+}
+
+// warnOfOtherPieces warns if the form's item is not all of its stock number. The form names the item by its id, but the
+// person has chosen it by that number.
+func (t *task) warnOfOtherPieces(b *planning.Batch) error {
+	if t.Line == nil {
+		return nil
+	}
+	left, err := t.Dealer.Holdings.One(t.Line.Stock, t.Line.ID)
+	if left != nil {
+		b.Warn(left.Warning())
+	}
+	return err
+}
+
+// itemNamed returns the one item that a person has typed into a field. If its stock number has other pieces too, the
+// result names them.
+func (t *task) itemNamed(name string, prefer ...stock.State) (ledger.ItemID, error) {
+	item, err := t.Dealer.Holdings.ResolveItem(t.Ctx, name, prefer...)
+	if err != nil {
+		return item, err
+	}
+	left, err := t.Dealer.Holdings.One(name, item)
+	if left == nil {
+		return item, err
+	}
+	if notice := left.Warning().Message; !slices.Contains(t.Notices, notice) { // a request may be planned again
+		t.Notices = append(t.Notices, notice)
+	}
+	return item, nil
 }
 
 // confirmForm refuses goods that have changed since the form showed them, and asks about the warnings.

@@ -3,7 +3,9 @@ package shop
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -99,7 +101,19 @@ func planVoid(t *task, item stock.Target) (*planning.Plan, error) {
 
 func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
 	item.Item = cmp.Or(t.Line.Custody().SetIn, item.Item) // a set stone comes back in its piece
-	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, t.takingIn())
+	in := t.takingIn()
+	in.Part = site.Parsed(t, "pieces", workshop.ParseCount)
+	p, err := t.Dealer.Retail.PlanTakeBack(t.Ctx, item, in)
+	return p, atPieces(err)
+}
+
+// fitTakeBack asks how many pieces come back, if several were sold together.
+func fitTakeBack(_ *visit, f *filled) error {
+	if goods := f.Line.Goods; goods.GetForm() == custodyv1.Form_FORM_PIECE && goods.GetCount() > 1 {
+		pieces := site.Field{Name: "pieces", Label: fmt.Sprintf("How many, if not all %d", goods.GetCount()), Example: "1"}
+		f.Fields = slices.Concat([]site.Field{pieces}, f.Fields)
+	}
+	return nil
 }
 
 func (t *task) takingIn() retail.TakingIn {

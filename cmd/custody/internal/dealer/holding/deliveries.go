@@ -1,4 +1,4 @@
-package retail
+package holding
 
 import (
 	"bytes"
@@ -7,9 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -23,28 +21,25 @@ import (
 // Each delivery is an item with its own supplier and origin. A piece that is sold by stock number is recorded against
 // the oldest one, but may be from any, so its papers state only what all candidates have in common.
 
-// Further is the code of the warning that goods share their stock number with earlier ones.
-const Further fault.Code = "further-delivery"
-
 // Deliveries answers questions about deliveries from one reading of the book.
 type Deliveries struct {
 	*book.Deliveries
-	core  *dealer.Core
-	sales map[ledger.ItemID][]ledger.ItemID
+	finder *Finder
+	sales  map[ledger.ItemID][]ledger.ItemID
 }
 
-// LoadDeliveries reads the book. It is cheap while no product is restocked.
-func LoadDeliveries(core *dealer.Core) (*Deliveries, error) {
-	x := &Deliveries{Deliveries: &book.Deliveries{}, core: core}
-	found, err := core.Book.HasDeliveries()
+// Deliveries reads those of the whole book. It is cheap while no product is restocked.
+func (f *Finder) Deliveries() (*Deliveries, error) {
+	x := &Deliveries{Deliveries: &book.Deliveries{}, finder: f}
+	found, err := f.Book.HasDeliveries()
 	if !found {
 		return x, err
 	}
-	if x.Deliveries, err = core.Book.Deliveries(); err != nil {
+	if x.Deliveries, err = f.Book.Deliveries(); err != nil {
 		return nil, err
 	}
-	recorded, recordedErr := core.Book.SalesByNumber()
-	queued, err := core.Stock.Reservations()
+	recorded, recordedErr := f.Book.SalesByNumber()
+	queued, err := f.stock.Reservations()
 	x.sales = map[ledger.ItemID][]ledger.ItemID{}
 	maps.Copy(x.sales, recorded)
 	for item, r := range queued {
@@ -53,53 +48,8 @@ func LoadDeliveries(core *dealer.Core) (*Deliveries, error) {
 	return x, cmp.Or(recordedErr, err)
 }
 
-// Shelf returns the stock of a restocked number, or of a lot with parts that have come back, in the order of sale.
-// It returns nil for any other text.
-func (x *Deliveries) Shelf(number string) ([]*stock.Item, error) {
-	number = stock.NumberIn(number)
-	if number == "" {
-		return nil, nil
-	}
-	selection := book.WithStock(number)
-	rows, err := x.core.Book.Rows(selection)
-	at := slices.IndexFunc(rows, func(r *book.Row) bool { return x.IsRestocked(r.ID) })
-	if err != nil {
-		return nil, err
-	}
-	if at < 0 {
-		return x.WithReturnedParts(number)
-	}
-	lines, err := x.core.Stock.Items(selection.Or(book.WithID(x.Items(x.Product(rows[at].ID))...)))
-	lines = slices.DeleteFunc(lines, func(l *stock.Item) bool { return l.State != stock.InStock || !book.IsNumberOf(l.Stock, number) })
-	if len(lines) == 0 {
-		return nil, err
-	}
-	slices.SortFunc(lines, x.SaleOrder)
-	return lines, err
-}
-
-// ShelfOf is LoadDeliveries followed by Shelf.
-func ShelfOf(core *dealer.Core, number string) ([]*stock.Item, error) {
-	x, err := LoadDeliveries(core)
-	if err != nil {
-		return nil, err
-	}
-	return x.Shelf(number)
-}
-
 // SaleOrder puts the oldest delivery first, and goods that the ledger would refuse to sell last.
-func (x *Deliveries) SaleOrder(a, b *stock.Item) int {
-	return cmp.Or(cmp.Compare(records.Blocked(a.Raw().View, records.Selling), records.Blocked(b.Raw().View, records.Selling)),
-		x.Compare(a.ID, b.ID), stock.ByNumber(a, b))
-}
-
-// Pieces counts the unsold pieces of lines.
-func Pieces(lines ...*stock.Item) (count uint32) {
-	for _, l := range lines {
-		count += max(l.Raw().View.GetMatter().GetCount(), 1, l.Queued) - l.Queued
-	}
-	return count
-}
+func (x *Deliveries) SaleOrder(a, b *stock.Item) int { return saleOrder(x.Deliveries, a, b) }
 
 // OnShelf returns the deliveries that an unscanned piece may be from. One that is sold out on the ledger still counts
 // if it was sold by number beside these, since the customers may have taken the other pieces.
@@ -138,13 +88,13 @@ func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (sa
 		if candidate == x.Of(item) {
 			continue
 		}
-		lines, err := x.core.Stock.Items(book.WithID(x.Splits.From(candidate)...))
+		lines, err := x.finder.stock.Items(book.WithID(x.Splits.From(candidate)...))
 		if err != nil {
 			return nil, false, err
 		}
 		lines = slices.DeleteFunc(lines, func(l *stock.Item) bool {
 			return l.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || x.Of(l.ID) != candidate ||
-				!x.core.Owns(l.Raw().View) && !x.core.IsCustomers(l.Raw().View)
+				!x.finder.Owns(l.Raw().View) && !x.finder.IsCustomers(l.Raw().View)
 		})
 		if len(lines) == 0 {
 			complete = false
@@ -158,20 +108,23 @@ func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (sa
 }
 
 // ProductNumbered returns the jewelry or metal that has or had a stock number, or zero.
-func ProductNumbered(core *dealer.Core, number string) (none ledger.ItemID, _ error) {
+func (f *Finder) ProductNumbered(number string) (none ledger.ItemID, _ error) {
 	if number == "" {
 		return none, nil
 	}
-	rows, err := core.Book.Rows(book.WithStock(number))
+	rows, err := f.Book.Rows(book.WithStock(number))
 	rows = slices.DeleteFunc(rows, func(r *book.Row) bool {
 		return r.Stock != number || r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID || !format.IsJewelryOrMetal(r.Goods)
 	})
 	if err != nil || len(rows) == 0 {
 		return none, err
 	}
-	all, err := core.Book.Deliveries()
+	all, err := f.Book.Deliveries()
 	return all.Product(slices.MaxFunc(rows, func(a, b *book.Row) int { return cmp.Compare(a.Entry, b.Entry) }).ID), err
 }
+
+// Further is the code of the warning that goods share their stock number with earlier ones.
+const Further fault.Code = "further-delivery"
 
 // MixedWarning asks whether goods are meant to share a stock number.
 func MixedWarning(number string) business.Warning {
@@ -179,8 +132,5 @@ func MixedWarning(number string) business.Warning {
 		"You have stocked %.60q before. These goods become a further delivery of it, with their own supplier and origin.", number)}
 }
 
-// Deliveries is LoadDeliveries for front ends.
-func (s *Service) Deliveries() (*Deliveries, error) { return LoadDeliveries(s.core) }
-
-// ShelfOf is the function of that name for front ends.
-func (s *Service) ShelfOf(number string) ([]*stock.Item, error) { return ShelfOf(s.core, number) }
+// Products reads which items are deliveries of which product. Unlike Deliveries, it always has the book's splits.
+func (f *Finder) Products() (*book.Deliveries, error) { return f.Book.Deliveries() }

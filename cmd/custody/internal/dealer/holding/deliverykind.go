@@ -1,4 +1,4 @@
-package retail
+package holding
 
 import (
 	"fmt"
@@ -36,7 +36,7 @@ func kinds(l *stock.Item) (all []string) {
 
 // Registered returns a delivery's materials from the book, without origins. It works for a canceled delivery too.
 func (x *Deliveries) Registered(delivery ledger.ItemID) (*summary.Summary, error) {
-	lines, err := x.core.Stock.Items(book.WithID(delivery))
+	lines, err := x.finder.stock.Items(book.WithID(delivery))
 	if len(lines) == 0 {
 		return materials(nil), err
 	}
