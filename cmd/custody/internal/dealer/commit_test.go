@@ -59,7 +59,7 @@ func TestRequestIDOutlivesTakeBack(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
 	first := Must(sell(s, "1001", item, Order))[0]
-	s.Do(s.Retail.PlanTakeBack(t.Context(), item, retail.TakingIn{}))
+	s.Do(s.Returns.PlanTakeBack(t.Context(), item, retail.TakingIn{}))
 	if again := Must(sell(m.Restart(s), "1001", item, Order))[0]; again.Receipt.Event != first.Receipt.Event || again.Text != first.Text {
 		t.Errorf("repeat = %+v, want %+v", again, first)
 	}
@@ -128,7 +128,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	if _, err := sell(offline, "", item, Order); !errors.Is(err, client.ErrOutcomeUnknown) || len(Must(s.Unsettled())) != 1 {
 		t.Errorf("the same sale while no node answers: %v", err)
 	}
-	if _, err := offline.Retail.Pay(t.Context(), retail.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
+	if _, err := offline.Payments.Pay(t.Context(), retail.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
 		t.Errorf("a payment while no node answers: %v", err)
 	}
 	if _, err := s.Commit(t.Context(), "", second); fault.CodeOf(err) != planning.ItemChanged {

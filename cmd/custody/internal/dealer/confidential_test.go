@@ -242,7 +242,7 @@ func TestDocumentsOnConfidentialGoods(t *testing.T) {
 	kimberley.ExpiresMs = uint64(m.Now().AddDate(0, 0, 30).UnixMilli())
 	seller.Do(seller.Documents.PlanDocument(ctx, rough, kimberley))
 	sellLine(seller, shop, shipping.LineRequest{Item: rough.Item})
-	shop.Do(shop.Registry.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: "BW1"},
+	shop.Do(shop.Reports.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: "BW1"},
 		registry.Crossing{From: "BW", To: "BE"}))
 	WantText(t, Must(shop.Fresh().Stock.Item(rough.Item)).Route.Countries(), "BW", "BE")
 

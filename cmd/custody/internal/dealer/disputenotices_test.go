@@ -32,7 +32,7 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 		vendor.Do(vendor.Shipping.PlanOffer(ctx, item, shipping.Sending{
 			OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
 		}))
-		shop.Fresh().Do(shop.Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
+		shop.Fresh().Do(shop.Receiving.PlanReceipt(ctx, item, shipping.Receipt{}))
 		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item,
 			oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		dispute := Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event
@@ -78,7 +78,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	offer := Must(shop.Shipping.PlanOffer(ctx, stock.Target{Item: single}, sale))
 	warned("offering", offer.Warnings, 1)
 	shop.Do(offer, nil)
-	warned("receiving", Must(buyer.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
+	warned("receiving", Must(buyer.Fresh().Receiving.PlanReceipt(ctx, stock.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
 
 	invoice := Must(shop.Fresh().Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
 		Kind: shipping.SaleShipment, To: buyer.Book.Party,
@@ -87,7 +87,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	warned("sending an invoice", invoice.Warnings, 2)
 	id := shop.CarryOut(invoice, nil).Shipment
 	warned("accepting an invoice",
-		Must(buyer.Fresh().Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
+		Must(buyer.Fresh().Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
 
 	// The part is a new item, which inherits the ruling.
 	part := buyer.AcceptAll(id).Lines[2].Received
@@ -95,7 +95,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 		OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
 	}))
 	warned("receiving a part of a disputed lot",
-		Must(shop.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
+		Must(shop.Fresh().Receiving.PlanReceipt(ctx, stock.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {

@@ -54,13 +54,13 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		case 3:
 			a, _ = s.Shipping.PlanOffer(ctx, item, MemoTo(other, 5))
 		case 4:
-			a, _ = s.Shipping.PlanDecline(ctx, item, 0)
+			a, _ = s.Receiving.PlanDecline(ctx, item, 0)
 		case 5:
 			a, _ = s.Shipping.PlanWithdrawal(ctx, item)
 		case 6:
 			a, _ = s.Registry.PlanVoid(ctx, item, 0)
 		default:
-			a, _ = s.Shipping.PlanReceipt(ctx, item, shipping.Receipt{})
+			a, _ = s.Receiving.PlanReceipt(ctx, item, shipping.Receipt{})
 		}
 		if a == nil {
 			continue
@@ -89,14 +89,14 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 	}
 	owner.Do(owner.Shipping.PlanWithdrawal(ctx, long))
 	owner.Do(owner.Shipping.PlanOffer(ctx, long, MemoTo(s, 30)))
-	if _, err := s.Shipping.PlanReceipt(ctx, first, shipping.Receipt{}); !wire.RefusedFor(err, ledger.UnknownOffer) {
+	if _, err := s.Receiving.PlanReceipt(ctx, first, shipping.Receipt{}); !wire.RefusedFor(err, ledger.UnknownOffer) {
 		t.Errorf("terms that were never shown: %v", err)
 	}
 	s.Stone("1")
 	if _, err := s.Fresh().Stock.ResolveTarget(ctx, 1, "1"); err == nil {
 		t.Error("it chose between a line and a stock number")
 	}
-	s.Do(s.Shipping.PlanReceipt(ctx, second, shipping.Receipt{}))
+	s.Do(s.Receiving.PlanReceipt(ctx, second, shipping.Receipt{}))
 	owner.Fresh().Now = func() time.Time { return m.Now().AddDate(0, 0, 6) }
 	if top := Must(owner.Stock.List(stock.Query{})).Items[0]; top.Label != "A-2" || !top.Late || Must(owner.Stock.Inbox())[0].Kind != stock.Late {
 		t.Errorf("the first line is %s, %s", top.Label, top.Standing())

@@ -116,7 +116,7 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 	stone := s.Stone("A-1")
 	s.Do(s.Shipping.PlanOffer(t.Context(), stone, MemoTo(holder, 5)))
 	read := checkCached(t, s, stone.Item).At
-	holder.Do(holder.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
+	holder.Do(holder.Receiving.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	Must(0, s.SyncCopy(t.Context()))
 	if got := Must(s.Stock.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked ||
 		got[0].At != uint64(read.UnixMilli()) {

@@ -45,7 +45,7 @@ func TestEqualPiecesGoByCount(t *testing.T) {
 		chains := s.Do(s.PlanGoods("form=piece count=5", line))
 		terms := client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE, Part: &custodyv1.Portion{Count: 2}}
 		s.Do(s.Shipping.PlanOffer(ctx, chains, shipping.Sending{OfferTerms: terms}))
-		buyer.Do(buyer.Shipping.PlanReceipt(ctx, chains, shipping.Receipt{Part: &custodyv1.Portion{Count: 1}}))
+		buyer.Do(buyer.Receiving.PlanReceipt(ctx, chains, shipping.Receipt{Part: &custodyv1.Portion{Count: 1}}))
 		if got := s.Matter(chains); got.Count != 4 || got.Micrograms != left {
 			t.Errorf("%s: left with %v", line, got)
 		}
@@ -71,7 +71,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Description, "laboratory-grown ruby") {
 		t.Errorf("the inbox has %s: %s", notice.Description, notice.Text)
 	}
-	if question := Must(buyer.Shipping.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question,
+	if question := Must(buyer.Receiving.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question,
 		"ruby dyed and heated") {
 		t.Errorf("the buyer is asked %q", question)
 	}

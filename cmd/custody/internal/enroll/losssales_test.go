@@ -31,7 +31,7 @@ func (c counter) deliver(kind shipping.ShipmentKind, to counter, item ledger.Ite
 		r.Until = c.Now().AddDate(0, 0, 30)
 	}
 	id := c.carryOut(c.Shipping.PlanShipment(c.t.Context(), r))
-	to.carryOut(to.Shipping.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
+	to.carryOut(to.Receiving.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 }
 
 func (g *guild) shop() counter {
@@ -66,15 +66,15 @@ func TestLostMemoSale(t *testing.T) {
 	owner.deliver(shipping.MemoShipment, shop, item)
 	syncBooks(shop)
 	restore := g.backUp()
-	shop.carryOut(shop.Shipping.PlanMemoSale(ctx, item, saleWithDeposit))
+	shop.carryOut(shop.Memos.PlanMemoSale(ctx, item, saleWithDeposit))
 	owner.deliver(shipping.MemoSaleShipment, shop, item)
 	shop.wantStock()
 	restore()
 	syncBooks(shop)
-	_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
+	_, err := shop.Memos.PlanMemoSale(ctx, item, retail.Sale{})
 	wantCode(t, err, business.SoldBefore)
 	owner.recordAgain(1)
-	shop.do(shop.Shipping.PlanReceipt(ctx, stock.Target{Item: item}, shipping.Receipt{}))
+	shop.do(shop.Receiving.PlanReceipt(ctx, stock.Target{Item: item}, shipping.Receipt{}))
 	syncBooks(shop)
 	shop.recordAgain(1)
 	shop.wantUnpaid("800 EUR")
@@ -94,8 +94,8 @@ func TestLatePaymentsFollowASaleThatIsRecordedAgain(t *testing.T) {
 		restore()
 		office.recordAgain(1)
 	}
-	must(till.Retail.RemovePayment(ctx, retail.PaymentRequest{Item: stone.Item}))
-	must(till.Retail.Pay(ctx, retail.PaymentRequest{Item: stone.Item, Payment: card("30")}))
+	must(till.Payments.RemovePayment(ctx, retail.PaymentRequest{Item: stone.Item}))
+	must(till.Payments.Pay(ctx, retail.PaymentRequest{Item: stone.Item, Payment: card("30")}))
 	syncBooks(till, office, till)
 	office.wantUnpaid("870 EUR")
 	till.wantUnpaid("870 EUR")
@@ -115,7 +115,7 @@ func TestLostInvoiceOutlivesItsComputer(t *testing.T) {
 	must(g.recoverOn(a, sheet))
 	seller = g.counter(a)
 	seller.recordAgain(1)
-	buyer.do(buyer.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
+	buyer.do(buyer.Receiving.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	seller.wantStock()
 	seller.wantUnpaid("100 EUR")
 }
@@ -128,17 +128,17 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 	restore := g.backUp()
 	owner.deliver(shipping.MemoShipment, shop, stone.Item)
 	syncBooks(shop)
-	shop.carryOut(shop.Shipping.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+	shop.carryOut(shop.Memos.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
 	restore()
 	wantClash := func(want retail.SaleClash) {
 		syncBooks(shop)
-		if got := must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Clash; got != want {
+		if got := must(shop.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Clash; got != want {
 			t.Errorf("clash %q, want %q", got, want)
 		}
 	}
 	wantClash(retail.MemoLost)
 	owner.recordAgain(1)
-	shop.do(shop.Shipping.PlanReceipt(ctx, stone, shipping.Receipt{}))
+	shop.do(shop.Receiving.PlanReceipt(ctx, stone, shipping.Receipt{}))
 	wantClash("")
 	owner.deliver(shipping.MemoSaleShipment, shop, stone.Item)
 	shop.wantUnpaid("800 EUR")
@@ -155,7 +155,7 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 			stone := owner.stone("A")
 			shop.acceptAll(owner.ship(shipping.MemoShipment, shop, stone))
 			syncBooks(shop)
-			shop.carryOut(shop.Shipping.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+			shop.carryOut(shop.Memos.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
 			var memo *shipping.Shipment
 			for _, restore := range restores {
 				restore()
@@ -166,17 +166,17 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 				memo = owner.wantShipment("1 kept", "100 EUR")
 			}
 			item := memo.Lines[0].Received
-			_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
+			_, err := shop.Memos.PlanMemoSale(ctx, item, retail.Sale{})
 			wantCode(t, err, stock.SoldAlready)
-			must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: card("30")}))
+			must(shop.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: card("30")}))
 			if end == "cancel" {
-				must(shop.Shipping.CancelMemoSale(ctx, item, ""))
+				must(shop.Memos.CancelMemoSale(ctx, item, ""))
 				shop.wantShipment("1 held", "100 EUR")
 				owner.wantShipment("1 held", "100 EUR")
 				return
 			}
-			owner.carryOut(owner.Shipping.PlanSettlement(ctx, memo.Proposed()))
-			shop.carryOut(shop.Shipping.PlanSettlement(ctx, shop.wantShipment("1 invoiced", "100 EUR").Proposed()))
+			owner.carryOut(owner.Memos.PlanSettlement(ctx, memo.Proposed()))
+			shop.carryOut(shop.Memos.PlanSettlement(ctx, shop.wantShipment("1 invoiced", "100 EUR").Proposed()))
 			shop.wantStock()
 			shop.wantUnpaid("770 EUR")
 		})
@@ -190,11 +190,11 @@ func TestPaymentForASaleThatOnlyTheLedgerHas(t *testing.T) {
 	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))
 	stone := office.stone("A")
 	r := retail.PaymentRequest{Item: stone.Item, Payment: card("30 EUR")}
-	_, err := office.Retail.Pay(ctx, r)
+	_, err := office.Payments.Pay(ctx, r)
 	wantCode(t, err, retail.NoSale)
 	noError(t, till.Syncer.BookSyncer().SetOff(true))
 	till.do(till.Retail.PlanSale(ctx, stone, saleWithDeposit))
-	must(office.Retail.Pay(ctx, r))
+	must(office.Payments.Pay(ctx, r))
 	office.wantUnpaid("")
 	noError(t, till.Syncer.BookSyncer().SetOff(false))
 	syncBooks(office, till, office)

@@ -33,13 +33,13 @@ func (c counter) ship(kind shipping.ShipmentKind, to counter, stones ...stock.Ta
 }
 
 func (c counter) acceptAll(id string) {
-	c.carryOut(c.Shipping.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
+	c.carryOut(c.Receiving.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 }
 
 func (c counter) wantShipment(status, total string) *shipping.Shipment {
 	c.t.Helper()
 	syncBooks(c)
-	sh := must(c.Shipping.FindShipment("I-1", nil))
+	sh := must(c.Shipments.FindShipment("I-1", nil))
 	if sh.Status() != status || !slices.Equal(sh.Total, []string{total}) {
 		c.t.Fatalf("I-1 has %s for %s, want %s for %s", sh.Status(), sh.Total, status, total)
 	}
@@ -59,7 +59,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, old, seller.stone("B"), resold))
 			buyer.do(buyer.Retail.PlanSale(ctx, resold, saleWithDeposit))
 			syncBooks(seller, buyer)
-			must(seller.Retail.Pay(ctx, retail.PaymentRequest{Item: resold.Item, Payment: card("30")}))
+			must(seller.Payments.Pay(ctx, retail.PaymentRequest{Item: resold.Item, Payment: card("30")}))
 			restore()
 
 			_, err := seller.Recovery.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
@@ -73,7 +73,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 				buyer.acceptAll(sh.ID)
 			default:
 				for _, l := range sh.Lines {
-					buyer.do(buyer.Shipping.PlanReceipt(ctx, stock.Target{Item: l.Item}, shipping.Receipt{}))
+					buyer.do(buyer.Receiving.PlanReceipt(ctx, stock.Target{Item: l.Item}, shipping.Receipt{}))
 				}
 			}
 			_, err = buyer.Retail.PlanSale(ctx, stock.Target{Item: sh.Lines[2].Item}, retail.Sale{})
@@ -98,7 +98,7 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 	gone, held, declined := owner.stone("GONE"), owner.stone("B"), owner.stone("C")
 	restore := g.backUp()
 	id := owner.ship(shipping.MemoShipment, shop, gone, held, declined)
-	shop.carryOut(shop.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
+	shop.carryOut(shop.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
 	restore()
 	owner.do(owner.Retail.PlanSale(ctx, gone, retail.Sale{}))
 	for i, name := range []string{"GONE", "S-0001"} {

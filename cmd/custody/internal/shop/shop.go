@@ -35,23 +35,33 @@ type Service struct {
 
 // Features has a service for each kind of work.
 type Features struct {
-	Workshop  *workshop.Service
-	Retail    *retail.Service
-	Screening *screening.Service
-	Shipping  *shipping.Service
-	Recovery  *lostentries.Service
-	Registry  *registry.Service
-	Documents *origin.Documents
-	Supplier  *origin.Suppliers
-	Papers    *papers.Service
-	Oversight *oversight.Service
-	Till      *till.Service
-	Stocktake *stocktake.Service
-	Intake    *stockimport.Service
-	Received  *transfer.Service
-	Relay     *relay.Service
-	Proposals *proposals.Service
-	Undo      *undo.Service
+	Workshop     *workshop.Service
+	Retail       *retail.Service
+	Trades       *retail.Trades
+	Payments     *retail.Payments
+	Returns      *retail.Returns
+	Screening    *screening.Service
+	Shipping     *shipping.Service
+	Shipments    *shipping.Shipments
+	Receiving    *shipping.Receiving
+	Memos        *shipping.Memos
+	ShipmentMail *shipping.Mail
+	ShipmentSync *shipping.Syncer
+	Recovery     *lostentries.Service
+	Registry     *registry.Service
+	Reports      *registry.Reports
+	Purchases    *origin.Purchases
+	Documents    *origin.Documents
+	Supplier     *origin.Suppliers
+	Papers       *papers.Service
+	Oversight    *oversight.Service
+	Till         *till.Service
+	Stocktake    *stocktake.Service
+	Intake       *stockimport.Service
+	Received     *transfer.Service
+	Relay        *relay.Service
+	Proposals    *proposals.Service
+	Undo         *undo.Service
 }
 
 // Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
@@ -67,27 +77,37 @@ func Open(a *account.Account) (*Service, error) {
 func New(core *dealer.Core) *Service {
 	s := &Service{core: core}
 	s.Workshop = workshop.New(core)
-	s.Retail = retail.New(core, s.Workshop)
+	s.Trades = retail.NewTrades(core)
+	s.Payments = retail.NewPayments(core, s.Trades)
+	s.Returns = retail.NewReturns(core, s.Workshop)
+	s.Retail = retail.New(core, s.Workshop, s.Trades)
 	s.Screening = screening.New(core)
-	s.Shipping = shipping.New(core, s.Workshop, s.Retail, s.Screening)
-	s.Recovery = lostentries.New(core, s.Retail, s.Shipping)
+	s.Shipments = shipping.NewShipments(core, s.Trades)
+	s.ShipmentMail = shipping.NewMail(core, s.Shipments)
+	s.Shipping = shipping.New(core, s.Shipments, s.Workshop, s.Retail)
+	s.Receiving = shipping.NewReceiving(core, s.Shipments, s.ShipmentMail, s.Workshop, s.Trades, s.Screening)
+	s.Memos = shipping.NewMemos(core, s.Shipments, s.ShipmentMail, s.Shipping, s.Receiving, s.Retail, s.Trades)
+	s.ShipmentSync = shipping.NewSyncer(core, s.Shipments, s.ShipmentMail, s.Memos, s.Workshop)
+	s.Recovery = lostentries.New(core, s.Shipments, s.Shipping, s.Receiving)
 	s.Documents = origin.NewDocuments(core)
-	s.Supplier = origin.NewSuppliers(core)
-	s.Received = transfer.New(core, s.Supplier)
+	s.Purchases = origin.NewPurchases(core)
+	s.Supplier = origin.NewSuppliers(core, s.Purchases)
+	s.Received = transfer.New(core, s.Supplier, s.Purchases)
+	s.Reports = registry.NewReports(core)
 	s.Registry = registry.New(core, s.Received)
-	s.Papers = papers.New(core, s.Supplier, s.Shipping, s.Screening)
-	s.Oversight = oversight.New(core, s.Retail)
-	s.Till = till.New(core, s.Retail)
-	s.Stocktake = stocktake.New(core, s.Retail)
+	s.Papers = papers.New(core, s.Supplier, s.Shipments, s.Screening)
+	s.Oversight = oversight.New(core, s.Trades)
+	s.Till = till.New(core, s.Retail, s.Trades, s.Payments, s.Returns)
+	s.Stocktake = stocktake.New(core)
 	s.Intake = stockimport.New(core, s.Registry, s.Received)
-	s.Relay = relay.New(core, s.Supplier, s.Shipping, s.Papers)
-	s.Proposals = proposals.New(core, s.Registry, s.Shipping, s.Supplier)
-	s.Shipping.TakeOther = s.takeLetter
-	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
+	s.Relay = relay.New(core, s.Supplier, s.Shipments, s.ShipmentMail, s.Papers)
+	s.Proposals = proposals.New(core, s.Registry, s.ShipmentMail, s.Supplier)
+	s.ShipmentMail.TakeOther = s.takeLetter
+	s.Undo = undo.New(core, s.Registry, s.Trades, s.Returns, s.Workshop)
 	core.Connect(dealer.Hooks{
 		SyncCopy:       s.SyncCopy,
-		WaitingSales:   s.Retail.SalesInBrief,
-		CorrectOffered: s.Shipping.CorrectOffered,
+		WaitingSales:   s.Trades.SalesInBrief,
+		CorrectOffered: s.Shipments.CorrectOffered,
 		StoreEnclosure: shipping.StoreManifest,
 		AfterCommit:    s.afterCommit,
 	})

@@ -44,7 +44,7 @@ func (s *Service) SyncCopy(ctx context.Context) error {
 
 	// 3. Fetch and send mail. This step and the next run even if nothing has changed, because neither a letter nor a
 	// queued sale is on the ledger.
-	if err := s.Shipping.Exchange(ctx); err != nil {
+	if err := s.ShipmentSync.Exchange(ctx); err != nil {
 		return err
 	}
 	if err := s.Proposals.Exchange(ctx); err != nil && !book.IsFull(err) {
@@ -77,7 +77,7 @@ func (s *Service) CopyWrites(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
 	if s.core.SyncLedger(ctx) == nil {
-		_ = s.Shipping.KeepAgain(ctx) // the next sync tries again
+		_ = s.Memos.KeepAgain(ctx) // the next sync tries again
 	}
 }
 
@@ -87,9 +87,9 @@ func (s *Service) afterCommit(ctx context.Context, hasMail bool) {
 	if s.DryRun {
 		return
 	}
-	_ = s.Shipping.FillAccepted() // the next sync tries again
+	_ = s.ShipmentMail.FillAccepted() // the next sync tries again
 	if hasMail {
-		s.Shipping.Post(ctx)
+		s.ShipmentMail.Post(ctx)
 	}
 	_ = s.Proposals.Post(ctx) // likewise
 }

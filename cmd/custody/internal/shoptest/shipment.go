@@ -55,13 +55,13 @@ func (s *Shop) Ship(kind shipping.ShipmentKind, to *Shop, lines ...shipping.Line
 
 // AcceptAll accepts all lines of a shipment.
 func (s *Shop) AcceptAll(id string) *shipping.Shipment {
-	s.CarryOut(s.Shipping.PlanAnswer(context.Background(), shipping.ShipmentAnswer{Shipment: id, All: true}))
+	s.CarryOut(s.Receiving.PlanAnswer(context.Background(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 	return s.SyncedShipment(id)
 }
 
 // SyncedShipment syncs, and returns a shipment.
 func (s *Shop) SyncedShipment(id string) *shipping.Shipment {
-	return Must(s.Fresh().Shipping.Shipment(id))
+	return Must(s.Fresh().Shipments.Shipment(id))
 }
 
 // Attention syncs, and returns the notices of the inbox.

@@ -38,7 +38,7 @@ func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.
 	for _, result := range Must(s.Commit(ctx, "", plans...)) {
 		items = append(items, result.Item)
 	}
-	Must(0, s.Fresh().Supplier.SetBought(items, origin.Bought{Supplier: supplierName, Invoice: "4411"}))
+	Must(0, s.Fresh().Purchases.SetBought(items, origin.Bought{Supplier: supplierName, Invoice: "4411"}))
 	return items
 }
 

@@ -73,7 +73,7 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	}
 	if field == custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY {
 		if s, err := a.OwnShop(); err == nil { // a file of openings needs no book
-			if err := s.Retail.CheckDisclosure(opening); err != nil {
+			if err := s.Payments.CheckDisclosure(opening); err != nil {
 				return err
 			}
 		}

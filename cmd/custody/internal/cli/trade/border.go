@@ -36,11 +36,11 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 						return nil, err
 					}
 					goods.Kimberley = origin.DocumentNumber(kimberley)
-					p, err := s.Registry.PlanBorders(cmd.Context(), goods, request)
+					p, err := s.Reports.PlanBorders(cmd.Context(), goods, request)
 					return []*planning.Plan{p}, err
 				})
 			}
-			planner := func(s *shop.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }
+			planner := func(s *shop.Service) cli.Planner[registry.Crossing] { return s.Reports.PlanBorder }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s crosses from "+request.From+" to "+request.To+".")
 		},
@@ -71,11 +71,11 @@ func consignment(a *cli.App, s *shop.Service, items []string, shipment string) (
 		goods.Items, err = resolveItems(a, items)
 		return goods, err
 	}
-	sh, err := s.Shipping.FindShipment(shipment, nil)
+	sh, err := s.Shipments.FindShipment(shipment, nil)
 	if err != nil {
 		return goods, err
 	}
 	goods.Title = "shipment " + sh.Handle()
-	goods.Items, goods.LeftOut, err = s.Shipping.HeldGoods(sh)
+	goods.Items, goods.LeftOut, err = s.Shipments.HeldGoods(sh)
 	return goods, err
 }

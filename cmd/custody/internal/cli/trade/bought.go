@@ -36,7 +36,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			}
 			items, err := itemsNamed(a, args)
 			if len(args) == 0 {
-				items, err = s.Supplier.BoughtFrom(supplier, invoice)
+				items, err = s.Purchases.BoughtFrom(supplier, invoice)
 			}
 			if err != nil {
 				return err
@@ -92,7 +92,7 @@ func (f *boughtFlags) read() error {
 
 // save notes the purchase, and returns the sentence that says so.
 func (f *boughtFlags) save(s *shop.Service, items []ledger.ItemID) (string, error) {
-	affected, err := s.Supplier.Affected(items, f.Bought)
+	affected, err := s.Purchases.Affected(items, f.Bought)
 	if err != nil {
 		return "", err
 	}
@@ -102,7 +102,7 @@ func (f *boughtFlags) save(s *shop.Service, items []ledger.ItemID) (string, erro
 	}
 	what := words.Join(", ", words.After("from ", f.Supplier), words.After("invoice ", f.Invoice), f.Day, files)
 	done := fmt.Sprintf("Noted in your private book for %s: %s.", telling.Count(len(affected), "item"), words.OneLine(what))
-	return done, s.Supplier.SetBought(items, f.Bought)
+	return done, s.Purchases.SetBought(items, f.Bought)
 }
 
 func readFile(path string) (book.File, error) {

@@ -24,7 +24,7 @@ func Decline(a *cli.App) *cobra.Command {
 		Short: "Decline an item that was sent to you",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-				return s.Shipping.PlanDecline(cmd.Context(), t, reason)
+				return s.Receiving.PlanDecline(cmd.Context(), t, reason)
 			})
 		},
 	}

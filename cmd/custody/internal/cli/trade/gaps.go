@@ -41,7 +41,7 @@ Base metal, the rest of an alloy and imitation stones are left out.
 			if r.Concerns, err = s.Supplier.Questioned(strings.Join(args, " ")); err != nil {
 				return err
 			}
-			if r.Namesakes, err = s.Supplier.Namesakes(); err != nil {
+			if r.Namesakes, err = s.Purchases.Namesakes(); err != nil {
 				return err
 			}
 			standing, err := s.Supplier.StandingAnswers()

@@ -32,7 +32,7 @@ func (i *listImport) register(ctx context.Context) error {
 		return err
 	}
 	if bought := i.flags.bought.Bought; !bought.IsZero() {
-		if err := s.Supplier.CheckBought(bought); err != nil {
+		if err := s.Purchases.CheckBought(bought); err != nil {
 			return err
 		}
 	}

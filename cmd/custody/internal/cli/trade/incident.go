@@ -26,7 +26,7 @@ func Incident(a *cli.App) *cobra.Command {
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			planner := func(s *shop.Service) cli.Planner[custodyv1.IncidentKind] { return s.Registry.PlanIncident }
+			planner := func(s *shop.Service) cli.Planner[custodyv1.IncidentKind] { return s.Reports.PlanIncident }
 			return cli.Perform(a, &action, args[0], planner, kind,
 				"Item %s is reported "+words.Of(kind)+".")
 		},

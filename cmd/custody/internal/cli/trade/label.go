@@ -39,14 +39,14 @@ func Label(a *cli.App) *cobra.Command {
 				return err
 			}
 			if !cost.IsZero() || invoice != "" {
-				if err := s.Retail.SetCost(retail.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
+				if err := s.Trades.SetCost(retail.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
 					return err
 				}
 			}
 			if err := s.SetLabel(item, label); err != nil {
 				return err
 			}
-			if _, err := s.Retail.FindSale(item, ""); err == nil && !label.Price.IsZero() {
+			if _, err := s.Payments.FindSale(item, ""); err == nil && !label.Price.IsZero() {
 				if l, _ := s.Item(item); l != nil && l.State == stock.Gone {
 					a.Warn(fmt.Errorf("this changes the asking price only; for the sale: custody sales --edit %s --price AMOUNT",
 						words.Quote(args[0])))

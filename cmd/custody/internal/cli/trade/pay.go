@@ -54,7 +54,7 @@ func Pay(a *cli.App) *cobra.Command {
 			change := confirmedPayment(a, yes)
 			if undo {
 				change = func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*outbox.Result, error) {
-					return s.Retail.RemovePayment(ctx, r)
+					return s.Payments.RemovePayment(ctx, r)
 				}
 			}
 			return pay(a, requestID, args[0], retail.PaymentRequest{Sale: sale, Payment: payment}, change)
@@ -77,7 +77,7 @@ type paymentChange func(*shop.Service, context.Context, retail.PaymentRequest) (
 // confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
 func confirmedPayment(a *cli.App, yes bool) paymentChange {
 	return func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*outbox.Result, error) {
-		result, err := s.Retail.Pay(ctx, r)
+		result, err := s.Payments.Pay(ctx, r)
 		if fault.CodeOf(err) != planning.PaymentMismatch {
 			return result, err
 		}
@@ -87,7 +87,7 @@ func confirmedPayment(a *cli.App, yes bool) paymentChange {
 			return nil, cmp.Or(err, errors.New("the payment was not noted; run the command again with the right amount"))
 		}
 		r.Accepted = []fault.Code{planning.PaymentMismatch}
-		return s.Retail.Pay(ctx, r)
+		return s.Payments.Pay(ctx, r)
 	}
 }
 
@@ -133,7 +133,7 @@ func payInvoice(a *cli.App, requestID string, r retail.PaymentRequest) error {
 	if r.Key, err = a.RequestKey(requestID); err != nil {
 		return err
 	}
-	result, err := s.Retail.PayInvoice(a.Context(), r)
+	result, err := s.Payments.PayInvoice(a.Context(), r)
 	if err != nil {
 		return err
 	}

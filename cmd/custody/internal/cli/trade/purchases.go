@@ -26,7 +26,7 @@ Goods from an imported list are among them if it names their purchase.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			q.Text = strings.Join(args, " ")
-			records, err := s.Retail.Purchases(q)
+			records, err := s.Trades.Purchases(q)
 			return a.Show(purchaseList{records}, err)
 		}),
 	}

@@ -78,7 +78,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 			}
 			receipt.Disclosure = append([]byte{}, content...) // not nil for an empty file
 		}
-		last, err = s.Shipping.PlanReceipt(cmd.Context(), t, receipt)
+		last, err = s.Receiving.PlanReceipt(cmd.Context(), t, receipt)
 		return last, err
 	})
 	if fault.CodeOf(err) == shipping.WrongDisclosure {

@@ -20,7 +20,7 @@ func Reclaim(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.Planner[ledger.PartyID] { return s.Registry.PlanReclaim }
+			planner := func(s *shop.Service) cli.Planner[ledger.PartyID] { return s.Reports.PlanReclaim }
 			return cli.Perform(a, &action, args[0], planner, found.ID,
 				"Item %s is reclaimed.")
 		},

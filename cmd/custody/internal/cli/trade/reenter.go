@@ -51,6 +51,6 @@ func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, acti
 			}
 			f.With = append(f.With, item)
 		}
-		return s.Retail.PlanTakeBack(cmd.Context(), t, f.TakingIn)
+		return s.Returns.PlanTakeBack(cmd.Context(), t, f.TakingIn)
 	})
 }

@@ -94,7 +94,7 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 		}
 		a.Warn(errors.New("the ledger could not be read, so a sale that was not confirmed yet may be missing; look again later"))
 	}
-	records, err := s.Retail.Sales(q)
+	records, err := s.Trades.Sales(q)
 	if err != nil {
 		return err
 	}

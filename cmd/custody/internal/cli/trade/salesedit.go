@@ -57,7 +57,7 @@ func (f *saleEditFlags) run(a *cli.App, cmd *cobra.Command, sale string) (err er
 	}
 	f.Name = f.item
 	f.Sale = sale
-	text, err := s.Retail.EditSale(cmd.Context(), f.SaleEdit, func(w business.Warning) error {
+	text, err := s.Payments.EditSale(cmd.Context(), f.SaleEdit, func(w business.Warning) error {
 		if a.Interactive() {
 			return a.Confirm(w.Message + " --paid corrects the payments too. Save it all the same?")
 		}

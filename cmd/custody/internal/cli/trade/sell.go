@@ -126,7 +126,7 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 			if err != nil {
 				return nil, err
 			}
-			return s.Shipping.PlanMemoSale(cmd.Context(), item, f.Sale)
+			return s.Memos.PlanMemoSale(cmd.Context(), item, f.Sale)
 		})
 	}
 	f.TakesPart = f.Count > 0 || f.Cut != nil || f.Part != nil
@@ -156,6 +156,6 @@ func isOnMemo(a *cli.App, items []string) bool {
 	if err != nil {
 		return false
 	}
-	memo, _, _ := s.Shipping.MemoOf(item)
+	memo, _, _ := s.Shipments.MemoOf(item)
 	return memo != nil
 }

@@ -26,7 +26,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 			if err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.Planner[[]registry.Stake] { return s.Registry.PlanStakes }
+			planner := func(s *shop.Service) cli.Planner[[]registry.Stake] { return s.Reports.PlanStakes }
 			return cli.Perform(a, &action, args[0], planner, stakes,
 				"The owners of item %s are changed.")
 		},

@@ -41,7 +41,7 @@ func shipmentList(a *cli.App) *cobra.Command {
 		Use:   "list",
 		Short: "List the shipments that you sent and received, the latest first",
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
-			all, err := s.Shipping.Shipments(limit)
+			all, err := s.Shipments.Shipments(limit)
 			return a.Show(shipments{all}, err)
 		}),
 	}
@@ -69,15 +69,15 @@ func shipmentShow(a *cli.App) *cobra.Command {
 		Use:   "show SHIPMENT",
 		Short: "Show a shipment's lines, prices and documents; of one that waits for you also origin and screening",
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
-			sh, err := s.Shipping.FindShipment(args[0], nil)
+			sh, err := s.Shipments.FindShipment(args[0], nil)
 			if err != nil {
 				return err
 			}
 			if !sh.AwaitsAnswer() {
-				warnings, err := s.Shipping.ListedGoods(sh)
+				warnings, err := s.Receiving.ListedGoods(sh)
 				return a.Show(shipmentView{sh, cli.Advised(warnings)}, err)
 			}
-			in, err := s.Shipping.Incoming(cmd.Context(), sh.ID)
+			in, err := s.Receiving.Incoming(cmd.Context(), sh.ID)
 			if err != nil {
 				return err
 			}
@@ -179,7 +179,7 @@ func shipmentWithdraw(a *cli.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
 			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-				sh, err := s.Shipping.FindShipment(args[0], (*shipping.Shipment).CanWithdraw)
+				sh, err := s.Shipments.FindShipment(args[0], (*shipping.Shipment).CanWithdraw)
 				if err != nil {
 					return nil, err
 				}

@@ -254,7 +254,7 @@ func answerShipmentCommand(
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
 		return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-			sh, err := s.Shipping.FindShipment(args[0], (*shipping.Shipment).AwaitsAnswer)
+			sh, err := s.Shipments.FindShipment(args[0], (*shipping.Shipment).AwaitsAnswer)
 			if err != nil {
 				return nil, err
 			}
@@ -262,7 +262,7 @@ func answerShipmentCommand(
 			if answer.Accept, err = accepted(sh); err != nil {
 				return nil, err
 			}
-			return s.Shipping.PlanAnswer(cmd.Context(), *answer)
+			return s.Receiving.PlanAnswer(cmd.Context(), *answer)
 		})
 	}}
 	return action.AddFlags(a, cmd), answer
@@ -288,7 +288,7 @@ A memo to a non-member is settled by you alone, with --keep and --return.`,
   custody shipment settle MEMO-0001`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-				sh, err := s.Shipping.FindShipment(args[0], func(sh *shipping.Shipment) bool { return !sh.Settled() })
+				sh, err := s.Shipments.FindShipment(args[0], func(sh *shipping.Shipment) bool { return !sh.Settled() })
 				if err != nil {
 					return nil, err
 				}
@@ -297,7 +297,7 @@ A memo to a non-member is settled by you alone, with --keep and --return.`,
 					return nil, err
 				}
 				r.Number = number
-				return s.Shipping.PlanSettlement(cmd.Context(), r)
+				return s.Memos.PlanSettlement(cmd.Context(), r)
 			})
 		},
 	}
@@ -341,7 +341,7 @@ func shipmentCancelSale(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			done, err := s.Shipping.CancelMemoSale(cmd.Context(), item, sale)
+			done, err := s.Memos.CancelMemoSale(cmd.Context(), item, sale)
 			return a.Show(shipmentDone{Done: done}, err)
 		}),
 	}

@@ -37,7 +37,7 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 func shipmentExport(a *cli.App) *cobra.Command {
 	sent := func(sh *shipping.Shipment) bool { return !sh.Incoming }
 	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *shop.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
-		return sh.Title(), s.Shipping.ExportShipment(a.Context(), w, sh.ID)
+		return sh.Title(), s.ShipmentMail.ExportShipment(a.Context(), w, sh.ID)
 	})
 	cmd.Use = "export SHIPMENT"
 	cmd.Short = "Write a shipment's prices and documents as a file that only its receiver can open"
@@ -53,7 +53,7 @@ type shipmentWriter func(*shop.Service, io.Writer, *shipping.Shipment) (string, 
 func shipmentFileCommand(a *cli.App, suffix string, prefer func(*shipping.Shipment) bool, write shipmentWriter) *cobra.Command {
 	var path string
 	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
-		sh, err := s.Shipping.FindShipment(args[0], prefer)
+		sh, err := s.Shipments.FindShipment(args[0], prefer)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func shipmentImport(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sh, err := s.Shipping.ImportShipment(cmd.Context(), file, info.Size())
+			sh, err := s.ShipmentSync.ImportShipment(cmd.Context(), file, info.Size())
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}

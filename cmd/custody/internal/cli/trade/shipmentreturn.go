@@ -29,7 +29,7 @@ For memo goods, see 'custody shipment settle'.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
 			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-				sh, err := s.Shipping.FindShipment(args[0], func(sh *shipping.Shipment) bool { return len(sh.Returnable()) > 0 })
+				sh, err := s.Shipments.FindShipment(args[0], func(sh *shipping.Shipment) bool { return len(sh.Returnable()) > 0 })
 				if err != nil {
 					return nil, err
 				}

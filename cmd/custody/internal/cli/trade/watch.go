@@ -147,7 +147,7 @@ func (w *watcher) describe(u feed.Update) (update watched, err error) {
 		update.What = u.Notice.Title() + ": " + u.Notice.Text
 	}
 	if update.Concerns, err = u.Concerns(w.shop); err == nil {
-		update.Shipment, err = w.shop.Shipping.ShipmentOf(u.Items, u.Offer)
+		update.Shipment, err = w.shop.Shipments.ShipmentOf(u.Items, u.Offer)
 	}
 	return update, err
 }

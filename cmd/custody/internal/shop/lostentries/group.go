@@ -31,7 +31,7 @@ type lossGroup struct {
 // lossGroups returns the groups in the order of their first entries.
 func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 	all, allErr := s.book.Losses()
-	answers, err := s.shipping.LostAnswers()
+	answers, err := s.receiving.LostAnswers()
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 		}
 		g := &lossGroup{id: l.Event, lines: []book.Loss{l}, shipment: shipment, answers: answers}
 		if shipment != "" {
-			if g.number, err = s.shipping.NumberOf(shipment); err != nil {
+			if g.number, err = s.shipments.NumberOf(shipment); err != nil {
 				return nil, err
 			}
 		}

@@ -130,7 +130,7 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 
 // SettleLosses finds the losses that ordinary work has made good: imported and received goods that are in stock again.
 func (s *Service) SettleLosses() error {
-	if err := s.shipping.SettleAnswers(); err != nil {
+	if err := s.receiving.SettleAnswers(); err != nil {
 		return err
 	}
 	all, err := s.book.Losses()

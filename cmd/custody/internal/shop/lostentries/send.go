@@ -97,7 +97,7 @@ func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
 
 // planAnswerAgain accepts and declines the lines of a shipment as the business did before.
 func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*planning.Plan, error) {
-	b, leftOut, err := s.shipping.RenewAnswers(ctx, g.lines, g.answers)
+	b, leftOut, err := s.receiving.RenewAnswers(ctx, g.lines, g.answers)
 	if err != nil {
 		return nil, err
 	}

@@ -5,19 +5,19 @@ package lostentries
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
 // Service repairs lost entries.
 type Service struct {
-	core     *dealer.Core
-	book     *book.Book
-	retail   *retail.Service
-	shipping *shipping.Service
+	core      *dealer.Core
+	book      *book.Book
+	shipments *shipping.Shipments
+	shipping  *shipping.Service
+	receiving *shipping.Receiving
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, retail *retail.Service, shipping *shipping.Service) *Service {
-	return &Service{core: core, book: core.Book, retail: retail, shipping: shipping}
+func New(core *dealer.Core, shipments *shipping.Shipments, shipping *shipping.Service, receiving *shipping.Receiving) *Service {
+	return &Service{core: core, book: core.Book, shipments: shipments, shipping: shipping, receiving: receiving}
 }

@@ -33,7 +33,7 @@ func (b Bought) IsZero() bool {
 }
 
 // CheckBought returns the error that SetBought would give for the values, whatever the items.
-func (s *Suppliers) CheckBought(b Bought) error {
+func (s *Purchases) CheckBought(b Bought) error {
 	if b.IsZero() {
 		return fault.New(fault.Missing, "supplier", "expected a supplier, an invoice, a date or a file")
 	}
@@ -55,7 +55,7 @@ func (s *Suppliers) CheckBought(b Bought) error {
 }
 
 // SetBought records in the book from whom items were bought, for all of them or none. Nothing is signed or sent.
-func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
+func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 	if len(items) == 0 {
 		return fault.New(fault.Missing, "item", "no goods are chosen: expected at least one item")
 	}
@@ -114,7 +114,7 @@ func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
 
 // Affected returns the goods that SetBought changes: the items, and all that share their purchase. A file alone reaches
 // only the items and their parts. A lot that was used up counts by its parts.
-func (s *Suppliers) Affected(items []ledger.ItemID, b Bought) (affected []ledger.ItemID, err error) {
+func (s *Purchases) Affected(items []ledger.ItemID, b Bought) (affected []ledger.ItemID, err error) {
 	purchases, purchasesErr := s.supplierPurchases()
 	descents, err := s.book.Descents()
 	if err := cmp.Or(purchasesErr, err); err != nil {
@@ -148,7 +148,7 @@ func (s *Suppliers) Affected(items []ledger.ItemID, b Bought) (affected []ledger
 const Overwrites fault.Code = "overwrites"
 
 // Overwritten returns a warning for each supplier, invoice and date that SetBought would replace on the Affected goods.
-func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []business.Warning, err error) {
+func (s *Purchases) Overwritten(items []ledger.ItemID, b Bought) (warnings []business.Warning, err error) {
 	purchases, err := s.supplierPurchases(items...)
 	counts := map[string]int{}
 	count := func(field, was, now string) {
@@ -171,7 +171,7 @@ func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []bus
 
 // BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,
 // and leaves out what was split off them, which shares their purchase.
-func (s *Suppliers) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
+func (s *Purchases) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
 	purchases, err := s.supplierPurchases()
 	if err != nil {
 		return nil, err
@@ -199,14 +199,14 @@ func (s *Suppliers) BoughtFrom(supplier, invoice string) (items []ledger.ItemID,
 
 // supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
 // Taking back what a customer bought is none. With items, it has at least theirs.
-func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
+func (s *Purchases) supplierPurchases(items ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
 	latest, _, err := s.latestAndFirstPurchases(items...)
 	return latest, err
 }
 
 // latestAndFirstPurchases is like supplierPurchases. It also returns the first purchase of each item that the business
 // has since bought again from a member.
-func (s *Suppliers) latestAndFirstPurchases(items ...ledger.ItemID) (latest, first map[ledger.ItemID]book.Trade, err error) {
+func (s *Purchases) latestAndFirstPurchases(items ...ledger.ItemID) (latest, first map[ledger.ItemID]book.Trade, err error) {
 	var all []book.Trade
 	if len(items) == 0 {
 		all, err = s.book.Trades(book.AllTrades)
@@ -256,7 +256,7 @@ func isTradeIn(row *book.Row) bool {
 }
 
 // PastDay returns noon of a day that has begun, or the zero time for "".
-func (s *Suppliers) PastDay(text string) (time.Time, error) {
+func (s *Purchases) PastDay(text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}

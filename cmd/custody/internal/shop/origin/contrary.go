@@ -246,7 +246,7 @@ func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
 
 	// A stone that came set in a piece has no purchase of its own, so the item's purchase is the last candidate.
 	candidates := append(sources, item)
-	purchases, err := s.supplierPurchases(candidates...)
+	purchases, err := s.purchases.supplierPurchases(candidates...)
 	for _, candidate := range candidates {
 		if name := purchases[candidate].Name; name != "" && len(sources) > 0 {
 			return name, err

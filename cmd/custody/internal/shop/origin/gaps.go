@@ -132,7 +132,7 @@ func (s *Suppliers) Questioned(supplier string) ([]stock.ConcernGroup, error) {
 func (s *Suppliers) countGaps(groups []*group, c choice) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
 	emails, emailsErr := emailNote.All(s.book)
-	standing, standingErr := s.standingAnswers()
+	standing, standingErr := s.purchases.standingAnswers()
 	unasked, unaskedErr := s.countUnasked()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr, unaskedErr); err != nil {
 		return nil, err
@@ -186,7 +186,7 @@ func (s *Suppliers) choose(text string, c choice) (choice, error) {
 	if text == "" {
 		return c, nil
 	}
-	latest, first, err := s.latestAndFirstPurchases()
+	latest, first, err := s.purchases.latestAndFirstPurchases()
 	if err != nil {
 		return c, err
 	}

@@ -213,7 +213,7 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 	if !withPurchases {
 		return nil
 	}
-	l.purchases, l.firstPurchases, errs[0] = l.latestAndFirstPurchases(all...)
+	l.purchases, l.firstPurchases, errs[0] = l.Suppliers.purchases.latestAndFirstPurchases(all...)
 	for _, p := range l.purchases {
 		all = append(all, p.Item)
 	}

@@ -38,7 +38,7 @@ type Namesake struct {
 }
 
 // Namesakes returns those among the suppliers that are no members. SetBought merges them.
-func (s *Suppliers) Namesakes() (all []Namesake, _ error) {
+func (s *Purchases) Namesakes() (all []Namesake, _ error) {
 	names, err := s.book.SupplierNames()
 	groups := map[string][]string{}
 	for _, name := range names {
@@ -67,7 +67,7 @@ func (s *Suppliers) Namesakes() (all []Namesake, _ error) {
 }
 
 // mergeNotes returns the notes that give a supplier the requests, address and standing answers of its other spellings.
-func (s *Suppliers) mergeNotes(replaced []string, supplier string) (notes []book.Note, _ error) {
+func (s *Purchases) mergeNotes(replaced []string, supplier string) (notes []book.Note, _ error) {
 	replaced = slices.DeleteFunc(replaced, func(name string) bool { return equalNames(name, supplier) || !MayBeSame(name, supplier) })
 	if len(replaced) == 0 || supplier == "" {
 		return nil, nil
@@ -103,7 +103,7 @@ type Purchased struct {
 }
 
 // PurchasedFrom returns the goods from a business that is no member, under any of its spellings, in the order of the ledger.
-func (s *Suppliers) PurchasedFrom(supplier string) (all []Purchased, _ error) {
+func (s *Purchases) PurchasedFrom(supplier string) (all []Purchased, _ error) {
 	trades, err := s.book.Trades(book.Purchases)
 	same := map[string]bool{}
 	var items []ledger.ItemID

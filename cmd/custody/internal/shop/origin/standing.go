@@ -53,14 +53,14 @@ type standingAnswers map[string]StandingAnswer
 
 func standingKey(supplier, material string) string { return book.SupplierID(supplier) + " " + material }
 
-func (s *Suppliers) standingAnswers() (standingAnswers, error) {
+func (s *Purchases) standingAnswers() (standingAnswers, error) {
 	all, err := StandingAnswerNote.All(s.book)
 	return standingAnswers(all), err
 }
 
 // StandingAnswers lists all standing answers, by supplier and material.
 func (s *Suppliers) StandingAnswers() ([]StandingAnswer, error) {
-	all, err := s.standingAnswers()
+	all, err := s.purchases.standingAnswers()
 	return slices.SortedFunc(maps.Values(all), func(a, b StandingAnswer) int {
 		return cmp.Or(strings.Compare(a.Supplier, b.Supplier), strings.Compare(a.Material, b.Material))
 	}), err
@@ -68,7 +68,7 @@ func (s *Suppliers) StandingAnswers() ([]StandingAnswer, error) {
 
 // Proposals returns the suppliers whose standing answers would close gaps. It asks no node.
 func (s *Suppliers) Proposals() ([]*SupplierGaps, error) {
-	if standing, err := s.standingAnswers(); len(standing) == 0 { // the usual case needs no look at the goods
+	if standing, err := s.purchases.standingAnswers(); len(standing) == 0 { // the usual case needs no look at the goods
 		return nil, err
 	}
 	all, err := s.CountGaps("", "")
@@ -81,7 +81,7 @@ func (s *Suppliers) PlanStanding(ctx context.Context, supplier string) (*Answer,
 	if err != nil {
 		return nil, err
 	}
-	standing, err := s.standingAnswers()
+	standing, err := s.purchases.standingAnswers()
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func (s *Suppliers) PlanStanding(ctx context.Context, supplier string) (*Answer,
 // EndStanding deletes a supplier's standing answer on a material, or on all, and returns what it deleted.
 // Origins that were recorded by it stay.
 func (s *Suppliers) EndStanding(supplier, material string) (ended []StandingAnswer, err error) {
-	purchases, purchasesErr := s.supplierPurchases()
+	purchases, purchasesErr := s.purchases.supplierPurchases()
 	all, err := s.StandingAnswers()
 	if err := cmp.Or(purchasesErr, err); err != nil {
 		return nil, err

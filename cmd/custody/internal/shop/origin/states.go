@@ -124,7 +124,7 @@ type Replied struct {
 // ReadReplied leaves out the rows that are not as the business sent them.
 func (s *Suppliers) ReadReplied(rows []inquiry.Answered) (*Replied, error) {
 	requests, requestsErr := requestNote.All(s.book)
-	purchases, err := s.supplierPurchases()
+	purchases, err := s.purchases.supplierPurchases()
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err
 	}

@@ -9,11 +9,23 @@ import (
 
 // Suppliers deals with suppliers that are no members.
 type Suppliers struct {
+	core      *dealer.Core
+	book      *book.Book
+	purchases *Purchases
+}
+
+// NewSuppliers returns the service of a business.
+func NewSuppliers(core *dealer.Core, purchases *Purchases) *Suppliers {
+	return &Suppliers{core: core, book: core.Book, purchases: purchases}
+}
+
+// Purchases knows from which supplier goods were bought, and corrects that.
+type Purchases struct {
 	core *dealer.Core
 	book *book.Book
 }
 
-// NewSuppliers returns the service of a business.
-func NewSuppliers(core *dealer.Core) *Suppliers {
-	return &Suppliers{core: core, book: core.Book}
+// NewPurchases returns the Purchases of a business.
+func NewPurchases(core *dealer.Core) *Purchases {
+	return &Purchases{core: core, book: core.Book}
 }

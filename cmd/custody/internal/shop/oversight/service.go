@@ -11,10 +11,10 @@ import (
 type Service struct {
 	core   *dealer.Core
 	book   *book.Book
-	retail *retail.Service
+	trades *retail.Trades
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, retail *retail.Service) *Service {
-	return &Service{core: core, book: core.Book, retail: retail}
+func New(core *dealer.Core, trades *retail.Trades) *Service {
+	return &Service{core: core, book: core.Book, trades: trades}
 }

@@ -73,7 +73,7 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	for _, l := range lines {
 		own[l.ID] = l
 	}
-	waiting, waitingErr := s.retail.WaitingSales()
+	waiting, waitingErr := s.trades.WaitingSales()
 	n, all := s.core.Namer(), make([]Traced, len(found))
 	for i, t := range found {
 		traced, err := s.traced(n, t, own, waiting)

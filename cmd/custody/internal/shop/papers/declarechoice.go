@@ -74,7 +74,7 @@ func matches(wanted, value string) bool {
 }
 
 func (s *Service) chooseShipment(c *selection, number string, bySummaries bool) error {
-	sh, err := s.shipping.FindShipment(number, (*shipping.Shipment).Stands)
+	sh, err := s.shipments.FindShipment(number, (*shipping.Shipment).Stands)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (s *Service) chooseShipment(c *selection, number string, bySummaries bool) 
 		return s.chooseShipped(c, sh)
 	}
 	var leftOut []string
-	if c.ids, leftOut, err = s.shipping.ShipmentItems(sh.ID); len(leftOut) > 0 {
+	if c.ids, leftOut, err = s.shipments.ShipmentItems(sh.ID); len(leftOut) > 0 {
 		c.notes = append(c.notes, "the declaration leaves out "+words.Some(leftOut, 12, "and")+
 			": only an owner can prove goods, and a part of a parcel only its buyer; choose a destination to declare them all")
 	}
@@ -107,7 +107,7 @@ func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
 		if sh.Partial {
 			return shipping.ErrPartial
 		}
-		inv, err := s.shipping.InvoiceOf(sh)
+		inv, err := s.shipments.InvoiceOf(sh)
 		if err != nil {
 			return err
 		}
@@ -186,7 +186,7 @@ func (s *Service) chooseInvoice(c *selection, r DeclareRequest) error {
 	}
 	number := cmp.Or(r.Sale, r.Invoice)
 	trades, tradesErr := s.core.Lineage.Trades(kind)
-	shipments, err := s.shipping.Numbered(number, r.Sale == "")
+	shipments, err := s.shipments.Numbered(number, r.Sale == "")
 	if err := cmp.Or(tradesErr, err); err != nil {
 		return err
 	}

@@ -14,11 +14,11 @@ type Service struct {
 	core      *dealer.Core
 	book      *book.Book
 	supplier  *origin.Suppliers
+	shipments *shipping.Shipments
 	screening *screening.Service
-	shipping  *shipping.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, supplier *origin.Suppliers, shipping *shipping.Service, screening *screening.Service) *Service {
-	return &Service{core: core, book: core.Book, screening: screening, supplier: supplier, shipping: shipping}
+func New(core *dealer.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, screening *screening.Service) *Service {
+	return &Service{core: core, book: core.Book, supplier: supplier, shipments: shipments, screening: screening}
 }

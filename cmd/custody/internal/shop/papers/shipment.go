@@ -86,7 +86,7 @@ func (line *printedLine) Description() string {
 // PrintShipment writes a shipment's invoice, memo or return as HTML. A packing list has no prices.
 // The caller syncs first. If no node answers, the page has what the book knows, and says so. The warnings are for the sender.
 func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, packingList bool) (warnings []business.Warning, _ error) {
-	sheet, err := s.shipping.Sheet(id, packingList)
+	sheet, err := s.shipments.Sheet(id, packingList)
 	if err != nil {
 		return nil, err
 	}

@@ -253,7 +253,7 @@ func (s *Service) post(ctx context.Context, o unrecorded.Outgoing, retries bool)
 	}
 	before := book.JSONText(p)
 	body := proposal.LetterFormat + book.JSONText(p.Letter)
-	confirmed, err := s.shipping.SendLetters(ctx, mail.Letter{To: o.To, ID: mail.IDOf(body), Trade: o.Sale, Body: []byte(body)})
+	confirmed, err := s.mail.SendLetters(ctx, mail.Letter{To: o.To, ID: mail.IDOf(body), Trade: o.Sale, Body: []byte(body)})
 	if err == nil {
 		p.Confirmed, p.Problem = confirmed, ""
 	} else if fault.CodeOf(err) != "" {

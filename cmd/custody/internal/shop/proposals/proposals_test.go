@@ -325,7 +325,7 @@ func sellToCorner(
 	}))
 	typed = corner.ring()
 	Must(0, corner.Fresh().SetLabel(typed, business.Label{Stock: "R-1"}))
-	Must(0, corner.Supplier.SetBought([]ledger.ItemID{typed}, origin.Bought{Supplier: "Example Dealer", Invoice: "4411"}))
+	Must(0, corner.Purchases.SetBought([]ledger.ItemID{typed}, origin.Bought{Supplier: "Example Dealer", Invoice: "4411"}))
 	return corner, typed, func() {
 		WantEqual(t, "customers to reply to", len(Must(dealer.Fresh().Relay.Waiting(t.Context()))), 1)
 		r := Must(dealer.Relay.PlanReply(t.Context(), "Corner Shop", ""))
@@ -376,7 +376,7 @@ func TestAmendToAnswer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := trader{NewMarket(t, ledgertest.OnVersion5).Trader("Example Shop"), t}
 			ring, set := b.ring(), b.goods(stone)
-			Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring, set}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
+			Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{ring, set}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
 			piece := b.SetInPiece(stock.Target{Item: set}, "gold 18k 4g").Item
 			typed := origin.TypedAnswer{Supplier: Castings, Invoice: "4411", Material: "diamond", Reply: reply, File: Letter}
 			WantEqual(t, "contrary", b.RecordAnswer(b.Fresh().Supplier.PlanTypedAnswer(t.Context(), typed)).Contrary, 2)
@@ -396,7 +396,7 @@ func TestAnswerReturnsWithTheOldOrigin(t *testing.T) {
 	onBothLedgers(t, func(t *testing.T, b, _, _ trader) {
 		ctx := t.Context()
 		item := b.goods(stone)
-		Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
+		Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
 		typed := origin.TypedAnswer{
 			Supplier: Castings, Invoice: "4411", Material: "diamond", Reply: inquiry.Reply{Countries: "Russia"}, File: Letter,
 		}

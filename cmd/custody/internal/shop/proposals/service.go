@@ -40,15 +40,15 @@ type Service struct {
 	core     *dealer.Core
 	book     *book.Book
 	registry *registry.Service
-	shipping *shipping.Service
+	mail     *shipping.Mail
 	supplier *origin.Suppliers
 
 	exchanging sync.Mutex
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, registry *registry.Service, shipping *shipping.Service, suppliers *origin.Suppliers) *Service {
-	return &Service{core: core, book: core.Book, registry: registry, shipping: shipping, supplier: suppliers}
+func New(core *dealer.Core, registry *registry.Service, mail *shipping.Mail, supplier *origin.Suppliers) *Service {
+	return &Service{core: core, book: core.Book, registry: registry, mail: mail, supplier: supplier}
 }
 
 // newBatch returns an action without events.

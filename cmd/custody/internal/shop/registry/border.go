@@ -20,7 +20,7 @@ type Crossing struct {
 }
 
 // PlanBorder plans a border crossing.
-func (s *Service) PlanBorder(ctx context.Context, t stock.Target, c Crossing) (*planning.Plan, error) {
+func (s *Reports) PlanBorder(ctx context.Context, t stock.Target, c Crossing) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ type Consignment struct {
 }
 
 // PlanBorders plans one crossing for all the goods, or none. Open offers stay open. The caller syncs first.
-func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing) (*planning.Plan, error) {
+func (s *Reports) PlanBorders(ctx context.Context, goods Consignment, c Crossing) (*planning.Plan, error) {
 	leftOut := words.Some(goods.LeftOut, 5, "and")
 	switch count := len(goods.Items); {
 	case count == 0:
@@ -77,7 +77,7 @@ func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing
 }
 
 // completeCrossing checks that goods may cross, and adds the certificate of rough diamonds.
-func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCross, l *stock.Item, number string) error {
+func (s *Reports) completeCrossing(ctx context.Context, body *custodyv1.BorderCross, l *stock.Item, number string) error {
 	reason := records.Blocked(l.Raw().View, records.Moving)
 	if !s.core.Holds(l.Raw().View) || l.State == stock.Gone {
 		reason = cmp.Or(reason, ledger.NotHolder)
@@ -103,7 +103,7 @@ func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCr
 }
 
 // documentsOn returns the documents of an item that are not withdrawn, as far as its holder sees them.
-func (s *Service) documentsOn(ctx context.Context, item ledger.ItemID) ([]*custodyv1.DocumentView, error) {
+func (s *Reports) documentsOn(ctx context.Context, item ledger.ItemID) ([]*custodyv1.DocumentView, error) {
 	f, err := s.core.Records.Fetch(ctx, item, nil, 0)
 	if err != nil {
 		return nil, err

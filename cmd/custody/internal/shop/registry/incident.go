@@ -19,7 +19,7 @@ func ParseIncident(text string) (custodyv1.IncidentKind, error) {
 }
 
 // PlanIncident plans a report of what happened to an item.
-func (s *Service) PlanIncident(ctx context.Context, t stock.Target, kind custodyv1.IncidentKind) (*planning.Plan, error) {
+func (s *Reports) PlanIncident(ctx context.Context, t stock.Target, kind custodyv1.IncidentKind) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err

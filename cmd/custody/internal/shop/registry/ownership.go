@@ -23,7 +23,7 @@ type Stake struct {
 }
 
 // PlanStakes plans who owns how much of an item; the managing owner comes first. All old and new owners sign.
-func (s *Service) PlanStakes(ctx context.Context, t stock.Target, stakes []Stake) (*planning.Plan, error) {
+func (s *Reports) PlanStakes(ctx context.Context, t stock.Target, stakes []Stake) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func (s *Service) PlanStakes(ctx context.Context, t stock.Target, stakes []Stake
 }
 
 // PlanReclaim plans taking back the custody of overdue goods. An association of the holder countersigns.
-func (s *Service) PlanReclaim(ctx context.Context, t stock.Target, association ledger.PartyID) (*planning.Plan, error) {
+func (s *Reports) PlanReclaim(ctx context.Context, t stock.Target, association ledger.PartyID) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err

@@ -105,7 +105,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		r.Details = details
 	}
 	if r.earlierReport != "" {
-		if r.Goods.EarlierItem, err = s.itemOfReport(ctx, r.earlierReport); err != nil {
+		if r.Goods.EarlierItem, err = s.arrivals.itemOfReport(ctx, r.earlierReport); err != nil {
 			return nil, err
 		}
 	}
@@ -148,19 +148,19 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 			return nil, err
 		}
 		p.WarnListed(p.Goods, listed)
-		if err := s.warnOfLookalikes(p, r); err != nil {
+		if err := s.arrivals.warnOfLookalikes(p, r); err != nil {
 			return nil, err
 		}
 	}
-	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
+	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.arrivals.checkEarlier(ctx, p, r)); err != nil {
 		return nil, err
 	}
 	*p.Change() = planning.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods), Invoice: r.Purchase.File}
-	if err := s.restock(ctx, p, r); err != nil {
+	if err := s.arrivals.restock(ctx, p, r); err != nil {
 		return nil, err
 	}
 	if isDelivery := p.Change().Restocks != (ledger.ItemID{}); !isDelivery {
-		if err := s.checkStockNumber(ctx, r.Stock); err != nil {
+		if err := s.arrivals.checkStockNumber(ctx, r.Stock); err != nil {
 			return nil, err
 		}
 	}

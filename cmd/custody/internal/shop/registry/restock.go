@@ -20,7 +20,7 @@ import (
 const DeliveredBefore fault.Code = "delivered-before"
 
 // restock makes a registration a further delivery, if it is meant as one.
-func (s *Service) restock(ctx context.Context, p *planning.Plan, r Registration) error {
+func (s *arrivalChecks) restock(ctx context.Context, p *planning.Plan, r Registration) error {
 	switch fits := r.Stock != "" && format.IsJewelryOrMetal(r.Goods); {
 	case r.Delivery && !fits:
 		return fault.New(fault.Invalid, "delivery", "expected jewelry or metal with a stock number; give stones a number of their own")

@@ -14,7 +14,7 @@ import (
 // checkStockNumber refuses the number of goods that the business still has. The ledger refuses only a number that goods
 // were registered under; it does not know the numbers that the book gave to purchases, parts and renumbered goods.
 // Both refusals have the same reason, so that a script needs to handle only one.
-func (s *Service) checkStockNumber(ctx context.Context, stock string) error {
+func (s *arrivalChecks) checkStockNumber(ctx context.Context, stock string) error {
 	other, err := s.goodsNumbered(stock)
 	if other == nil {
 		return err
@@ -35,7 +35,7 @@ func (s *Service) checkStockNumber(ctx context.Context, stock string) error {
 }
 
 // goodsNumbered returns goods that have a stock number and are not gone, or nil if there are none.
-func (s *Service) goodsNumbered(stock string) (*book.Row, error) {
+func (s *arrivalChecks) goodsNumbered(stock string) (*book.Row, error) {
 	if stock == "" {
 		return nil, nil
 	}

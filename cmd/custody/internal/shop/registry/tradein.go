@@ -31,7 +31,7 @@ const (
 const reportBytesMax = 32
 
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
-func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
+func (s *arrivalChecks) itemOfReport(ctx context.Context, report string) ([]byte, error) {
 	id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone)
 	if book.IsFailedRead(err) {
 		return nil, err
@@ -61,7 +61,7 @@ func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, erro
 }
 
 // checkEarlier warns if a trade-in is reported missing, or if the business could continue its earlier record.
-func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registration) error {
+func (s *arrivalChecks) checkEarlier(ctx context.Context, p *planning.Plan, r Registration) error {
 	if len(r.Goods.EarlierItem) == 0 {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registra
 }
 
 // warnOfLookalikes warns if purchased goods may be the business's own, whose bad news a new record would lack.
-func (s *Service) warnOfLookalikes(p *planning.Plan, r Registration) error {
+func (s *arrivalChecks) warnOfLookalikes(p *planning.Plan, r Registration) error {
 	if r.Purchase.Supplier == "" || len(r.Goods.EarlierItem) > 0 {
 		return nil
 	}

@@ -25,7 +25,7 @@ import (
 const tradeInPercentMax = 5
 
 // compareEarlier says what the earlier record of a trade-in describes, and warns if the goods are different.
-func (s *Service) compareEarlier(ctx context.Context, p *planning.Plan, goods *custodyv1.ItemRegister, token string) error {
+func (s *arrivalChecks) compareEarlier(ctx context.Context, p *planning.Plan, goods *custodyv1.ItemRegister, token string) error {
 	const signed = "You sign, for good, that these are the goods of that record."
 	earlier, err := s.earlierRecord(ctx, wire.ItemID(goods.EarlierItem), token)
 	if err != nil {
@@ -71,7 +71,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *planning.Plan, goods *c
 }
 
 // warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
-func (s *Service) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledger.ItemID, record *summary.Summary) error {
+func (s *arrivalChecks) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledger.ItemID, record *summary.Summary) error {
 	l, err := s.core.Stock.ItemOrNil(item)
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledg
 }
 
 // earlierRecord returns the verified summary that a link shows, or that the business may read. Otherwise it returns nil.
-func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*summary.Summary, error) {
+func (s *arrivalChecks) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*summary.Summary, error) {
 	ctx, cancel := context.WithTimeout(ctx, records.NewsTimeout)
 	defer cancel()
 	if _, err := ledger.ParseShareLink(token); err != nil {

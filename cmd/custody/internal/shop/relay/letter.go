@@ -130,7 +130,7 @@ func (s *Service) queueStates(c *customer, lines []*line) error {
 		}
 	}
 	sent := book.StatesSent.Note(c.id(), fmt.Sprintf("%.8x", sha256.Sum256([]byte(book.JSONText(l.Lines)))))
-	if was, err := s.book.Stored(sent.Slot()); err != nil || was == sent.Value || !s.shipping.ReadsRequests(c.Member) {
+	if was, err := s.book.Stored(sent.Slot()); err != nil || was == sent.Value || !s.shipments.ReadsRequests(c.Member) {
 		return err
 	}
 	return s.core.WriteNotes(append(s.queue(c.id(), c.Member, l), sent)...)
@@ -138,7 +138,7 @@ func (s *Service) queueStates(c *customer, lines []*line) error {
 
 // TakesMail reports whether some gaps are in the goods of one member, whose program takes requests by mail.
 func (s *Service) TakesMail(gaps []*origin.Material) bool {
-	return s.shipping.ReadsRequests(origin.MemberOf(gaps))
+	return s.shipments.ReadsRequests(origin.MemberOf(gaps))
 }
 
 // Route is the way in which a supplier is asked.
@@ -220,7 +220,7 @@ func (s *Service) post(ctx context.Context) {
 		var u unposted
 		done := json.Unmarshal([]byte(text), &u) != nil || len(u.Letter.Lines) == 0 || s.core.Now().Sub(u.Since) > postedFor
 		if !done {
-			done, _ = s.shipping.SendLetters(ctx, mail.Letter{
+			done, _ = s.mail.SendLetters(ctx, mail.Letter{
 				To: u.To, ID: mail.IDOf(text), Trade: ledger.EventID(u.Letter.Lines[0].Sale), Body: []byte(letterFormat + book.JSONText(u.Letter)),
 			})
 		}

@@ -22,16 +22,19 @@ const UnknownCustomer fault.Code = "unknown-customer"
 
 // Service deals with customers' requests.
 type Service struct {
-	core     *dealer.Core
-	book     *book.Book
-	supplier *origin.Suppliers
-	shipping *shipping.Service
-	papers   *papers.Service
+	core      *dealer.Core
+	book      *book.Book
+	supplier  *origin.Suppliers
+	shipments *shipping.Shipments
+	mail      *shipping.Mail
+	papers    *papers.Service
 
 	updating sync.Mutex
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, suppliers *origin.Suppliers, shipping *shipping.Service, papers *papers.Service) *Service {
-	return &Service{core: core, book: core.Book, supplier: suppliers, shipping: shipping, papers: papers}
+func New(
+	core *dealer.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, mail *shipping.Mail, papers *papers.Service,
+) *Service {
+	return &Service{core: core, book: core.Book, supplier: supplier, shipments: shipments, mail: mail, papers: papers}
 }

@@ -93,7 +93,7 @@ func form8300Flags(signs format.Locale, linked []book.Trade) []string {
 }
 
 // CashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
-func (s *Service) CashReminder(sale book.Trade) string {
+func (s *Trades) CashReminder(sale book.Trade) string {
 	if len(inCash(sale)) == 0 {
 		return ""
 	}
@@ -128,7 +128,7 @@ func (s *Service) CashReminder(sale book.Trade) string {
 }
 
 // OwnCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
-func (s *Service) OwnCountry() (string, error) {
+func (s *Trades) OwnCountry() (string, error) {
 	if own, err := s.book.Business(); own.Country != "" || err != nil {
 		return own.Country, err
 	}

@@ -60,7 +60,7 @@ func setOff(sales []book.Trade) {
 }
 
 // allSales returns the recorded sales by date, with credits set off.
-func (s *Service) allSales() ([]book.Trade, error) {
+func (s *Trades) allSales() ([]book.Trade, error) {
 	all, err := s.core.Lineage.Trades(book.Sales)
 	setOff(all)
 	return all, err
@@ -68,7 +68,7 @@ func (s *Service) allSales() ([]book.Trade, error) {
 
 // PayInvoice notes one payment for the invoice that r.Sale names. It pays the open lines in their order; without an
 // amount, all of them.
-func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
+func (s *Payments) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
 	return s.core.Outbox.Once(ctx, r.Key, func() (*outbox.Result, error) {
 		lines, open, err := s.openLines(r.Sale)
 		if err != nil {
@@ -95,10 +95,10 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Res
 		whole := lines[0] // cash limits look at the payment as one
 		whole.Payments = slices.Clone(whole.Payments)
 		r.Amount = amount
-		if err := s.appendPayment(&whole, r.Payment); err != nil {
+		if err := s.trades.appendPayment(&whole, r.Payment); err != nil {
 			return nil, err
 		}
-		result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", text, s.CashReminder(whole))}}
+		result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", text, s.trades.CashReminder(whole))}}
 		return result, s.storePayments(r, result, func(t *book.Tx) {
 			p := whole.Payments[len(whole.Payments)-1]
 			for i, share := range shareOut(amount, lines) {
@@ -116,10 +116,10 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Res
 }
 
 // openLines returns the sales of an invoice that are not paid in full, and their sum.
-func (s *Service) openLines(invoice string) (lines []book.Trade, open money.Price, err error) {
-	all, err := s.allSales()
+func (s *Payments) openLines(invoice string) (lines []book.Trade, open money.Price, err error) {
+	all, err := s.trades.allSales()
 	if err == nil {
-		all, err = s.WithWaitingSales(all)
+		all, err = s.trades.WithWaitingSales(all)
 	}
 	if err != nil {
 		return nil, open, err

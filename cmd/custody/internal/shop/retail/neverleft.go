@@ -16,7 +16,7 @@ const (
 
 // CheckNeverLeft returns nil if the ledger can still record that released goods never left. Otherwise the error has the
 // code account.OldRules or VoidTooLate, unless no node answered.
-func (s *Service) CheckNeverLeft(ctx context.Context, v *custodyv1.ItemView) error {
+func (s *Returns) CheckNeverLeft(ctx context.Context, v *custodyv1.ItemView) error {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "recording that goods never left"); err != nil {
 		return err
 	}

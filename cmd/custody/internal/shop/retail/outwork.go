@@ -64,7 +64,7 @@ func planEach(
 }
 
 // planMadeOutside plans taking goods back as the one piece that a non-member has made of them.
-func (s *Service) planMadeOutside(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
+func (s *Returns) planMadeOutside(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
 	steps, names, err := planEach(t, in.With, func(t stock.Target) (*planning.Plan, error) {
 		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
 		if err == nil && s.core.SoldToCustomer(p.Goods.Raw().View) {

@@ -58,7 +58,7 @@ func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
 }
 
 // mismatch says why the last payment of a sale looks like a mistake, or returns "".
-func (s *Service) mismatch(sale book.Trade) string {
+func (s *Trades) mismatch(sale book.Trade) string {
 	signs := s.core.Signs()
 	price, known := owed(sale)
 	currency := sale.Price.Currency()
@@ -102,7 +102,7 @@ func sumOf(payments []book.Payment) (sum money.Sum) {
 	return sum
 }
 
-func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
+func (s *Trades) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (r PaymentRequest) number() string { return stock.NumberIn(r.Name) }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
-func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
+func (s *Payments) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
 	isSoldAgain, err := s.soldAgainUnbooked(r.Item)
 	if err != nil {
 		return nil, err
@@ -167,7 +167,7 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, er
 }
 
 // ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
-func (s *Service) ChangePayments(
+func (s *Payments) ChangePayments(
 	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*outbox.Result, error),
 ) (*outbox.Result, error) {
 	return s.core.Outbox.Once(ctx, r.Key, func() (*outbox.Result, error) {
@@ -180,7 +180,7 @@ func (s *Service) ChangePayments(
 }
 
 // AddPayment adds a payment to the sale that it fits. Call it from ChangePayments.
-func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
+func (s *Payments) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 	sale, err := saleToPay(sales)
 	if err != nil {
 		return nil, err
@@ -189,12 +189,12 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Resu
 }
 
 // payOne adds a payment to one trade. The result's text ends with the remark.
-func (s *Service) payOne(r PaymentRequest, sale book.Trade, remark string) (*outbox.Result, error) {
+func (s *Payments) payOne(r PaymentRequest, sale book.Trade, remark string) (*outbox.Result, error) {
 	payment, err := s.acceptPayment(&sale, r)
 	if err != nil {
 		return nil, err
 	}
-	text := words.Join(" ", s.paymentText(sale, sale.Item.String()), s.CashReminder(sale), remark)
+	text := words.Join(" ", s.paymentText(sale, sale.Item.String()), s.trades.CashReminder(sale), remark)
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: sale.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, payment)
@@ -208,20 +208,20 @@ func (s *Service) payOne(r PaymentRequest, sale book.Trade, remark string) (*out
 
 // acceptPayment completes the payment of a request, and appends it to a sale. A payment that does not fit the price is
 // an error until the request accepts the warning.
-func (s *Service) acceptPayment(sale *book.Trade, r PaymentRequest) (none book.Payment, _ error) {
+func (s *Payments) acceptPayment(sale *book.Trade, r PaymentRequest) (none book.Payment, _ error) {
 	if r.Key.ID != "" {
 		r.ID = r.Key.ID + " " + r.Key.Digest
 	}
-	if err := s.appendPayment(sale, r.Payment); err != nil {
+	if err := s.trades.appendPayment(sale, r.Payment); err != nil {
 		return none, err
 	}
-	if text := s.mismatch(*sale); text != "" && !slices.Contains(r.Accepted, planning.PaymentMismatch) {
+	if text := s.trades.mismatch(*sale); text != "" && !slices.Contains(r.Accepted, planning.PaymentMismatch) {
 		return none, fault.New(planning.PaymentMismatch, "", "%s", text)
 	}
 	return sale.Payments[len(sale.Payments)-1], nil
 }
 
-func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
+func (s *Payments) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	requests, err := s.core.Outbox.PendingRequests()
 	if err != nil {
 		return nil, err
@@ -238,7 +238,7 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	if err != nil {
 		return nil, err
 	}
-	if sales, err = s.withSalesUnder(r.Name, sales); err != nil {
+	if sales, err = s.trades.withSalesUnder(r.Name, sales); err != nil {
 		return nil, err
 	}
 	if len(sales) == 0 {
@@ -248,7 +248,7 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 }
 
 // goodsMeant names the goods of a request, for an error.
-func (s *Service) goodsMeant(r PaymentRequest) string {
+func (s *Payments) goodsMeant(r PaymentRequest) string {
 	if r.Item == (ledger.ItemID{}) {
 		return words.OneLine(r.number())
 	}
@@ -310,7 +310,7 @@ func severalSales(problem string, sales []book.Trade) error {
 }
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
-func (s *Service) paymentText(sale book.Trade, goods string) string {
+func (s *Payments) paymentText(sale book.Trade, goods string) string {
 	signs := s.core.Signs()
 	last := sale.Payments[len(sale.Payments)-1]
 	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, goods)

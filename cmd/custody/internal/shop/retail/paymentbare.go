@@ -14,7 +14,7 @@ import (
 
 // AdoptSale is for an edit of an item's last sale. If only the ledger has that sale, it adds it to the book, without
 // customer and price.
-func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
+func (s *Payments) AdoptSale(ctx context.Context, item ledger.ItemID) error {
 	sales, err := s.payableSales(item)
 	if err != nil {
 		return err
@@ -28,7 +28,7 @@ func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
 
 // addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
 // row has no customer and no price. It merges with that of the computer that signed, should that arrive.
-func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
+func (s *Payments) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
 	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
 	if err != nil || p.Record() == nil || !s.core.IsMe(p.Record().View.GetCustody().GetOutside().GetReleasedBy()) {
 		return false, nil // without a node, the book's answer stands
@@ -53,7 +53,7 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 }
 
 // soldAgainUnbooked reports whether an item is gone, although its last sale in the book was taken back.
-func (s *Service) soldAgainUnbooked(item ledger.ItemID) (bool, error) {
+func (s *Payments) soldAgainUnbooked(item ledger.ItemID) (bool, error) {
 	sales, err := s.payableSales(item)
 	if err != nil || len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
 		return false, err

@@ -16,7 +16,7 @@ import (
 
 // payWholeSale is AddPayment for a person's payment, which is for the sale as the customer knows it. If that sale has
 // several parts, the payment is compared with their total, and is shared out among them.
-func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
+func (s *Payments) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 	// Choose the sale by what is open for all of its parts.
 	var totals []book.Trade
 	partsByEvent := map[string][]book.Trade{}
@@ -57,7 +57,7 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 
 	// The limits on cash apply to the payment as a whole.
 	named.Payments = append(slices.Clone(named.Payments), payment)
-	text := words.Join(" ", s.paymentText(total, "the sale of "+goodsOfSales(parts)), s.CashReminder(named), remark)
+	text := words.Join(" ", s.paymentText(total, "the sale of "+goodsOfSales(parts)), s.trades.CashReminder(named), remark)
 	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: named.Item}}
 	share := book.Payment{At: payment.At, Means: payment.Means, Note: payment.Note, ShareOf: cmp.Or(payment.ID, rand.Text())}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
@@ -72,7 +72,7 @@ func (s *Service) payWholeSale(r PaymentRequest, sales []book.Trade) (*outbox.Re
 
 // checkNothingOffered refuses a payment under a stock number if a member has yet to accept some of its pieces. The
 // payment is then more likely that member's than a second one for a sale that is paid.
-func (s *Service) checkNothingOffered(number string) error {
+func (s *Payments) checkNothingOffered(number string) error {
 	h, err := s.core.Holdings.Of(number)
 	if err != nil {
 		return err
@@ -102,8 +102,8 @@ func saleToPayUnder(r PaymentRequest, sales []book.Trade) (sale book.Trade, rema
 
 // payableParts returns a sale, followed by its other parts. It returns the sale alone if the goods came back, or if the
 // amounts of the parts cannot be added up.
-func (s *Service) payableParts(sale book.Trade) ([]book.Trade, error) {
-	others, err := s.OtherParts(sale)
+func (s *Payments) payableParts(sale book.Trade) ([]book.Trade, error) {
+	others, err := s.trades.OtherParts(sale)
 	if err != nil {
 		return nil, err
 	}

@@ -22,11 +22,11 @@ import (
 
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
 // and day, as far as they are set. It does not choose between payments that differ.
-func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
+func (s *Payments) RemovePayment(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
 	return s.ChangePayments(ctx, r, s.removePayment)
 }
 
-func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
+func (s *Payments) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 	// As for a new payment, the item that has the number goes before earlier sales under that number.
 	earlier, rest := splitAtItem(sales, r.Item)
 	found, choices, err := s.findPayment(r, rest)
@@ -64,7 +64,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.R
 }
 
 // findPayment returns the last payment of some sales that fits a request, and a description of each payment that fits.
-func (s *Service) findPayment(r PaymentRequest, sales []book.Trade) (found notedPayment, choices []string, _ error) {
+func (s *Payments) findPayment(r PaymentRequest, sales []book.Trade) (found notedPayment, choices []string, _ error) {
 	for _, sale := range sales {
 		payments, err := s.paymentsMeant(r, sale)
 		if err != nil {
@@ -94,8 +94,8 @@ type notedPayment struct {
 // paymentsMeant returns the payments of a sale that fit a request. A payment that was divided among the parts of the
 // sale is meant as a whole if the request has the number that the sale was made under, or the whole amount.
 // Otherwise only the named part's share is meant.
-func (s *Service) paymentsMeant(r PaymentRequest, sale book.Trade) (meant []notedPayment, _ error) {
-	others, err := s.OtherParts(sale)
+func (s *Payments) paymentsMeant(r PaymentRequest, sale book.Trade) (meant []notedPayment, _ error) {
+	others, err := s.trades.OtherParts(sale)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ type PurchaseRecord struct {
 }
 
 // Purchases lists purchases, oldest first. It asks no node.
-func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
+func (s *Trades) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
 	records, _, err := s.LatestPurchases(q, math.MaxInt)
 	slices.Reverse(records)
 	return records, err
@@ -42,7 +42,7 @@ func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
 
 // LatestPurchases returns up to limit of Purchases, the latest first, and the number of earlier ones.
 // That number includes any whose registration was taken back.
-func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
+func (s *Trades) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
 	if err := q.check(); err != nil {
 		return nil, 0, err
 	}
@@ -141,7 +141,7 @@ type CostRequest struct {
 }
 
 // SetCost completes or corrects a purchase in the book. Nothing is signed or sent.
-func (s *Service) SetCost(r CostRequest) error {
+func (s *Trades) SetCost(r CostRequest) error {
 	if r.Cost.IsZero() && r.Invoice == "" {
 		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
 	}

@@ -47,7 +47,7 @@ func (sale WaitingSale) setting() book.Setting {
 
 func (sale WaitingSale) isOfLot() bool { return sale.Queue != nil && sale.Queue.Count > 0 }
 
-func (s *Service) goodsOf(sale WaitingSale) string {
+func (s *Trades) goodsOf(sale WaitingSale) string {
 	return sale.inBrief().Goods(s.core.ItemName(sale.Item))
 }
 
@@ -219,7 +219,7 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, err
 			return nil, err
 		}
 	}
-	switch recorded, sold, err := s.recordedSale(item); {
+	switch recorded, sold, err := s.trades.recordedSale(item); {
 	case err != nil:
 		return nil, err
 	case sold: // the copy may not show it yet
@@ -247,7 +247,7 @@ func (s *Service) checkNotPending(item ledger.ItemID) error {
 
 // findRest completes a queued sale, and follows its lot to what later splits have left. The note of a rest is stored
 // together with the sale that made it, so a computer that lacks the news of a recorded sale cannot record it again.
-func (s *Service) findRest(sale *WaitingSale) (err error) {
+func (s *Trades) findRest(sale *WaitingSale) (err error) {
 	q := sale.Queue
 	if q.local, err = s.book.Setting(sale.setting()); err != nil {
 		return err

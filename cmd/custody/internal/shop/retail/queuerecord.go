@@ -77,13 +77,13 @@ func (s *Service) whyQueued(sale WaitingSale, clash SaleClash) string {
 
 // QueueWarnings returns a warning if queued sales need a person.
 func (s *Service) QueueWarnings() ([]business.Warning, error) {
-	sales, err := s.WaitingSales()
+	sales, err := s.trades.WaitingSales()
 	var held []string
 	for _, sale := range sales {
 		if sale.Queue == nil {
 			continue
 		}
-		clash, err := s.clashOf(sale, sales)
+		clash, err := s.trades.clashOf(sale, sales)
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +105,7 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 	if err := s.catchUp(ctx); err != nil {
 		return nil, err
 	}
-	all, err := s.WaitingSales()
+	all, err := s.trades.WaitingSales()
 	if err != nil {
 		return nil, err
 	}
@@ -113,12 +113,12 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 		if named, _ := chooseSales([]book.Trade{sale.trade()}, which, ""); sale.Queue == nil || len(named) == 0 {
 			continue
 		}
-		clash, err := s.clashOf(sale, all)
+		clash, err := s.trades.clashOf(sale, all)
 		if err != nil {
 			return nil, err
 		}
 		if !clash.MayRecord() {
-			return nil, fault.New(stock.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
+			return nil, fault.New(stock.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.trades.goodsOf(sale), clashTexts[clash]).
 				With("item", s.core.ItemName(item))
 		}
 		return s.planRecording(ctx, sale)
@@ -200,7 +200,7 @@ func (s *Service) RecordQueued(ctx context.Context) error {
 
 // nextQueued returns a sale that this computer has queued, that is not among those tried, and that clashes with nothing.
 func (s *Service) nextQueued(tried map[ledger.EventID]bool) (next WaitingSale, found bool, _ error) {
-	all, err := s.WaitingSales()
+	all, err := s.trades.WaitingSales()
 	if err != nil {
 		return WaitingSale{}, false, err
 	}
@@ -208,7 +208,7 @@ func (s *Service) nextQueued(tried map[ledger.EventID]bool) (next WaitingSale, f
 		if sale.Queue == nil || sale.Queue.local != queuedHere || tried[sale.id] {
 			continue
 		}
-		if clash, err := s.clashOf(sale, all); clash == "" || err != nil {
+		if clash, err := s.trades.clashOf(sale, all); clash == "" || err != nil {
 			return sale, err == nil, err
 		}
 	}

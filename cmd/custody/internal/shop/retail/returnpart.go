@@ -24,7 +24,7 @@ import (
 const KeptPiecesResold fault.Code = "kept-pieces-resold"
 
 // planReturnOfPart turns the plan that takes back all pieces of an item into one that takes back only some.
-func (s *Service) planReturnOfPart(ctx context.Context, back *planning.Plan, in TakingIn) (*planning.Plan, error) {
+func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in TakingIn) (*planning.Plan, error) {
 	goods, view := back.Goods, back.Goods.Raw().View
 	sold := holding.Pieces(goods)
 	switch {
@@ -87,7 +87,7 @@ func (s *Service) planReturnOfPart(ctx context.Context, back *planning.Plan, in 
 }
 
 // standingSale returns the sale under which a customer has an item.
-func (s *Service) standingSale(goods *stock.Item) (book.Trade, error) {
+func (s *Returns) standingSale(goods *stock.Item) (book.Trade, error) {
 	sales, err := s.book.TradesOf(goods.ID, book.CustomerSales)
 	if err != nil {
 		return book.Trade{}, err

@@ -34,13 +34,13 @@ type SaleEdit struct {
 }
 
 // FindSale returns the recorded sale of an item that a buyer, invoice or event id names, or else its last one.
-func (s *Service) FindSale(item ledger.ItemID, named string) (SaleRecord, error) {
+func (s *Payments) FindSale(item ledger.ItemID, named string) (SaleRecord, error) {
 	sale, err := s.saleToEdit(PaymentRequest{Item: item, Sale: named})
 	sale.Credits = nil // an edit is of the price before credits
 	return newSale(sale, nil), err
 }
 
-func (s *Service) saleToEdit(r PaymentRequest) (none book.Trade, err error) {
+func (s *Payments) saleToEdit(r PaymentRequest) (none book.Trade, err error) {
 	sales, err := s.salesMeant(r)
 	if err != nil {
 		return none, err
@@ -57,7 +57,7 @@ func (s *Service) saleToEdit(r PaymentRequest) (none book.Trade, err error) {
 
 // EditSale corrects a sale, keeps the earlier values, and describes the result. Nothing is signed. If the payments
 // would not fit the price, it goes on only if confirm returns nil.
-func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(business.Warning) error) (string, error) {
+func (s *Payments) EditSale(ctx context.Context, e SaleEdit, confirm func(business.Warning) error) (string, error) {
 	if e.Sale == "" {
 		if err := s.AdoptSale(ctx, e.Item); err != nil {
 			return "", err
@@ -70,7 +70,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 	if err != nil {
 		return "", err
 	}
-	others, err := s.OtherParts(was)
+	others, err := s.trades.OtherParts(was)
 	if err != nil {
 		return "", err
 	}
@@ -79,7 +79,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 		return "", err
 	}
 	if len(now.Payments) > 0 && (!now.Price.Equal(was.Price) || !reflect.DeepEqual(now.Payments, was.Payments)) {
-		if text := s.mismatch(now); text != "" {
+		if text := s.trades.mismatch(now); text != "" {
 			if err := confirm(business.Warning{Code: planning.PaymentMismatch, Message: text}); err != nil {
 				return "", err
 			}
@@ -98,7 +98,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(busines
 }
 
 // edited returns the sale after an edit. New payments have no id.
-func (s *Service) edited(was book.Trade, e SaleEdit) (now book.Trade, err error) {
+func (s *Payments) edited(was book.Trade, e SaleEdit) (now book.Trade, err error) {
 	now = was
 	now.Name = cmp.Or(strings.TrimSpace(e.Customer), was.Name)
 	now.Address = cmp.Or(strings.TrimSpace(e.Address), was.Address)
@@ -140,7 +140,7 @@ func (s *Service) edited(was book.Trade, e SaleEdit) (now book.Trade, err error)
 		}
 		p.At = old.At
 		p.Note = old.Note
-		if err := s.appendPayment(&now, p); err != nil {
+		if err := s.trades.appendPayment(&now, p); err != nil {
 			return now, fault.At("paid", err)
 		}
 		if added := &now.Payments[len(now.Payments)-1]; added.Means == old.Means && added.Amount.Equal(old.Amount) {
@@ -170,7 +170,7 @@ func storeEdit(t *book.Tx, was, now book.Trade) {
 	}
 }
 
-func (s *Service) describeEdit(was, now book.Trade) string {
+func (s *Payments) describeEdit(was, now book.Trade) string {
 	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(s.core.Signs(), now) + "."
 	if unpaid := Unpaid(now); !unpaid.IsZero() && now.TakenBack.IsZero() {
 		text += " " + s.core.Signs().Price(unpaid) + " is still to be paid."
@@ -178,11 +178,11 @@ func (s *Service) describeEdit(was, now book.Trade) string {
 	if now.Name != was.Name && was.Name != "" {
 		text += " If a certificate names the earlier customer, print a new one."
 	}
-	return words.Join(" ", text, s.CashReminder(now))
+	return words.Join(" ", text, s.trades.CashReminder(now))
 }
 
 // unchangedParts describes the other parts of a sale that an edit has left alone, or returns "".
-func (s *Service) unchangedParts(others []book.Trade) string {
+func (s *Payments) unchangedParts(others []book.Trade) string {
 	var parts []string
 	for _, part := range others {
 		parts = append(parts, s.core.ItemName(part.Item)+" ("+DescribeSale(s.core.Signs(), part)+")")
@@ -203,7 +203,7 @@ func DescribeSale(signs format.Locale, sale book.Trade) string {
 }
 
 // CheckDisclosure refuses to prove the buyer that a sale commits to if the book knows that to be wrong.
-func (s *Service) CheckDisclosure(o book.Opening) error {
+func (s *Payments) CheckDisclosure(o book.Opening) error {
 	switch sale, voided, err := s.book.Sale(o.Event); {
 	case voided:
 		return fault.New(fault.Invalid, "", "this sale was voided, so the file would show a buyer who bought nothing; choose a sale that stands")

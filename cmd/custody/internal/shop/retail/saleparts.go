@@ -14,7 +14,7 @@ import (
 
 // salesUnder returns the standing sales of holding.Holding.Sales, with their credits set off, followed by the waiting sales
 // under the same number.
-func (s *Service) salesUnder(number string) ([]book.Trade, error) {
+func (s *Trades) salesUnder(number string) ([]book.Trade, error) {
 	h, err := s.core.Holdings.Of(number)
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (s *Service) salesUnder(number string) ([]book.Trade, error) {
 // withSalesUnder adds to the sales of an item the other sales that were made under a stock number, and still stand.
 // The result is in the order of the ledger, with waiting sales last. A sale in several parts is represented by one
 // part, which is that of the item if there is such a part.
-func (s *Service) withSalesUnder(name string, own []book.Trade) ([]book.Trade, error) {
+func (s *Trades) withSalesUnder(name string, own []book.Trade) ([]book.Trade, error) {
 	others, err := s.salesUnder(name)
 	if err != nil || len(others) == 0 {
 		return own, err
@@ -74,7 +74,7 @@ func splitAtItem(sales []book.Trade, item ledger.ItemID) (earlier, rest []book.T
 }
 
 // OtherParts returns the other trades of a sale in several parts, except for those that were voided or taken back.
-func (s *Service) OtherParts(sale book.Trade) ([]book.Trade, error) {
+func (s *Trades) OtherParts(sale book.Trade) ([]book.Trade, error) {
 	if holding.MarkOf(sale).Sale == "" {
 		return nil, nil
 	}

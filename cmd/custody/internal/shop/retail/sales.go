@@ -90,7 +90,7 @@ func (q SalesQuery) check() error {
 }
 
 // Sales lists the sales to customers and to members. It needs no node.
-func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
+func (s *Trades) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err := q.check(); err != nil {
 		return nil, err
 	}

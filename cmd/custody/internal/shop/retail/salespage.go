@@ -19,7 +19,7 @@ type ListedSale struct {
 
 // SalesPage returns up to limit sales, the latest first, that follow a Position; "" is the start. Unlike Sales, it
 // leaves out a customer's sales that the query does not name. It needs no node.
-func (s *Service) SalesPage(q SalesQuery, after string, limit int) ([]ListedSale, error) {
+func (s *Trades) SalesPage(q SalesQuery, after string, limit int) ([]ListedSale, error) {
 	if err := q.check(); err != nil {
 		return nil, err
 	}

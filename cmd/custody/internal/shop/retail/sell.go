@@ -226,10 +226,10 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
 		payment.At = cmp.Or(payment.At, to.Day)
-		if err := s.appendPayment(&sale, payment); err != nil {
+		if err := s.trades.appendPayment(&sale, payment); err != nil {
 			return fault.At("paid", err)
 		}
-		if text := s.mismatch(sale); text != "" {
+		if text := s.trades.mismatch(sale); text != "" {
 			p.Warn(business.Warning{Code: planning.PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
@@ -242,7 +242,7 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	if to.mark.Sale != "" { // see remarksOnWhole
 		return nil
 	}
-	if reminder := s.CashReminder(sale); reminder != "" {
+	if reminder := s.trades.CashReminder(sale); reminder != "" {
 		p.Note(reminder)
 	}
 	return nil
@@ -268,7 +268,7 @@ type TakingIn struct {
 }
 
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
-func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
+func (s *Returns) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
 	if len(in.With)+len(in.Add) > 0 {
 		if in.Part > 0 {
 			return nil, fault.New(fault.Invalid, "part", "a piece that a setter has made comes back whole; leave the part out")
@@ -324,7 +324,7 @@ func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 }
 
 // mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
-func (s *Service) mentionRepair(ctx context.Context, p *planning.Plan) error {
+func (s *Returns) mentionRepair(ctx context.Context, p *planning.Plan) error {
 	fromVendor := p.Goods.Outgoing != nil && p.Goods.Outgoing.Purpose == book.ForReturn
 	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Goods.Raw().View) {
 		return nil

@@ -87,7 +87,7 @@ func (s *Service) remarksOnWhole(parts []*planning.Plan, whole Sale) []string {
 	for _, p := range parts {
 		sale.Payments = append(sale.Payments, p.Change().Trade.Payments...)
 	}
-	if reminder := s.CashReminder(sale); reminder != "" {
+	if reminder := s.trades.CashReminder(sale); reminder != "" {
 		remarks = append(remarks, reminder)
 	}
 	return remarks

@@ -55,7 +55,7 @@ func (r *SalesRecords) Totals(q SalesQuery) (t Totals) {
 func (s SaleRecord) Aside() string { return words.Join("; ", s.Note, s.creditRemarks()) }
 
 // PurchaseTotals adds up what Purchases lists, less the credits. It does not read the goods on the shelf.
-func (s *Service) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
+func (s *Trades) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
 	credits, creditsErr := s.book.Credits()
 	gone, goneErr := s.book.Rows(book.In(book.Gone))
 	all, err := s.book.Trades(book.Purchases)

@@ -71,7 +71,7 @@ func (all WaitingSales) Of(item ledger.ItemID) WaitingSales {
 }
 
 // WaitingSales returns the sales that are not on the ledger yet.
-func (s *Service) WaitingSales() (all WaitingSales, err error) {
+func (s *Trades) WaitingSales() (all WaitingSales, err error) {
 	notes, err := s.book.WaitingSales()
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (s *Service) WaitingSales() (all WaitingSales, err error) {
 
 // findMemo sets a sale's offer, and follows lost goods to the id under which they were received again. The note stays
 // as it is, because a rewritten one could undo another computer's cancellation in a merge.
-func (s *Service) findMemo(sale *WaitingSale) error {
+func (s *Trades) findMemo(sale *WaitingSale) error {
 	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
 		seen[sale.Item] = true
 		offers, err := s.book.OffersOn(sale.Item)
@@ -125,7 +125,7 @@ func (s *Service) findMemo(sale *WaitingSale) error {
 }
 
 // memoAmong returns the offer with an id. If the ledger has lost that, it returns a memo that was sent in its place, or nil.
-func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book.Offer) {
+func (s *Trades) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book.Offer) {
 	for _, o := range offers {
 		switch {
 		case o.Event.ID == id:
@@ -140,7 +140,7 @@ func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book
 }
 
 // SalesInBrief returns the waiting sales in the form that the core needs for lists and plans.
-func (s *Service) SalesInBrief() ([]stock.WaitingSale, error) {
+func (s *Trades) SalesInBrief() ([]stock.WaitingSale, error) {
 	sales, err := s.WaitingSales()
 	return sales.inBrief(), err
 }
@@ -175,7 +175,7 @@ func (s *Service) CancelWaitingSale(
 		return "", err
 	}
 	defer unlock()
-	all, err := s.WaitingSales()
+	all, err := s.trades.WaitingSales()
 	if err != nil {
 		return "", err
 	}
@@ -225,7 +225,7 @@ func (s *Service) CancelWaitingSale(
 
 // cancelText says what canceling one of an item's sales does.
 func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) (string, error) {
-	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.goodsOf(sale), customerOf(sale.Trade))
+	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.trades.goodsOf(sale), customerOf(sale.Trade))
 	var payments, others []string
 	for _, p := range sale.paid {
 		payments = append(payments, newPayment(p).String())
@@ -233,7 +233,7 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) (string, erro
 	if payments != nil {
 		text += " Payments removed from your book: " + strings.Join(payments, ", ") + "."
 	}
-	clash, err := s.clashOf(sale, sales)
+	clash, err := s.trades.clashOf(sale, sales)
 	if err != nil {
 		return "", err
 	}
@@ -246,7 +246,7 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) (string, erro
 	if sale.isOfLot() {
 		return text, nil
 	}
-	recorded, isSold, err := s.recordedSale(sale.Item)
+	recorded, isSold, err := s.trades.recordedSale(sale.Item)
 	if err != nil {
 		return "", err
 	}
@@ -268,7 +268,7 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) (string, erro
 }
 
 // recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
-func (s *Service) recordedSale(item ledger.ItemID) (sale book.Trade, found bool, _ error) {
+func (s *Trades) recordedSale(item ledger.ItemID) (sale book.Trade, found bool, _ error) {
 	sales, err := s.book.TradesOf(item, book.CustomerSales)
 	if err != nil || len(sales) == 0 {
 		return book.Trade{}, false, err
@@ -304,7 +304,7 @@ var clashTexts = map[SaleClash]string{
 	LotChanged:          "its lot was divided or used on another computer, perhaps for this very sale",
 }
 
-func (s *Service) clashOf(sale WaitingSale, all WaitingSales) (SaleClash, error) {
+func (s *Trades) clashOf(sale WaitingSale, all WaitingSales) (SaleClash, error) {
 	line, err := s.core.Stock.ItemOrNil(sale.Item)
 	if err != nil {
 		return "", err
@@ -331,7 +331,7 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) (SaleClash, error)
 }
 
 // WithWaitingSales adds the waiting sales to a list of sales, and marks the clashes.
-func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
+func (s *Trades) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	canceled, err := s.book.CanceledSales()
 	if err != nil {
 		return nil, err
@@ -375,10 +375,10 @@ func (s *Service) WaitingSaleNotices() (notices []string, err error) {
 			fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
 				s.core.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
 	}
-	sales, err := s.WaitingSales()
+	sales, err := s.trades.WaitingSales()
 	for _, sale := range sales {
-		text := fmt.Sprintf("The sale of %s to %s ", s.goodsOf(sale), customerOf(sale.Trade))
-		switch clash, err := s.clashOf(sale, sales); {
+		text := fmt.Sprintf("The sale of %s to %s ", s.trades.goodsOf(sale), customerOf(sale.Trade))
+		switch clash, err := s.trades.clashOf(sale, sales); {
 		case err != nil:
 			return nil, err
 		case clash == MemoLost:

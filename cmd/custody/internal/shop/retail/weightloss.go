@@ -93,7 +93,7 @@ func (w weighedPiece) fitsScales(now *custodyv1.Mass) bool {
 }
 
 // weighReturn turns the new weight of a piece that comes back lighter into a loss of metal.
-func (s *Service) weighReturn(ctx context.Context, p *planning.Plan, in TakingIn) error {
+func (s *Returns) weighReturn(ctx context.Context, p *planning.Plan, in TakingIn) error {
 	if in.Mass == nil || p.Obstacle != nil || p.Record() == nil {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (s *Service) weighReturn(ctx context.Context, p *planning.Plan, in TakingIn
 }
 
 // addLoss adds to a plan the rework that records what a piece has lost. Only metal is lost in this way.
-func (s *Service) addLoss(ctx context.Context, p *planning.Plan, piece weighedPiece, in TakingIn) error {
+func (s *Returns) addLoss(ctx context.Context, p *planning.Plan, piece weighedPiece, in TakingIn) error {
 	was, now := piece.recorded(), in.Mass.Micrograms
 	weight := func(micrograms uint64) string {
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)

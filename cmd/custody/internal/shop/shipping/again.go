@@ -25,7 +25,7 @@ func renewDeadline(offer *custodyv1.Offer, now time.Time) {
 }
 
 // NumberOf returns the number in a shipment's manifest, or "".
-func (s *Service) NumberOf(shipment string) (string, error) {
+func (s *Shipments) NumberOf(shipment string) (string, error) {
 	m, err := s.manifestOf(shipment)
 	if m == nil {
 		return "", err
@@ -35,7 +35,7 @@ func (s *Service) NumberOf(shipment string) (string, error) {
 
 // RenewOffers gives plans that replace the lost events of a shipment new deadlines, and their lines of its manifest.
 func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*planning.Plan) error {
-	m, err := s.manifestOf(shipment)
+	m, err := s.shipments.manifestOf(shipment)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*pla
 
 // RenewAnswers plans accepting and declining lines as the business did in the lost events.
 // leftOut says, by lost event, why each other line cannot be answered.
-func (s *Service) RenewAnswers(
+func (s *Receiving) RenewAnswers(
 	ctx context.Context, lost []book.Loss, answers LostAnswers,
 ) (_ *planning.Batch, leftOut map[ledger.EventID]string, err error) {
 	if err := s.core.SyncLedger(ctx); err != nil {
@@ -81,7 +81,7 @@ func (s *Service) RenewAnswers(
 	whole := &ShipmentPlan{}
 	var declines []*planning.Plan
 	for _, id := range shipments {
-		sh, err := s.Shipment(id)
+		sh, err := s.shipments.Shipment(id)
 		if err != nil {
 			return nil, nil, err
 		}

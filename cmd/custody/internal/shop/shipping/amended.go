@@ -27,7 +27,7 @@ func (l *ShipmentLine) noteAmendment(item *stock.Item) {
 
 // AmendmentNotices tells the holder of memo goods that their owner has fixed the record since it sent them.
 // It asks no node.
-func (s *Service) AmendmentNotices() (notices []string, _ error) {
+func (s *Shipments) AmendmentNotices() (notices []string, _ error) {
 	if !s.core.KnownOnVersion5() {
 		return nil, nil
 	}
@@ -75,7 +75,7 @@ func (l *ShipmentLine) reachesSoldPart(c summary.Concern) bool {
 }
 
 // proposedTexts words the standing proposals on the business's sales and purchases, by the id of the proposal.
-func (s *Service) proposedTexts() (map[string]string, error) {
+func (s *Shipments) proposedTexts() (map[string]string, error) {
 	sent, err := s.core.Unrecorded.ProposalsBySale()
 	if err != nil {
 		return nil, err

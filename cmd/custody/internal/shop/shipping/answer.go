@@ -31,8 +31,8 @@ type Incoming struct {
 }
 
 // Incoming syncs, and returns a shipment with the origin, screening and next stock number of each open line.
-func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
-	sh, err := s.syncedShipment(ctx, id)
+func (s *Receiving) Incoming(ctx context.Context, id string) (*Incoming, error) {
+	sh, err := s.shipments.syncedShipment(ctx, id)
 	if err != nil || !sh.AwaitsAnswer() {
 		return &Incoming{Shipment: sh}, err
 	}
@@ -45,7 +45,7 @@ func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
 
 // ListedGoods warns of a shipment's goods with a listed country or name, as sending or accepting them does.
 // It asks no node.
-func (s *Service) ListedGoods(sh *Shipment) ([]business.Warning, error) {
+func (s *Receiving) ListedGoods(sh *Shipment) ([]business.Warning, error) {
 	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
 	if err := s.markListed(lines); err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (s *Service) ListedGoods(sh *Shipment) ([]business.Warning, error) {
 }
 
 // MarkListed sets ShipmentLine.Listed in the lines that the business has yet to accept or decline. It asks no node.
-func (s *Service) MarkListed(shipments ...*Shipment) error {
+func (s *Receiving) MarkListed(shipments ...*Shipment) error {
 	var lines []*ShipmentLine
 	for _, sh := range shipments {
 		if sh.Incoming {
@@ -73,7 +73,7 @@ func (s *Service) MarkListed(shipments ...*Shipment) error {
 	return s.markListed(lines)
 }
 
-func (s *Service) markListed(lines []*ShipmentLine) error {
+func (s *Receiving) markListed(lines []*ShipmentLine) error {
 	var items []ledger.ItemID
 	for _, l := range lines {
 		items = append(items, l.now(), l.Item)
@@ -114,7 +114,7 @@ func (sh *Shipment) LinesInDoubt() string {
 	return telling.Count(len(labels), "line") + " with a stop, a warning or a flag: " + words.Some(labels, labelsShown, "and")
 }
 
-func (s *Service) syncedShipment(ctx context.Context, id string) (*Shipment, error) {
+func (s *Shipments) syncedShipment(ctx context.Context, id string) (*Shipment, error) {
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -132,8 +132,8 @@ type ShipmentAnswer struct {
 }
 
 // PlanAnswer plans the answer to all open lines of a shipment, as one group. It syncs first.
-func (s *Service) PlanAnswer(ctx context.Context, a ShipmentAnswer) (*ShipmentPlan, error) {
-	sh, err := s.syncedShipment(ctx, a.Shipment)
+func (s *Receiving) PlanAnswer(ctx context.Context, a ShipmentAnswer) (*ShipmentPlan, error) {
+	sh, err := s.shipments.syncedShipment(ctx, a.Shipment)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (s *Service) PlanAnswer(ctx context.Context, a ShipmentAnswer) (*ShipmentPl
 }
 
 // ticked returns the lines that items name. Each must be in one of the states.
-func (s *Service) ticked(sh *Shipment, items []ledger.ItemID, verb string, states ...LineState) ([]*ShipmentLine, error) {
+func (s *Shipments) ticked(sh *Shipment, items []ledger.ItemID, verb string, states ...LineState) ([]*ShipmentLine, error) {
 	byItem := map[ledger.ItemID]*ShipmentLine{}
 	for _, l := range sh.Lines {
 		byItem[l.Item], byItem[l.now()] = l, l
@@ -166,15 +166,15 @@ func (s *Service) ticked(sh *Shipment, items []ledger.ItemID, verb string, state
 	return slices.DeleteFunc(slices.Clone(sh.Lines), func(l *ShipmentLine) bool { return !chosen[l] }), nil
 }
 
-func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer, withOrigin bool) (_ *ShipmentPlan, err error) {
+func (s *Receiving) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer, withOrigin bool) (_ *ShipmentPlan, err error) {
 	accepted := sh.In(LineOpen)
 	if !a.All {
-		if accepted, err = s.ticked(sh, a.Accept, "accepted", LineOpen); err != nil {
+		if accepted, err = s.shipments.ticked(sh, a.Accept, "accepted", LineOpen); err != nil {
 			return nil, err
 		}
 	}
 	declined := slices.DeleteFunc(sh.In(LineOpen), func(l *ShipmentLine) bool { return slices.Contains(accepted, l) })
-	p := &ShipmentPlan{service: s, Shipment: sh}
+	p := &ShipmentPlan{shipments: s.shipments, Shipment: sh}
 	if err := s.acceptLines(ctx, p, sh, accepted, withOrigin); err != nil {
 		return nil, err
 	}
@@ -191,10 +191,10 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 		p.plans = append(p.plans, line)
 	}
 	if len(accepted) == 0 {
-		p.say("Decline", "Declined", sh.Title()+": "+s.linesText(declined))
+		p.say("Decline", "Declined", sh.Title()+": "+s.shipments.linesText(declined))
 		return p, nil
 	}
-	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
+	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.shipments.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
 	var numbers []string
 	for _, l := range accepted {
 		if l.NextStock != "" {
@@ -219,14 +219,15 @@ func itemsOf(lines []*ShipmentLine) []ledger.ItemID {
 }
 
 // acceptLines adds to p the acceptance of open lines of sh.
-func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment, lines []*ShipmentLine, withOrigin bool) error {
+func (s *Receiving) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment, lines []*ShipmentLine, withOrigin bool) error {
+	p.receiving = s
 	if len(lines) == 0 {
 		return nil
 	}
 	plans, plansErr := s.core.Planner.PlansFromCopy(ctx, itemsOf(lines))
 	numbers, err := s.newNumberer(sh.Partner)
 	lost, lostErr := s.LostAnswers()
-	m, manifestErr := s.manifestOf(sh.ID)
+	m, manifestErr := s.shipments.manifestOf(sh.ID)
 	if err := cmp.Or(plansErr, err, lostErr, manifestErr); err != nil {
 		return err
 	}
@@ -319,7 +320,7 @@ func (p *ShipmentPlan) nameSender(n business.Namer, sh *Shipment) {
 
 // FillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
 // that a person has entered, and does not depend on whether the manifest or the acceptance came first.
-func (s *Service) FillAccepted() error {
+func (s *Mail) FillAccepted() error {
 	offers, err := s.book.UnfilledOffers()
 	if len(offers) == 0 || err != nil {
 		return err
@@ -329,7 +330,7 @@ func (s *Service) FillAccepted() error {
 		if manifests[o.Shipment] != nil || !s.core.IsMe(o.To) {
 			continue
 		}
-		if manifests[o.Shipment], err = s.manifestOf(o.Shipment); err != nil {
+		if manifests[o.Shipment], err = s.shipments.manifestOf(o.Shipment); err != nil {
 			return err
 		}
 		for offer, line := range manifests[o.Shipment].byOffer() {
@@ -342,7 +343,7 @@ func (s *Service) FillAccepted() error {
 	}
 	var adopted []book.Note
 	for _, o := range offers {
-		notes, err := s.adoptFigures(kept, o, lines[o.Event.ID].Figures)
+		notes, err := s.shipments.adoptFigures(kept, o, lines[o.Event.ID].Figures)
 		if adopted = append(adopted, notes...); err != nil {
 			return err
 		}

@@ -7,7 +7,7 @@ import (
 
 // HeldGoods returns the goods of a shipment for which the business can record a border crossing, and names the others
 // with the reason. On the ledger, the sender holds goods until the receiver accepts them.
-func (s *Service) HeldGoods(sh *Shipment) (items []ledger.ItemID, leftOut []string, err error) {
+func (s *Shipments) HeldGoods(sh *Shipment) (items []ledger.ItemID, leftOut []string, err error) {
 	var all []ledger.ItemID
 	for _, l := range sh.Lines {
 		all = append(all, l.now())

@@ -89,7 +89,7 @@ func TestOfferedPartOfMetal(t *testing.T) {
 	seller.Do(sent, nil)
 	WantText(t, sent.Text, "only 15 g, 3 pieces")
 	WantText(t, Must(buyer.Fresh().Stock.Inbox())[0].Text, "only 15 g, 3 pieces")
-	origin := Must(buyer.Shipping.Incoming(ctx, Must(buyer.Shipping.Shipments(1))[0].ID)).Lines[0].Origin
+	origin := Must(buyer.Receiving.Incoming(ctx, Must(buyer.Shipments.Shipments(1))[0].ID)).Lines[0].Origin
 	WantEqual(t, "origin", strings.Join(origin, "; "),
 		"the 15 g offered, out of a parcel of gold: origin unknown; other metal: origin unknown")
 
@@ -108,21 +108,21 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
 	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 	item := shop.AcceptAll(id).Lines[0].Item
-	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
-	sale := func() retail.SaleRecord { return Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0] }
+	shop.CarryOut(shop.Memos.PlanMemoSale(ctx, item, retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
+	sale := func() retail.SaleRecord { return Must(shop.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales[0] }
 	deposit := retail.PaymentRequest{
 		Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(planning.NewRequestKey("1", "deposit")),
 	}
 	for range 2 {
-		WantText(t, Must(shop.Retail.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
+		WantText(t, Must(shop.Payments.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
 	}
-	Must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: money.Stored("50")}}))
-	Must(shop.Retail.RemovePayment(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{ID: sale().Payments[1].ID}}))
+	Must(shop.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: money.Stored("50")}}))
+	Must(shop.Payments.RemovePayment(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{ID: sale().Payments[1].ID}}))
 	WantEqual(t, "unpaid while it waits", sale().Unpaid, "700 USD")
 
-	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+	owner.CarryOut(owner.Memos.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 	WantEqual(t, "recorded sales", len(Must(shop.Fresh().Lineage.TradesOf(item, book.Sales))), 1)
-	WantText(t, Must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
+	WantText(t, Must(shop.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
 	WantEqual(t, "payments", len(sale().Payments), 2)
 }
 

@@ -50,15 +50,15 @@ func (sh *Shipment) Returnable() []*ShipmentLine {
 
 // PlanCredit plans a return for credit. The ledger records a sale back to the seller. It syncs first.
 func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPlan, error) {
-	s.refreshNumbers(ctx)
-	sh, err := s.syncedShipment(ctx, r.Shipment)
+	s.shipments.refreshNumbers(ctx)
+	sh, err := s.shipments.syncedShipment(ctx, r.Shipment)
 	if err != nil {
 		return nil, err
 	}
 	if len(sh.Returnable()) == 0 {
 		return nil, fault.New(NotReturnable, "", "%s has no goods that you bought and have not returned; choose another invoice", sh.Title())
 	}
-	lines, err := s.ticked(sh, r.Items, "returned for credit", LineAccepted)
+	lines, err := s.shipments.ticked(sh, r.Items, "returned for credit", LineAccepted)
 	if len(lines) == 0 {
 		return nil, cmp.Or[error](err, fault.New(fault.Missing, "", "choose the lines that go back"))
 	}
@@ -83,7 +83,7 @@ func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPla
 
 // creditLines returns what is in stock of a bought line, or a part of that, each item with its share of the price.
 func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custodyv1.Portion, splits book.Splits) ([]LineRequest, error) {
-	purchase, purchaseErr := s.tradeOf(l.Received, l.Offer)
+	purchase, purchaseErr := s.shipments.tradeOf(l.Received, l.Offer)
 	onHand, err := s.core.Stock.Items(book.WithID(splits.From(l.Received)...))
 	if err := cmp.Or(purchaseErr, err); err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custod
 		if onHand = onHand[:1]; retail.IsWhole(part, onHand[0].Raw().View.Matter) {
 			part = nil
 		}
-		part, err = s.completePortion(ctx, &planning.Plan{Goods: onHand[0]}, "part", part)
+		part, err = s.shipments.completePortion(ctx, &planning.Plan{Goods: onHand[0]}, "part", part)
 		if err != nil {
 			return nil, err
 		}
@@ -166,7 +166,7 @@ func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
 }
 
 // tradeOf returns the zero trade if the book has none under the offer.
-func (s *Service) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade, error) {
+func (s *Shipments) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade, error) {
 	trades, err := s.core.Lineage.TradesOf(item, book.AllTrades)
 	if at := slices.IndexFunc(trades, func(t book.Trade) bool { return t.Event == offer }); at >= 0 {
 		return trades[at], err
@@ -176,7 +176,7 @@ func (s *Service) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade,
 
 // verifyReversals keeps the marks of a received return only if each fits a sale to its sender. Otherwise the
 // shipment is shown as what the ledger says: an invoice.
-func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) error {
+func (s *Mail) verifyReversals(m *manifest, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) error {
 	for i, l := range m.Lines {
 		sold, err := s.book.OfferOf(l.Reverses.Offer)
 		if err != nil {
@@ -205,13 +205,13 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 
 // takeBack checks a line of a return against its sale, and returns its label. The stock number is empty if the goods
 // need the next one. taken has the numbers and credits of the lines before.
-func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label business.Label, err error) {
+func (s *Receiving) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label business.Label, err error) {
 	sold, err := s.book.OfferOf(l.reverses)
 	if sold == nil {
 		return label, err
 	}
 	item := wire.ItemID(sold.Item.Item)
-	sale, saleErr := s.tradeOf(item, l.reverses)
+	sale, saleErr := s.shipments.tradeOf(item, l.reverses)
 	own, err := s.book.PrivateOf(item)
 	if err := cmp.Or(saleErr, err); err != nil {
 		return label, err
@@ -260,7 +260,7 @@ func (s *Service) adviseCredit(p *planning.Plan) error {
 		if !s.core.IsMe(o.To) || !wire.MovesTitle(o.Mode) || !slices.Contains(items, o.Received) {
 			continue
 		}
-		sh, err := s.Shipment(o.Shipment)
+		sh, err := s.shipments.Shipment(o.Shipment)
 		if err == nil && sh.IsInvoice() {
 			bought := fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
 				p.Goods.Title(), sh.Title()).With("shipment", sh.ID[:8])
@@ -277,7 +277,7 @@ func (l *ShipmentLine) HasStop() bool {
 }
 
 // ShipmentOfOffer returns the id of the shipment that has an offer, or "".
-func (s *Service) ShipmentOfOffer(offer ledger.EventID) (string, error) {
+func (s *Shipments) ShipmentOfOffer(offer ledger.EventID) (string, error) {
 	o, err := s.book.OfferOf(offer)
 	if o == nil {
 		return "", err

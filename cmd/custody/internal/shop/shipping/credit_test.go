@@ -30,12 +30,12 @@ func creditOf(s *Shop, invoice string, item ledger.ItemID, part string) (*shippi
 func wantBooks(t *testing.T, seller, buyer *Shop, total, open, refund uint64) {
 	t.Helper()
 	var unpaid, overpaid, cost money.Sum
-	customer := Must(seller.Fresh().Retail.Sales(retail.SalesQuery{})).Customers[0]
+	customer := Must(seller.Fresh().Trades.Sales(retail.SalesQuery{})).Customers[0]
 	for _, sale := range customer.Sales {
 		unpaid.Add(money.Stored(sale.Unpaid))
 		overpaid.Add(money.Stored(sale.Overpaid))
 	}
-	for _, p := range Must(buyer.Fresh().Retail.Purchases(retail.SalesQuery{})) {
+	for _, p := range Must(buyer.Fresh().Trades.Purchases(retail.SalesQuery{})) {
 		cost.Add(money.Stored(p.Cost))
 	}
 	sold, _ := money.Stored(strings.Join(customer.Total, "")).Cents()
@@ -53,7 +53,7 @@ func TestReturnForCredit(t *testing.T) {
 	first := stones[0].Item
 	invoice := buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, stones...))
 	pay := func(amount string) error {
-		_, err := seller.Fresh().Retail.PayInvoice(ctx, retail.PaymentRequest{Sale: invoice.Number, Payment: book.Payment{Amount: money.Stored(amount)}})
+		_, err := seller.Fresh().Payments.PayInvoice(ctx, retail.PaymentRequest{Sale: invoice.Number, Payment: book.Payment{Amount: money.Stored(amount)}})
 		return err
 	}
 	WantEqual(t, "too much", fault.CodeOf(pay("301")), fault.Invalid)
@@ -63,7 +63,7 @@ func TestReturnForCredit(t *testing.T) {
 
 	send := func(item ledger.ItemID) string { return buyer.CarryOut(creditOf(buyer, invoice.ID, item, "")).Shipment }
 	buyer.CarryOut(buyer.Shipping.PlanShipmentWithdrawal(ctx, send(first)))
-	seller.CarryOut(seller.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: send(first)}))
+	seller.CarryOut(seller.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: send(first)}))
 	back := send(first)
 	wantBooks(t, seller, buyer, 300_00, 150_00, 0)
 	for _, side := range []*Shop{seller, buyer} {

@@ -79,7 +79,7 @@ func (d *Disclosure) Check() (ledger.SignedEvent, *ledger.Event, error) {
 }
 
 // keepDescription stores a disclosed description. It needs no proof: the item's id derives from the event.
-func (s *Service) keepDescription(item ledger.ItemID, content []byte) error {
+func (s *Receiving) keepDescription(item ledger.ItemID, content []byte) error {
 	d, ok, err := ParseDisclosure(content)
 	if !ok || err != nil {
 		return fault.New(NotADisclosure, "disclosure", "the file is not a disclosure; ask the sender for the file that its program wrote")

@@ -5,7 +5,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-func (s *Service) ManifestOf(shipment string) (*manifest, error) {
+func (s *Shipments) ManifestOf(shipment string) (*manifest, error) {
 	return s.manifestOf(shipment)
 }
 

@@ -27,7 +27,7 @@ type lineGoods struct {
 	PlainName string        `json:"plain_name,omitzero"`
 }
 
-func (s *Service) goodsOf(item *stock.Item) (lineGoods, error) {
+func (s *Shipments) goodsOf(item *stock.Item) (lineGoods, error) {
 	item, err := item.ForPaper()
 	if err != nil {
 		return lineGoods{}, err
@@ -55,7 +55,7 @@ func (g lineGoods) verified() lineGoods {
 }
 
 // listedLine returns the manifest's line for an offer; it is zero until the manifest has arrived.
-func (s *Service) listedLine(item ledger.ItemID, offer *custodyv1.OpenOffer) (manifestLine, error) {
+func (s *Shipments) listedLine(item ledger.ItemID, offer *custodyv1.OpenOffer) (manifestLine, error) {
 	var id ledger.EventID
 	copy(id[:], offer.EventId)
 	ref, err := s.ShipmentOf([]ledger.ItemID{item}, id)
@@ -95,7 +95,7 @@ func hasAnyFrom(kept corrections, sender ledger.PartyID) bool {
 }
 
 // CorrectOffered adopts the figures of the open offers to the business into kept. The book stores them only on acceptance.
-func (s *Service) CorrectOffered(kept map[ledger.ItemID][]book.Correction) error {
+func (s *Shipments) CorrectOffered(kept map[ledger.ItemID][]book.Correction) error {
 	offers, err := s.book.UnansweredOffers(revisionNote.Kind())
 	offers = slices.DeleteFunc(offers, func(o *book.Offer) bool { return !s.core.IsMe(o.To) || !o.Missed.IsZero() || !s.needsManifest(o) })
 	lines := map[string]map[ledger.EventID]manifestLine{}
@@ -118,7 +118,7 @@ func (s *Service) CorrectOffered(kept map[ledger.ItemID][]book.Correction) error
 
 // adoptFigures replaces in kept what a sender has said of a line's goods, and returns the notes that do so in the book.
 // It leaves out figures about other goods, and those that the business has corrected itself since the offer.
-func (s *Service) adoptFigures(kept corrections, o *book.Offer, figures []book.Figure) (notes []book.Note, err error) {
+func (s *Shipments) adoptFigures(kept corrections, o *book.Offer, figures []book.Figure) (notes []book.Note, err error) {
 	sender := o.Event.Party
 	if o.Mode == custodyv1.Mode_MODE_RETURN || figures == nil && !hasAnyFrom(kept, sender) {
 		return nil, nil

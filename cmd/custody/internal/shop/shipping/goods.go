@@ -30,7 +30,7 @@ func restatedGoods(o *book.Offer, item *stock.Item) book.Note {
 }
 
 // completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
-func (s *Service) completeLines(ctx context.Context) error {
+func (s *Syncer) completeLines(ctx context.Context) error {
 	if s.core.Mail.CheckWrite() != nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (s *Service) completeLines(ctx context.Context) error {
 }
 
 // fixGoods stores the description of the lines that have none yet, so that later changes to the goods leave it alone.
-func (s *Service) fixGoods() error {
+func (s *Syncer) fixGoods() error {
 	offers, err := s.book.UnfixedOffers()
 	if len(offers) == 0 || err != nil {
 		return err
@@ -91,7 +91,7 @@ func (s *Service) fixGoods() error {
 
 // nameLentParts gives the parts that the business has lent the data of their parcels, as PlanTake would. It numbers
 // them in the order of their acceptance, so that all computers agree. It reports whether goods must be read again.
-func (s *Service) nameLentParts() (graded bool, err error) {
+func (s *Syncer) nameLentParts() (graded bool, err error) {
 	offers, err := s.book.UnnamedParts()
 	if len(offers) == 0 || err != nil {
 		return false, err
@@ -119,7 +119,7 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 	})
 }
 
-func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
+func (s *Syncer) nameLentPart(o *book.Offer) (graded bool, err error) {
 	id := wire.ItemID(o.Item.Item)
 	rows, rowsErr := s.book.RowsByID([]ledger.ItemID{id, o.Received})
 	sealed, err := book.Sealed.Get(s.book, id)

@@ -11,7 +11,7 @@ import (
 
 // OpenShipments returns the unsettled shipments that the items of notices are on, oldest first. It leaves out a
 // return or invoice that only settles lines of a memo among them. It asks no node.
-func (s *Service) OpenShipments(notices []stock.Notice) ([]*Shipment, error) {
+func (s *Shipments) OpenShipments(notices []stock.Notice) ([]*Shipment, error) {
 	items := make([]ledger.ItemID, len(notices))
 	var ids []string
 	for i, n := range notices {
@@ -74,7 +74,7 @@ type ShipmentRef struct {
 }
 
 // ShipmentOf returns the shipment of an offer of one of the items; nil if the book has no such offer. It asks no node.
-func (s *Service) ShipmentOf(items []ledger.ItemID, offer ledger.EventID) (_ *ShipmentRef, err error) {
+func (s *Shipments) ShipmentOf(items []ledger.ItemID, offer ledger.EventID) (_ *ShipmentRef, err error) {
 	var offers []*book.Offer
 	at := -1
 	for i := 0; i < len(items) && at < 0 && err == nil; i++ {

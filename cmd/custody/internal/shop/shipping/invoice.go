@@ -46,7 +46,7 @@ type InvoiceLine struct {
 func (l InvoiceLine) OpenPart() bool { return l.Item == l.Parcel }
 
 // InvoiceOf returns the invoice or memo of a shipment. It asks no node.
-func (s *Service) InvoiceOf(sh *Shipment) (*Invoice, error) {
+func (s *Shipments) InvoiceOf(sh *Shipment) (*Invoice, error) {
 	if sh.NonMember != nil {
 		return outgoingInvoice(sh), nil
 	}
@@ -85,7 +85,7 @@ func (s *Service) InvoiceOf(sh *Shipment) (*Invoice, error) {
 }
 
 // lastPartsTaken returns the entry of the last accepted offer of a part, for each of a shipment's goods.
-func (s *Service) lastPartsTaken(sh *Shipment) (map[ledger.ItemID]uint64, error) {
+func (s *Shipments) lastPartsTaken(sh *Shipment) (map[ledger.ItemID]uint64, error) {
 	var items []ledger.ItemID
 	for _, l := range sh.Lines {
 		items = append(items, l.now())
@@ -101,7 +101,7 @@ func (s *Service) lastPartsTaken(sh *Shipment) (map[ledger.ItemID]uint64, error)
 }
 
 // Numbered returns the received or the sent shipments of a number, oldest first, except those of which nothing stands.
-func (s *Service) Numbered(number string, incoming bool) (found []*Shipment, _ error) {
+func (s *Shipments) Numbered(number string, incoming bool) (found []*Shipment, _ error) {
 	ids, idsErr := s.book.ShipmentIDs()
 	numbers, err := s.book.ShipmentNumbers()
 	for _, n := range numbers {

@@ -80,20 +80,20 @@ func (l receivedLine) keys() []string {
 
 // answerMatcher finds the offers that lost answers belong to.
 type answerMatcher struct {
-	*Service
+	*Receiving
 	lines  map[ledger.EventID]receivedLine
 	byKey  map[string][]receivedLine
 	bought map[ledger.EventID]bool // by offer
 	newIDs map[string][]byte
 }
 
-func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
+func (s *Receiving) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	newIDs, err := s.book.ReplacedIDs(all)
 	if err != nil {
 		return nil, err
 	}
 	m := &answerMatcher{
-		Service: s, newIDs: newIDs, bought: map[ledger.EventID]bool{},
+		Receiving: s, newIDs: newIDs, bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := manifestNote.Texts(s.book)
@@ -118,7 +118,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 }
 
 // LostAnswers returns the open ones. It asks no node.
-func (s *Service) LostAnswers() (LostAnswers, error) {
+func (s *Receiving) LostAnswers() (LostAnswers, error) {
 	all, err := s.book.Losses()
 	open := slices.DeleteFunc(slices.Clone(all), func(l book.Loss) bool {
 		return l.Settled || book.LostEvent(l).GetAccept() == nil && book.LostEvent(l).GetDecline() == nil
@@ -197,7 +197,7 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 
 // SettleAnswers settles the lost answers whose new offer was answered without knowing of them: on another computer,
 // or before its manifest came.
-func (s *Service) SettleAnswers() error {
+func (s *Receiving) SettleAnswers() error {
 	answers, err := s.LostAnswers()
 	maps.DeleteFunc(answers, func(_ ledger.EventID, a *LostAnswer) bool {
 		return a.offer == nil || a.move.Offer == a.move.LostOffer || a.offer.Outcome == "" ||

@@ -69,7 +69,7 @@ func (p posting) reason() string {
 }
 
 // reach runs the first call to a party's mailbox.
-func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(context.Context) error) error {
+func (s *Mail) reach(ctx context.Context, party ledger.PartyID, call func(context.Context) error) error {
 	if until, paused := s.mailPaused.Load(party); paused && time.Now().Before(until.(time.Time)) {
 		return context.DeadlineExceeded
 	}
@@ -84,7 +84,7 @@ func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(con
 
 // Post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
 // the next call retries.
-func (s *Service) Post(ctx context.Context) {
+func (s *Mail) Post(ctx context.Context) {
 	if s.core.Mail == nil || s.core.DryRun {
 		return
 	}
@@ -103,7 +103,7 @@ func (s *Service) Post(ctx context.Context) {
 	}
 }
 
-func (s *Service) postOne(ctx context.Context, name, text string) {
+func (s *Mail) postOne(ctx context.Context, name, text string) {
 	replace := func(next string) (err error) {
 		if next != text {
 			err = unpostedNote.Replace(s.book, name, text, next)
@@ -132,7 +132,7 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 		letters = []mail.Letter{{
 			To: offers[0].Event.Party, ID: mail.IDOf(name + p.Nonce), Trade: offers[0].Event.ID, Body: letterBody{Keep: p.Keep}.encode(),
 		}}
-	} else if isNeeded := slices.ContainsFunc(offers, s.needsManifest); isNeeded && isRevision {
+	} else if isNeeded := slices.ContainsFunc(offers, s.shipments.needsManifest); isNeeded && isRevision {
 		letters, err = s.revisionLetters(offers[0])
 	} else if isNeeded {
 		letters, err = s.lettersOf(id, letterBytes)
@@ -153,13 +153,13 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 	}
 }
 
-func (s *Service) needsManifest(o *book.Offer) bool {
+func (s *Shipments) needsManifest(o *book.Offer) bool {
 	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < s.core.Now().UnixMilli()
 	return o.Received != (ledger.ItemID{}) || o.Outcome == "" && !lapsed
 }
 
 // SendLetters posts those that are neither waiting nor confirmed, and reports whether all are confirmed.
-func (s *Service) SendLetters(ctx context.Context, letters ...mail.Letter) (confirmed bool, err error) {
+func (s *Mail) SendLetters(ctx context.Context, letters ...mail.Letter) (confirmed bool, err error) {
 	confirmed = true
 	for _, l := range letters {
 		var state mail.State
@@ -179,7 +179,7 @@ func (s *Service) SendLetters(ctx context.Context, letters ...mail.Letter) (conf
 }
 
 // nextKeepNotice lists what the business keeps of a memo, with a serial above that of its last notice.
-func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
+func (s *Mail) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 	var last int64
 	id := offers[0].Shipment
 	_, lastErr := book.KeepSerial.Read(s.book, id, &last)
@@ -200,8 +200,8 @@ func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
 
 // lettersOf returns a shipment's manifest as a letter of its own, so that files cannot hold up the prices, and
 // then its files in letters of about bytesMax. Each has the manifest as its body.
-func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
-	m, err := s.sentManifest(id)
+func (s *Mail) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
+	m, err := s.shipments.sentManifest(id)
 	if m == nil || m.From != s.book.Party {
 		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment; try the computer that sent it"))
 	}
@@ -241,7 +241,7 @@ func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 }
 
 // ExportShipment writes the manifest and files of a sent shipment as one file that only its receiver can open.
-func (s *Service) ExportShipment(ctx context.Context, w io.Writer, id string) error {
+func (s *Mail) ExportShipment(ctx context.Context, w io.Writer, id string) error {
 	letters, err := s.lettersOf(id, 1<<31-1)
 	if err != nil {
 		return err
@@ -252,49 +252,8 @@ func (s *Service) ExportShipment(ctx context.Context, w io.Writer, id string) er
 	return s.core.Mail.Seal(ctx, w, letters[len(letters)-1])
 }
 
-// ImportShipment takes in a file that ExportShipment wrote, and returns its shipment. It syncs first.
-func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64) (*Shipment, error) {
-	if err := s.core.SyncLedger(ctx); err != nil {
-		return nil, err
-	}
-	message, err := s.core.Mail.Open(ctx, r, size)
-	if err != nil {
-		return nil, err
-	}
-	id, err := s.takeIn(message)
-	if err == nil {
-		err = s.afterMail(ctx)
-	}
-	if err != nil {
-		return nil, err
-	}
-	_ = s.reach(ctx, s.book.Party, func(ctx context.Context) error { return s.core.Mail.Confirm(ctx, message.From, message.ID) })
-	return s.Shipment(id)
-}
-
-// syncShipments fetches and posts mail, and finishes what waited for the other side. Trouble with mail fails no sync.
-func (s *Service) syncShipments(ctx context.Context) error {
-	if s.book.Absent() || s.core.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
-		return nil
-	}
-	s.mailing.Lock()
-	defer s.mailing.Unlock()
-	// The three steps are independent: letters that came earlier are used even if no new one can be fetched.
-	fetchErr := s.fetchMail(ctx)
-	fillErr := s.FillAccepted()
-	keepErr := s.KeepAgain(ctx)
-	if err := cmp.Or(fetchErr, fillErr, keepErr); err != nil && !book.IsFull(err) {
-		return err
-	}
-	s.Post(ctx)
-	if signed, _ := s.finishKept(ctx); signed { // what it cannot finish stays in the inbox
-		return s.core.SyncLedger(ctx)
-	}
-	return nil
-}
-
 // fetchWaitingMail takes in the letters that wait, outside a sync. If none waits, it costs one call to the mailbox.
-func (s *Service) fetchWaitingMail(ctx context.Context) error {
+func (s *Mail) fetchWaitingMail(ctx context.Context) error {
 	if s.core.Mail == nil || s.book.Absent() || s.core.Mail.CheckWrite() != nil {
 		return nil
 	}
@@ -306,7 +265,7 @@ func (s *Service) fetchWaitingMail(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) fetchMail(ctx context.Context) error {
+func (s *Mail) fetchMail(ctx context.Context) error {
 	var waiting []mail.Listed
 	err := s.reach(ctx, s.book.Party, func(ctx context.Context) (err error) {
 		waiting, err = s.core.Mail.List(ctx)
@@ -342,14 +301,6 @@ func (s *Service) fetchMail(ctx context.Context) error {
 	return s.afterMail(ctx)
 }
 
-// afterMail reads again the goods whose description has come, and fills the book.
-func (s *Service) afterMail(ctx context.Context) error {
-	if err := s.core.SyncLedger(ctx); err != nil {
-		return err
-	}
-	return s.FillAccepted()
-}
-
 var refusedMail = []fault.Code{
 	ManifestAltered, ManifestReplayed, ManifestTooLarge, ManifestStranger, mail.Altered, mail.Stranger, mail.TooLarge, mail.WrongReceiver,
 	mail.ReadOnly,
@@ -361,7 +312,7 @@ type refusal struct {
 	Cause string    `json:"cause"`
 }
 
-func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
+func (s *Mail) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
 	if _, err := refusedMailNote.Read(s.book, from, &last); err != nil ||
@@ -370,7 +321,7 @@ func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	}
 }
 
-func (s *Service) mailNotices() (notices []string, err error) {
+func (s *Mail) mailNotices() (notices []string, err error) {
 	n := s.core.Namer()
 	notices, revisionsErr := s.revisionNotices()
 	refused, refusedErr := refusedMailNote.All(s.book)
@@ -386,7 +337,7 @@ func (s *Service) mailNotices() (notices []string, err error) {
 		if p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
 			continue // without mailboxes, trade goes on quietly
 		}
-		switch sh, err := s.shipmentOrNil(id); {
+		switch sh, err := s.shipments.shipmentOrNil(id); {
 		case err != nil:
 			return nil, err
 		case sh == nil:
@@ -402,13 +353,10 @@ func (s *Service) mailNotices() (notices []string, err error) {
 	return notices, cmp.Or(revisionsErr, refusedErr, err)
 }
 
-// Exchange is the part of a sync that concerns shipments.
-func (s *Service) Exchange(ctx context.Context) error {
-	if err := s.syncShipments(ctx); err != nil || s.book.Absent() {
+// afterMail reads again the goods whose description has come, and fills the book.
+func (s *Mail) afterMail(ctx context.Context) error {
+	if err := s.core.SyncLedger(ctx); err != nil {
 		return err
 	}
-	if err := s.completeLines(ctx); !book.IsFull(err) {
-		return err
-	}
-	return nil
+	return s.FillAccepted()
 }

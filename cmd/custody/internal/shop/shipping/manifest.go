@@ -116,7 +116,7 @@ func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
 }
 
 // manifestOf returns a manifest with its revision applied, or nil if the book has none.
-func (s *Service) manifestOf(shipment string) (*manifest, error) {
+func (s *Shipments) manifestOf(shipment string) (*manifest, error) {
 	m, err := s.sentManifest(shipment)
 	if m == nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (s *Service) manifestOf(shipment string) (*manifest, error) {
 }
 
 // sentManifest is manifestOf without the revision.
-func (s *Service) sentManifest(shipment string) (*manifest, error) {
+func (s *Shipments) sentManifest(shipment string) (*manifest, error) {
 	m := &manifest{}
 	if found, err := manifestNote.Read(s.book, shipment, m); !found {
 		return nil, err

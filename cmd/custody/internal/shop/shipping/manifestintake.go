@@ -50,7 +50,7 @@ func parseLetter(data []byte) (b letterBody, err error) {
 
 // takeIn checks an opened letter against the book's copy of the ledger, stores its contents, and returns its
 // shipment's id. A letter that comes again changes nothing.
-func (s *Service) takeIn(message *mail.Message) (string, error) {
+func (s *Mail) takeIn(message *mail.Message) (string, error) {
 	body, err := parseLetter(message.Body)
 	if err != nil {
 		return "", err
@@ -68,7 +68,7 @@ func (s *Service) takeIn(message *mail.Message) (string, error) {
 	return m.Shipment, s.takeFiles(m, message)
 }
 
-func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*book.Offer, error) {
+func (s *Mail) offersBetween(shipment string, from, to ledger.PartyID) ([]*book.Offer, error) {
 	offers, err := s.book.OffersOf(shipment)
 	switch {
 	case err != nil:
@@ -81,7 +81,7 @@ func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*bo
 	return offers, nil
 }
 
-func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) error {
+func (s *Mail) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) error {
 	if _, err := s.offersBetween(notice.Shipment, s.book.Party, holder); err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) erro
 	return keptByHolderNote.Set(s.book, notice.Shipment, *notice)
 }
 
-func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
+func (s *Mail) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
 	offers, err := s.offersBetween(m.Shipment, from, s.book.Party)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	if m.From != from || m.To != s.book.Party {
 		return nil, fault.New(ManifestReplayed, "", "it was written for another sender or receiver; ask the sender for the right file")
 	}
-	switch known, err := s.manifestOf(m.Shipment); {
+	switch known, err := s.shipments.manifestOf(m.Shipment); {
 	case err != nil:
 		return nil, err
 	case known != nil && known.Digest != digest:
@@ -163,7 +163,7 @@ func ReadsRequestsNote(party ledger.PartyID) book.Note {
 }
 
 // ReadsRequests reports whether a member's letters have shown that it takes requests for origins by mail.
-func (s *Service) ReadsRequests(party ledger.PartyID) bool {
+func (s *Shipments) ReadsRequests(party ledger.PartyID) bool {
 	noted, _ := book.ReadsRequests.Get(s.book, party) // a workbook works for all
 	return noted && s.core.Mail != nil
 }
@@ -173,7 +173,7 @@ const filesBatchBytes = 16 << 20
 
 // takeFiles stores the documents and photos that a manifest lists. The book names a document by its hash,
 // which is also how it finds what the ledger has it as.
-func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
+func (s *Mail) takeFiles(m *manifest, message *mail.Message) error {
 	if len(message.Files) == 0 {
 		return nil
 	}

@@ -45,19 +45,19 @@ func (sh *Shipment) Proposed() Settlement {
 }
 
 // PlanSettlement plans a settlement as one group. It syncs first.
-func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPlan, error) {
-	s.refreshNumbers(ctx)
-	sh, err := s.syncedShipment(ctx, r.Shipment)
+func (s *Memos) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPlan, error) {
+	s.shipments.refreshNumbers(ctx)
+	sh, err := s.shipments.syncedShipment(ctx, r.Shipment)
 	if err != nil {
 		return nil, err
 	}
 	switch {
 	case len(r.Return)+len(r.Keep) == 0 && slices.ContainsFunc(sh.In(LineSold), func(l *ShipmentLine) bool { return l.SaleWaits }):
-		plans, err := s.waitingReleases(ctx, false)
+		plans, err := s.receiving.waitingReleases(ctx, false)
 		if err != nil {
 			return nil, err
 		}
-		p := &ShipmentPlan{service: s, Shipment: sh}
+		p := &ShipmentPlan{shipments: s.shipments, Shipment: sh}
 		for _, line := range plans {
 			if err := p.add(line); err != nil {
 				return nil, err
@@ -80,15 +80,15 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 	if sh.NonMember != nil {
 		returnable = []LineState{LineHeld}
 	}
-	back, backErr := s.ticked(sh, r.Return, "returned", returnable...)
-	kept, err := s.ticked(sh, r.Keep, "kept", keepable...)
+	back, backErr := s.shipments.ticked(sh, r.Return, "returned", returnable...)
+	kept, err := s.shipments.ticked(sh, r.Keep, "kept", keepable...)
 	if err := cmp.Or(backErr, err); err != nil {
 		return nil, err
 	}
 	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
 		return nil, fault.New(business.NamedTwice, "lines", "%s cannot be both returned and kept; choose one", back[at].Label)
 	}
-	p := &ShipmentPlan{service: s, Shipment: sh}
+	p := &ShipmentPlan{shipments: s.shipments, Shipment: sh}
 	if sh.Incoming {
 		err = s.settleAsHolder(ctx, p, back, kept, r.Number)
 	} else {
@@ -101,7 +101,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 }
 
 // sendOn adds to p a new shipment of some of its lines, and returns that shipment's number.
-func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind, lines []*ShipmentLine, number string) (string, error) {
+func (s *Memos) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind, lines []*ShipmentLine, number string) (string, error) {
 	if len(lines) == 0 {
 		return "", nil
 	}
@@ -113,7 +113,7 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 		}
 		r.Lines = append(r.Lines, line)
 	}
-	next, err := s.planShipment(ctx, r, false)
+	next, err := s.sending.planShipment(ctx, r, false)
 	if err != nil {
 		return "", err
 	}
@@ -124,17 +124,17 @@ func (s *Service) sendOn(ctx context.Context, p *ShipmentPlan, kind ShipmentKind
 }
 
 // acceptNext adds to p the acceptance of the open returns or title offers of some of its lines.
-func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
+func (s *Memos) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
 	byShipment := map[string][]*ShipmentLine{}
 	for _, l := range lines {
 		byShipment[l.next.Shipment] = append(byShipment[l.next.Shipment], l)
 	}
 	for _, id := range slices.Sorted(maps.Keys(byShipment)) {
-		next, err := s.Shipment(id)
+		next, err := s.shipments.Shipment(id)
 		if err != nil {
 			return err
 		}
-		open, err := s.ticked(next, itemsOf(byShipment[id]), "accepted", LineOpen)
+		open, err := s.shipments.ticked(next, itemsOf(byShipment[id]), "accepted", LineOpen)
 		if err != nil {
 			return err
 		}
@@ -150,17 +150,17 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 						cmp.Or(s.core.Signs().Price(agreed[l.Item]), "no price"))})
 			}
 		}
-		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
+		if err := s.receiving.acceptLines(ctx, p, next, open, false); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Service) settleAsOwner(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
+func (s *Memos) settleAsOwner(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
 	takeBack := s.acceptNext
 	if p.NonMember != nil {
-		takeBack = s.reenter
+		takeBack = s.sending.reenter
 	}
 	if err := takeBack(ctx, p, back); err != nil {
 		return err
@@ -170,7 +170,7 @@ func (s *Service) settleAsOwner(ctx context.Context, p *ShipmentPlan, back, kept
 	return err
 }
 
-func (s *Service) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
+func (s *Memos) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kept []*ShipmentLine, number string) error {
 	var bought, asked []*ShipmentLine
 	for _, l := range kept {
 		if l.State == LineInvoiced {
@@ -197,7 +197,7 @@ func (s *Service) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kep
 	return err
 }
 
-func (s *Service) counted(lines []*ShipmentLine, what string, withTotal bool) string {
+func (s *Memos) counted(lines []*ShipmentLine, what string, withTotal bool) string {
 	if len(lines) == 0 {
 		return ""
 	}
@@ -225,7 +225,7 @@ func keepNotes(o *book.Offer, keep bool) []book.Note {
 }
 
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
-func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
+func (s *Shipments) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 	offers, err := s.book.OffersOn(item)
 	for _, o := range slices.Backward(offers) {
 		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.core.IsMe(o.To) || o.Received != item {
@@ -247,8 +247,8 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
-func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale retail.Sale) (*ShipmentPlan, error) {
-	sh, l, err := s.MemoOf(item)
+func (s *Memos) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale retail.Sale) (*ShipmentPlan, error) {
+	sh, l, err := s.shipments.MemoOf(item)
 	if err != nil {
 		return nil, err
 	}
@@ -274,7 +274,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.",
 		sh.Title(), words.After(" for ", s.core.Signs().Price(l.Price)))
 	return &ShipmentPlan{
-		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
+		shipments: s.shipments, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, business.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), waiting.Note()),
 		paid:     paid,
@@ -282,8 +282,8 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 }
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
-func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*planning.Plan, err error) {
-	sales, err := s.retail.WaitingSales()
+func (s *Receiving) waitingReleases(ctx context.Context, unasked bool) (plans []*planning.Plan, err error) {
+	sales, err := s.trades.WaitingSales()
 	for _, sale := range sales {
 		if sale.Queue != nil {
 			continue
@@ -307,7 +307,7 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*p
 	return plans, err
 }
 
-func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, error) {
+func (s *Receiving) releaseWaiting(ctx context.Context, unasked bool) (string, error) {
 	plans, err := s.waitingReleases(ctx, unasked)
 	if len(plans) == 0 || err != nil {
 		return "", err
@@ -322,7 +322,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 
 // finishKept accepts the title of goods that this computer agreed to buy, and records the sales that waited for it.
 // It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
-func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
+func (s *Memos) finishKept(ctx context.Context) (signed bool, err error) {
 	offers, err := s.book.OffersNoted(book.Keeping.Kind())
 	if len(offers) == 0 || err != nil || s.core.Secret == nil || s.core.DryRun {
 		return false, err
@@ -337,7 +337,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		if !here {
 			continue
 		}
-		sh, err := s.Shipment(id)
+		sh, err := s.shipments.Shipment(id)
 		if err != nil {
 			return signed, err
 		}
@@ -353,7 +353,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		if len(agreed) == 0 || s.core.Secret() == nil || s.core.Syncer.UpdateSummaries(ctx) != nil {
 			continue
 		}
-		p := &ShipmentPlan{service: s, Shipment: sh}
+		p := &ShipmentPlan{shipments: s.shipments, Shipment: sh}
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
@@ -363,7 +363,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		signed, saleIsDue = true, true
 	}
 	if saleIsDue && s.core.Secret() != nil {
-		text, err := s.releaseWaiting(ctx, true)
+		text, err := s.receiving.releaseWaiting(ctx, true)
 		if signed = signed || text != ""; err != nil {
 			return signed, err
 		}
@@ -378,7 +378,7 @@ const declinedShown = 7 * 24 * time.Hour
 
 // ShipmentNotices returns a sentence for each thing about shipments that the inbox should show: what was
 // declined, what a holder keeps, sales that wait, numbers used twice, and mail that was refused or could not be sent.
-func (s *Service) ShipmentNotices() (notices []string, err error) {
+func (s *Memos) ShipmentNotices() (notices []string, err error) {
 	n := s.core.Namer()
 	declined, declinedErr := s.book.DeclinedSince(n.At.Add(-declinedShown))
 	byPartner := map[ledger.PartyID][]string{}
@@ -395,7 +395,7 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 		if !s.book.AnyStillLent(notice.Offers) {
 			continue
 		}
-		sh, err := s.shipmentOrNil(id)
+		sh, err := s.shipments.shipmentOrNil(id)
 		if err != nil {
 			return nil, err
 		}
@@ -404,23 +404,23 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 		}
 	}
 	sales, err := s.retail.WaitingSaleNotices()
-	mail, mailErr := s.mailNotices()
-	clashes, clashesErr := s.numberNotices()
+	mail, mailErr := s.mail.mailNotices()
+	clashes, clashesErr := s.shipments.numberNotices()
 	notices = slices.Concat(notices, sales, mail, clashes)
 	slices.Sort(notices)
 	return notices, cmp.Or(declinedErr, toldErr, err, mailErr, clashesErr)
 }
 
 // KeepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
-func (s *Service) KeepAgain(ctx context.Context) error {
-	sales, err := s.retail.WaitingSales()
+func (s *Memos) KeepAgain(ctx context.Context) error {
+	sales, err := s.trades.WaitingSales()
 	var notes []book.Note
 	for _, sale := range sales {
 		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
 			continue
 		}
 		kept, keptErr := book.Keeping.Get(s.book, sale.Memo().Event.ID)
-		_, line, err := s.MemoOf(sale.Item)
+		_, line, err := s.shipments.MemoOf(sale.Item)
 		if err := cmp.Or(keptErr, err); err != nil {
 			return err
 		}
@@ -430,17 +430,17 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 	}
 	if len(notes) > 0 {
 		err = s.core.WriteNotes(notes...)
-		s.Post(ctx)
+		s.mail.Post(ctx)
 	}
 	return err
 }
 
 // CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
 // If the item has several, which names the buyer, the invoice or the id of one.
-func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
+func (s *Memos) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
 	text, err := s.retail.CancelWaitingSale(ctx, item, which, keepNotes)
 	if err == nil {
-		s.Post(ctx)
+		s.mail.Post(ctx)
 	}
 	return text, err
 }

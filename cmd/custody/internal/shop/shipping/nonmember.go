@@ -45,7 +45,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	case len(r.Documents) > 0:
 		return nil, fault.New(fault.Invalid, "with", "no documents travel outside the ledger; send them yourself")
 	}
-	chosen, err := s.shipmentNumber(r.Kind, r.Number)
+	chosen, err := s.shipments.shipmentNumber(r.Kind, r.Number)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 		return nil, err
 	}
 	p := &ShipmentPlan{
-		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: chosen.warnings,
+		shipments: s.shipments, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: chosen.warnings,
 		notes: []book.Note{book.NumberSeries.Note(number, firstNumbers[r.Kind])},
 	}
 	p.claim(chosen, lines[0].Plan)
@@ -82,7 +82,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	if r.Kind != ScrapShipment && r.Kind != ServiceShipment {
 		p.warnOfPrices(p.Lines, custodyv1.Mode_MODE_SALE)
 	}
-	p.say("Record", "Recorded", p.Title()+" in "+telling.Country(p.NonMember.Country)+": "+s.linesText(p.Lines))
+	p.say("Record", "Recorded", p.Title()+" in "+telling.Country(p.NonMember.Country)+": "+s.shipments.linesText(p.Lines))
 	return p, nil
 }
 
@@ -107,7 +107,7 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 		} else {
 			events++
 		}
-		weighed, err := s.completePortion(ctx, p, "part", r.Part)
+		weighed, err := s.shipments.completePortion(ctx, p, "part", r.Part)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.Goods.Label, err)
 		}
@@ -179,7 +179,7 @@ func outgoingLine(o book.Outgoing, goods *stock.Item) *ShipmentLine {
 	return l
 }
 
-func (s *Service) readOutgoing(id string) (*Shipment, error) {
+func (s *Shipments) readOutgoing(id string) (*Shipment, error) {
 	lines, err := s.book.OutgoingLines(id)
 	if err != nil || len(lines) == 0 {
 		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", business.ErrUnknown, id))
@@ -211,7 +211,7 @@ var ErrPartial = fault.New(business.CarriedOver, "", "only some of its lines mov
 	"print or declare the whole in your old records, or declare the items by their stock numbers")
 
 // withOutgoing merges the shipments to non-members into a list, the latest first. A limit of 0 is none.
-func (s *Service) withOutgoing(all []*Shipment, limit int) ([]*Shipment, error) {
+func (s *Shipments) withOutgoing(all []*Shipment, limit int) ([]*Shipment, error) {
 	heads, err := s.book.OutgoingHeads()
 	if len(heads) == 0 || err != nil {
 		return all, err
@@ -240,7 +240,7 @@ func outgoingNumbers(heads []book.Outgoing) (numbers []book.ShipmentNumber) {
 }
 
 // outgoingNumbered is Numbered for the shipments to non-members.
-func (s *Service) outgoingNumbered(number string) (found []*Shipment, _ error) {
+func (s *Shipments) outgoingNumbered(number string) (found []*Shipment, _ error) {
 	heads, err := s.book.OutgoingHeads()
 	for _, head := range heads {
 		if words.Lower(head.Number) != words.Lower(number) {

@@ -52,7 +52,7 @@ func TestShipmentsToNonMembers(t *testing.T) {
 			sh := other.SyncedShipment(id)
 			WantEqual(t, "total", fmt.Sprint(sh.Total, sh.Lines[1].Label), "[800 USD]M.1")
 			WantEqual(t, "sales", len(Must(other.Lineage.Trades(book.Sales))), sales)
-			WantEqual(t, "number is free", Must(other.Shipping.NextShipmentNumber(kind)) == sh.Number, false)
+			WantEqual(t, "number is free", Must(other.Shipments.NextShipmentNumber(kind)) == sh.Number, false)
 			for _, l := range sh.Lines {
 				goods := Must(other.Stock.Item(l.Item))
 				WantEqual(t, "reason", goods.Raw().View.Custody.GetOutside().Reason, retail.Reasons[book.Purpose(kind)])
@@ -92,13 +92,13 @@ func TestLargeMemoToANonMember(t *testing.T) {
 	WantEqual(t, "all or none", fmt.Sprint(err != nil, len(Must(s.Fresh().Stock.Items(book.In(book.Shelf))))), "true 200")
 
 	id := s.CarryOut(planOutside(s, "memo", lines[:200]...)).Shipment
-	WantEqual(t, "open", Must(s.Shipping.OpenShipments(Must(s.Fresh().Stock.Inbox())))[0].ID, id)
-	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
+	WantEqual(t, "open", Must(s.Shipments.OpenShipments(Must(s.Fresh().Stock.Inbox())))[0].ID, id)
+	s.CarryOut(s.Memos.PlanSettlement(ctx, shipping.Settlement{
 		Shipment: id, Keep: []ledger.ItemID{lines[0].Item, lines[1].Item}, Return: []ledger.ItemID{lines[2].Item},
 	}))
 	s.Fresh().Do(s.Retail.PlanSaleToHolder(ctx, stock.Target{Item: lines[3].Item}, retail.Sale{}))
 	WantEqual(t, "memo", s.SyncedShipment(id).Status(), "196 held, 3 sold, 1 returned")
-	WantEqual(t, "sales", fmt.Sprint(Must(s.Retail.Sales(retail.SalesQuery{Text: outsider})).Customers[0].Total), "[300 USD]")
+	WantEqual(t, "sales", fmt.Sprint(Must(s.Trades.Sales(retail.SalesQuery{Text: outsider})).Customers[0].Total), "[300 USD]")
 }
 
 func TestReturnToVendorCreditsThePurchase(t *testing.T) {
@@ -107,7 +107,7 @@ func TestReturnToVendorCreditsThePurchase(t *testing.T) {
 	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{
 		Goods: apitest.Stone(), Purchase: registry.Purchase{Supplier: outsider, Cost: money.Stored("700 USD")},
 	}))
-	cost := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{}))[0].Cost }
+	cost := func() string { return Must(s.Fresh().Trades.Purchases(retail.SalesQuery{}))[0].Cost }
 	WantWarnings(t, Must(s.Retail.PlanOutgoing(ctx, stone, retail.Sale{Purpose: book.ForReturn, Customer: "Another"})),
 		planning.Irreversible, retail.NoPurchase)
 	s.Do(s.Retail.PlanOutgoing(ctx, stone, retail.Sale{Purpose: book.ForReturn, Customer: outsider}))

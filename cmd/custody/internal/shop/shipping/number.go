@@ -22,14 +22,14 @@ var firstNumbers = map[ShipmentKind]string{
 }
 
 // refreshNumbers takes in what the other computers have sent, however recently the book was synced.
-func (s *Service) refreshNumbers(ctx context.Context) {
+func (s *Shipments) refreshNumbers(ctx context.Context) {
 	if syncer := s.core.Syncer.BookSyncer(); syncer != nil {
 		syncer.RefreshNow(ctx)
 	}
 }
 
 // sentNumbers returns the numbers of all shipments that the business has sent or is sending, oldest first.
-func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
+func (s *Shipments) sentNumbers() ([]book.ShipmentNumber, error) {
 	numbers, numbersErr := s.book.ShipmentNumbers()
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
 	heads, headsErr := s.book.OutgoingHeads()
@@ -49,7 +49,7 @@ func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
 }
 
 // NextShipmentNumber continues the business's series for a kind of shipment. It never returns a number that was sent.
-func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
+func (s *Shipments) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	start := firstNumbers[kind]
 	if start == "" {
 		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
@@ -80,7 +80,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	}
 	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
 		sales, salesErr := s.book.Trades(book.Sales)
-		sales, err = s.retail.WithWaitingSales(sales)
+		sales, err = s.trades.WithWaitingSales(sales)
 		if err := cmp.Or(salesErr, err); err != nil {
 			return "", err
 		}
@@ -103,7 +103,7 @@ type chosenNumber struct {
 }
 
 // shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
-func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (chosenNumber, error) {
+func (s *Shipments) shipmentNumber(kind ShipmentKind, typed string) (chosenNumber, error) {
 	number := words.OneLine(typed)
 	if number == "" {
 		next, err := s.NextShipmentNumber(kind)
@@ -147,7 +147,7 @@ func (sh *Shipment) withdrawn() bool { return len(sh.In(LineWithdrawn)) == len(s
 func (p *ShipmentPlan) claim(chosen chosenNumber, firstLine *planning.Plan) {
 	p.givesNumber = true
 	firstLine.ClaimNumber(func() error {
-		numbers, err := p.service.sentNumbers()
+		numbers, err := p.shipments.sentNumbers()
 		if err != nil {
 			return err
 		}
@@ -165,7 +165,7 @@ func (p *ShipmentPlan) claim(chosen chosenNumber, firstLine *planning.Plan) {
 const clashShown = 14 * 24 * time.Hour
 
 // numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
-func (s *Service) numberNotices() (notices []string, err error) {
+func (s *Shipments) numberNotices() (notices []string, err error) {
 	numbers, numbersErr := s.sentNumbers()
 	series, err := book.NumberSeries.All(s.book)
 	byNumber := map[string][]string{}

@@ -109,7 +109,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 		}
 		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
 	}
-	if o.Part, err = s.completePortion(ctx, p, "part", o.Part); err != nil {
+	if o.Part, err = s.shipments.completePortion(ctx, p, "part", o.Part); err != nil {
 		return err
 	}
 	if o.ExpiresAt.IsZero() {
@@ -162,7 +162,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		s.core.Planner.Expect(ctx, p, ledger.OwnGoods, stock.InStock, stock.Out)
 	} else {
-		goods, err := s.goodsOf(p.Goods)
+		goods, err := s.shipments.goodsOf(p.Goods)
 		if err != nil {
 			return err
 		}

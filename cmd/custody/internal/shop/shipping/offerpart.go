@@ -19,7 +19,7 @@ import (
 )
 
 // completePortion gives a number of equal pieces their mass, if that is known.
-func (s *Service) completePortion(ctx context.Context, p *planning.Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
+func (s *Shipments) completePortion(ctx context.Context, p *planning.Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
 	if part == nil || part.Micrograms != 0 {
 		return part, nil
 	}

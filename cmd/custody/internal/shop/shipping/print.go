@@ -47,7 +47,7 @@ type SheetRow struct {
 }
 
 // Sheet returns a shipment's invoice, memo or return. A packing list has no prices. It asks no node.
-func (s *Service) Sheet(id string, packingList bool) (*Sheet, error) {
+func (s *Shipments) Sheet(id string, packingList bool) (*Sheet, error) {
 	sh, err := s.Shipment(id)
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func sheetRows(sh *Shipment, m *manifest) (rows []SheetRow) {
 	return rows
 }
 
-func (s *Service) endsOf(sh *Shipment) (sender, receiver book.Business, err error) {
+func (s *Shipments) endsOf(sh *Shipment) (sender, receiver book.Business, err error) {
 	own, err := s.book.Business()
 	if err != nil {
 		return sender, receiver, err
@@ -122,7 +122,7 @@ func (s *Service) endsOf(sh *Shipment) (sender, receiver book.Business, err erro
 
 // footText returns the standing text that an invoice or memo was issued with. A later text, such as a new warranty,
 // never appears on an old invoice. m may be nil.
-func (s *Service) footText(sh *Shipment, m *manifest) (string, error) {
+func (s *Shipments) footText(sh *Shipment, m *manifest) (string, error) {
 	isInvoiceOrMemo := !sh.Credit && slices.Contains([]ShipmentKind{SaleShipment, MemoSaleShipment, MemoShipment}, sh.Kind)
 	switch {
 	case !isInvoiceOrMemo:
@@ -136,7 +136,7 @@ func (s *Service) footText(sh *Shipment, m *manifest) (string, error) {
 }
 
 // addressOf returns the address in the latest letterhead that a member sent, or "".
-func (s *Service) addressOf(party ledger.PartyID) (string, error) {
+func (s *Shipments) addressOf(party ledger.PartyID) (string, error) {
 	numbers, err := s.book.ShipmentNumbers()
 	for _, n := range slices.Backward(numbers) {
 		if n.Own {

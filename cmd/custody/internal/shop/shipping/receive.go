@@ -36,23 +36,23 @@ type Receipt struct {
 }
 
 // PlanReceipt plans the acceptance of an offer. It first fetches the mail, which has the warnings of the sender's book.
-func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*planning.Plan, error) {
+func (s *Receiving) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*planning.Plan, error) {
 	if r.Disclosure != nil {
 		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.fetchWaitingMail(ctx); err != nil {
+	if err := s.mail.fetchWaitingMail(ctx); err != nil {
 		return nil, err
 	}
-	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+	p, offer, err := s.shipments.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.checkNumber(p, &r); err != nil {
 		return nil, err
 	}
-	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
+	if r.Part, err = s.shipments.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
 	if err := s.core.Planner.CheckTrade(ctx, p); err != nil {
@@ -66,7 +66,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*
 		return nil, err
 	}
 	lost.renewedBy(offer.EventId).replaceWith(p)
-	listed, err := s.listedLine(t.Item, offer)
+	listed, err := s.shipments.listedLine(t.Item, offer)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*
 }
 
 // accept makes p the acceptance of an offer.
-func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+func (s *Receiving) accept(n business.Namer, p *planning.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
 	part := cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
@@ -120,8 +120,8 @@ func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.Op
 }
 
 // PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.
-func (s *Service) PlanDecline(ctx context.Context, t stock.Target, reason custodyv1.DeclineReason) (*planning.Plan, error) {
-	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+func (s *Receiving) PlanDecline(ctx context.Context, t stock.Target, reason custodyv1.DeclineReason) (*planning.Plan, error) {
+	p, offer, err := s.shipments.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t stock.Target) (*planning
 		}
 		t.Item = offered
 	}
-	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
+	p, offer, err := s.shipments.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t stock.Target) (*planning
 
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
-func (s *Service) answer(
+func (s *Shipments) answer(
 	ctx context.Context, t stock.Target, side func(*custodyv1.OpenOffer) []byte,
 ) (p *planning.Plan, offer *custodyv1.OpenOffer, err error) {
 	if p, err = s.core.StartPlan(ctx, t); err != nil {
@@ -175,7 +175,7 @@ func (s *Service) answer(
 }
 
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
-func (s *Service) passGrades(p *planning.Plan) error {
+func (s *Receiving) passGrades(p *planning.Plan) error {
 	discreet, err := s.core.Records.IsDiscreet(p.Item)
 	if grades := typedgoods.FormatGoods(p.Goods.Raw().Goods.GetDescription(), nil); discreet {
 		p.Change().Sealed = grades

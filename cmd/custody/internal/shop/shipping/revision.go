@@ -41,7 +41,7 @@ func (r revision) note() book.Note {
 	return revisionNote.Note(r.Shipment, r)
 }
 
-func (s *Service) revisionOf(shipment string) (revision, error) {
+func (s *Shipments) revisionOf(shipment string) (revision, error) {
 	r := revision{Shipment: shipment, Lines: map[string]lineGoods{}, Warnings: map[string][]unrecorded.OfferWarning{}}
 	_, err := revisionNote.Read(s.book, shipment, &r)
 	return r, err
@@ -49,7 +49,7 @@ func (s *Service) revisionOf(shipment string) (revision, error) {
 
 // queueRevisions compares the book's figures and warnings with what the holders and offerees of the goods were told.
 // So it does not matter whether a fix, an undo, a merge or a supplier's own revision has changed them.
-func (s *Service) queueRevisions(ctx context.Context) error {
+func (s *Mail) queueRevisions(ctx context.Context) error {
 	concerned, concernedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	revisions, err := revisionNote.All(s.book)
 	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
@@ -72,15 +72,15 @@ func (s *Service) queueRevisions(ctx context.Context) error {
 	return err
 }
 
-func (s *Service) queueRevision(ctx context.Context, id string) error {
+func (s *Mail) queueRevision(ctx context.Context, id string) error {
 	offers, err := s.book.OffersOf(id)
 	mayBeOut := func(o *book.Offer) bool {
-		return !s.core.IsMe(o.To) && o.Mode != custodyv1.Mode_MODE_RETURN && s.needsManifest(o) && (o.Outcome == "" || lends(o.Mode))
+		return !s.core.IsMe(o.To) && o.Mode != custodyv1.Mode_MODE_RETURN && s.shipments.needsManifest(o) && (o.Outcome == "" || lends(o.Mode))
 	}
 	if err != nil || !slices.ContainsFunc(offers, mayBeOut) {
 		return err
 	}
-	m, err := s.manifestOf(id)
+	m, err := s.shipments.manifestOf(id)
 	if m == nil || err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 			changed[o.Event.ID] = true
 		}
 	}
-	r, err := s.revisionOf(id)
+	r, err := s.shipments.revisionOf(id)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 	if err != nil || len(changed)+len(warnings) == 0 {
 		return err
 	}
-	sh, err := s.Shipment(id)
+	sh, err := s.shipments.Shipment(id)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (s *Service) queueRevision(ctx context.Context, id string) error {
 				return err
 			}
 		}
-		if r.Lines[l.Offer.String()], err = s.goodsOf(line); err != nil {
+		if r.Lines[l.Offer.String()], err = s.shipments.goodsOf(line); err != nil {
 			return err
 		}
 		notes = append(notes, restatedGoods(l.offer, line))
@@ -155,16 +155,16 @@ func sameFigures(a, b []book.Figure) bool {
 	return slices.EqualFunc(a, b, func(a, b book.Figure) bool { return a.Line == b.Line && a.Change == b.Change })
 }
 
-func (s *Service) revisionLetters(first *book.Offer) ([]mail.Letter, error) {
-	r, err := s.revisionOf(first.Shipment)
+func (s *Mail) revisionLetters(first *book.Offer) ([]mail.Letter, error) {
+	r, err := s.shipments.revisionOf(first.Shipment)
 	body := letterBody{Revision: &r}.encode()
 	return []mail.Letter{{To: wire.PartyID(first.To), ID: mail.IDOf(string(body)), Trade: first.Event.ID, Body: body}}, err
 }
 
 // takeRevision stores a revision, and applies it to the lines that it changes.
-func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
+func (s *Mail) takeRevision(from ledger.PartyID, sent *revision) error {
 	offers, offersErr := s.offersBetween(sent.Shipment, from, s.book.Party)
-	r, revisionErr := s.revisionOf(sent.Shipment)
+	r, revisionErr := s.shipments.revisionOf(sent.Shipment)
 	kept, err := s.book.Corrections()
 	if err := cmp.Or(offersErr, revisionErr, err); err != nil || sent.Serial <= r.Serial {
 		return err
@@ -183,7 +183,7 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 		}
 		r.Lines[id], changed = goods.verified(), append(changed, o)
 		if o.Received != (ledger.ItemID{}) {
-			more, err := s.adoptFigures(kept, o, r.Lines[id].Figures)
+			more, err := s.shipments.adoptFigures(kept, o, r.Lines[id].Figures)
 			if notes = append(notes, more...); err != nil {
 				return err
 			}
@@ -206,7 +206,7 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 }
 
 // revisionNotices tells of recent revisions of goods that the business has or is offered.
-func (s *Service) revisionNotices() (notices []string, _ error) {
+func (s *Mail) revisionNotices() (notices []string, _ error) {
 	type news struct{ sender, text string }
 	labels := map[news][]string{}
 	revisions, err := revisionNote.All(s.book)
@@ -214,7 +214,7 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 		if s.core.Now().Sub(r.Received) > noticeDays {
 			continue
 		}
-		sh, err := s.shipmentOrNil(id)
+		sh, err := s.shipments.shipmentOrNil(id)
 		if err != nil {
 			return nil, err
 		}

@@ -38,7 +38,7 @@ func TestRevisionIsChecked(t *testing.T) {
 		}
 		var file bytes.Buffer
 		Must(0, from.Mail.Seal(t.Context(), &file, letter))
-		_, err := holder.Shipping.ImportShipment(t.Context(), bytes.NewReader(file.Bytes()), int64(file.Len()))
+		_, err := holder.ShipmentSync.ImportShipment(t.Context(), bytes.NewReader(file.Bytes()), int64(file.Len()))
 		var got string
 		for _, c := range Must(holder.Book.Corrections())[chains] {
 			got += c.Now

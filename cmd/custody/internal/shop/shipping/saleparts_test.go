@@ -68,7 +68,7 @@ func (s lotSeller) request(name, payment string) retail.PaymentRequest {
 // balances lists the price and the open amount of each trade, the dearest first.
 func (s lotSeller) balances() string {
 	var all []string
-	for _, sale := range Must(s.Retail.WithWaitingSales(Must(s.Book.Trades(book.Sales)))) {
+	for _, sale := range Must(s.Trades.WithWaitingSales(Must(s.Book.Trades(book.Sales)))) {
 		open, _ := retail.Unpaid(sale).Cents()
 		price, _ := sale.Price.Cents()
 		all = append(all, fmt.Sprint(price/100, ":", open/100))
@@ -109,9 +109,9 @@ func TestPaymentsOfASaleInParts(t *testing.T) {
 		{name: "C.3", payment: "card", wantCode: fault.Missing, want: "600:600 200:0"},
 		{name: "C.3", payment: "cash 50", want: "600:550 200:0"},
 	} {
-		change := s.Retail.Pay
+		change := s.Payments.Pay
 		if step.remove {
-			change = s.Retail.RemovePayment
+			change = s.Payments.RemovePayment
 		}
 		_, err := change(s.ctx, s.request(step.name, step.payment))
 		if fault.CodeOf(err) != step.wantCode || (err == nil) != (step.wantCode == "") {
@@ -124,7 +124,7 @@ func TestPaymentsOfASaleInParts(t *testing.T) {
 	overpaid.Accepted = []fault.Code{planning.PaymentMismatch}
 	overpaid.Key = planning.RequestKey{ID: "made-up", Digest: "made-up"}
 	for range 2 {
-		Must(s.Retail.Pay(s.ctx, overpaid))
+		Must(s.Payments.Pay(s.ctx, overpaid))
 	}
 	var paid money.Sum
 	for _, sale := range Must(s.Book.Trades(book.Sales)) {
@@ -138,9 +138,9 @@ func TestPaymentsOfASaleInParts(t *testing.T) {
 func TestPaymentOfAQueuedSaleInParts(t *testing.T) {
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", true, "cash 80")
-	Must(s.Retail.Pay(s.ctx, s.request("C", "card")))
+	Must(s.Payments.Pay(s.ctx, s.request("C", "card")))
 	WantEqual(t, "paid", s.balances(), "600:0 200:0")
-	Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 80")))
+	Must(s.Payments.RemovePayment(s.ctx, s.request("C", "cash 80")))
 	WantEqual(t, "without the cash", s.balances(), "600:60 200:20")
 }
 
@@ -150,13 +150,13 @@ func TestNumberOfASoldLotReachesItsLaterSales(t *testing.T) {
 	s.sell(8, "A Customer", false)
 	s.sell(1, "B Customer", false)
 
-	_, err := s.Retail.Pay(s.ctx, s.request("C", "card"))
+	_, err := s.Payments.Pay(s.ctx, s.request("C", "card"))
 	WantEqual(t, "two open sales", fault.CodeOf(err), retail.SeveralSales)
 	named := s.request("C", "card")
 	named.Sale = "A Customer"
-	Must(s.Retail.Pay(s.ctx, named))
+	Must(s.Payments.Pay(s.ctx, named))
 	WantEqual(t, "the named sale", s.balances(), "600:0 200:0 100:100")
-	Must(s.Retail.Pay(s.ctx, s.request("C", "cash 40")))
+	Must(s.Payments.Pay(s.ctx, s.request("C", "cash 40")))
 	WantEqual(t, "the only open sale", s.balances(), "600:0 200:0 100:60")
 
 	for range 2 { // a repeat must not reach the earlier sale
@@ -208,11 +208,11 @@ func TestNumberOfALotReachesItsSaleToAMember(t *testing.T) {
 	s.sell(8, "A Customer", false, "card")
 	rest := Must(s.Fresh().Holdings.ResolveItem(s.ctx, "C", stock.InStock))
 	sent := s.Ship(shipping.SaleShipment, s.buyer, shipping.LineRequest{Item: rest, Price: money.Stored("150 EUR")})
-	_, err := s.Retail.Pay(s.ctx, s.request("C", "transfer 100"))
+	_, err := s.Payments.Pay(s.ctx, s.request("C", "transfer 100"))
 	WantEqual(t, "before the member accepts", fault.CodeOf(err), retail.SeveralSales)
 	s.buyer.AcceptAll(sent)
 	s.Fresh()
-	Must(s.Retail.Pay(s.ctx, s.request("C", "transfer 100")))
+	Must(s.Payments.Pay(s.ctx, s.request("C", "transfer 100")))
 	WantEqual(t, "balances", s.balances(), "600:0 200:0 150:50")
 	_, err = s.Undo.LastSaleAs(s.item("C"), "C")
 	WantEqual(t, "voiding", fault.CodeOf(err), undo.WithMember)
@@ -222,14 +222,14 @@ func TestPaymentAfterAPartWasTakenBackOrGotAnotherCustomer(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	s := newLotSeller(t)
 	s.sell(8, "A Customer", false)
-	s.Do(s.Retail.PlanTakeBack(s.ctx, stock.Target{Item: s.item("C")}, retail.TakingIn{}))
-	Must(s.Retail.Pay(s.ctx, s.request("C", "card")))
+	s.Do(s.Returns.PlanTakeBack(s.ctx, stock.Target{Item: s.item("C")}, retail.TakingIn{}))
+	Must(s.Payments.Pay(s.ctx, s.request("C", "card")))
 	WantEqual(t, "only the part that stays sold is paid", s.balances(), "600:600 200:0")
 
 	s = newLotSeller(t)
 	s.sell(8, "A Customer", false)
-	Must(s.Retail.EditSale(s.ctx, retail.SaleEdit{Item: s.item("C"), Customer: "B Customer"}, nil))
-	_, err := s.Retail.Pay(s.ctx, s.request("C.3", "card 300"))
+	Must(s.Payments.EditSale(s.ctx, retail.SaleEdit{Item: s.item("C"), Customer: "B Customer"}, nil))
+	_, err := s.Payments.Pay(s.ctx, s.request("C.3", "card 300"))
 	WantEqual(t, "more than this customer owes", fault.CodeOf(err), planning.PaymentMismatch)
 }
 
@@ -250,17 +250,17 @@ func TestSalesOfSeveralDeliveriesAreFoundByTheirNumber(t *testing.T) {
 		Must(s.Outbox.Execute(s.ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll}))
 	}
 	sell(5, "A Customer")
-	Must(s.Retail.Pay(s.ctx, s.request("C", "cash 450")))
+	Must(s.Payments.Pay(s.ctx, s.request("C", "cash 450")))
 	WantEqual(t, "the only sale", s.balances(), "400:0 100:50")
 
 	sell(5, "B Customer")
-	_, err := s.Retail.Pay(s.ctx, s.request("C", "card"))
+	_, err := s.Payments.Pay(s.ctx, s.request("C", "card"))
 	WantEqual(t, "two open sales", fault.CodeOf(err), retail.SeveralSales)
 	named := s.request("C", "card")
 	named.Sale = "A Customer"
-	Must(s.Retail.Pay(s.ctx, named))
+	Must(s.Payments.Pay(s.ctx, named))
 	WantEqual(t, "the named sale", s.balances(), "400:0 300:300 200:200 100:0")
-	Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 450")))
+	Must(s.Payments.RemovePayment(s.ctx, s.request("C", "cash 450")))
 	WantEqual(t, "without the cash", s.balances(), "400:400 300:300 200:200 100:50")
 
 	s.voidLastSale("C")
@@ -273,9 +273,9 @@ func TestItemWithTheNumberGoesBeforeEarlierSalesWhichAreNamed(t *testing.T) {
 	s.sell(4, "B Customer", false)           // the rest, as C
 	earlier := s.item("C.2").String()
 
-	paid := Must(s.Retail.Pay(s.ctx, s.request("C", "cash 5")))
+	paid := Must(s.Payments.Pay(s.ctx, s.request("C", "cash 5")))
 	WantEqual(t, "paid", s.balances(), "400:395 200:195")
-	removed := Must(s.Retail.RemovePayment(s.ctx, s.request("C", "cash 5")))
+	removed := Must(s.Payments.RemovePayment(s.ctx, s.request("C", "cash 5")))
 	WantEqual(t, "removed", s.balances(), "400:400 200:195")
 	for _, result := range []*outbox.Result{paid, removed} {
 		WantEqual(t, "the earlier sale is named", strings.Contains(result.Text, earlier), true)
@@ -308,10 +308,10 @@ func TestCustomerReturnsOneOfThreePieces(t *testing.T) {
 	s := newLotSeller(t)
 	s.sell(3, "A Customer", false, "cash 50", "card 200") // as C.2
 	sold := stock.Target{Item: s.item("C.2")}
-	_, err := s.Retail.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 4})
+	_, err := s.Returns.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 4})
 	WantEqual(t, "more than was sold", fault.CodeOf(err), fault.Invalid)
 
-	s.Do(s.Retail.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 1}))
+	s.Do(s.Returns.PlanTakeBack(s.ctx, sold, retail.TakingIn{Part: 1}))
 	WantEqual(t, "pieces in stock", holding.Pieces(s.Shelf("C")...), 8)
 	WantEqual(t, "the kept pieces are paid, and 50 EUR were paid for the other", s.balances(), "200:0 100:50")
 	sales := Must(s.Book.Trades(book.Sales))

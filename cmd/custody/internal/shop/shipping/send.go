@@ -74,7 +74,8 @@ type ShipmentPlan struct {
 	// givesNumber says that the plan sends a shipment, which gets a number.
 	givesNumber   bool
 	completesSale bool // it accepts a title that a sale to a customer may wait for
-	service       *Service
+	shipments     *Shipments
+	receiving     *Receiving // set if the plan accepts goods
 }
 
 // Codes returns the codes of the warnings.
@@ -121,10 +122,10 @@ func (p *ShipmentPlan) storePayments(t *book.Tx) {
 
 func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
 	if p.givesNumber {
-		p.service.core.Syncer.BackUp(ctx) // so that the other computers do not choose it
+		p.shipments.core.Syncer.BackUp(ctx) // so that the other computers do not choose it
 	}
 	if p.completesSale {
-		sold, _ = p.service.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
+		sold, _ = p.receiving.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
 	}
 	return sold
 }
@@ -139,7 +140,7 @@ func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*Shipmen
 	if len(r.Lines) == 0 || len(r.Lines) > planning.PlansMax {
 		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), planning.PlansMax)
 	}
-	s.refreshNumbers(ctx)
+	s.shipments.refreshNumbers(ctx)
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -175,7 +176,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if isCredit {
 		series = ReturnShipment
 	}
-	chosen, err := s.shipmentNumber(series, r.Number)
+	chosen, err := s.shipments.shipmentNumber(series, r.Number)
 	number := chosen.number
 	if err := cmp.Or(terms.Check(), err); err != nil {
 		return nil, err
@@ -191,7 +192,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	n := s.core.Namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true, Credit: isCredit}
 	p := &ShipmentPlan{
-		service: s, Shipment: sh, notes: []book.Note{book.NumberSeries.Note(number, firstNumbers[series])},
+		shipments: s.shipments, Shipment: sh, notes: []book.Note{book.NumberSeries.Note(number, firstNumbers[series])},
 	}
 	p.Warnings = chosen.warnings
 	p.claim(chosen, plans[0])
@@ -239,7 +240,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
-	p.say("Send", "Sent", sh.Title()+": "+s.linesText(sh.Lines))
+	p.say("Send", "Sent", sh.Title()+": "+s.shipments.linesText(sh.Lines))
 	p.Text = words.Join(" ", p.Text, endedLinksText(plans...))
 	revealed, err := s.firstOfferWarnings(ctx, plans[0])
 	p.Warnings = append(p.Warnings, revealed...)
@@ -253,7 +254,7 @@ func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
 	return fieldMemoNumber
 }
 
-func (s *Service) linesText(lines []*ShipmentLine) string {
+func (s *Shipments) linesText(lines []*ShipmentLine) string {
 	return words.Join(", ", telling.Count(len(lines), "line"),
 		s.core.Signs().Totals(totalOfLines(lines)), money.NotInTotal(sumOfLines(lines)))
 }
@@ -291,7 +292,7 @@ func (s *Service) planLine(
 	if retail.IsWhole(r.Part, p.Goods.Raw().View.GetMatter()) {
 		r.Part = nil
 	}
-	if o.Part, err = s.completePortion(ctx, p, "part", r.Part); err != nil {
+	if o.Part, err = s.shipments.completePortion(ctx, p, "part", r.Part); err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Goods.Label, err)
 	}
 	l = &ShipmentLine{Item: p.Item, Label: p.Goods.Label, SenderStock: p.Goods.Stock, State: LineOpen, HasPhoto: p.Goods.HasPicture}

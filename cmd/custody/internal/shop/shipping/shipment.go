@@ -236,7 +236,7 @@ func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
 
 // Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.
 // It asks no node, so the caller syncs first.
-func (s *Service) Shipments(limit int) ([]*Shipment, error) {
+func (s *Shipments) Shipments(limit int) ([]*Shipment, error) {
 	ids, err := s.book.ShipmentIDs()
 	if err != nil {
 		return nil, err
@@ -256,7 +256,7 @@ func (s *Service) Shipments(limit int) ([]*Shipment, error) {
 }
 
 // Shipment returns the shipment of an id. It asks no node.
-func (s *Service) Shipment(id string) (*Shipment, error) {
+func (s *Shipments) Shipment(id string) (*Shipment, error) {
 	r, err := s.shipmentReader()
 	if err != nil {
 		return nil, err
@@ -265,7 +265,7 @@ func (s *Service) Shipment(id string) (*Shipment, error) {
 }
 
 // shipmentOrNil is like Shipment, but returns nil without an error for a shipment that the ledger has lost.
-func (s *Service) shipmentOrNil(id string) (*Shipment, error) {
+func (s *Shipments) shipmentOrNil(id string) (*Shipment, error) {
 	sh, err := s.Shipment(id)
 	if errors.Is(err, business.ErrUnknown) {
 		return nil, nil
@@ -275,7 +275,7 @@ func (s *Service) shipmentOrNil(id string) (*Shipment, error) {
 
 // FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
 // several it takes the only one that prefer accepts. prefer may be nil.
-func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
+func (s *Shipments) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
 	numbers, numbersErr := s.book.ShipmentNumbers()
 	heads, headsErr := s.book.OutgoingHeads()
 	ids, err := s.book.ShipmentIDs()
@@ -319,7 +319,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
-	*Service
+	*Shipments
 	names    business.Namer
 	items    *stock.Builder
 	keeping  book.Notes[ledger.EventID, bool]
@@ -330,12 +330,12 @@ type shipmentReader struct {
 	files    map[string]bool
 }
 
-func (s *Service) shipmentReader() (*shipmentReader, error) {
-	r := &shipmentReader{Service: s, items: s.core.Stock.Builder(), files: map[string]bool{}}
+func (s *Shipments) shipmentReader() (*shipmentReader, error) {
+	r := &shipmentReader{Shipments: s, items: s.core.Stock.Builder(), files: map[string]bool{}}
 	r.names = r.items.Namer
 	var errs [5]error
 	r.keeping, errs[0] = book.Keeping.All(s.book)
-	r.sales, errs[1] = s.retail.WaitingSales()
+	r.sales, errs[1] = s.trades.WaitingSales()
 	r.kinds, errs[2] = book.DocumentKind.All(s.book)
 	r.credits, errs[3] = s.book.Credits()
 	r.proposed, errs[4] = s.proposedTexts()
@@ -394,7 +394,7 @@ func lends(mode custodyv1.Mode) bool {
 }
 
 // head returns a shipment without lines. m may be nil.
-func (s *Service) head(n business.Namer, o *book.Offer, m *manifest) *Shipment {
+func (s *Shipments) head(n business.Namer, o *book.Offer, m *manifest) *Shipment {
 	sh := &Shipment{
 		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.core.IsMe(o.To), Partner: wire.PartyID(o.To),
 		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
@@ -502,7 +502,7 @@ func (l *ShipmentLine) describe(line *stock.Item, part *custodyv1.Portion) {
 }
 
 // stateOf returns the state of an offer by itself.
-func (s *Service) stateOf(n business.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+func (s *Shipments) stateOf(n business.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
 	switch o.Outcome {
 	case book.Accepted, book.AcceptedShort:
 		return LineAccepted
@@ -580,7 +580,7 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 
 // ShipmentItems returns the goods of a shipment that the business can prove by their entries, and the labels of
 // those that it cannot: the goods of others, and parts that a buyer has taken out of a parcel.
-func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []string, err error) {
+func (s *Shipments) ShipmentItems(id string) (items []ledger.ItemID, leftOut []string, err error) {
 	sh, err := s.Shipment(id)
 	if err != nil {
 		return nil, nil, err

@@ -71,13 +71,13 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	Must(0, seller.SetLabel(lines[0].Item, business.Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
 	id := seller.Ship(shipping.SaleShipment, buyer, lines...)
 
-	in := Must(buyer.Shipping.Incoming(ctx, id))
+	in := Must(buyer.Receiving.Incoming(ctx, id))
 	WantEqual(t, "title", in.Title(), "invoice INV-0001 from North Gems")
 	WantEqual(t, "total", in.Total[0], "3116.66 USD") // 116.655 rounds up
 	if l := in.Lines[0]; !in.NameIsOwnWord || !l.HasPhoto || len(l.Origin) == 0 || l.NextStock != "D-100" {
 		t.Errorf("first line: %+v", l)
 	}
-	buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{
+	buyer.CarryOut(buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{
 		Shipment: id, Accept: []ledger.ItemID{lines[0].Item, lines[2].Item, melee.Item},
 	}))
 	for _, s := range []*Shop{seller, buyer} {
@@ -93,8 +93,8 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	WantEqual(t, "contact", buyer.Contacts()[seller.Book.Party], "North Gems")
 	WantEqual(t, "declined", strings.HasSuffix(seller.Attention(), " declined N-2."), true)
 	WantEqual(t, "undelivered", seller.SyncedShipment(id).Undelivered, "")
-	WantEqual(t, "next number", Must(seller.Shipping.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
-	items, leftOut, err := seller.Shipping.ShipmentItems(id)
+	WantEqual(t, "next number", Must(seller.Shipments.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
+	items, leftOut, err := seller.Shipments.ShipmentItems(id)
 	Must(seller.Papers.Declare(ctx, papers.DeclareRequest{Items: Must(items, err)}))
 	WantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
 	var page strings.Builder
@@ -127,8 +127,8 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 		OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77",
 	}
 	second.Do(second.Shipping.PlanOffer(ctx, stock.Target{Item: line.Item}, sale))
-	third.Do(third.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: line.Item}, shipping.Receipt{}))
-	sh := Must(third.Fresh().Shipping.Shipments(0))
+	third.Do(third.Fresh().Receiving.PlanReceipt(ctx, stock.Target{Item: line.Item}, shipping.Receipt{}))
+	sh := Must(third.Fresh().Shipments.Shipments(0))
 	if want := []shipping.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 ||
 		!slices.Equal(sh[0].Lines[0].Files, want) {
 		t.Errorf("the third owner has %+v", sh[0].Lines[0])
@@ -150,20 +150,20 @@ func TestMemoSettlesByTicks(t *testing.T) {
 	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 25, "100.01 USD")...)
 	items := shipping.ItemsOf(shop.AcceptAll(id).Lines)
 	for _, item := range items[4:6] {
-		shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, Order))
+		shop.CarryOut(shop.Memos.PlanMemoSale(ctx, item, Order))
 	}
-	Must(shop.Shipping.CancelMemoSale(ctx, items[5], ""))
-	_, sellErr := shop.Shipping.PlanMemoSale(ctx, items[4], Order)
-	_, returnErr := shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: items[4:5]})
+	Must(shop.Memos.CancelMemoSale(ctx, items[5], ""))
+	_, sellErr := shop.Memos.PlanMemoSale(ctx, items[4], Order)
+	_, returnErr := shop.Memos.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: items[4:5]})
 	if fault.CodeOf(sellErr) != stock.SoldAlready || fault.CodeOf(returnErr) != stock.SoldAlready {
 		t.Errorf("a sold piece is sold again (%v) or returned (%v)", sellErr, returnErr)
 	}
-	WantEqual(t, "waiting sales", len(Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales), 1)
+	WantEqual(t, "waiting sales", len(Must(shop.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales), 1)
 	WantEqual(t, "mentions of the customer", len(Must(shop.Book.Mentions(Order.Customer))), 1)
-	shop.CarryOut(shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Keep: items[:4], Return: items[5:]}))
+	shop.CarryOut(shop.Memos.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Keep: items[:4], Return: items[5:]}))
 	WantEqual(t, "owner's view", owner.SyncedShipment(id).Status(), "5 kept, 20 returning")
 	WantEqual(t, "owner is told", strings.Contains(owner.Attention(), "keeps N-1, N-2"), true)
-	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+	owner.CarryOut(owner.Memos.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 	for _, s := range []*Shop{shop, owner} {
 		WantEqual(t, "status", s.SyncedShipment(id).Status(), "5 sold, 20 returned")
 		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "500.05 USD")
@@ -179,10 +179,10 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 	lines := m.Stones(owner, 1, "100 USD")
 	id := owner.Ship(shipping.MemoShipment, shop, lines...)
 	shop.AcceptAll(id)
-	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, lines[0].Item, Order))
+	shop.CarryOut(shop.Memos.PlanMemoSale(ctx, lines[0].Item, Order))
 	owner.Ship(shipping.MemoSaleShipment, shop, shipping.LineRequest{Item: lines[0].Item, Price: money.Stored("101 USD")})
 	WantEqual(t, "status", shop.SyncedShipment(id).Status(), "1 invoiced")
-	p := Must(shop.Shipping.PlanSettlement(ctx, shop.SyncedShipment(id).Proposed()))
+	p := Must(shop.Memos.PlanSettlement(ctx, shop.SyncedShipment(id).Proposed()))
 	_, err := shop.Outbox.Execute(ctx, outbox.Operation{Plan: Planned(p)})
 	WantEqual(t, "refusal", fault.CodeOf(err), shipping.PriceChanged)
 	shop.CarryOut(p, nil)
@@ -220,7 +220,7 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			buyer = m.Restart(buyer)
 			accept := func() {
 				once(buyer, func() (*shipping.ShipmentPlan, error) {
-					return buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})
+					return buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})
 				})
 			}
 			buyer.KillAfter(t, steps[i%len(steps)], accept)
@@ -228,7 +228,7 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			accept()
 			for _, s := range []*Shop{buyer, seller} {
 				WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "20 USD")
-				WantEqual(t, "shipments", len(Must(s.Shipping.Shipments(0))), 1)
+				WantEqual(t, "shipments", len(Must(s.Shipments.Shipments(0))), 1)
 				WantEqual(t, "undelivered", s.SyncedShipment(id).Undelivered, "")
 			}
 		})
@@ -251,12 +251,12 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 			buyer.Mail = buyer.Mail.With(key)
 			id := seller.Ship(shipping.SaleShipment, buyer, m.Stones(seller, 2, "10 USD")...)
 			WantEqual(t, "seller is told", strings.Contains(seller.Attention(), "have not gone out"), name == "full")
-			WantEqual(t, "warning", Must(buyer.Shipping.Incoming(ctx, id)).Warnings[0].Code, shipping.NoManifest)
+			WantEqual(t, "warning", Must(buyer.Receiving.Incoming(ctx, id)).Warnings[0].Code, shipping.NoManifest)
 			WantEqual(t, "status", buyer.AcceptAll(id).Status(), "2 accepted")
 			var file bytes.Buffer
-			Must(0, seller.Shipping.ExportShipment(ctx, &file, id))
+			Must(0, seller.ShipmentMail.ExportShipment(ctx, &file, id))
 			for range 2 {
-				Must(buyer.Shipping.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len())))
+				Must(buyer.ShipmentSync.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len())))
 				WantEqual(t, "cost", tradeTotal(buyer, book.Purchases), "20 USD")
 			}
 		})
@@ -272,7 +272,7 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	id, other := seller.Ship(shipping.SaleShipment, buyer, lines[:2]...), seller.Ship(shipping.SaleShipment, buyer, lines[2])
 	trade := stranger.SyncedShipment(stranger.Ship(shipping.SaleShipment, buyer, m.Stones(stranger, 1, "1 USD")...)).Lines[0].Offer
 	letter := func(edit func(*shipping.Manifest)) mail.Letter {
-		sent := Must(seller.Shipping.ManifestOf(id))
+		sent := Must(seller.Shipments.ManifestOf(id))
 		offer := sent.Lines[0].Offer
 		edit(sent)
 		return mail.Letter{
@@ -282,7 +282,7 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	deliver := func(from *mail.Box, l mail.Letter) fault.Code {
 		var file bytes.Buffer
 		Must(0, from.Seal(ctx, &file, l))
-		_, err := buyer.Shipping.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len()))
+		_, err := buyer.ShipmentSync.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len()))
 		if err != nil && fault.CodeOf(err) == "" {
 			t.Fatal(err)
 		}
@@ -348,7 +348,7 @@ func FuzzManifest(f *testing.F) {
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	id := seller.Ship(shipping.SaleShipment, buyer, m.Stones(seller, 2, "10 USD")...)
 	offers := Must(seller.Book.OffersOf(id))
-	f.Add(shipping.LetterBody{Manifest: Must(seller.Shipping.ManifestOf(id))}.Encode())
+	f.Add(shipping.LetterBody{Manifest: Must(seller.Shipments.ManifestOf(id))}.Encode())
 	f.Add(shipping.LetterBody{Keep: &shipping.KeepNotice{Shipment: id}}.Encode())
 	f.Add(revisionBody(id, offers[0], 1, "5850"))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -375,7 +375,7 @@ func TestPendingManifestKeepsItsStoredForm(t *testing.T) {
 	Must(0, seller.Fresh().SetLabel(lines[0].Item, business.Label{Name: "<A & B>"}))
 	seller.KillAfter(t, "stored", func() { seller.Ship(shipping.SaleShipment, buyer, lines...) })
 	pending := Must(seller.Book.Outbox())[0]
-	WantEqual(t, "next number", Must(seller.Shipping.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
+	WantEqual(t, "next number", Must(seller.Shipments.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
 
 	seller = m.Restart(seller).Fresh()
 	id := Must(seller.Book.ShipmentIDs())[0]

@@ -49,7 +49,7 @@ func TestRestOfALotStaysFreeAndThePartComesBack(t *testing.T) {
 
 			switch end {
 			case "declined":
-				buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id}))
+				buyer.CarryOut(buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id}))
 			case "withdrawn":
 				seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
 			case "withdrawn by the lot":

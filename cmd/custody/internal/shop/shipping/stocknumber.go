@@ -37,7 +37,7 @@ type numberer struct {
 	given map[string]bool
 }
 
-func (s *Service) newNumberer(partner ledger.PartyID) (*numberer, error) {
+func (s *Receiving) newNumberer(partner ledger.PartyID) (*numberer, error) {
 	n := &numberer{
 		core: s.core, stones: map[custodyv1.Material][]string{}, bought: map[string]string{},
 		ahead: map[custodyv1.Material][]string{}, given: map[string]bool{},
@@ -98,7 +98,7 @@ func (n *numberer) next(m custodyv1.Material) string {
 }
 
 // checkNumber refuses a stock number that is in use, unless a purchase can be a further delivery of it.
-func (s *Service) checkNumber(p *planning.Plan, r *Receipt) (err error) {
+func (s *Receiving) checkNumber(p *planning.Plan, r *Receipt) (err error) {
 	label := r.Label
 	if p.Goods.IsPurchase && format.IsJewelryOrMetal(p.Goods.Raw().Goods) && p.Goods.Stock != r.Stock {
 		if r.restocks, err = s.core.Holdings.ProductNumbered(r.Stock); err != nil {

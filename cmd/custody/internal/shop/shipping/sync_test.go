@@ -35,7 +35,7 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 		seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 		parcel, lines := m.Melee(seller, discreet), m.Stones(seller, 2, "100 USD")
 		id := seller.Ship(shipping.SaleShipment, buyer, append(lines, PartOf(parcel, "2.37ct/118"))...)
-		buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{
+		buyer.CarryOut(buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{
 			Shipment: id, Accept: []ledger.ItemID{lines[0].Item, parcel},
 		}))
 		issued, part := onPaper(seller.SyncedShipment(id)), buyer.SyncedShipment(id).Lines[2]
@@ -87,15 +87,15 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 				WantEqual(t, "discreet", Must(book.Sealed.Get(s.Book, part)) != "", discreet)
 			}
 			WantEqual(t, "price", Must(owner.Stock.Item(part)).Price.String(), "400 USD/ct")
-			shop.CarryOut(shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
-			owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+			shop.CarryOut(shop.Memos.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
+			owner.CarryOut(owner.Memos.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 			for _, s := range []*Shop{owner, second, shop} {
 				sh := s.SyncedShipment(id)
 				WantEqual(t, "memo", fmt.Sprint(sh.Status(), " ", sh.Lines[0].Short), "1 returned false")
 			}
 			WantEqual(t, "number", owner.SyncedShipment(id).Number, fmt.Sprint("MEMO-000", n))
 		}
-		WantEqual(t, "next return", Must(shop.Shipping.NextShipmentNumber(shipping.ReturnShipment)), "RET-0004")
+		WantEqual(t, "next return", Must(shop.Shipments.NextShipmentNumber(shipping.ReturnShipment)), "RET-0004")
 	}
 }
 
@@ -135,7 +135,7 @@ func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
 	lines := m.Stones(seller, 2, "10 USD")
 	kept, lost := seller.Ship(shipping.SaleShipment, buyer, lines[0]), seller.Ship(shipping.SaleShipment, buyer, lines[1])
 	for _, id := range []string{kept, lost} { // the node now shows the buyer neither
-		buyer.CarryOut(buyer.Shipping.PlanAnswer(t.Context(), shipping.ShipmentAnswer{Shipment: id}))
+		buyer.CarryOut(buyer.Receiving.PlanAnswer(t.Context(), shipping.ShipmentAnswer{Shipment: id}))
 	}
 	second, offer := m.OtherComputer(buyer), Must(buyer.Book.OffersOf(lost))[0].Event.ID
 	Must(0, buyer.Book.Update(func(t *book.Tx) error {
@@ -171,19 +171,19 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	sale := retail.Sale{
 		Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}},
 	}
-	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, sale))
+	shop.CarryOut(shop.Memos.PlanMemoSale(ctx, item, sale))
 	counter := m.OtherComputer(shop)
 	pay := func(s *Shop, amount string) {
-		Must(s.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
+		Must(s.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
 	}
 	pay(shop, "200")
-	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+	owner.CarryOut(owner.Memos.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 	WantEqual(t, "recorded sales", len(Must(shop.Fresh().Lineage.TradesOf(item, book.Sales))), 1)
 	pay(counter, "50") // where the sale still waits
 
 	m.SyncBooks(counter, shop, counter)
 	for _, s := range []*Shop{shop, counter} {
-		sales := Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales
+		sales := Must(s.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales
 		WantEqual(t, "sales", len(sales), 1)
 		WantEqual(t, "unpaid", sales[0].Unpaid, "550 USD")
 	}

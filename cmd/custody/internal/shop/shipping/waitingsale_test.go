@@ -17,7 +17,7 @@ import (
 // salesByCustomer returns each sale as its cash, its clash, and whether it waits.
 func salesByCustomer(s *Shop) string {
 	all := map[string]string{}
-	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
+	for _, c := range Must(s.Trades.Sales(retail.SalesQuery{})).Customers {
 		for _, sale := range c.Sales {
 			all[sale.Customer] += fmt.Sprintf("%v,%s,%t", c.Cash, sale.Clash, sale.Waiting != "")
 		}
@@ -37,11 +37,11 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 			item := shop.AcceptAll(memo).Lines[0].Item
 			counter := m.OtherComputer(shop)
 			sell := func(s *Shop, customer, amount string) {
-				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, retail.Sale{
+				s.CarryOut(s.Memos.PlanMemoSale(ctx, item, retail.Sale{
 					Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)},
 				}))
 			}
-			invoice := func() { owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
+			invoice := func() { owner.CarryOut(owner.Memos.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
 			want := func(sales string) {
 				t.Helper()
 				m.SyncBooks(shop, counter, shop, shop, counter)
@@ -57,11 +57,11 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				invoice()
 				want("map[A:[700 USD],sold-twice,true B:[900 USD],sold-twice,true]")
 				WantEqual(t, "notices", len(Must(shop.Retail.WaitingSaleNotices())), 2)
-				_, err := shop.Shipping.CancelMemoSale(ctx, item, "")
+				_, err := shop.Memos.CancelMemoSale(ctx, item, "")
 				WantEqual(t, "canceling either", fault.CodeOf(err), retail.SeveralSales)
-				_, err = shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("1")})
+				_, err = shop.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("1")})
 				WantEqual(t, "paying either", fault.CodeOf(err), retail.SeveralSales)
-				text := Must(shop.Shipping.CancelMemoSale(ctx, item, "A"))
+				text := Must(shop.Memos.CancelMemoSale(ctx, item, "A"))
 				for _, value := range []string{"to A", "700 USD", "to B"} {
 					WantEqual(t, value+" in "+text, strings.Contains(text, value), true)
 				}
@@ -71,7 +71,7 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				shop.Fresh()
 				sell(counter, "B", "900 USD")
 				want("map[A:[700 USD],,false B:[900 USD],sold-twice,true]")
-				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
+				Must(shop.Memos.CancelMemoSale(ctx, item, ""))
 				want("map[A:[700 USD],,false]")
 			case "record missing":
 				WantEqual(t, "marked as sold", Must(shop.Stock.Inbox())[0].SaleWaits, true)
@@ -87,17 +87,17 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				m.SyncBooks(shop, counter)
 				invoice()
 				shop.Fresh()
-				Must(counter.Shipping.CancelMemoSale(ctx, item, ""))
+				Must(counter.Memos.CancelMemoSale(ctx, item, ""))
 				want("map[A:[],recorded-after-cancel,false]")
 				WantEqual(t, "notices", len(Must(shop.Retail.WaitingSaleNotices())), 1)
-				Must(counter.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("700")}))
+				Must(counter.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("700")}))
 				want("map[A:[700 USD],,false]")
 			case "canceled and paid":
 				m.SyncBooks(shop, counter)
-				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
-				Must(counter.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("50")}))
+				Must(shop.Memos.CancelMemoSale(ctx, item, ""))
+				Must(counter.Payments.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("50")}))
 				want("map[:[50 USD],paid-after-cancel,true]")
-				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
+				Must(shop.Memos.CancelMemoSale(ctx, item, ""))
 				want("map[]")
 			}
 		})
@@ -110,10 +110,10 @@ func TestPaymentGoesToAResaleThatOnlyTheLedgerHas(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
 	s.Do(s.Retail.PlanSale(ctx, item, retail.Sale{Customer: "A", Price: money.Stored("900 USD")}))
-	s.Do(s.Retail.PlanTakeBack(ctx, item, retail.TakingIn{}))
+	s.Do(s.Returns.PlanTakeBack(ctx, item, retail.TakingIn{}))
 	other := m.RestartEmpty(s)
 	other.Do(other.Retail.PlanSale(ctx, item, retail.Sale{}))
-	Must(s.Fresh().Retail.Pay(ctx, retail.PaymentRequest{
+	Must(s.Fresh().Payments.Pay(ctx, retail.PaymentRequest{
 		Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")},
 	}))
 	WantEqual(t, "sales", salesByCustomer(s), "map[:[50 USD],,false A:[],,false]")

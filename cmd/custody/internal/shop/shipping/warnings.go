@@ -38,7 +38,7 @@ func verifiedWarnings(sent []unrecorded.OfferWarning) (verified []unrecorded.Off
 }
 
 // warningsNote returns the note that keeps the verified warnings of an offer to the business.
-func (s *Service) warningsNote(o *book.Offer, warnings []unrecorded.OfferWarning) (book.Note, error) {
+func (s *Mail) warningsNote(o *book.Offer, warnings []unrecorded.OfferWarning) (book.Note, error) {
 	if len(warnings) == 0 || o.Mode == custodyv1.Mode_MODE_RETURN {
 		return unrecorded.OfferedWarningsNote(o.Event.ID, nil), nil
 	}
@@ -78,12 +78,12 @@ func (s *Service) warningsNote(o *book.Offer, warnings []unrecorded.OfferWarning
 }
 
 // warningNotes returns the notes that keep the warnings of a received manifest.
-func (s *Service) warningNotes(m *manifest, offers []*book.Offer) ([]book.Note, error) {
+func (s *Mail) warningNotes(m *manifest, offers []*book.Offer) ([]book.Note, error) {
 	notes, err := s.endEarlierWarnings(offers)
 	if err != nil {
 		return nil, err
 	}
-	revised, err := s.revisionOf(m.Shipment) // a revision can overtake its manifest
+	revised, err := s.shipments.revisionOf(m.Shipment) // a revision can overtake its manifest
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +104,7 @@ func (s *Service) warningNotes(m *manifest, offers []*book.Offer) ([]book.Note, 
 
 // endEarlierWarnings returns the notes that clear what the sender of a shipment said when it lent or offered the same
 // goods before. The warnings of a purchase stay, and so do those of a memo whose goods the business still has.
-func (s *Service) endEarlierWarnings(offers []*book.Offer) (notes []book.Note, _ error) {
+func (s *Mail) endEarlierWarnings(offers []*book.Offer) (notes []book.Note, _ error) {
 	if mode := offers[0].Mode; mode == custodyv1.Mode_MODE_RETURN || mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
 		return nil, nil
 	}
@@ -132,7 +132,7 @@ func (s *Service) endEarlierWarnings(offers []*book.Offer) (notes []book.Note, _
 }
 
 // changedWarnings returns, by offer, the warnings of sent lines that differ from those that the receiver was told.
-func (s *Service) changedWarnings(offers []*book.Offer, m *manifest, r revision) (map[ledger.EventID][]unrecorded.OfferWarning, error) {
+func (s *Mail) changedWarnings(offers []*book.Offer, m *manifest, r revision) (map[ledger.EventID][]unrecorded.OfferWarning, error) {
 	lines := m.byOffer()
 	changed := map[ledger.EventID][]unrecorded.OfferWarning{}
 	for _, o := range offers {
@@ -157,8 +157,8 @@ func (s *Service) changedWarnings(offers []*book.Offer, m *manifest, r revision)
 
 // takeRevisedWarnings copies the warnings of a received revision into the stored one, and returns the notes that keep
 // them. A revision only adds to the warnings of goods that the business has bought.
-func (s *Service) takeRevisedWarnings(offers []*book.Offer, sent, stored *revision) (notes []book.Note, _ error) {
-	m, err := s.sentManifest(sent.Shipment)
+func (s *Mail) takeRevisedWarnings(offers []*book.Offer, sent, stored *revision) (notes []book.Note, _ error) {
+	m, err := s.shipments.sentManifest(sent.Shipment)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ func (sh *Shipment) whyNotWithdrawn() WithdrawalReason {
 
 // PlanShipmentWithdrawal plans taking back all lines of a sent shipment that have no answer yet. It syncs first.
 func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*ShipmentPlan, error) {
-	sh, err := s.syncedShipment(ctx, id)
+	sh, err := s.shipments.syncedShipment(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*Shipm
 		line.Say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
 		line.SetBody(&custodyv1.Withdraw{Item: line.Ref(), Offer: open[i].Offer[:]})
 	}
-	p := &ShipmentPlan{service: s, Shipment: sh, plans: plans}
-	p.say("Withdraw", "Withdrew", sh.Title()+": "+s.linesText(open))
+	p := &ShipmentPlan{shipments: s.shipments, Shipment: sh, plans: plans}
+	p.say("Withdraw", "Withdrew", sh.Title()+": "+s.shipments.linesText(open))
 	return p, err
 }

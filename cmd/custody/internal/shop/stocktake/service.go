@@ -4,17 +4,15 @@ package stocktake
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Service counts the stock.
 type Service struct {
-	core   *dealer.Core
-	book   *book.Book
-	retail *retail.Service
+	core *dealer.Core
+	book *book.Book
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, retail *retail.Service) *Service {
-	return &Service{core: core, book: core.Book, retail: retail}
+func New(core *dealer.Core) *Service {
+	return &Service{core: core, book: core.Book}
 }

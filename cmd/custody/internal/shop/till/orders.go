@@ -170,7 +170,7 @@ func (o *Orders) Summary() string {
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
 func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
-	country, err := s.retail.OwnCountry()
+	country, err := s.trades.OwnCountry()
 	if err != nil {
 		return nil, err
 	}
@@ -331,7 +331,7 @@ func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*p
 
 func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *planning.Plan, err error) {
 	if step.record.Kind == orderfile.Return {
-		p, err = s.retail.PlanTakeBack(ctx, stock.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
+		p, err = s.returns.PlanTakeBack(ctx, stock.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
 		if err == nil {
 			p.Concerns = nil // Strict refuses only sales; the warnings stay
 		}

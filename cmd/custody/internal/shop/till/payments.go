@@ -272,11 +272,11 @@ func (l *OrderLine) commitPayments(ctx context.Context, s *Service, action *book
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
 		r.Action = action
-		_, err := s.retail.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
+		_, err := s.payments.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
-			reminders[format.ISODay(r.At)] = cmp.Or(s.retail.CashReminder(paid), reminders[format.ISODay(r.At)])
-			return s.retail.AddPayment(r, sales)
+			reminders[format.ISODay(r.At)] = cmp.Or(s.trades.CashReminder(paid), reminders[format.ISODay(r.At)])
+			return s.payments.AddPayment(r, sales)
 		})
 		if err != nil && !concernsOneLine(err) {
 			return err

@@ -9,12 +9,17 @@ import (
 
 // Service imports orders.
 type Service struct {
-	core   *dealer.Core
-	book   *book.Book
-	retail *retail.Service
+	core     *dealer.Core
+	book     *book.Book
+	retail   *retail.Service
+	trades   *retail.Trades
+	payments *retail.Payments
+	returns  *retail.Returns
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, retail *retail.Service) *Service {
-	return &Service{core: core, book: core.Book, retail: retail}
+func New(
+	core *dealer.Core, retail *retail.Service, trades *retail.Trades, payments *retail.Payments, returns *retail.Returns,
+) *Service {
+	return &Service{core: core, book: core.Book, retail: retail, trades: trades, payments: payments, returns: returns}
 }

@@ -73,7 +73,7 @@ func (x *lineIndex) group(set *matching.Set) *lineGroup {
 
 // loadPurchases reads the supplier's goods from the book.
 func (r *planner) loadPurchases() error {
-	all, err := r.supplier.PurchasedFrom(r.Supplier)
+	all, err := r.purchases.PurchasedFrom(r.Supplier)
 	if err != nil {
 		return err
 	}

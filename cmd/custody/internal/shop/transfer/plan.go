@@ -44,7 +44,7 @@ func (s *Service) Plan(ctx context.Context, d *Declaration, bought origin.Bought
 	}
 	if shipment := d.Declarant.Shipment; !shipment.Buyer.Declarant && d.more == nil {
 		bought.Invoice = cmp.Or(bought.Invoice, shipment.Invoice)
-		if _, err := s.supplier.PastDay(shipment.Day); err == nil {
+		if _, err := s.purchases.PastDay(shipment.Day); err == nil {
 			bought.Day = cmp.Or(bought.Day, shipment.Day)
 		}
 	}
@@ -64,7 +64,7 @@ func (s *Service) Plan(ctx context.Context, d *Declaration, bought origin.Bought
 	if bought.Supplier = p.Supplier; p.Supplier == "" {
 		return nil, fault.New(fault.Missing, "supplier", "the declaration names nobody: expected the supplier's name")
 	}
-	if err := s.supplier.CheckBought(bought); err != nil {
+	if err := s.purchases.CheckBought(bought); err != nil {
 		return nil, err
 	}
 	return p, s.planLines(ctx, p, nil)
@@ -487,7 +487,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 	p := planning.NewPlan(body)
 	p.Goods = stock.Sketch(l.Stock, &book.Row{Copy: records.Unregistered(body)})
 	p.Say("Register", "Registered")
-	at, _ := r.supplier.PastDay(r.Day) // Plan has checked it
+	at, _ := r.purchases.PastDay(r.Day) // Plan has checked it
 	*p.Change() = planning.Change{
 		Trade:   &book.Trade{Purchase: true, Name: r.Supplier, Invoice: r.Invoice, At: at},
 		NotedAt: book.ReceivedItem.Slot(l.identity),

@@ -35,12 +35,13 @@ const (
 
 // Service imports declarations.
 type Service struct {
-	core     *dealer.Core
-	book     *book.Book
-	supplier *origin.Suppliers
+	core      *dealer.Core
+	book      *book.Book
+	supplier  *origin.Suppliers
+	purchases *origin.Purchases
 }
 
 // New returns the feature for a core.
-func New(core *dealer.Core, suppliers *origin.Suppliers) *Service {
-	return &Service{core, core.Book, suppliers}
+func New(core *dealer.Core, supplier *origin.Suppliers, purchases *origin.Purchases) *Service {
+	return &Service{core: core, book: core.Book, supplier: supplier, purchases: purchases}
 }

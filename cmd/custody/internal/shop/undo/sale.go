@@ -65,7 +65,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 		slices.ContainsFunc(history, isShare) { // a return would give the business the partners' shares
 		return fault.New(NoReversal, "", "it had left the shop before the sale, or had co-owners; once it is yours, buy it back")
 	}
-	err = r.retail.CheckNeverLeft(ctx, p.Goods.Raw().View)
+	err = r.returns.CheckNeverLeft(ctx, p.Goods.Raw().View)
 	if code := fault.CodeOf(err); code == account.OldRules || code == retail.VoidTooLate {
 		l.Caveat = "The ledger records a return. " + trace + " " + telling.Capital(err.Error()) + "."
 	} else if err != nil {
@@ -83,7 +83,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 
 // mentionOtherParts names the parts of a sale that stay sold, because the action that is undone lacks them.
 func (r *planner) mentionOtherParts(l *Line, sale book.Trade) error {
-	parts, err := r.retail.OtherParts(sale)
+	parts, err := r.trades.OtherParts(sale)
 	if err != nil {
 		return err
 	}

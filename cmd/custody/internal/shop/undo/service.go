@@ -15,13 +15,16 @@ type Service struct {
 	core     *dealer.Core
 	book     *book.Book
 	registry *registry.Service
-	retail   *retail.Service
+	trades   *retail.Trades
+	returns  *retail.Returns
 	workshop *workshop.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, registry *registry.Service, retail *retail.Service, workshop *workshop.Service) *Service {
-	return &Service{core, core.Book, registry, retail, workshop}
+func New(
+	core *dealer.Core, registry *registry.Service, trades *retail.Trades, returns *retail.Returns, workshop *workshop.Service,
+) *Service {
+	return &Service{core: core, book: core.Book, registry: registry, trades: trades, returns: returns, workshop: workshop}
 }
 
 // Codes of errors, and of lines that stay.

@@ -278,12 +278,12 @@ func TestInvoicesAndMemos(t *testing.T) {
 	old.Do(old.Retail.PlanSale(ctx, old.Stone("D"), sale))
 	j.carry()
 
-	bt.WantEqual(t, "open", bt.Must(s.Shipping.OpenShipments(bt.Must(s.Fresh().Stock.Inbox())))[0].ID, memo)
+	bt.WantEqual(t, "open", bt.Must(s.Shipments.OpenShipments(bt.Must(s.Fresh().Stock.Inbox())))[0].ID, memo)
 	orphan := bt.Must(s.Stock.Inbox())[:1]
 	orphan[0].Outgoing = &book.Outgoing{Shipment: "missing"}
-	bt.Must(s.Shipping.OpenShipments(orphan))
-	bt.WantEqual(t, "next invoice", bt.Must(s.Shipping.NextShipmentNumber(shipping.SaleShipment)), "S4")
-	copied := bt.Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
+	bt.Must(s.Shipments.OpenShipments(orphan))
+	bt.WantEqual(t, "next invoice", bt.Must(s.Shipments.NextShipmentNumber(shipping.SaleShipment)), "S4")
+	copied := bt.Must(s.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
 	bt.WantEqual(t, "marked", copied.Copied && copied.Partial && s.SyncedShipment(invoice).Partial, true)
 	var page strings.Builder
 	_, printErr := s.Papers.PrintShipment(t.Context(), &page, invoice, false)
@@ -301,7 +301,7 @@ func TestInvoicesAndMemos(t *testing.T) {
 	bt.WantText(t, bt.Must(old.Stock.Item(melee)).Status(), "moved")
 
 	lines := s.SyncedShipment(memo).Lines
-	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
+	s.CarryOut(s.Memos.PlanSettlement(ctx, shipping.Settlement{
 		Shipment: memo, Keep: []ledger.ItemID{lines[0].Item}, Return: []ledger.ItemID{lines[1].Item},
 	}))
 	bt.WantEqual(t, "memo", s.SyncedShipment(memo).Status(), "1 sold, 1 returned")

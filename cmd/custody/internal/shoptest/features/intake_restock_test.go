@@ -212,7 +212,7 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 	s.imports(chains + "1,North,Peru")
 	first := s.item("C-1").ID
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
-	s.Do(s.Registry.PlanIncident(ctx, stock.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
+	s.Do(s.Reports.PlanIncident(ctx, stock.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 	p := Must(s.Fresh().Retail.PlanCheckout(ctx, retail.Checkout{Sale: retail.Sale{Number: "C-1"}})).Plans[0]
 	WantEqual(t, "strict", fault.CodeOf(s.Planner.Strict(p.Concerns)), planning.GoodsStopped)
 	WantEqual(t, "warnings", len(s.certificate(s.Do(p, nil).Item).Warnings), 1)
@@ -310,7 +310,7 @@ func TestNumbersOfBoughtGoods(t *testing.T) {
 		for _, l := range lines {
 			answer.Accept = append(answer.Accept, l.Item)
 		}
-		s.CarryOut(s.Fresh().Shipping.PlanAnswer(t.Context(), answer))
+		s.CarryOut(s.Fresh().Receiving.PlanAnswer(t.Context(), answer))
 		lines = nil
 	}
 	WantEqual(t, "stone", s.item("S-0001").Raw().Goods.Material, custodyv1.Material_MATERIAL_DIAMOND)

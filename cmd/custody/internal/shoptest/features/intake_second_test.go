@@ -125,7 +125,7 @@ func TestCorrectedInvoice(t *testing.T) {
 			s.imports(list, stockimport.Choices...)
 			WantEqual(t, "after a choice for the row", s.chainsInStock(), c.want)
 			if c.forRow == correction {
-				bought := Must(s.Fresh().Retail.Purchases(retail.SalesQuery{Text: "Example Chains"}))
+				bought := Must(s.Fresh().Trades.Purchases(retail.SalesQuery{Text: "Example Chains"}))
 				WantEqual(t, "count and cost of the purchase", fmt.Sprint(strings.Contains(bought[0].Goods, "18 equal"), " ", bought[0].Cost), "true 360 USD")
 			}
 		})
@@ -140,7 +140,7 @@ func TestChangedCost(t *testing.T) {
 	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, part))
 	s.Fresh()
 	s.order(1, 1)
-	cost := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{Text: "B-2"}))[0].Cost }
+	cost := func() string { return Must(s.Fresh().Trades.Purchases(retail.SalesQuery{Text: "B-2"}))[0].Cost }
 	list := invoiceHeader + boughtBand + chainsCounted(17)
 	WantEqual(t, "after sales", s.differences(list), "")
 	list = strings.Replace(list, "20 USD", "25 USD", 1)
@@ -165,9 +165,9 @@ func TestShorthandIsFoundAgain(t *testing.T) {
 		}
 		WantEqual(t, text, got, want)
 	}
-	WantEqual(t, "day", Must(s.Retail.Purchases(retail.SalesQuery{Text: "Makers"}))[0].Day, "2019-11-13")
+	WantEqual(t, "day", Must(s.Trades.Purchases(retail.SalesQuery{Text: "Makers"}))[0].Day, "2019-11-13")
 	s.Do(s.Retail.PlanSale(t.Context(), stock.Target{Item: s.item("C-1").ID}, retail.Sale{Count: 120}))
-	sold := Must(s.Fresh().Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Goods
+	sold := Must(s.Fresh().Trades.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Goods
 	WantEqual(t, sold, strings.Contains(sold, "120 pieces"), true)
 }
 

@@ -151,7 +151,7 @@ func TestGoodsBoughtAgainReachStock(t *testing.T) {
 		Kind: shipping.ReturnShipment, NonMember: &shipping.NonMember{Name: "Example Gems", Country: "US"},
 		Lines: []shipping.LineRequest{{Item: p.shop.takeReply(first).Lines[0].Item}},
 	}))
-	p.supplier.Do(p.supplier.Retail.PlanTakeBack(t.Context(), stock.Target{Item: p.sold[0]}, retail.TakingIn{}))
+	p.supplier.Do(p.supplier.Returns.PlanTakeBack(t.Context(), stock.Target{Item: p.sold[0]}, retail.TakingIn{}))
 	p.supplier.sellOutside("Corner Shop", "K-561", p.sold...)
 	second := p.supplier.declarationOf("K-561")
 	for n, file := range [][]byte{first, second, second, first} {

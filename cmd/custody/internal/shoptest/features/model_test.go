@@ -48,7 +48,7 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 			if slices.ContainsFunc(Must(s.Book.Trades(book.Purchases)), func(t book.Trade) bool { return t.Item == item && t.WithMember() }) {
 				item = s.Stone(next("D-")).Item
 			}
-			Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: supplier(), Invoice: next("I-")}))
+			Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: supplier(), Invoice: next("I-")}))
 		}
 		lot := s.Melee(t, "M").Item
 		buy(lot)
@@ -123,7 +123,7 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	m := NewMarket(t, ledgertest.OnVersion3)
 	s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
 	lot := s.Melee(t, "M").Item
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Delta", Invoice: "7001"}))
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Delta", Invoice: "7001"}))
 	whole := Must(s.Stock.List(stock.Query{})).Totals
 	s.Take(t, "M", 50)
 	s.AcceptAll(seller.Ship(shipping.SaleShipment, s, PartOf(m.Melee(seller, false), "2ct/100")))
@@ -132,7 +132,7 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Country of mining", "Namibia")))
 
 	stone := s.Stone("D")
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{stone.Item}, origin.Bought{Supplier: "Example Harbor"}))
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{stone.Item}, origin.Bought{Supplier: "Example Harbor"}))
 	s.SetInPiece(stone, "gold 18k 4g")
 	melee := Must(s.Fresh().Stock.ResolveItem(t.Context(), "M"))
 	s.Do(s.Workshop.PlanTransform(t.Context(), RingOf(melee, "MADE")))

@@ -54,7 +54,7 @@ func answersAmong(warnings []business.Warning) string {
 
 // warningsBeforeAccepting returns the warnings that the receiver of a shipment gets.
 func (b *bench) warningsBeforeAccepting(shipment string) []business.Warning {
-	return Must(b.Shipping.Incoming(b.t.Context(), shipment)).Warnings
+	return Must(b.Receiving.Incoming(b.t.Context(), shipment)).Warnings
 }
 
 func (b *bench) offer(kind shipping.ShipmentKind, to *bench, item ledger.ItemID) string {
@@ -84,7 +84,7 @@ func TestWarningTravelsWithTheGoods(t *testing.T) {
 		seller.RecordAnswer(seller.planAnswer(Castings, inquiry.Reply{Countries: "Russia", Producer: Castings}))
 		id := seller.Fresh().Ship(shipping.SaleShipment, buyer.Shop, shipping.LineRequest{Item: stone.Item}, shipping.LineRequest{Item: clean})
 		WantEqual(t, "before the shipment is accepted", answersAmong(buyer.warningsBeforeAccepting(id)), "[RU]")
-		WantEqual(t, "before the line is accepted", answersAmong(Must(buyer.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{})).Warnings), "[RU]")
+		WantEqual(t, "before the line is accepted", answersAmong(Must(buyer.Receiving.PlanReceipt(t.Context(), stone, shipping.Receipt{})).Warnings), "[RU]")
 		WantEqual(t, "the supplier is named", strings.Contains(Must(book.Bind[json.RawMessage](book.Manifest).Text(buyer.Book, id)), Castings), false)
 
 		buyer.AcceptAll(id)
@@ -222,7 +222,7 @@ func TestPlainReturnRaisesNoWarning(t *testing.T) {
 				Kind: shipping.ReturnShipment, NonMember: &shipping.NonMember{Name: "Example Gems", Country: "US"},
 				Lines: []shipping.LineRequest{{Item: first}},
 			}))
-			maker.Do(maker.Fresh().Retail.PlanTakeBack(t.Context(), ring, retail.TakingIn{}))
+			maker.Do(maker.Fresh().Returns.PlanTakeBack(t.Context(), ring, retail.TakingIn{}))
 			maker.sellOutside("Corner Shop", "B", ring.Item)
 			second := shop.takeReply(maker.declarationOf("B")).Lines[0].Item
 			WantEqual(t, "warnings", book.JSONText(shop.summaryOf(second).Concerns.Adverse()), book.JSONText(summary.Concerns(nil)))

@@ -77,7 +77,7 @@ func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	id := seller.Ship(shipping.SaleShipment, buyer, lines...)
 	buyer.SyncedShipment(id)
 	accepted := []ledger.ItemID{lines[1].Item, lines[2].Item, lines[3].Item}
-	buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: accepted}))
+	buyer.CarryOut(buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: accepted}))
 	d := shoptest.Must(buyer.Fresh().Papers.Declare(ctx, papers.DeclareRequest{
 		For: declaration.US, Shipment: id, MadeIn: "IN", MadeInByLine: map[string]string{"3-4": "Belgium"},
 		HSCodes: map[string]string{"": "7102.39", "4": "7113.19"},

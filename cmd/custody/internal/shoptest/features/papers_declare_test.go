@@ -52,7 +52,7 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	_, s := NewBuyer(t)
 	ctx := t.Context()
 	recut, parcel := s.Stone("A-1").Item, s.Do(Lot(s, "MEL", 100)).Item
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, origin.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{recut, parcel}, origin.Bought{Supplier: Castings}))
 	s.Do(s.Workshop.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, business.Label{}))
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"},

@@ -161,7 +161,7 @@ func TestExportIsThatOfTheShipment(t *testing.T) {
 			d.Drawn = d.Quantity
 			seller.Do(seller.Documents.PlanDocument(ctx, rough, d))
 			held := registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: d.Number}
-			seller.Do(seller.Fresh().Registry.PlanBorders(ctx, held, registry.Crossing{From: from, To: to, HSCode: "7102.31"}))
+			seller.Do(seller.Fresh().Reports.PlanBorders(ctx, held, registry.Crossing{From: from, To: to, HSCode: "7102.31"}))
 		}
 		border := func(s *Shop, from string) string {
 			d, _ := declareSigned(t, s, papers.DeclareRequest{Shipment: "INV-0001", ExportedFrom: from})
@@ -228,9 +228,9 @@ func TestExportOfAPartOfALot(t *testing.T) {
 		seller, buyer, ctx := m.Trader("North Gems"), m.Trader("South Shop"), t.Context()
 		parcel := m.Melee(seller, false)
 		cross := func(s *Shop, id, from string) {
-			items, leftOut, err := s.Shipping.HeldGoods(s.SyncedShipment(id))
+			items, leftOut, err := s.Shipments.HeldGoods(s.SyncedShipment(id))
 			goods := registry.Consignment{Items: Must(items, err), LeftOut: leftOut}
-			s.Do(s.Registry.PlanBorders(ctx, goods, registry.Crossing{From: from, To: "BE"}))
+			s.Do(s.Reports.PlanBorders(ctx, goods, registry.Crossing{From: from, To: "BE"}))
 		}
 		confidential := Must(seller.Client.Confidential(ctx)) != 0
 		want := func(when string, s *Shop, id, country string) {
@@ -255,7 +255,7 @@ func TestExportOfAPartOfALot(t *testing.T) {
 		want("part, accepted", buyer, part, "IN")
 
 		carried := seller.Ship(shipping.SaleShipment, buyer, PartOf(parcel, "1ct/50"))
-		seller.Do(seller.Fresh().Registry.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{parcel}}, registry.Crossing{From: "LK", To: "BE"}))
+		seller.Do(seller.Fresh().Reports.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{parcel}}, registry.Crossing{From: "LK", To: "BE"}))
 		want("with its lot, seller", seller, carried, "LK")
 		want("with its lot, offered", buyer, carried, "LK")
 		buyer.AcceptAll(carried)

@@ -23,7 +23,7 @@ func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
 		t.Errorf("labels = %+v", labels)
 	}
 	owner.Do(owner.Shipping.PlanOffer(t.Context(), item, MemoTo(holder, 5)))
-	holder.Do(holder.Shipping.PlanReceipt(t.Context(), item, shipping.Receipt{}))
+	holder.Do(holder.Receiving.PlanReceipt(t.Context(), item, shipping.Receipt{}))
 	if _, _, err := holder.Fresh().Papers.Labels(t.Context(), request); fault.CodeOf(err) != papers.LabelCount {
 		t.Errorf("the holder's stock: %v", err)
 	}

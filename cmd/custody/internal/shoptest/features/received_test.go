@@ -78,7 +78,7 @@ func (t trade) summaryOf(item ledger.ItemID) *summary.Summary {
 }
 
 func (t trade) steal(goods stock.Target) {
-	t.seller.Do(t.seller.Registry.PlanIncident(t.Context(), stock.Target{Item: goods.Item}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
+	t.seller.Do(t.seller.Reports.PlanIncident(t.Context(), stock.Target{Item: goods.Item}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 }
 
 func TestPurchaseUndoAndNews(test *testing.T) {

@@ -158,7 +158,7 @@ func TestFixOnOlderRules(t *testing.T) {
 	wantRefusal(t, s, old, registry.Fix{Values: gold.Values}, registry.NeedsNewID)
 	Must(fix(s, old, gold))
 	now := Must(s.Stock.Item(named(s, "A").Item))
-	bought := Must(s.Retail.Purchases(retail.SalesQuery{Text: "Example"}))
+	bought := Must(s.Trades.Purchases(retail.SalesQuery{Text: "Example"}))
 	if now.ID == old.Item || now.Price != r.Price || !now.HasPicture || len(bought) != 1 || bought[0].Item != now.ID.String() {
 		t.Errorf("the new record is %+v, bought as %+v", now.Private, bought)
 	}

@@ -216,7 +216,7 @@ func TestFixAndUndoNameStolenNumber(t *testing.T) {
 	const number = "GIA 7700017171" // made up
 	onBothTrades(t, func(t *testing.T, victim, trader, _ *bench) {
 		stolen := victim.enter("V", diamond+"mass=1ct report=GIA:7700017171")
-		victim.Do(victim.Registry.PlanIncident(t.Context(), stolen, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
+		victim.Do(victim.Reports.PlanIncident(t.Context(), stolen, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 		for _, way := range []string{"undo", "fix back", "another number"} {
 			item := trader.enter(way, diamond+"mass=1ct").Item
 			batch := trader.planFix(item, set("report="+number))

@@ -32,7 +32,7 @@ func TestTypedSlips(t *testing.T) {
 	}
 
 	item := s.Do(plan("1.15", "612345679"), nil)
-	s.Do(s.Registry.PlanBorder(t.Context(), item, registry.Crossing{From: "BE", To: "US", HSCode: "7102.39.0050"}))
+	s.Do(s.Reports.PlanBorder(t.Context(), item, registry.Crossing{From: "BE", To: "US", HSCode: "7102.39.0050"}))
 	weight := Must(typedgoods.Portion("1.25ct"))
 	p := Must(s.Documents.PlanDocument(t.Context(), item, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, SHA256: make([]byte, 32),

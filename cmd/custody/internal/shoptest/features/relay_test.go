@@ -570,9 +570,9 @@ func TestMergedSuppliersKeepTheirRequests(t *testing.T) {
 	b.buy("B", "Example Gems", unknownLot)
 	lot := b.buy("C", "Example Gems, Inc.", unknownLot).Item
 	request := b.request("Example Gems, Inc.")
-	WantEqual(t, "namesakes", fmt.Sprint(Must(b.Supplier.Namesakes())), "[{Example Gems, Inc. Example Gems}]")
-	Must(0, b.Supplier.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Gems"}))
-	WantEqual(t, "namesakes afterward", len(Must(b.Supplier.Namesakes())), 0)
+	WantEqual(t, "namesakes", fmt.Sprint(Must(b.Purchases.Namesakes())), "[{Example Gems, Inc. Example Gems}]")
+	Must(0, b.Purchases.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Gems"}))
+	WantEqual(t, "namesakes afterward", len(Must(b.Purchases.Namesakes())), 0)
 	WantEqual(t, "recorded", b.RecordAnswer(b.PlanTable(fillIn(request, map[string]string{"diamond": "Canada"}))).Recorded, 1)
 }
 

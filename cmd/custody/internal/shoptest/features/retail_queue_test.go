@@ -32,7 +32,7 @@ func queue(s *Shop, item ledger.ItemID, count uint32) error {
 func wantWaiting(t *testing.T, s *Shop, want ...retail.SaleClash) {
 	t.Helper()
 	var got []retail.SaleClash
-	for _, sale := range Must(s.Retail.WithWaitingSales(nil)) {
+	for _, sale := range Must(s.Trades.WithWaitingSales(nil)) {
 		got = append(got, retail.SaleClash(sale.Clash))
 	}
 	if !slices.Equal(got, want) {
@@ -62,7 +62,7 @@ func TestQueuedSaleIsRecordedOnce(t *testing.T) {
 
 		s.KillAfter(t, step, func() { s.Fresh() })
 		if step == "stored" || step == "sent" {
-			_, err := offline.Shipping.CancelMemoSale(ctx, item.Item, "")
+			_, err := offline.Memos.CancelMemoSale(ctx, item.Item, "")
 			WantEqual(t, "canceling what may be sent", fault.CodeOf(err), planning.ItemPending)
 			WantEqual(t, "queuing it", fault.CodeOf(queue(offline, item.Item, 0)), planning.ItemPending)
 		}
@@ -113,7 +113,7 @@ func TestQueuedSaleNeedsAPerson(t *testing.T) {
 	other.Do(other.Retail.PlanSale(ctx, twice, Order))
 	m.SyncBooks(other, s)
 	wantWaiting(t, s, retail.SoldTwice)
-	Must(s.Shipping.CancelMemoSale(ctx, twice.Item, ""))
+	Must(s.Memos.CancelMemoSale(ctx, twice.Item, ""))
 	s.CheckSales(t, twice, 1)
 
 	Must(0, queue(offline, doubted.Item, 0))
@@ -124,7 +124,7 @@ func TestQueuedSaleNeedsAPerson(t *testing.T) {
 
 	Must(0, queue(offline, canceled.Item, 0))
 	planned := Must(s.Retail.PlanRecording(ctx, canceled.Item, ""))
-	Must(offline.Shipping.CancelMemoSale(ctx, canceled.Item, ""))
+	Must(offline.Memos.CancelMemoSale(ctx, canceled.Item, ""))
 	_, err := s.Commit(ctx, "", planned)
 	WantEqual(t, "recording after a cancellation", fault.CodeOf(err), planning.ItemChanged)
 	WantEqual(t, "state", Must(s.Fresh().Stock.Item(canceled.Item)).State, stock.InStock)

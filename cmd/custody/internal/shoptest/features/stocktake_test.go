@@ -44,7 +44,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	code := parse.TagCode(ring.Item)
 	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
 		retail.Sale{Customer: "Example Setters", Country: "BE"}))
-	s.Do(s.Retail.PlanTakeBack(ctx, ring, retail.TakingIn{}))
+	s.Do(s.Returns.PlanTakeBack(ctx, ring, retail.TakingIn{}))
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.Stone("A-2").Item},
 	}))
@@ -98,7 +98,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	sell := func(number string) { s.Do(s.Retail.PlanSale(ctx, items[number], retail.Sale{Country: "BE"})) }
 	lend := func(from, to *Shop, item stock.Target) {
 		from.Do(from.Shipping.PlanOffer(ctx, item, MemoTo(to, 5)))
-		to.Do(to.Fresh().Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
+		to.Do(to.Fresh().Receiving.PlanReceipt(ctx, item, shipping.Receipt{}))
 	}
 	sell("SOLD")
 	lend(s, other, items["LENT"])
@@ -106,7 +106,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	borrowed := other.Stone("")
 	lend(other, s, borrowed)
 	Must(0, s.SetLabel(borrowed.Item, business.Label{Stock: "BORROWED"}))
-	s.Do(s.Registry.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
+	s.Do(s.Reports.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
 
 	Must(s.Fresh().Stocktake.AddScans("here", parse.TagCode(items["HERE"].Item), "SOLD",
 		"SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))

@@ -151,7 +151,7 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ruby := s.Do(s.PlanGoods("material=gem species=ruby nature=natural stage=polished mass=1ct"))
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{ruby.Item}, origin.Bought{Supplier: "Example Gems"}))
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{ruby.Item}, origin.Bought{Supplier: "Example Gems"}))
 	ring := s.SetInPiece(ruby, UnweighedGold)
 	if gaps := Must(s.Fresh().Supplier.Gaps("")); len(gaps) != 2 || gaps[0].Gaps[0].Part != ruby.Item || gaps[1].Supplier != "" {
 		t.Fatalf("gaps %+v", gaps)
@@ -201,7 +201,7 @@ func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
 	}
 	s.RecordAnswer(s.Supplier.PlanTypedAnswer(t.Context(), typed))
 	later := s.BuyRings(Castings, "S", 2)
-	Must(0, s.Supplier.SetBought(later[1:], origin.Bought{Day: "2001-02-03"}))
+	Must(0, s.Purchases.SetBought(later[1:], origin.Bought{Day: "2001-02-03"}))
 	if gapsCount(s) != 7 || Must(s.Supplier.Proposals())[0].Proposed() != 1 {
 		t.Errorf("%d gaps, proposals %v", gapsCount(s), Must(s.Supplier.Proposals()))
 	}
@@ -214,7 +214,7 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	t.Parallel()
 	m, s := NewBuyer(t)
 	items := s.BuyRings(Castings, "R", 1)
-	Must(0, s.Supplier.SetBought(items, origin.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
+	Must(0, s.Purchases.SetBought(items, origin.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
 	table := s.Ask(Castings).Set(1, "Country of mining", "Canada").Set(1, "Also for later deliveries", "yes")
 	secret := book.Shared(make([]byte, 32))
 	merge := func(from, to *Shop) {

@@ -164,8 +164,8 @@ func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
 	known := b.buy("D-1", Castings, botswanaStone).Item
 	vague := b.buy("D-2", Castings, diamond+"mass=1.2ct").Item
 	other := b.buy("D-3", Castings, botswanaStone).Item
-	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{known, vague}, origin.Bought{Supplier: Castings, Invoice: "K-560"}))
-	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{other}, origin.Bought{Supplier: Castings, Invoice: "K-561"}))
+	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{known, vague}, origin.Bought{Supplier: Castings, Invoice: "K-560"}))
+	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{other}, origin.Bought{Supplier: Castings, Invoice: "K-561"}))
 	q := Must(b.Supplier.PlanInquiry(Must(b.Fresh().Supplier.GapsWithSold(t.Context(), Castings)), ""))
 	Must(0, b.Supplier.KeepInquiries(q))
 
@@ -235,7 +235,7 @@ func TestReplyReportsAContraryAnswer(t *testing.T) {
 	stone := supplier.buy("D-1", Castings, botswanaStone).Item
 	supplier.sellOutside("Corner Shop", "K-560", stone)
 	bought := shop.buy("S-1", "Example Gems", diamond+"mass=1.5ct").Item
-	Must(0, shop.Fresh().Supplier.SetBought([]ledger.ItemID{bought}, origin.Bought{Supplier: "Example Gems", Invoice: "K-560"}))
+	Must(0, shop.Fresh().Purchases.SetBought([]ledger.ItemID{bought}, origin.Bought{Supplier: "Example Gems", Invoice: "K-560"}))
 	supplier.open(shop.request("Example Gems"))
 	shop.takeReply(supplier.reply("Corner Shop"))
 	WantEqual(t, "the first reply", originsOf(shop.summaryOf(bought)), "[BW]")

@@ -40,7 +40,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	want(declaration.Stated, 0)
 
 	s.Do(s.Shipping.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
-	lab.Do(lab.Fresh().Shipping.PlanReceipt(ctx, ruby, shipping.Receipt{}))
+	lab.Do(lab.Fresh().Receiving.PlanReceipt(ctx, ruby, shipping.Receipt{}))
 	if held := Must(lab.Fresh().Supplier.OriginShares()); held.Items != 0 {
 		t.Errorf("goods on memo count as the holder's: %+v", held)
 	}

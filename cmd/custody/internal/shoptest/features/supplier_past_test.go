@@ -27,7 +27,7 @@ func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
 	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee,
 		"material=diamond nature=lab-grown stage=polished count=2 mass=1ct", "material=pearl nature=cultured species=akoya count=2 mass=4ct"))
 	item := s.Do(s.Registry.PlanRegistration(t.Context(), r)).Item
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings}))
 	return item
 }
 
@@ -98,11 +98,11 @@ func TestPurchaseOfAPartAffectsItsWholeLot(t *testing.T) {
 	s.Take(t, "M", 50)
 	s.Take(t, "M", 20)
 	edit := origin.Bought{Supplier: Castings}
-	parts := Must(s.Fresh().Supplier.Affected(lot, edit))
+	parts := Must(s.Fresh().Purchases.Affected(lot, edit))
 	WantEqual(t, "parts of the lot", len(parts), 3)
-	WantEqual(t, "a part without a purchase", len(Must(s.Supplier.Affected(parts[:1], edit))), 1)
+	WantEqual(t, "a part without a purchase", len(Must(s.Purchases.Affected(parts[:1], edit))), 1)
 
-	Must(0, s.Supplier.SetBought(lot, edit))
-	WantEqual(t, "a part with the lot's purchase", len(Must(s.Supplier.Affected(parts[:1], edit))), 3)
-	WantEqual(t, "a file of a part", len(Must(s.Supplier.Affected(parts[:1], origin.Bought{Files: []book.File{Letter}}))), 1)
+	Must(0, s.Purchases.SetBought(lot, edit))
+	WantEqual(t, "a part with the lot's purchase", len(Must(s.Purchases.Affected(parts[:1], edit))), 3)
+	WantEqual(t, "a file of a part", len(Must(s.Purchases.Affected(parts[:1], origin.Bought{Files: []book.File{Letter}}))), 1)
 }

@@ -191,7 +191,7 @@ func TestSortingWarnsOfALostAnswer(t *testing.T) {
 	WantWarnings(t, p, workshop.AnswerLost)
 	sorted := Must(b.Commit(t.Context(), "", p))[0].Made()
 	lost := slices.DeleteFunc(sorted, func(item ledger.ItemID) bool { return originsOf(b.summaryOf(item)) != "[unknown]" })
-	Must(0, b.Supplier.SetBought(lost, origin.Bought{Supplier: Castings}))
+	Must(0, b.Purchases.SetBought(lost, origin.Bought{Supplier: Castings}))
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Canada"}))
 	WantEqual(t, "answered again", originsOf(b.summaryOf(lost[0])), "[CA]")
 }

@@ -100,7 +100,7 @@ func TestShopifyRefunds(t *testing.T) {
 	o := wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 2)
 	wantOrders(s, t, paid+"#3,paid,EUR,10,DAY,1,10,E,pending,,0\n", "A already-recorded, B already-recorded, D already-recorded, E skipped")
-	s.Do(s.Retail.PlanTakeBack(t.Context(), stock.Target{Item: Must(s.Stock.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
+	s.Do(s.Returns.PlanTakeBack(t.Context(), stock.Target{Item: Must(s.Stock.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
 	o = wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D already-recorded, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 0)
 	WantEqual(t, "stock", shelfText(s), "B D E")
@@ -114,7 +114,7 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: chains}, retail.Sale{Count: 2, Invoice: "1"}))
 	stone := s.Stone("A")
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Price: money.Stored("9 EUR")}))
-	s.Do(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{}))
+	s.Do(s.Returns.PlanTakeBack(ctx, stone, retail.TakingIn{}))
 	wantOrders(s, t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n",
 		"C already-recorded, A needs-person, A already-recorded")
 	WantEqual(t, "stock", shelfText(s), "A C×8 M×500")
@@ -153,7 +153,7 @@ func TestInterruptedOrdersGoOn(t *testing.T) {
 	wantOrders(s, t, file, "C sold")
 	Must(0, s.Till.CommitOrders(t.Context(), stale))
 	WantEqual(t, "stock", shelfText(s), "C×7 M×500")
-	WantEqual(t, "total", fmt.Sprint(Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
+	WantEqual(t, "total", fmt.Sprint(Must(s.Trades.Sales(retail.SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
 }
 
 func TestForm8300(t *testing.T) {
@@ -176,20 +176,20 @@ func TestForm8300(t *testing.T) {
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)
 	reminds("exactly the limit", part, false)
-	reminds("a cent more", Must(s.Retail.Pay(ctx, retail.PaymentRequest{
+	reminds("a cent more", Must(s.Payments.Pay(ctx, retail.PaymentRequest{
 		Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")},
 	})), true)
 	sell("C", "6000 USD", "cash", "", today.AddDate(0, -13, 0))
 	reminds("13 months later", sell("C", "6000 USD", "cash", "", today), false)
 	sell("D", "6000 USD", "cash", "", today.AddDate(0, -11, 0))
 	reminds("11 months later", sell("D", "6000 USD", "cash", "", today), true)
-	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
+	for _, c := range Must(s.Trades.Sales(retail.SalesQuery{})).Customers {
 		WantEqual(t, "remarks on "+c.Name, len(c.Flags), strings.Count("BD", c.Name))
 		WantEqual(t, "euros", strings.Contains(strings.ToLower(fmt.Sprint(c.Flags)), "eur"), false)
 	}
 	Must(s.Settings.SetLetterhead(book.Business{Country: "BE"}))
 	reminds("in Belgium", sell("E", "15000 USD", "cash", "", today), false)
-	WantEqual(t, "remarks on a card sale", len(Must(s.Retail.Sales(retail.SalesQuery{Text: "A"})).Customers[0].Flags), 0)
+	WantEqual(t, "remarks on a card sale", len(Must(s.Trades.Sales(retail.SalesQuery{Text: "A"})).Customers[0].Flags), 0)
 }
 
 func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
@@ -197,7 +197,7 @@ func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
 	s := NewMarket(t).Trader("Corner Shop")
 	s.Lots(t)
 	s.Stone("B")
-	s.Do(s.Registry.PlanIncident(t.Context(), s.Stone("A"), Must(registry.ParseIncident("lost"))))
+	s.Do(s.Reports.PlanIncident(t.Context(), s.Stone("A"), Must(registry.ParseIncident("lost"))))
 	s.Scopes = ledger.ScopeReceive | ledger.ScopeHandOver | ledger.ScopePassTitle
 	o := planOrders(s, tillHeader+"1,DAY,A,1,100,card,\n2,DAY,B,1,100,card,\n3,DAY,C,1,100,card,\n")
 	WantEqual(t, "lines to sign", o.ToSign(), 1)

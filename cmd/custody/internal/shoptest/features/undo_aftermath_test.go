@@ -50,7 +50,7 @@ func TestVoidHidesNothingSilently(t *testing.T) {
 	s.registers("DAMAGED", stone+"CA")
 	s.registers("FINE", stone+"CA producer=Example_Mining report=GIA:2300000017")
 	s.registers("TWICE", stone+"CA report=GIA:2300000017")
-	s.Do(s.Registry.PlanIncident(s.ctx, s.item("DAMAGED"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
+	s.Do(s.Reports.PlanIncident(s.ctx, s.item("DAMAGED"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
 	for i, number := range []string{"RU", "DAMAGED", "OWNED", "TWICE", "FINE"} {
 		hides := i < 2
 		_, err := s.Registry.PlanStrictVoid(s.ctx, s.item(number), 0)
@@ -109,8 +109,8 @@ func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
 func TestPurchaseKeepsItsQuantity(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	parcel := s.m.Melee(s.Shop, false)
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{parcel}, origin.Bought{Supplier: Castings}))
-	bought := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{}))[0].Goods }
+	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{parcel}, origin.Bought{Supplier: Castings}))
+	bought := func() string { return Must(s.Fresh().Trades.Purchases(retail.SalesQuery{}))[0].Goods }
 	before := bought()
 	buyer := s.m.Trader("North Gems")
 	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, PartOf(parcel, "2ct/100")))
@@ -130,7 +130,7 @@ func TestFixOfALotAndItsBuyers(t *testing.T) {
 	WantEqual(t, "buyers to tell", len(messages(s.fixes("E.1", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), 1)
 
 	s.Take(t, "E", 1)
-	s.Do(s.Registry.PlanIncident(s.ctx, s.item("E"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
+	s.Do(s.Reports.PlanIncident(s.ctx, s.item("E"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
 	b := s.fixes("E", "1.material", "gold 14k")
 	WantText(t, b.Action.Question, "E and E.3 (3 pieces)", "18K, now 14K")
 	WantEqual(t, "warnings stay", len(messages(b.Warnings, registry.WarningsStay)), 1)

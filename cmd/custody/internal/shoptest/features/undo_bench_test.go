@@ -167,10 +167,10 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 			sent = b.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: b.item("L").Item, Part: &custodyv1.Portion{Count: 1}})
 		}
 		if i < 2 {
-			accepted = buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: sent, All: true}))
+			accepted = buyer.CarryOut(buyer.Receiving.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: sent, All: true}))
 		} else {
 			offered := stock.Target{Item: buyer.SyncedShipment(sent).Lines[0].Item}
-			accepted.Warnings = Must(buyer.Commit(ctx, "", Must(buyer.Shipping.PlanReceipt(ctx, offered, shipping.Receipt{}))))[0].Accepted
+			accepted.Warnings = Must(buyer.Commit(ctx, "", Must(buyer.Receiving.PlanReceipt(ctx, offered, shipping.Receipt{}))))[0].Accepted
 		}
 		isOfKarat := func(w business.CodedWarning) bool { return w.Concern == summary.CorrectedInBook }
 		WantEqual(t, "the buyer is warned", slices.ContainsFunc(accepted.Warnings, isOfKarat), true)
@@ -295,7 +295,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 			s := newShop(t, ledgertest.Confidential)
 			b := &bench{Shop: s.Shop, t: t}
 			lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
-			Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
+			Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
 			s.answers("gold", inquiry.Reply{Source: "recycled"})
 			action, answer := Must(s.Undo.Recent(1))[0].ID, Must(s.Book.FiledAnswers())[0].Event
 			gaps := func() int { return len(Must(s.Fresh().Supplier.Gaps(""))) }

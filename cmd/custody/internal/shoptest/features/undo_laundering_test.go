@@ -51,7 +51,7 @@ var happenings = []func(s, buyer shop, l *stock.Item) (*planning.Plan, error){
 
 func incident(kind custodyv1.IncidentKind) func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
 	return func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
-		return s.Registry.PlanIncident(s.ctx, stock.Target{Item: l.ID}, kind)
+		return s.Reports.PlanIncident(s.ctx, stock.Target{Item: l.ID}, kind)
 	}
 }
 
@@ -84,7 +84,7 @@ func TestNoUndoLaunders(t *testing.T) {
 					_, _ = s.Commit(s.ctx, "", p)
 				}
 				for _, l := range Must(buyer.Fresh().Stock.Items(book.In(book.Offered))) {
-					buyer.Do(buyer.Shipping.PlanReceipt(s.ctx, stock.Target{Item: l.ID}, shipping.Receipt{}))
+					buyer.Do(buyer.Receiving.PlanReceipt(s.ctx, stock.Target{Item: l.ID}, shipping.Receipt{}))
 				}
 			}
 			bought := buyer.goods()

@@ -119,7 +119,7 @@ func (s shop) state() string {
 	for _, trade := range Must(s.Lineage.Trades(book.AllTrades)) {
 		add(trade.Purchase, retail.DescribeSale("", trade), format.ISODay(trade.At))
 	}
-	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
+	for _, c := range Must(s.Trades.Sales(retail.SalesQuery{})).Customers {
 		add(c.Total, c.Cash, c.Flags)
 	}
 	for _, g := range Must(s.Supplier.Gaps("")) {

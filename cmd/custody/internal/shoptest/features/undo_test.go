@@ -60,14 +60,14 @@ var mistakes = []struct {
 		rings(s)
 		s.Stone("D")
 	}, func(s shop) {
-		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("R-1").Item, s.item("D").Item}, origin.Bought{
+		Must(0, s.Purchases.SetBought([]ledger.ItemID{s.item("R-1").Item, s.item("D").Item}, origin.Bought{
 			Supplier: "Example Gems", Invoice: "9", Day: "2020-02-03", Files: []book.File{{Name: "9.txt", Data: []byte("9")}},
 		}))
 	}, false},
 	{"assemblies", func(s shop) {
 		s.registers("MEL", "material=diamond nature=natural stage=polished count=100 mass=2ct")
 		s.registers("GRAIN", "gold 18k 50g form=bulk")
-		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("MEL").Item}, origin.Bought{Supplier: Castings}))
+		Must(0, s.Purchases.SetBought([]ledger.ItemID{s.item("MEL").Item}, origin.Bought{Supplier: Castings}))
 	}, func(s shop) {
 		ctx, _ := planning.NewAction(s.ctx)
 		for _, number := range []string{"R-1", "R-2"} {
@@ -130,7 +130,7 @@ func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
 	id := s.last()
 	s.Do(s.sale("A-1", 0), nil)
 	r := Must(s.Undo.Plan(s.ctx, id))
-	s.Do(s.Registry.PlanIncident(s.ctx, s.item("A-2"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)) // during the question
+	s.Do(s.Reports.PlanIncident(s.ctx, s.item("A-2"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)) // during the question
 	Must(0, s.Undo.Commit(s.ctx, r, false))
 	WantEqual(t, "lines that stay", staying(r), "map[A-1:used-since A-2:goods-in-doubt RU:goods-in-doubt]")
 	WantEqual(t, "stock", len(Must(s.Stock.Items(book.In(book.Shelf, book.Busy)))), 2)
@@ -153,7 +153,7 @@ func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
 			case "late":
 				s.Now = func() time.Time { return s.m.Now().AddDate(0, 0, 8) }
 			case "taken back":
-				s.Do(s.Retail.PlanTakeBack(s.ctx, stone, retail.TakingIn{}))
+				s.Do(s.Returns.PlanTakeBack(s.ctx, stone, retail.TakingIn{}))
 			}
 			r := Must(s.Undo.Plan(s.ctx, Must(s.Undo.LastSale(stone.Item))))
 			WantEqual(t, "without the statement", fault.CodeOf(s.Undo.Commit(s.ctx, r, false)), undo.NeedsNeverLeft)
@@ -190,10 +190,10 @@ func TestUndoKeepsLaterEditsAndErasedNames(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	items := s.BuyRings(Castings, "R", 2)
 	edit := origin.Bought{Supplier: "Example Gems"}
-	WantEqual(t, "warnings", len(Must(s.Supplier.Overwritten(items, edit))), 1)
-	Must(0, s.Supplier.SetBought(items, edit))
+	WantEqual(t, "warnings", len(Must(s.Purchases.Overwritten(items, edit))), 1)
+	Must(0, s.Purchases.SetBought(items, edit))
 	first := s.last()
-	Must(0, s.Supplier.SetBought(items[:1], origin.Bought{Supplier: "Example Mounts"}))
+	Must(0, s.Purchases.SetBought(items[:1], origin.Bought{Supplier: "Example Mounts"}))
 	WantEqual(t, "lines that stay", staying(s.reverse(first)), "map[R-1:edited-since]")
 	Must(0, s.Book.Forget(Must(s.Book.Mentions("Example Gems"))))
 	WantEqual(t, "after erasing", staying(s.reverse(s.last())), "map[R-1:no-reversal]")

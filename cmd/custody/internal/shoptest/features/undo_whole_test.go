@@ -59,6 +59,6 @@ func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {
 	setter := retail.Sale{Customer: "Example Setters", Country: "US"}
 	b.do(b.Retail.PlanOutwork(ctx, mounting, []ledger.ItemID{stone.Item}, setter))
 	asOnePiece := retail.TakingIn{With: []ledger.ItemID{stone.Item}}
-	WantEqual(t, "return as one piece", isOffered(b.Retail.PlanTakeBack(ctx, b.item("M"), asOnePiece)), false)
+	WantEqual(t, "return as one piece", isOffered(b.Returns.PlanTakeBack(ctx, b.item("M"), asOnePiece)), false)
 	WantEqual(t, "what the list offers", Must(b.Undo.Recent(1))[0].Kind, book.AssemblyAction)
 }

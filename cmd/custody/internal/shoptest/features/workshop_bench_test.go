@@ -254,7 +254,7 @@ func TestCutAndSellLengths(t *testing.T) {
 func TestRemovedLineKeepsAnswersInPlace(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	ring := b.enter("R", "form=piece", diamond+"mass=1ct", diamond+"mass=0.5ct", diamond+"mass=0.2ct")
-	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
+	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
 	table := b.Ask(Castings)
 	Must(0, book.SupplierSaid.Set(b.Book, records.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
 	b.do(b.Workshop.PlanReplacement(t.Context(), ring, workshop.Replacement{Stone: "1", Old: workshop.Kept}))

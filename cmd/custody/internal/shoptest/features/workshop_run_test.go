@@ -87,8 +87,8 @@ func TestShipmentCrossesWithOpenOffers(t *testing.T) {
 	lines := append(b.market.Stones(b.Shop, 3, "900 USD"), PartOf(b.item("MEL").Item, "0.1ct/10"))
 	id := b.Ship(shipping.SaleShipment, buyer, lines...)
 	cross := func(s *Shop, from, to string) (*planning.Plan, error) {
-		items, leftOut, err := s.Shipping.HeldGoods(s.SyncedShipment(id))
-		return s.Registry.PlanBorders(t.Context(), registry.Consignment{Items: Must(items, err), LeftOut: leftOut}, registry.Crossing{From: from, To: to})
+		items, leftOut, err := s.Shipments.HeldGoods(s.SyncedShipment(id))
+		return s.Reports.PlanBorders(t.Context(), registry.Consignment{Items: Must(items, err), LeftOut: leftOut}, registry.Crossing{From: from, To: to})
 	}
 	b.refuses(fault.Invalid)(cross(buyer, "IN", "AE"))
 	p := Must(cross(b.Shop, "IN", "AE"))

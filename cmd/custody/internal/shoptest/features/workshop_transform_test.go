@@ -49,7 +49,7 @@ func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	s.Do(s.Registry.PlanIncident(ctx, stone, Must(registry.ParseIncident("lost"))))
+	s.Do(s.Reports.PlanIncident(ctx, stone, Must(registry.ParseIncident("lost"))))
 	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item},
 		Add: []string{"gold 18k 4.2g"}, Label: business.Label{Stock: "R-1"},
@@ -71,7 +71,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*planning.Plan{
 		origin.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
-		planning.OthersMustSign: Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{
+		planning.OthersMustSign: Must(s.Reports.PlanStakes(ctx, stone, []registry.Stake{
 			{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1},
 		})),
 	} {
@@ -94,7 +94,7 @@ func TestObstaclesNameTheirField(t *testing.T) {
 	}
 	for field, p := range map[string]*planning.Plan{
 		"is": plan("mass=1ct material=diamond nature=natural shape=blob"),
-		"to": Must(s.Registry.PlanBorder(ctx, s.Stone("A-1"), registry.Crossing{From: "Belgium", To: "Atlantis"})),
+		"to": Must(s.Reports.PlanBorder(ctx, s.Stone("A-1"), registry.Crossing{From: "Belgium", To: "Atlantis"})),
 	} {
 		if e, ok := errors.AsType[*fault.Error](p.Obstacle); !ok || e.Field != field {
 			t.Errorf("%s: got %v", field, p.Obstacle)
@@ -131,7 +131,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 		Goods: apitest.Stone(), Label: business.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},
 	}))
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
-	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), business.BecomesStock)
+	WantWarnings(t, Must(s.Returns.PlanTakeBack(ctx, stone, retail.TakingIn{})), business.BecomesStock)
 	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{}))
 	if stock := Must(s.Fresh().Stock.List(stock.Query{})); stock.Totals.Count != 0 {
 		t.Errorf("the stock has %+v", stock.Totals)

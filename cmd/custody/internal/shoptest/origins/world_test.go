@@ -240,7 +240,7 @@ func (w *world) giveBack(bought []*goods) {
 	g := pick(w, bought)
 	w.ship(shipping.ShipmentRequest{Kind: shipping.ReturnShipment}, w.shop, w.wholesaler, g)
 	for _, line := range g.lines {
-		w.wholesaler.Do(w.wholesaler.Retail.PlanTakeBack(w.t.Context(), stock.Target{Item: line.item}, retail.TakingIn{}))
+		w.wholesaler.Do(w.wholesaler.Returns.PlanTakeBack(w.t.Context(), stock.Target{Item: line.item}, retail.TakingIn{}))
 	}
 	g.returned = true
 	w.tell("The shop returns %s.", g)

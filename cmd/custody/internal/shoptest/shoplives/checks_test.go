@@ -79,7 +79,7 @@ func (c *computer) contents() (lines []string) {
 			add(p.Note, p.Amount, r.Price)
 		}
 	}
-	for _, r := range must(c.Retail.Purchases(retail.SalesQuery{})) {
+	for _, r := range must(c.Trades.Purchases(retail.SalesQuery{})) {
 		add("purchase", r.Cost, r.Invoice, r.Item, r.Event)
 	}
 	for _, f := range must(c.Files.List(ledger.ItemID{})) {

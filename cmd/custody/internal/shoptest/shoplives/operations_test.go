@@ -164,12 +164,12 @@ func (c *computer) accept() {
 // acceptAll reports whether anything was waiting.
 func (c *computer) acceptAll() (accepted bool) {
 	c.syncBook()
-	for _, sh := range must(c.Shipping.Shipments(0)) {
+	for _, sh := range must(c.Shipments.Shipments(0)) {
 		if !sh.Incoming || len(sh.In(shipping.LineOpen)) == 0 {
 			continue
 		}
-		plan, err := c.Shipping.PlanAnswer(c.ctx, shipping.ShipmentAnswer{Shipment: sh.ID, All: true})
-		if len(must(c.Shipping.Shipment(sh.ID)).In(shipping.LineOpen)) > 0 { // a sync accepts what the shop has agreed to buy
+		plan, err := c.Receiving.PlanAnswer(c.ctx, shipping.ShipmentAnswer{Shipment: sh.ID, All: true})
+		if len(must(c.Shipments.Shipment(sh.ID)).In(shipping.LineOpen)) > 0 { // a sync accepts what the shop has agreed to buy
 			c.commitShipment(plan, err)
 		}
 		for _, l := range sh.In(shipping.LineOpen) {
@@ -187,25 +187,25 @@ func (w *world) shopOf(party ledger.PartyID) *firm {
 // settleMemo keeps or returns a line, and has the owner agree.
 func (c *computer) settleMemo() {
 	item := c.memoGoods()
-	memo, _, err := c.Shipping.MemoOf(item)
+	memo, _, err := c.Shipments.MemoOf(item)
 	require(memo != nil, "%s is borrowed, but on no memo: %v", c.ItemName(item), err)
 	r := shipping.Settlement{Shipment: memo.ID, Keep: []ledger.ItemID{item}}
 	if c.coin() {
 		r = shipping.Settlement{Shipment: memo.ID, Return: r.Keep}
 	}
-	c.commitShipment(c.Shipping.PlanSettlement(c.ctx, r))
+	c.commitShipment(c.Memos.PlanSettlement(c.ctx, r))
 	pick(c.world, c.shopOf(memo.Partner).computers).agree()
 }
 
 // agree invoices what the holders of the shop's memos keep, and takes back what they return.
 func (c *computer) agree() {
 	c.syncBook()
-	for _, sh := range must(c.Shipping.Shipments(0)) {
+	for _, sh := range must(c.Shipments.Shipments(0)) {
 		r := sh.Proposed()
 		if sh.Incoming || len(r.Keep)+len(r.Return) == 0 {
 			continue
 		}
-		for _, result := range c.commitShipment(c.Shipping.PlanSettlement(c.ctx, r)).Results {
+		for _, result := range c.commitShipment(c.Memos.PlanSettlement(c.ctx, r)).Results {
 			for _, l := range sh.In(shipping.LineKept) {
 				if l.Received == result.Item && l.Price.String() != "" {
 					c.sales[l.Price.String()].offer = result.Receipt.Event
@@ -221,7 +221,7 @@ func (c *computer) sell() {
 }
 
 func (c *computer) sellFromMemo(item ledger.ItemID) {
-	c.open().sellBy(func(terms retail.Sale) { c.commitShipment(c.Shipping.PlanMemoSale(c.ctx, item, terms)) })
+	c.open().sellBy(func(terms retail.Sale) { c.commitShipment(c.Memos.PlanMemoSale(c.ctx, item, terms)) })
 }
 
 // completeMemoSale has a sale recorded, while it still waits on the other computer.
@@ -246,7 +246,7 @@ func (c *computer) sellBy(record func(retail.Sale)) {
 
 // listSales returns the book's sales, in the order in which the model made them up.
 func (c *computer) listSales() (all []retail.SaleRecord) {
-	for _, customer := range must(c.open().Retail.Sales(retail.SalesQuery{})).Customers {
+	for _, customer := range must(c.open().Trades.Sales(retail.SalesQuery{})).Customers {
 		all = append(all, customer.Sales...)
 	}
 	slices.SortFunc(all, func(a, b retail.SaleRecord) int { return cmp.Compare(a.Price+a.Event, b.Price+b.Event) })
@@ -273,14 +273,14 @@ func (c *computer) pay() {
 		Item: must(ledger.ParseItemID(r.Item)), Sale: cmp.Or(r.Waiting, r.Event), Payment: c.newPayment(s),
 	}
 	c.log("%s for the sale at %s", request.Note, r.Price)
-	c.request(func() { must(c.Retail.Pay(c.ctx, request)) })
+	c.request(func() { must(c.Payments.Pay(c.ctx, request)) })
 	s.payments[request.Note] = acknowledged
 }
 
 func (c *computer) cancelSale() {
 	r := c.pickSale(func(r retail.SaleRecord) bool { return r.Waiting != "" }, func() { c.sellFromMemo(c.memoGoods()) })
 	c.log("cancel the sale at %s", r.Price)
-	c.request(func() { must(c.Shipping.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
+	c.request(func() { must(c.Memos.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
 	s := c.sales[r.Price]
 	s.state = canceled
 	for _, p := range r.Payments {

@@ -226,7 +226,7 @@ func (w *world) ship(mode custodyv1.Mode, from, to *trader, g *goods, part *cust
 		terms.Until = from.Now().AddDate(0, 0, 30)
 	}
 	from.commit(from.Shipping.PlanOffer(w.ctx, g.target(), shipping.Sending{OfferTerms: terms}))
-	to.Do(to.Shipping.PlanReceipt(w.ctx, g.target(), shipping.Receipt{}))
+	to.Do(to.Receiving.PlanReceipt(w.ctx, g.target(), shipping.Receipt{}))
 	g.action = ""
 }
 

@@ -39,7 +39,7 @@ type EventList struct {
 
 func (s *server) encodeEvent(u feed.Update) (json.RawMessage, error) {
 	concerns, concernsErr := u.Concerns(s.shop)
-	shipment, err := s.shop.Shipping.ShipmentOf(u.Items, u.Offer)
+	shipment, err := s.shop.Shipments.ShipmentOf(u.Items, u.Offer)
 	if err := cmp.Or(concernsErr, err); err != nil {
 		return nil, err
 	}

@@ -96,6 +96,6 @@ func takeBack(c *call, in ReturnRequest) (Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		return planning.One(c.shop.Retail.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{Part: in.Count}))
+		return planning.One(c.shop.Returns.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{Part: in.Count}))
 	})
 }

@@ -53,7 +53,7 @@ func listSales(c *call, in *saleQuery) (list SaleList, err error) {
 	if in.Cursor != "" && !saleCursor.MatchString(in.Cursor) {
 		return list, invalid("cursor", errors.New("this is no cursor of sales"))
 	}
-	page, err := c.shop.Retail.SalesPage(retail.SalesQuery{Text: in.Search, From: in.From, To: in.To}, in.Cursor, in.Limit+1)
+	page, err := c.shop.Trades.SalesPage(retail.SalesQuery{Text: in.Search, From: in.From, To: in.To}, in.Cursor, in.Limit+1)
 	if err != nil {
 		return list, err
 	}

@@ -85,7 +85,7 @@ type ShipmentList struct {
 
 func listShipments(c *call, in *Page) (list ShipmentList, err error) {
 	for latest := in.Limit + 1; ; latest *= 4 {
-		all, err := c.shop.Shipping.Shipments(latest)
+		all, err := c.shop.Shipments.Shipments(latest)
 		at := slices.IndexFunc(all, func(sh *shipping.Shipment) bool { return sh.ID == in.Cursor })
 		page, isAll, isFound := all[at+1:], len(all) < latest, at >= 0 || in.Cursor == ""
 		switch {
@@ -109,12 +109,12 @@ type shipmentPath struct {
 }
 
 func getShipment(c *call, in *shipmentPath) (Shipment, error) {
-	sh, err := c.shop.Shipping.FindShipment(in.ID, nil)
+	sh, err := c.shop.Shipments.FindShipment(in.ID, nil)
 	if err != nil {
 		return Shipment{}, err
 	}
 	if sh.AwaitsAnswer() {
-		incoming, err := c.shop.Shipping.Incoming(c.ctx, sh.ID)
+		incoming, err := c.shop.Receiving.Incoming(c.ctx, sh.ID)
 		if err != nil {
 			return Shipment{}, err
 		}
@@ -196,7 +196,7 @@ type WithdrawalRequest struct {
 
 func withdrawShipment(c *call, _ WithdrawalRequest) (Result, error) {
 	return c.execute(func() (*planning.Batch, error) {
-		sh, err := c.shop.Shipping.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).CanWithdraw)
+		sh, err := c.shop.Shipments.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).CanWithdraw)
 		if err != nil {
 			return nil, err
 		}
@@ -224,12 +224,12 @@ func answerShipment(c *call, in ShipmentAnswer) (Result, error) {
 		if err := c.shop.SyncCopy(c.ctx); err != nil {
 			return nil, err
 		}
-		sh, err := c.shop.Shipping.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).AwaitsAnswer)
+		sh, err := c.shop.Shipments.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).AwaitsAnswer)
 		if err != nil {
 			return nil, err
 		}
 		answer.Shipment = sh.ID
-		return shipping.OfShipment(c.shop.Shipping.PlanAnswer(c.ctx, answer))
+		return shipping.OfShipment(c.shop.Receiving.PlanAnswer(c.ctx, answer))
 	})
 	if err != nil || r.Shipment == "" {
 		return r, err
@@ -237,7 +237,7 @@ func answerShipment(c *call, in ShipmentAnswer) (Result, error) {
 	if err := c.shop.SyncLedger(c.ctx); err != nil {
 		return r, errors.Join(client.ErrOutcomeUnknown, err)
 	}
-	sh, err := c.shop.Shipping.Shipment(r.Shipment)
+	sh, err := c.shop.Shipments.Shipment(r.Shipment)
 	if err != nil {
 		return r, err
 	}

@@ -101,7 +101,7 @@ func planSetOutside(t *task, item stock.Target) (plan *planning.Plan, err error)
 	if len(in.With)+len(in.Add) == 0 {
 		return nil, fault.New(fault.Missing, "with", "say what else is in the piece")
 	}
-	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, in)
+	return t.Dealer.Returns.PlanTakeBack(t.Ctx, item, in)
 }
 
 func planRepair(handBack bool) planner {

@@ -43,13 +43,13 @@ func savePayment(t *task) error {
 		return err
 	}
 	r := retail.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
-	result, err := t.Dealer.Retail.Pay(t.Ctx, r)
+	result, err := t.Dealer.Payments.Pay(t.Ctx, r)
 	if code := fault.CodeOf(err); code == planning.PaymentMismatch {
 		if err := t.confirm(question, business.Warning{Code: code, Message: err.Error()}); err != nil {
 			return err
 		}
 		r.Accepted = []fault.Code{code}
-		result, err = t.Dealer.Retail.Pay(t.Ctx, r)
+		result, err = t.Dealer.Payments.Pay(t.Ctx, r)
 	}
 	if err == nil {
 		t.Text = t.Dealer.Named(result.Text)
@@ -59,7 +59,7 @@ func savePayment(t *task) error {
 
 func removePayment(t *task) error {
 	payment := book.Payment{ID: t.Values["payment"]}
-	result, err := t.Dealer.Retail.RemovePayment(t.Ctx, retail.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
+	result, err := t.Dealer.Payments.RemovePayment(t.Ctx, retail.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
 	if err == nil {
 		t.Text = t.Dealer.Named(result.Text)
 	}
@@ -74,7 +74,7 @@ func saveCost(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	return t.Dealer.Retail.SetCost(r)
+	return t.Dealer.Trades.SetCost(r)
 }
 
 func saveContacts(t *task) error {

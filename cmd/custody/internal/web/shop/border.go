@@ -34,7 +34,7 @@ func planBorder(t *task, item stock.Target) (*planning.Plan, error) {
 		return nil, err
 	}
 	goods.Kimberley = origin.DocumentNumber(t.Values["kimberley"])
-	return t.Dealer.Registry.PlanBorders(t.Ctx, goods, registry.Crossing{
+	return t.Dealer.Reports.PlanBorders(t.Ctx, goods, registry.Crossing{
 		From: t.Values["from"], To: t.Values["to"], HSCode: origin.DocumentNumber(t.Values["hs"]),
 	})
 }
@@ -44,11 +44,11 @@ func (t *task) consignment(item stock.Target) (goods registry.Consignment, err e
 		with, err := t.itemsOf("with", stock.InStock)
 		return registry.Consignment{Items: slices.Insert(with, 0, item.Item)}, err
 	}
-	sh, err := t.Dealer.Shipping.Shipment(t.Values[shipmentID.Name])
+	sh, err := t.Dealer.Shipments.Shipment(t.Values[shipmentID.Name])
 	if err != nil {
 		return goods, err
 	}
 	goods.Title = "shipment " + sh.Handle()
-	goods.Items, goods.LeftOut, err = t.Dealer.Shipping.HeldGoods(sh)
+	goods.Items, goods.LeftOut, err = t.Dealer.Shipments.HeldGoods(sh)
 	return goods, err
 }

@@ -59,7 +59,7 @@ func (v *visit) showPurchaseInvoice() error {
 	if err != nil {
 		return site.ErrNoPage
 	}
-	id, err := v.Dealer.Shipping.ShipmentOfOffer(offer)
+	id, err := v.Dealer.Shipments.ShipmentOfOffer(offer)
 	if id == "" {
 		return cmp.Or(err, site.ErrNoPage)
 	}
@@ -77,7 +77,7 @@ func payInvoice(t *task) error {
 	if err := t.confirm("Note this payment?", t.resubmission()...); err != nil {
 		return err
 	}
-	result, err := t.Dealer.Retail.PayInvoice(t.Ctx, retail.PaymentRequest{Sale: t.Values["invoice"], Payment: payment, Key: t.requestKey()})
+	result, err := t.Dealer.Payments.PayInvoice(t.Ctx, retail.PaymentRequest{Sale: t.Values["invoice"], Payment: payment, Key: t.requestKey()})
 	if err == nil {
 		t.Text = result.Text
 	}

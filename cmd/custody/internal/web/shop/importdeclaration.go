@@ -59,7 +59,7 @@ func (t *task) decideOn(p *transfer.Purchase) error {
 		before, edited := p.Summary(), false
 		if supplier := words.OneLine(answer.Get("supplier")); supplier != "" {
 			bought := origin.Bought{Supplier: supplier, Invoice: words.OneLine(answer.Get("invoice"))}
-			if err := t.Dealer.Supplier.CheckBought(bought); err != nil {
+			if err := t.Dealer.Purchases.CheckBought(bought); err != nil {
 				return err
 			}
 			edited = bought.Supplier != p.Supplier || bought.Invoice != p.Invoice

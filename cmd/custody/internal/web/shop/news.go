@@ -36,7 +36,7 @@ func readTopics(shop *shop.Service) (map[string]site.Topic, error) {
 	}
 	var d day
 	loose, err := d.groupShipments(shop, notices)
-	answers, answersErr := shop.Shipping.ShipmentNotices()
+	answers, answersErr := shop.Memos.ShipmentNotices()
 	rulings, rulingsErr := shop.RulingNotices()
 	topics := map[string]site.Topic{}
 	for _, text := range slices.Concat(rulings, answers) {

@@ -77,7 +77,7 @@ func (v *visit) GoodsOf(row, item, title string) tradedGoods {
 
 func (v *visit) showSales() error {
 	p := v.tradesPage("sales", "customer")
-	records, err := v.Dealer.Retail.Sales(p.Query)
+	records, err := v.Dealer.Trades.Sales(p.Query)
 	if err != nil {
 		return err
 	}
@@ -108,11 +108,11 @@ func (v *visit) showSales() error {
 
 func (v *visit) showPurchases() (err error) {
 	p := v.tradesPage("purchases", "supplier")
-	if p.Totals, err = v.Dealer.Retail.PurchaseTotals(p.Query); err != nil {
+	if p.Totals, err = v.Dealer.Trades.PurchaseTotals(p.Query); err != nil {
 		return err
 	}
 	p.turnTo(v, p.Totals.Count+p.Totals.Returned)
-	records, _, err := v.Dealer.Retail.LatestPurchases(p.Query, p.Pages.Last)
+	records, _, err := v.Dealer.Trades.LatestPurchases(p.Query, p.Pages.Last)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func (v *visit) showShipments() error {
 	v.Sync(site.PagePatience)
 	limit, _ := strconv.Atoi(v.R.FormValue("latest"))
 	limit = max(limit, shipmentsMax)
-	all, err := v.Dealer.Shipping.Shipments(limit + 1)
+	all, err := v.Dealer.Shipments.Shipments(limit + 1)
 	if err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ func (v *visit) showShipments() error {
 	if len(all) > limit {
 		all, more = all[:limit], 4*limit
 	}
-	if err := v.Dealer.Shipping.MarkListed(all...); err != nil {
+	if err := v.Dealer.Receiving.MarkListed(all...); err != nil {
 		return err
 	}
 	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Dealer.Retail.NoMembers()})
@@ -49,7 +49,7 @@ type shipmentPage struct {
 
 func (v *visit) showShipment() error {
 	v.Sync(site.PagePatience)
-	sh, err := v.Dealer.Shipping.Shipment(v.R.PathValue("id"))
+	sh, err := v.Dealer.Shipments.Shipment(v.R.PathValue("id"))
 	if err != nil {
 		return err
 	}
@@ -57,13 +57,13 @@ func (v *visit) showShipment() error {
 	if p.IsToAnswer() {
 		ctx, cancel := context.WithTimeout(v.R.Context(), 3*site.NodePatience)
 		defer cancel()
-		if incoming, err := v.Dealer.Shipping.Incoming(ctx, sh.ID); err != nil {
+		if incoming, err := v.Dealer.Receiving.Incoming(ctx, sh.ID); err != nil {
 			p.Problem = v.Explain(err).String()
 		} else {
 			p.Shipment, p.Warnings = incoming.Shipment, incoming.Warnings
 		}
 	}
-	if err := v.Dealer.Shipping.MarkListed(p.Shipment); err != nil {
+	if err := v.Dealer.Receiving.MarkListed(p.Shipment); err != nil {
 		return err
 	}
 	return v.Render("shipment", telling.Capital(sh.Title()), p)
@@ -168,7 +168,7 @@ func (v *visit) sendShipmentPaper() error {
 
 func (v *visit) sendShipmentFile() error {
 	var file bytes.Buffer
-	if err := v.Dealer.Shipping.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
+	if err := v.Dealer.ShipmentMail.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
 		return err
 	}
 	return v.Download(fmt.Sprintf("%.8s.custodymail", v.R.PathValue("id")), "application/octet-stream", file.Bytes())
@@ -176,7 +176,7 @@ func (v *visit) sendShipmentFile() error {
 
 func (v *visit) declareShipment() error {
 	address := "declare?shipment=" + url.QueryEscape(v.R.PathValue("id"))
-	if sh, err := v.Dealer.Shipping.Shipment(v.R.PathValue("id")); err == nil && sh.NonMember != nil {
+	if sh, err := v.Dealer.Shipments.Shipment(v.R.PathValue("id")); err == nil && sh.NonMember != nil {
 		address += "&for=" + string(declaration.Customer)
 	}
 	return v.Redirect(address)

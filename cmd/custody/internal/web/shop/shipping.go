@@ -324,7 +324,7 @@ func answerShipment(t *task) error {
 				return nil, nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is selected; select what you accept, or decline all"))
 			}
 		}
-		plan, err := t.Dealer.Shipping.PlanAnswer(t.Ctx, a)
+		plan, err := t.Dealer.Receiving.PlanAnswer(t.Ctx, a)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -342,7 +342,7 @@ func answerShipment(t *task) error {
 
 func settleShipment(t *task) error {
 	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
-		sh, err := t.Dealer.Shipping.Shipment(t.Values["shipment"])
+		sh, err := t.Dealer.Shipments.Shipment(t.Values["shipment"])
 		ticked, tickedErr := t.ticked()
 		if err := cmp.Or(err, tickedErr); err != nil {
 			return nil, nil, err
@@ -361,7 +361,7 @@ func settleShipment(t *task) error {
 			}
 		}
 		r.Number = t.Values["number"]
-		plan, err := t.Dealer.Shipping.PlanSettlement(t.Ctx, r)
+		plan, err := t.Dealer.Memos.PlanSettlement(t.Ctx, r)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -380,7 +380,7 @@ func withdrawShipment(t *task) error {
 }
 
 func importShipment(t *task) error {
-	sh, err := t.Dealer.Shipping.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
+	sh, err := t.Dealer.ShipmentSync.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
 	if err == nil {
 		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
 	}
@@ -395,7 +395,7 @@ func sellMemoGoods(t *task) error {
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Plan: func() (*planning.Batch, error) {
-			return shipping.OfShipment(t.Dealer.Shipping.PlanMemoSale(t.Ctx, t.Line.ID, sale))
+			return shipping.OfShipment(t.Dealer.Memos.PlanMemoSale(t.Ctx, t.Line.ID, sale))
 		},
 		Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
 	})
@@ -404,6 +404,6 @@ func sellMemoGoods(t *task) error {
 }
 
 func cancelMemoSale(t *task) (err error) {
-	t.Text, err = t.Dealer.Shipping.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+	t.Text, err = t.Dealer.Memos.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
 	return err
 }

@@ -116,7 +116,7 @@ func (v *visit) showSuppliers() (err error) {
 	if p.Standing, err = v.Dealer.Supplier.StandingAnswers(); err != nil {
 		return err
 	}
-	if p.Namesakes, err = v.Dealer.Supplier.Namesakes(); err != nil {
+	if p.Namesakes, err = v.Dealer.Purchases.Namesakes(); err != nil {
 		return err
 	}
 	if p.Answers, err = v.Dealer.Undo.Answers(); err != nil {
@@ -195,9 +195,9 @@ func saveBought(t *task) error {
 	if f := t.file("file"); f.Name != "" {
 		b.Files = append(b.Files, f)
 	}
-	affected, affectedErr := t.Dealer.Supplier.Affected(items, b)
-	warnings, err := t.Dealer.Supplier.Overwritten(affected, b)
-	if err := cmp.Or(affectedErr, err, t.Dealer.Supplier.CheckBought(b)); err != nil {
+	affected, affectedErr := t.Dealer.Purchases.Affected(items, b)
+	warnings, err := t.Dealer.Purchases.Overwritten(affected, b)
+	if err := cmp.Or(affectedErr, err, t.Dealer.Purchases.CheckBought(b)); err != nil {
 		return err
 	}
 	lookalikes, err := t.Dealer.Received.LookalikeWarnings(b.Supplier, items)
@@ -208,7 +208,7 @@ func saveBought(t *task) error {
 		return err
 	}
 	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
-	if err := t.Dealer.Supplier.SetBought(items, b); err != nil {
+	if err := t.Dealer.Purchases.SetBought(items, b); err != nil {
 		return err
 	}
 	t.Text = "Noted for " + telling.Count(len(affected), "item") + "."
@@ -257,14 +257,14 @@ func writeRequest(t *task) error {
 }
 
 func mergeSuppliers(t *task) error {
-	items, err := t.Dealer.Supplier.BoughtFrom(t.Values["supplier"], "")
+	items, err := t.Dealer.Purchases.BoughtFrom(t.Values["supplier"], "")
 	if err != nil {
 		return err
 	}
 	b := origin.Bought{Supplier: t.Values["into"]}
 	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
 	t.Text, t.ToSuppliers = "The purchases from "+t.Values["supplier"]+" are now those of "+b.Supplier+".", true
-	return t.Dealer.Supplier.SetBought(items, b)
+	return t.Dealer.Purchases.SetBought(items, b)
 }
 
 // sendKeptFile never lets the browser show the file: it came from outside.

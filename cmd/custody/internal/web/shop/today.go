@@ -128,11 +128,11 @@ func (v *visit) readDay() (d day, err error) {
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
 func (d *day) groupShipments(shop *shop.Service, notices []stock.Notice) ([]stock.Notice, error) {
-	open, err := shop.Shipping.OpenShipments(notices)
+	open, err := shop.Shipments.OpenShipments(notices)
 	if err != nil {
 		return nil, err
 	}
-	if err := shop.Shipping.MarkListed(open...); err != nil {
+	if err := shop.Receiving.MarkListed(open...); err != nil {
 		return nil, err
 	}
 	grouped := map[ledger.ItemID]bool{}

@@ -28,13 +28,13 @@ import (
 type planner func(*task, stock.Target) (*planning.Plan, error)
 
 func planReceipt(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Shipping.PlanReceipt(t.Ctx, item, shipping.Receipt{
+	return t.Dealer.Receiving.PlanReceipt(t.Ctx, item, shipping.Receipt{
 		Label: t.label(), Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	})
 }
 
 func planDecline(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Shipping.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
+	return t.Dealer.Receiving.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
 }
 
 func (t *task) sale() (retail.Sale, error) {
@@ -103,7 +103,7 @@ func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
 	item.Item = cmp.Or(t.Line.Custody().SetIn, item.Item) // a set stone comes back in its piece
 	in := t.takingIn()
 	in.Part = site.Parsed(t, "pieces", workshop.ParseCount)
-	p, err := t.Dealer.Retail.PlanTakeBack(t.Ctx, item, in)
+	p, err := t.Dealer.Returns.PlanTakeBack(t.Ctx, item, in)
 	return p, atPieces(err)
 }
 
@@ -124,7 +124,7 @@ func (t *task) takingIn() retail.TakingIn {
 }
 
 func planIncident(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Registry.PlanIncident(t.Ctx, item, site.Parsed(t, "what", registry.ParseIncident))
+	return t.Dealer.Reports.PlanIncident(t.Ctx, item, site.Parsed(t, "what", registry.ParseIncident))
 }
 
 func planRegistration(t *task, _ stock.Target) (*planning.Plan, error) {

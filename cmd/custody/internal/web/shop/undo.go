@@ -101,7 +101,7 @@ func suggestSale(v *visit, f *filled) error {
 	if v.R.Method != http.MethodGet {
 		return nil
 	}
-	sale, err := v.Dealer.Retail.FindSale(f.Line.ID, f.Values["sale"])
+	sale, err := v.Dealer.Payments.FindSale(f.Line.ID, f.Values["sale"])
 	if err != nil {
 		f.Note = site.Sentence(err.Error())
 		return nil
@@ -131,11 +131,11 @@ func withoutFields(fields []site.Field, names ...string) []site.Field {
 func editSale(t *task) error {
 	v := t.Values
 	if v["sale"] == "" {
-		if err := t.Dealer.Retail.AdoptSale(t.Ctx, t.Line.ID); err != nil {
+		if err := t.Dealer.Payments.AdoptSale(t.Ctx, t.Line.ID); err != nil {
 			return err
 		}
 	}
-	sale, err := t.Dealer.Retail.FindSale(t.Line.ID, v["sale"])
+	sale, err := t.Dealer.Payments.FindSale(t.Line.ID, v["sale"])
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func editSale(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	t.Text, err = t.Dealer.Retail.EditSale(t.Ctx, e, func(w business.Warning) error { return t.confirm("Save it all the same?", w) })
+	t.Text, err = t.Dealer.Payments.EditSale(t.Ctx, e, func(w business.Warning) error { return t.confirm("Save it all the same?", w) })
 	return err
 }
 
