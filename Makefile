@@ -164,6 +164,10 @@ chaos-growth: ## search for restatements that grow an origin without the mark, f
 chaos-lists: ## search for confirmed cells of stock lists that get lost, for DURATION; ARGS='-seed 5' starts at that seed
 	$(GO) test ./cmd/custody/internal/files/stocklist -count 1 -timeout 0 -v -run '^TestConfirmedCellsArrive$$' -search $(DURATION) $(ARGS)
 
+.PHONY: chaos-lots
+chaos-lots: ## search for histories of a lot whose pieces or money do not add up, for DURATION; ARGS='-lot-seed 5' starts at that seed
+	CUSTODY_LONG_TESTS=1 $(GO) test ./cmd/custody -count 1 -timeout 0 -v -run '^TestLotsAddUp$$' -lot-search $(DURATION) $(ARGS)
+
 chaos-privacy: ## search for reads that show a business too much, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./node/api -count 1 -timeout 0 -v -run '^TestNobodySeesMore$$' -search $(DURATION) $(ARGS)
 
