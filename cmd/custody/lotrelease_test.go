@@ -79,6 +79,9 @@ func (p *lotPair) play(t *testing.T, step lotStep) bool {
 		}
 	}
 	compare("the events", p.old.newEvents(), p.current.newEvents())
+	if step.kind == "credit" { // Correction: the release called a return for credit a sale.
+		was = strings.ReplaceAll(was, " as a sale", " as a return for credit")
+	}
 	compare("the output", was, is)
 	for _, line := range []string{"list -o json", "sales -o json"} {
 		compare(line, comparableJSON(p.old.must(line)), comparableJSON(p.current.must(line)))

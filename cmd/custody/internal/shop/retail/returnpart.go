@@ -20,9 +20,6 @@ import (
 // events therefore takes all of them back, splits them, and releases again those that the customer keeps. In the book,
 // the kept pieces have a sale with the day, customer and invoice of the first one.
 
-// KeptPiecesResold is the code of the warning that the history of the pieces that a customer keeps shows the return too.
-const KeptPiecesResold fault.Code = "kept-pieces-resold"
-
 // planReturnOfPart turns the plan that takes back all pieces of an item into one that takes back only some.
 func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in TakingIn) (*planning.Plan, error) {
 	goods, view := back.Goods, back.Goods.Raw().View
@@ -81,8 +78,8 @@ func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in 
 	p.Goods.Label = fmt.Sprint(in.Part, " of ", goods.Label)
 	p.Say("Take", "Took", "back into your stock")
 	p.Note(keeps + ".")
-	p.Warn(business.Warning{Code: KeptPiecesResold, Routine: true, Message: "The ledger cannot divide goods that a customer has, " +
-		"so the history of the kept pieces shows a return and a second sale. Their links end: print their certificate again."})
+	p.Note("The ledger cannot divide goods that a customer has, so the history of the kept pieces shows a return and a " +
+		"second sale. Their links end: print their certificate again.")
 	return p, nil
 }
 
