@@ -28,8 +28,9 @@ var numberNoteUsers = map[string][]string{
 	// These two lie below package holding: one lets deliveries share a number, and one follows a tag to the rest of its lot.
 	"dealer/business/label.go": {"delivery"},
 	"dealer/stock/scan.go":     {"rest"},
-	// An import groups the whole stock by product, from a book alone.
-	"shop/stockimport/lot.go": {"delivery"},
+	// An import groups the whole stock by product, from a book alone, and stores its deliveries without a plan.
+	"shop/stockimport/lot.go":      {"delivery"},
+	"shop/stockimport/importer.go": {"delivery"},
 }
 
 // usesOfNumberNotes returns the places at which a package uses such a note, although it may not.
