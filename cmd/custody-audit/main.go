@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"io"
 	"os"
@@ -50,6 +51,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return exit.Code(err)
 }
 
+//go:embed limits.txt
+var limits string
+
 const rootHelp = `{{.Long}}
 {{range .Commands}}{{if .IsAvailableCommand}}
   {{rpad .Name 8}} {{.Short}}{{end}}{{end}}
@@ -79,6 +83,7 @@ func (a *app) rootCommand() *cobra.Command {
 	root.SetFlagErrorFunc(usageError)
 	root.PersistentFlags().StringVarP(&a.output, "output", "o", "text", "text or json")
 	usage.Simplify(root)
+	usage.AddLimits(root, limits)
 
 	// The commands are listed in the order in which an auditor needs them, and have the usual help.
 	cobra.EnableCommandSorting = false

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -44,6 +45,9 @@ func run(args []string) int {
 // errReported ends a command whose output has said already what is wrong.
 var errReported = errors.New("reported")
 
+//go:embed limits.txt
+var limits string
+
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "custodyd",
@@ -69,6 +73,7 @@ Founding a ledger with others, once:
 		Args:          cobra.NoArgs,
 	}
 	usage.Simplify(root)
+	usage.AddLimits(root, limits)
 	root.AddCommand(
 		initCommand(),
 		runCommand(),

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,6 +63,9 @@ Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
 (sending again is safe), 5 something does not verify.
 `
 
+//go:embed limits.txt
+var limits string
+
 type topic struct {
 	who                   audience
 	name, title, commands string
@@ -104,6 +108,7 @@ func (a *App) addWithHelp(root *cobra.Command, commands []*cobra.Command) {
 	root.AddCommand(&cobra.Command{Use: "words", Short: "What the technical words mean", Long: words.Glossary()})
 	root.AddCommand(&cobra.Command{Use: "all", Hidden: true})
 	usage.Simplify(root)
+	usage.AddLimits(root, limits)
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { fmt.Fprint(cmd.OutOrStdout(), helpPage(cmd, a.audience())) })
 }
 
@@ -125,13 +130,28 @@ func helpPage(cmd *cobra.Command, who audience) string {
 		sections = append(sections, cmd.UsageString())
 	}
 	if cmd.Name() == "all" {
-		sections = []string{reference, cmd.Root().UsageString()}
+		sections = []string{reference, cmd.Root().UsageString(), "Subcommands:\n" + subcommandRows(cmd.Root())}
 	}
 	page := strings.Join(sections, "\n")
 	if meanings := words.Meanings(page); meanings != "" && cmd.Name() != "words" && who != alone { // they explain associations
 		page += "\nWords:\n" + meanings
 	}
 	return page
+}
+
+// subcommandRows lists the commands below a command, apart from those at the top level.
+func subcommandRows(parent *cobra.Command) string {
+	var rows string
+	for _, cmd := range parent.Commands() {
+		if !cmd.IsAvailableCommand() {
+			continue
+		}
+		if parent.HasParent() {
+			rows += fmt.Sprintf("  %-24s %s\n", strings.TrimPrefix(cmd.CommandPath(), "custody "), cmd.Short)
+		}
+		rows += subcommandRows(cmd)
+	}
+	return rows
 }
 
 func firstPage(who audience) string {
