@@ -47,7 +47,7 @@ three nodes of etcd run beside them and are loaded in turn.`,
 			if err != nil {
 				return err
 			}
-			return errors.Join(out.save(report, pages{"bench.md": report.page, "headlines.md": report.headlinePage}), show(cmd, report))
+			return errors.Join(out.save(report, pages{"bench.md": report.page, "headlines.md": report.headlinePage, "bench.svg": report.plot}), show(cmd, report))
 		},
 	}
 	flags := cmd.Flags()
@@ -64,7 +64,7 @@ three nodes of etcd run beside them and are loaded in turn.`,
 	flags.StringVar(&config.Commit, "commit", "", "what the programs were built from, for the report (`name`); by default what they know themselves")
 	flags.StringVar(&config.Profiles, "profiles", "", "also write each node's CPU profile of each round to this `folder`")
 	flags.StringVar(&out.jsonPath, "json", "", "also write the figures as JSON to this `file`")
-	flags.StringVar(&out.folder, "publish", "", "also write the tables to bench.md and headlines.md in this `folder`")
+	flags.StringVar(&out.folder, "publish", "", "also write the tables to bench.md and headlines.md, and a plot to bench.svg, in this `folder`")
 	cmd.PersistentFlags().StringP("output", "o", "text", "text or json")
 	cmd.PersistentFlags().Bool("until-end-of-input", false, "stop when standard input ends, as it does when the calling program ends")
 	cmd.AddCommand(growthCommand())

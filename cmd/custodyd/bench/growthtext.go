@@ -12,6 +12,11 @@ func format(text string, values ...any) string { return fmt.Sprintf(text, values
 
 // Text prints the report as tables in Markdown, which read as text too.
 func (r *Growth) Text(w io.Writer) {
+	r.measurements(w)
+	r.judge(w)
+}
+
+func (r *Growth) measurements(w io.Writer) {
 	fmt.Fprintf(w, "%d nodes on %d cores (%s), load on the same machine; fsync on, TLS on; %d streams of %d events in flight; rounds of %v; %s, commit %s.\n",
 		r.Nodes, r.CPUs, r.Hardware, r.Streams, r.Window, time.Duration(r.RoundMs)*time.Millisecond, r.Go, r.Commit)
 	if r.EndedBecause != "" && len(r.Points) > 0 {
@@ -19,7 +24,6 @@ func (r *Growth) Text(w io.Writer) {
 	}
 	table(w, rowsOf(r.Points))
 	r.finish(w)
-	r.judge(w)
 }
 
 func rowsOf(points []Point) [][]string {
@@ -114,9 +118,9 @@ func count(n uint64) string {
 	return digits
 }
 
-// page writes the report as a page of the manual.
+// page writes the report as a page of the manual, without the targets.
 func (r *Growth) page(w io.Writer) error {
 	_, err := fmt.Fprint(w, "# What grows with the ledger\n\nWritten by `make bench-growth`. What is traded is made up. The plot is in `growth.svg`.\n\n")
-	r.Text(w)
+	r.measurements(w)
 	return err
 }

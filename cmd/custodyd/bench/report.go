@@ -3,7 +3,6 @@ package bench
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 )
@@ -91,13 +90,13 @@ func (r *Report) Text(w io.Writer) {
 	}
 }
 
-// page writes the report as a page of the manual, without the targets that headlinePage states.
+// page writes the report as a page of the manual, without the targets.
 func (r *Report) page(w io.Writer) error {
 	rest := *r
-	rest.Figures = slices.DeleteFunc(slices.Clone(r.Figures), func(f Figure) bool { return f.Headline })
+	rest.Figures = nil
 	var tables strings.Builder
 	rest.Text(&tables)
-	_, err := fmt.Fprintf(w, "# Speed\n\nWritten by `make bench`. What is traded is made up. `headlines.md` and the last table have the targets; `growth.md` has large ledgers.\n\n```\n%s```\n", &tables)
+	_, err := fmt.Fprintf(w, "# Speed\n\nWritten by `make bench`. What is traded is made up. `headlines.md` has the main targets; `growth.md` has large ledgers.\n\n```\n%s```\n", &tables)
 	return err
 }
 
@@ -175,6 +174,9 @@ func (r *Report) costs(w io.Writer) {
 }
 
 func (r *Report) figures(w io.Writer) {
+	if len(r.Figures) == 0 {
+		return
+	}
 	heading(w, "targets", "%-60s %22s %22s  %s", "figure", "target", "measured", "")
 	for _, f := range r.Figures {
 		note := ""
@@ -210,7 +212,7 @@ func (f Figure) measuredText() string {
 	return fmt.Sprintf("%.*f %s", decimals(f.Measured), f.Measured, f.Unit)
 }
 
-// headlinePage writes the short table that begins the manual's page.
+// headlinePage writes the main figures beside their targets.
 func (r *Report) headlinePage(w io.Writer) error {
 	rows := [][]string{{"Figure", "Measured", "Target", ""}}
 	for _, f := range r.Figures {
