@@ -68,6 +68,13 @@ sizing: ## measure the resource use in docs/reference/performance.md, about 4 mi
 demo: build ## run the whole story on three nodes, in the folder demo; ARGS=--exit stops at its end
 	bin/custodyd demo $(if $(findstring --dir,$(ARGS)),,--dir demo --replace) $(ARGS)
 
+.PHONY: docs generate-commands
+docs: ## build the manual as a site with search in bin/site, and check its links; needs mdbook
+	$(GO) run ./scripts/site bin/site
+
+generate-commands: ## write docs/reference/commands.md from the help of the programs
+	CUSTODY_LONG_TESTS=1 $(GO) test -count 1 ./scripts/manual -run '^TestCommandReference$$' -update
+
 .PHONY: screenshots
 screenshots: ## retake the pictures in docs/images from the running product; needs Chromium
 	CUSTODY_LONG_TESTS=1 $(GO) test -count 1 ./scripts/manual -run '^TestGuides$$' -screenshots
@@ -189,7 +196,7 @@ generate: $(TOOLS)/.built ## write the Go files of proto/ and docs/reference/grp
 bench: build ## measure three nodes of this machine beside three of etcd, about 12 minutes; figures as JSON in bin/bench.json; without ARGS it updates docs/reference/performance.md
 	@(cd scripts/etcd && $(GO) build -trimpath -o ../../bin/etcd/etcd go.etcd.io/etcd/server/v3 && $(GO) build -trimpath -o ../../bin/etcd/ ./etcdpeer) || \
 		{ rm -rf bin/etcd; echo 'bench: etcd could not be built from scripts/etcd; its rows are left out'; }
-	bin/custody bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish bin && scripts/figures.sh headlines && scripts/figures.sh bench)
+	bin/custody bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish bin && scripts/figures.sh bench)
 
 bench-growth: build ## fill a ledger with 10 million entries and measure what grows, hours; figures in bin/growth.json; without ARGS it updates docs/reference/performance.md
 	bin/custody bench growth --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/growth.json $(or $(ARGS),--publish bin && scripts/figures.sh growth)

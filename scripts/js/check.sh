@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints and type-checks the check page's modules, the scripts of the shop's page, and the examples of both APIs. The modules listed as untyped
+# Lints and type-checks the check page's modules, the scripts of the shop's page and the manual's site, and the examples of both APIs. The modules listed as untyped
 # are older than this check and have no JSDoc types. Do not add to the list.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -26,7 +26,7 @@ if [[ $status -gt 2 || $status -ne 0 && (-n $errors || -z $output) ]]; then
 	exit 1
 fi
 
-shop=(cmd/custody/internal/web/{assets/start,shop/assets/{scan,picker,grid,columns},site/assets/{live,progress}}.js)
+shop=(cmd/custody/internal/web/{assets/start,shop/assets/{scan,picker,grid,columns},site/assets/{live,progress}}.js scripts/site/book/manual.js)
 $tools/eslint --config scripts/js/eslint.config.js --global document,window,fetch,setTimeout,clearTimeout,location,addEventListener,DOMParser,AbortSignal "${shop[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --moduleDetection force --lib es2022,dom,dom.iterable --typeRoots none "${shop[@]}"
 

@@ -121,7 +121,7 @@ func (b *build) collectLicences() error {
 // pack gives the files that are published.
 func (b *build) pack() ([]file, error) {
 	name := fmt.Sprintf("%s_%s_%s_%s", product, b.version[1:], b.os, b.arch)
-	contents := under(name, slices.Concat(b.programs, launchers(b.os), b.manuals))
+	contents := under(name, slices.Concat(b.programs, launchers(b.os), b.manuals, under("manual", b.site)))
 	sbom := file{name: name + ".cdx.json", data: b.sbom()}
 	if b.os == "windows" {
 		return []file{sbom, {name: name + ".zip", data: b.zip(contents)}}, nil

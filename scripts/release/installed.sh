@@ -58,6 +58,8 @@ if command -v go; then exit 1; fi
 archive/custody --version | grep "$commit"
 archive/custodyd --version | grep "$commit"
 archive/custody-audit --version | grep "$commit"
+grep -q searcher archive/manual/index.html
+test -s archive/manual/dealer/start.html
 
 echo '== the package installs, and its node serves'
 dpkg --install custodyledger.deb >>setup.log

@@ -2,7 +2,7 @@
 //
 //	release [-out FOLDER] [-version v1.2.3] [OS/ARCH...]
 //
-// The bytes depend on the commit and on the version of Go, and on nothing else: not on the
+// The bytes depend on the commit and on the versions of Go and mdbook, and on nothing else: not on the
 // time, the user, the folder or the machine.
 package main
 
@@ -39,6 +39,7 @@ type release struct {
 	version string // such as v1.2.3
 	commit  string
 	time    time.Time
+	site    []file // the manual as a web site
 }
 
 func main() {
@@ -59,6 +60,10 @@ func run(out, version string, targets []string) error {
 	r := describeCommit()
 	if r.version = cmp.Or(version, r.version); semver.Canonical(r.version) != r.version {
 		return fmt.Errorf("version %q: expected one such as v1.2.3 or v1.2.3-rc.1", r.version)
+	}
+	var err error
+	if r.site, err = buildSite(); err != nil {
+		return err
 	}
 	var files []file
 	for _, target := range targets {
@@ -90,7 +95,7 @@ func describeCommit() release {
 	var r release
 	var seconds int64
 	if _, err := fmt.Sscan(git("show", "--no-patch", "--no-show-signature", "--format=%H %ct"), &r.commit, &seconds); err != nil {
-		return release{prerelease, "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		return release{version: prerelease, commit: "unknown", time: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	r.time = time.Unix(seconds, 0).UTC()
 	r.version = cmp.Or(git("describe", "--tags", "--match=v[0-9]*", "--exact-match"),

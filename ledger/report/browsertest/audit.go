@@ -66,6 +66,14 @@ func (b *Browser) beginAudit() (end func()) {
 	return func() { Eval[bool](b, `() => (document.body.ariaBusy = null, true)`) }
 }
 
+// Violations returns what axe-core finds on the page as it is now. It needs Audit.
+func (b *Browser) Violations() []string {
+	b.tb.Helper()
+	b.Text()
+	defer b.beginAudit()()
+	return b.axeFaults()
+}
+
 func (b *Browser) axeFaults() []string { b.tb.Helper(); return Eval[[]string](b, runAxe) }
 
 func (b *Browser) keyboardFaults() []string {
