@@ -58,7 +58,7 @@ reflection: false
 old_metric_names: false
 
 # The check page behind printed QR codes, with a certificate from Let's Encrypt,
-# whose terms this accepts. See docs/association/public-site.md.
+# whose terms this accepts. See docs/association/services.md.
 #
 # public:
 #   url: https://guild-a.example.org

@@ -7,7 +7,7 @@ genesis: /etc/custodyd/genesis.json
 # A file from `custody gov export`, for a node that knows none of today's addresses.
 members: ""
 
-# Only at a read-only follower: the client address of its node. See docs/association/followers.md.
+# Only at a read-only follower: the client address of its node. See docs/association/services.md.
 follow: ""
 
 peer_listen: 10.20.0.5:7401

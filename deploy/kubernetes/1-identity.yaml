@@ -6,7 +6,7 @@ metadata:
 spec:
   accessModes: [ReadWriteOnce]
   resources:
-    requests: {storage: 100Gi} # an SSD; see docs/association/sizing.md
+    requests: {storage: 100Gi} # an SSD; see docs/association/install.md
 ---
 apiVersion: batch/v1
 kind: Job

@@ -2,7 +2,7 @@
 //
 // It fetches entries from one node and verifies them as an auditor does. Once a second it
 // has that node confirm with the leader how long the ledger is. Reads rely on the last
-// confirmation and ask nobody, so they cost the cluster nothing. docs/association/followers.md is the
+// confirmation and ask nobody, so they cost the cluster nothing. docs/association/services.md is the
 // manual.
 package follower
 

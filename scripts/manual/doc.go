@@ -1,3 +1,3 @@
 // Package manual tests the manual in docs: it checks every link, runs the guides against the built programs, and
-// takes the screenshots. docs/developer/testing.md describes the format of a guide.
+// takes the screenshots. CONTRIBUTING.md describes the format of a guide.
 package manual

@@ -24,8 +24,8 @@ var update = flag.Bool("update", false, "rewrite the output that the guides show
 // A guide is a level-2 section, named by its anchor, or a page without the sections that are named.
 var (
 	shopGuides = []string{
-		"docs/association/page.md#admit-a-dealer",
-		"docs/dealer/join.md",
+		"docs/association/clerk.md#admit-a-dealer",
+		"docs/dealer/start.md#join-a-ledger",
 		"docs/dealer/import.md",
 		"docs/dealer/trade.md",
 		"docs/dealer/documents.md",
@@ -36,20 +36,20 @@ var (
 		"docs/auditor/verify.md",
 		"docs/dealer/sell.md",
 		"docs/auditor/audit.md",
-		"docs/auditor/report.md",
-		"docs/dealer/private-book.md",
+		"docs/dealer/keys.md#back-up-your-private-book",
 		"docs/dealer/import.md#enter-finished-jewelry",
 		"docs/dealer/mistakes.md",
-		"docs/dealer/repairs.md",
-		"docs/association/accredit.md",
-		"docs/association/recall.md",
-		"docs/dealer/advisories.md",
-		"docs/dealer/ask-suppliers.md",
+		"docs/dealer/sell.md#returns-repairs-and-trade-ins",
+		"docs/association/clerk.md#accredit-issuers",
+		"docs/association/clerk.md#trace-and-recall-goods",
+		"docs/dealer/screening.md#when-bad-news-reaches-your-goods",
+		"docs/dealer/origins.md",
 		"docs/dealer/screening.md",
 		"docs/dealer/trade.md#send-and-receive-whole-invoices-and-memos",
-		"docs/association/page.md#disputes",
-		"docs/developer/shop-software.md",
-		"docs/dealer/on-your-own.md",
+		"docs/association/clerk.md#disputes",
+		"docs/developer/scripts.md",
+		"docs/dealer/start.md#start-on-your-own",
+		"docs/dealer/keys.md#add-a-second-computer",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 	story = slices.Concat(shopGuides, laterGuides)
@@ -67,6 +67,7 @@ func TestGuides(t *testing.T) {
 	t.Run("import screenshots", s.importScreenshots)
 	s.admitLaboratory()
 	s.follow(laterGuides)
+	t.Run("papers", s.paperScreenshots)
 }
 
 // stopOwnNodes ends the nodes that shops on their own have started.

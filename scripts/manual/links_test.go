@@ -113,16 +113,17 @@ func TestManualIsWithinTwoLinksOfTheREADME(t *testing.T) {
 		reached = append(reached, links(first.file, pages[first.file])...)
 	}
 	wanted := []target{
-		{"docs/dealer/join.md", ""},
+		{"docs/dealer/start.md", ""},
 		{"docs/dealer/import.md", ""},
 		{"docs/dealer/declare-origin.md", ""},
 		{"docs/association/found.md", ""},
 		{"docs/association/runbook.md", "restore"},
 		{"docs/auditor/verify.md", ""},
-		{"docs/developer/add-a-command.md", ""},
+		{"cmd/custody/EXTENDING.md", ""},
 	}
-	for page := range pages {
-		if strings.HasPrefix(page, "docs/") {
+	for page, text := range pages {
+		onlyRedirects := strings.Contains(text, "Released programs print the name of this file.")
+		if strings.HasPrefix(page, "docs/") && !onlyRedirects {
 			wanted = append(wanted, target{file: page})
 		}
 	}

@@ -20,22 +20,37 @@ import (
 
 var saveScreenshots = flag.Bool("screenshots", false, "rewrite the pictures in docs/images")
 
+// shot is a picture of a page, which must show a text.
+type shot struct {
+	name, address, text string
+	width, height       int64
+}
+
 func (s *stage) screenshots(t *testing.T) {
-	browser := browsertest.New(t)
 	link, ok := s.run("shop", "custody share-link R-1")
 	if !ok {
 		t.Fatal(link)
 	}
 	checkPage := "http://" + s.net.Nodes()[0].HTTPAddress + regexp.MustCompile(`/C/\S+`).FindString(link)
-	for _, shot := range []struct {
-		name, address, text string
-		width, height       int64
-	}{
-		{"shop", s.openShopPage(t) + "stock", "R-1", 1280, 620},
-		{"report", "file://" + s.path("ring-origin.html"), "Canada", 900, 880},
-		{"us-statement", "file://" + s.path("ring-us.html"), "Corner Shop", 760, 730},
-		{"check", checkPage, "Canada", 420, 630},
-	} {
+	takeShots(t,
+		shot{"shop", s.openShopPage(t) + "stock", "R-1", 1280, 620},
+		shot{"report", "file://" + s.path("ring-origin.html"), "Canada", 900, 880},
+		shot{"us-statement", "file://" + s.path("ring-us.html"), "Corner Shop", 760, 730},
+		shot{"check", checkPage, "Canada", 420, 630},
+	)
+}
+
+// paperScreenshots shows files that the later guides have written.
+func (s *stage) paperScreenshots(t *testing.T) {
+	takeShots(t,
+		shot{"certificate", "file://" + s.path("ring-certificate.html"), "Canada", 800, 760},
+		shot{"audit-report", "file://" + s.path("report.html"), "Example Audit", 860, 760},
+	)
+}
+
+func takeShots(t *testing.T, shots ...shot) {
+	browser := browsertest.New(t)
+	for _, shot := range shots {
 		browser.Open(shot.address)
 		browser.Shows(shot.text)
 		picture := shrink(t, browser.Screenshot(shot.width, shot.height))

@@ -24,7 +24,7 @@ const (
 )
 
 // pastedPages are the pages whose blocks are pasted beside the running demo, in this order.
-var pastedPages = []string{"README.md", "docs/developer/demo.md"}
+var pastedPages = []string{"README.md", "docs/quickstart.md"}
 
 var fencedBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
 

@@ -11,7 +11,7 @@ import (
 
 // This file has what a visitor needs to use the running ledger from a second terminal.
 
-// envFile sets up a shell for the demo's ledger. docs/developer/demo.md lists its variables.
+// envFile sets up a shell for the demo's ledger. docs/quickstart.md lists its variables.
 const envFile = "env"
 
 // writeEnvFile writes envFile in the syntax that sh, bash and zsh share. All its paths are absolute.
@@ -56,5 +56,5 @@ func (p *play) tellCommands() {
 	for _, command := range p.story.Commands {
 		fmt.Fprintf(out, "  %s\n", command.Line)
 	}
-	fmt.Fprint(out, "\nTo trade with keys of your own, see docs/developer/demo.md. To write a gRPC client, see docs/developer/clients.md.\n")
+	fmt.Fprint(out, "\nTo trade with keys of your own, see docs/quickstart.md. To write a gRPC client, see docs/developer/clients.md.\n")
 }

@@ -16,7 +16,7 @@ func (e *examination) checkSite(ctx context.Context) {
 	site := e.config.Public
 	if site.URL == "" {
 		if e.config.Follow == "" {
-			e.add("public", Warning, "public.url is not set, so nothing tests whether printed QR codes lead anywhere; see docs/association/public-site.md")
+			e.add("public", Warning, "public.url is not set, so nothing tests whether printed QR codes lead anywhere; see docs/association/services.md")
 		}
 		return
 	}

@@ -1,6 +1,6 @@
 // Package check makes the page on which anybody checks a piece. The page is one file that
 // loads nothing; its script verifies a signed summary, a bundle or a declaration in the reader's browser.
-// See docs/reference/share-links.md.
+// See docs/reference/declaration.md.
 package check
 
 import (

@@ -181,10 +181,10 @@ func explain(err error) error {
 		return fmt.Errorf("has no valid certificate for that name, so nothing was sent; the node's operator must check smtp.server: %w", err)
 	case strings.Contains(text, " 5.7.139 "), strings.Contains(text, " 5.7.30 "):
 		return fmt.Errorf("refuses the login, as Microsoft 365 does even for a correct password where passwords are turned off; "+
-			"the node's operator can use a relay (docs/association/email.md): %w", err)
+			"the node's operator can use a relay (docs/association/services.md): %w", err)
 	case strings.Contains(text, " 5.7.9 "):
 		return fmt.Errorf("refuses an ordinary password; "+
-			"the node's operator must use an app password or a relay (docs/association/email.md): %w", err)
+			"the node's operator must use an app password or a relay (docs/association/services.md): %w", err)
 	case strings.Contains(text, "SMTP AUTH failed"):
 		return fmt.Errorf("refuses the login; the node's operator must check smtp.username and smtp.password_file: %w", err)
 	case strings.Contains(text, "does not support STARTTLS"):

@@ -1,5 +1,5 @@
 // Package web runs the page: it serves the start pages, and chooses between packages shop and association.
-// See docs/dealer/page.md.
+// See docs/dealer/start.md.
 package web
 
 import (
