@@ -125,10 +125,7 @@ func metalChoices(text string, found []parse.Alloy) []string {
 
 // askRole refuses a cell until the dealer says what to read in its place.
 func (r *reading) askRole(c *column, expected string, choices ...string) {
-	text := r.cells.Cell(c.index)
-	r.ask(c, expected, &Question{
-		Key: c.role.meaning + ":" + text, Text: fmt.Sprintf("What does %s mean in %s?", quoted(text), c.name()), Choices: choices, Open: true,
-	})
+	r.ask(c, expected, c.askMeaningOf(c.role.meaning, r.cells.Cell(c.index), choices...))
 }
 
 var askMetal = &Question{Key: KeyMetal, Text: "The list does not name the metal. Which is it?", Choices: []string{"gold", "silver", "platinum", "palladium"}, Open: true}

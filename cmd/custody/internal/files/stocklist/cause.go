@@ -118,23 +118,15 @@ func (l *List) countCauses(r *reading) {
 		return
 	}
 	for _, key := range (rowSummary{r}).causes() {
-		c := l.causes[key]
-		if c == nil {
-			c = &Cause{}
-			l.causes[key] = c
-		}
-		if c.Lines++; c.Lines <= causeExamples {
-			c.Examples = append(c.Examples, Example{r.Place, rowSummary{r}.excerpt(key)})
-		}
+		l.countCause(r, key, nil)
 	}
 }
 
-// countCellQuestion adds a row to the cause that a question about one of its cells is.
-func (l *List) countCellQuestion(r *reading, q *Question) {
-	key := cause{cellText, strings.ToLower(q.Key)}
+// countCause adds a row to a cause. The question is nil for a cause that askCauses words later.
+func (l *List) countCause(r *reading, key cause, q *Question) {
 	c := l.causes[key]
 	if c == nil {
-		c = &Cause{Question: q.optional()}
+		c = &Cause{Question: q}
 		l.causes[key] = c
 	}
 	if c.Lines++; c.Lines <= causeExamples {

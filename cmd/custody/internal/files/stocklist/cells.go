@@ -180,8 +180,7 @@ func (r *rowCells) treatedCellBeyond(codes []string) *column {
 			isFlagged := c.topics.Has(parse.Treatment) && !c.topics.Has(parse.Affirms) && isYes(text)
 			return isFlagged || isEnhancedCode(text) || parse.SaysTreated(text) || c.use.Meaning == "note" && !c.isAside() && namesTreatment(text), nil
 		})
-		isMissing := func(code string) bool { return !slices.Contains(codes, code) }
-		isUnrecorded := says && (!isRecorded || !c.plays("treatment") && slices.ContainsFunc(parse.Annotation(text).Treatments, isMissing))
+		isUnrecorded := says && (!isRecorded || !c.plays("treatment") && !hasAll(codes, parse.Annotation(text).Treatments))
 		if isUnrecorded {
 			return c
 		}

@@ -143,7 +143,6 @@ func (t *guess) decide(c *column) {
 	if c.weak || len(c.candidates) > 1 && c.filled > 0 {
 		c.why = "by its cells"
 	}
-	c.hasJewelry = c.mayMean("kind") && c.share(namesJewelry) > 0
 	if !c.isAside() && slices.Equal(slices.Compact(slices.Sorted(slices.Values(c.samples))), []string{"L", "N"}) {
 		c.topics |= parse.Growth
 	}
@@ -156,7 +155,7 @@ func (t *guess) decide(c *column) {
 		return c.field == nil && c.mayMean("species") && t.material != diamond && c.share(c.hasUnknownWord) >= 50
 	}
 	holdsLinksToReports := func() bool {
-		return c.field != nil && (c.field.name == "report" || c.field.name == "lab") && c.share(parse.Link) > 50
+		return c.means("report", "lab") && c.share(parse.Link) > 50
 	}
 	holdsNatures := func() bool {
 		return c.field == nil && c.filled*10 >= t.rowsCount*8 && c.share(isNatureOnly) == 100 && c.share(isGrown) > 0

@@ -296,16 +296,15 @@ func (q *Question) add(f finding) {
 
 // askCell refuses a cell until the dealer says what to read in its place.
 func (r *reading) askCell(c *column, expected string, choices ...string) {
-	text := r.cells.Cell(c.index)
 	if choices == nil {
 		choices = []string{"none"}
 	}
-	r.ask(c, expected, &Question{
-		Key:     c.field.name + ":" + text,
-		Text:    fmt.Sprintf("What does %s mean in %s?", quoted(text), c.name()),
-		Choices: choices,
-		Open:    true,
-	})
+	r.ask(c, expected, c.askMeaningOf(c.field.name, r.cells.Cell(c.index), choices...))
+}
+
+// askMeaningOf returns the question what to read in place of a text, in the columns with a meaning.
+func (c *column) askMeaningOf(meaning, text string, choices ...string) *Question {
+	return &Question{Key: meaning + ":" + text, Text: fmt.Sprintf("What does %s mean in %s?", quoted(text), c.name()), Choices: choices, Open: true}
 }
 
 // isAside reports whether the header is known to be about something other than the kind of goods.
@@ -438,8 +437,7 @@ func (r looseChecker) settleRivalTraits(named parse.Part) {
 		r.mark(Competing, "the number of stones")
 		g.Form, g.Count = bulk, 0
 	}
-	isOther := func(code string) bool { return !slices.Contains(named.Countries, code) }
-	if origin := g.Origin[0]; named.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
+	if origin := g.Origin[0]; named.Countries != nil && !hasAll(named.Countries, origin.Countries) {
 		r.mark(Competing, typedgoods.CountryNames(named.Countries), typedgoods.CountryNames(origin.Countries))
 		r.partly = append(r.partly, r.byField["origin"]...)
 		origin.Countries = eitherCountry(origin.Countries, named.Countries)

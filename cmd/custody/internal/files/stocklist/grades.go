@@ -3,7 +3,6 @@ package stocklist
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -47,7 +46,7 @@ func (r looseReader) wordIn(c *column, read func(string) (string, error)) string
 	case r.Register.Material != diamond && name != "treatment", name == "cut" && !isWeight(text): // houses have their own cut grades
 		err = parse.ErrNoWord
 	default:
-		q := &Question{Key: name + ":" + text, Choices: []string{"none"}, Open: true, Text: fmt.Sprintf("What does %s mean in %s?", quoted(text), c.text)}
+		q := c.askMeaningOf(name, text, "none")
 		if name == "shape" && strings.EqualFold(text, "R") {
 			q.Choices = []string{"round", "radiant"}
 		}
@@ -60,11 +59,7 @@ func (r looseReader) wordIn(c *column, read func(string) (string, error)) string
 
 // colour puts a fancy colour together as laboratories write it: intensity, overtone, hue.
 func (r looseReader) colour() string {
-	c, text := r.cell("color")
-	var plain string
-	if text != "" {
-		plain, _ = c.words.read(text, parse.Colour)
-	}
+	plain := r.plainColour()
 	hue := r.hue()
 	_, intensity := r.cell("fancy-intensity")
 	switch {

@@ -9,26 +9,32 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// readAndCheck reads the row, leniently if its mapping is confirmed, and holds the record against the row.
+func (start reading) readAndCheck() *reading {
+	read := start.readOnce
+	if start.isConfirmed {
+		read = start.readLeniently
+	}
+	r := read()
+	checkOnePiecePerRow(r)
+	checkArrival(r)
+	if r.goods || r.mayNeedReview() {
+		r.citeCells()
+	}
+	return r
+}
+
 // readLeniently sets aside each cell of a confirmed column that cannot be read and tries again, so that the row records
 // less and is doubtful. The row stays bad only if it would say something false without the cell.
 func (start reading) readLeniently() *reading {
 	var questions []*Question
 	for {
 		r := start.readOnce()
-		if r.isConfirmed { // a cell that breaks a rule may be dispensable; the review checks all other rows, once
-			r.checkLooseRules()
-		}
+		r.checkLooseRules() // a cell that breaks a rule may be dispensable; the review checks all other rows, once
 		questions = append(questions, r.questions...)
 		dispensable := r.dispensableCells()
 		if dispensable == nil {
-			if r.isConfirmed {
-				r.settleQuestions(questions)
-			}
-			checkOnePiecePerRow(r)
-			checkArrival(r)
-			if r.goods || r.mayNeedReview() {
-				r.citeCells()
-			}
+			r.settleQuestions(questions)
 			return r
 		}
 		start.unread = slices.Concat(start.unread, dispensable)
@@ -55,7 +61,7 @@ func (t *table) listsAllRows() bool {
 
 // dispensableCells returns the columns with a problem that the row can do without.
 func (r *reading) dispensableCells() (found []*column) {
-	mustStayBad := len(r.problems) == 0 || !r.isConfirmed || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader()
+	mustStayBad := len(r.problems) == 0 || r.cells.Broken > 0 || r.cells.Unsaved != nil || r.isHeader()
 	if mustStayBad {
 		return nil
 	}
@@ -167,7 +173,7 @@ func (r *reading) withOwnAnswer(start reading) *reading {
 	switch {
 	case IsTyped(r.answer):
 		start.id, start.meantLoose, start.looks = r.id, true, r.looks
-		return start.readLeniently()
+		return start.readAndCheck()
 	case r.answer == Skip:
 		r.skip = "left out, as you said"
 	case needsNoEntry():

@@ -136,7 +136,8 @@ func (f *File) Read(answers Answers) (*List, error) {
 	if err := errors.Join(answers.Validate(), f.split(answers)); err != nil {
 		return nil, err
 	}
-	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
+	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}}
+	l.Preview = &Preview{Bad: []*Problem{}, proposals: map[string]*Proposal{}, raised: map[string]int{}}
 	l.RowAnswers = map[string]string{}
 	l.Suppliers = map[string]bool{}
 	l.used = map[string]bool{}

@@ -147,7 +147,7 @@ func hasAnyOf(all, some []string) bool {
 func (r looseReader) takeTreatments(c *column, said looseText) {
 	g := r.Register
 	codes := typedgoods.TreatmentCodes(slices.Sorted(slices.Values(said.codes)), r.list.RulesVersion)
-	isNew := slices.ContainsFunc(codes, func(code string) bool { return !slices.Contains(g.Treatments.GetCodes(), code) })
+	isNew := !hasAll(g.Treatments.GetCodes(), codes)
 	_, stated := r.cell("treatment")
 	isComposite := slices.Contains(codes, "F") && vocabulary.SpeciesGroup(g.Description.Species) == "corundum"
 	isStatedInColumn := func() bool {

@@ -21,13 +21,6 @@ type Section struct {
 	Options []Option
 }
 
-func (s Section) values() (all []string) {
-	for _, o := range s.Options {
-		all = append(all, o.Value)
-	}
-	return all
-}
-
 // Has reports whether a use belongs to the section.
 func (s Section) Has(use ColumnUse) bool { return s.Group == use.Group && s.labelOf(use.Meaning) != "" }
 
@@ -123,8 +116,8 @@ func (m *Mapping) Menu() []Section {
 	menu := []Section{itemMeanings}
 	for _, group := range append(groups, strconv.Itoa(unused)) {
 		s := Section{Title: groupTitle(group), Group: group}
-		for _, meaning := range stoneMeanings.values() {
-			s.Options = append(s.Options, Option{meaning, ColumnUse{Meaning: meaning, Group: group}.Label()})
+		for _, o := range stoneMeanings.Options {
+			s.Options = append(s.Options, Option{o.Value, ColumnUse{Meaning: o.Value, Group: group}.Label()})
 		}
 		menu = append(menu, s)
 	}

@@ -75,9 +75,8 @@ func (f *MisreadingFinder) columnsStateAll(lines []*custodyv1.BillLine, details 
 			stated = append(stated, countries...)
 		}
 	}
-	isUnstated := func(code string) bool { return !slices.Contains(stated, code) }
 	for _, l := range lines {
-		if hasBareCountries(l) && slices.ContainsFunc(l.Origin[0].Countries, isUnstated) {
+		if hasBareCountries(l) && !hasAll(stated, l.Origin[0].Countries) {
 			return false
 		}
 	}
@@ -174,7 +173,7 @@ func (t originText) misreadingOf(l *custodyv1.BillLine, lines []*custodyv1.BillL
 	})
 	if len(right) < len(recorded) && !hasColumn {
 		today := originAsReadToday(t.described, stone, lines)
-		if !slices.ContainsFunc(right, func(code string) bool { return !slices.Contains(today, code) }) {
+		if hasAll(today, right) {
 			right = today
 		}
 	}

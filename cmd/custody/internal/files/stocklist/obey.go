@@ -162,7 +162,7 @@ func (t columnSetter) obeyRole(c *column) {
 	if isCurrency(use.Unit) {
 		c.currency = use.Unit
 	}
-	if slices.Contains(withoutRole, use.Meaning) || slices.Contains(looseGrades.values(), use.Meaning) {
+	if slices.Contains(withoutRole, use.Meaning) || looseGrades.labelOf(use.Meaning) != "" {
 		c.role = role{}
 		return
 	}

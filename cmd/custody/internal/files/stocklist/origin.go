@@ -29,14 +29,10 @@ func (r originReader) statedOrigin(c *column) *typedgoods.Origin {
 	if c.isEmpty(text) && text != "NA" && text != "unknown" {
 		return nil
 	}
-	origin, err := c.parseOrigin(text)
 	if kind, _ := c.kinds.read(text, parse.ReadKind); kind.Nature == labGrown {
 		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
-	if err != nil {
-		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
-		origin.Countries, err = parse.Countries(text)
-	}
+	origin, err := c.parseOrigin(text)
 	switch {
 	case errors.Is(err, parse.ErrNoWord):
 		r.keepPrivately(c, "this is no country, so the origin is not claimed")
@@ -104,11 +100,12 @@ func (r originReader) nameSource(c *custodyv1.OriginComponent, mine, producer st
 	}
 }
 
-// parseOrigin is typedgoods.ParseOrigin for a cell. The caller may change the result.
+// parseOrigin is typedgoods.ParseOrigin for a cell, or else parse.Countries. The caller may change the result.
 func (c *column) parseOrigin(text string) (*typedgoods.Origin, error) {
 	shared, err := c.origins.read(text, typedgoods.ParseOrigin)
-	if err != nil || shared == nil {
-		return nil, err
+	if err != nil {
+		countries, err := parse.Countries(text)
+		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}, err
 	}
 	own := *shared
 	own.Countries = slices.Clone(own.Countries)

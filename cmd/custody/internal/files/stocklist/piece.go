@@ -497,8 +497,7 @@ func (b registrar) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 			origin = originReader{b.reading}.statedOrigin(c)
 		}
 		b.Register, b.cells.Cells = g, cells
-		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }
-		if origin != nil && s.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
+		if origin != nil && s.Countries != nil && !hasAll(s.Countries, origin.Countries) {
 			b.mark(Competing, typedgoods.CountryNames(s.Countries), typedgoods.CountryNames(origin.Countries))
 			origin.Countries = eitherCountry(origin.Countries, s.Countries)
 			s.mine, s.producer = "", ""
@@ -543,7 +542,7 @@ func (b registrar) isEach() bool {
 		return true
 	}
 	q := &Question{
-		Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: map[string]string{"each": "of each", "all": "of all together"},
+		Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: eachOrAll,
 		Column: c.number,
 		Text:   "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
 	}

@@ -89,9 +89,6 @@ func (p *Preview) warn(place Place, text, found string) *Warning {
 
 func (p *Preview) ask(q *Question) {
 	if q.Header != "" {
-		if p.raised == nil {
-			p.raised = map[string]int{}
-		}
 		p.raised[q.Key]++
 	}
 	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
@@ -160,7 +157,7 @@ func (c *column) isCommon() bool {
 func (c *column) examples() (examples []string) {
 	for _, text := range c.samples {
 		example, read := fmt.Sprintf("%.24s", words.OneLine(text)), c.words[text].value
-		if c.field != nil && slices.Contains(priceFields, c.field.name) {
+		if c.means(priceFields...) {
 			if cell, err := parse.Price(text, c.style); err == nil {
 				read = money.Decimal(cell.Cents)
 			}

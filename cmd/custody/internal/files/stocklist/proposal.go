@@ -160,9 +160,6 @@ func (b billEditor) replaceMaterials(text string, originsShown bool) bool {
 
 // propose counts a row in its group.
 func (p *Preview) propose(r *reading) {
-	if p.proposals == nil {
-		p.proposals = map[string]*Proposal{}
-	}
 	group := p.proposals[r.proposal.Materials]
 	if group == nil {
 		group = r.proposal

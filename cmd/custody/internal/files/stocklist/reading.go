@@ -73,7 +73,7 @@ type reading struct {
 // read reads the row, and applies the shop's answer for it.
 func (start reading) read() *reading {
 	start.nature, start.stone = start.table.nature, start.table.stone
-	r := start.readLeniently()
+	r := start.readAndCheck()
 	if !r.goods {
 		r = r.withOwnAnswer(start)
 	}

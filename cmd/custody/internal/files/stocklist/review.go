@@ -34,7 +34,7 @@ func (l *List) checkRows() {
 			if why := v.notStock(r); why != "" {
 				l.notGoods[r.Place] = true
 				l.Preview.Skipped++
-				l.Preview.warn(r.Place, "skipped: "+why, quoted(words.OneLine(strings.Join(r.cells.Cells, " "))))
+				l.Preview.warn(r.Place, "skipped: "+why, quoted(rowText(r.cells)))
 				if r.answer == Skip {
 					l.noteAnswer(r)
 				}
@@ -225,7 +225,7 @@ func (v *review) file(r *reading) {
 		if !r.isConfirmed || q.isOfList() {
 			p.ask(q)
 		} else {
-			v.countCellQuestion(r, q)
+			v.countCause(r, cause{cellText, strings.ToLower(q.Key)}, q.optional())
 		}
 	}
 	if len(r.problems) > 0 {

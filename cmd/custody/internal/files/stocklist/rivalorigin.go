@@ -71,10 +71,6 @@ func (r *rowCells) peekOrigin(c *column, nature custodyv1.Nature) (*typedgoods.O
 		return nil, nil
 	}
 	origin, err := c.parseOrigin(text)
-	if err != nil {
-		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
-		origin.Countries, err = parse.Countries(text)
-	}
 	switch {
 	case errors.Is(err, parse.ErrNoWord), origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
 		return nil, nil

@@ -299,7 +299,7 @@ func (c *column) showsGoods(stated string) bool {
 func (t *table) completeRoles() {
 	for _, c := range t.columns {
 		switch {
-		case c.means("stock", "status", "available", "sold", "owner", "customer") && !c.plays("serial") || slices.ContainsFunc(priceFields, func(f string) bool { return c.means(f) }):
+		case c.means("stock", "status", "available", "sold", "owner", "customer") && !c.plays("serial") || c.means(priceFields...):
 			c.role = role{}
 		case c.role.meaning == "" && c.field != nil && !c.means("mounting"):
 			c.role.meaning = rolesOfFields[c.field.name]

@@ -60,8 +60,7 @@ func (r looseChecker) unsignedWords(c *column, text string) string {
 	}
 	codes, err := parse.Treatments(left)
 	signed := r.Register.GetTreatments().GetCodes()
-	unsigned := func(code string) bool { return !slices.Contains(signed, code) }
-	if err == nil && codes != "" && !slices.ContainsFunc(typedgoods.TreatmentCodes(strings.Fields(codes), r.list.RulesVersion), unsigned) {
+	if err == nil && codes != "" && hasAll(signed, typedgoods.TreatmentCodes(strings.Fields(codes), r.list.RulesVersion)) {
 		return ""
 	}
 	return left

@@ -252,7 +252,7 @@ func (c *column) survey(text string) {
 
 func (t *table) mayHaveWeights() bool {
 	return t.hasGoods || slices.ContainsFunc(t.columns, func(c *column) bool {
-		return t.stated(c) == "carat" || slices.ContainsFunc(c.candidates, func(c candidate) bool { return c.field.name == "carat" })
+		return t.stated(c) == "carat" || c.mayMean("carat")
 	})
 }
 
@@ -318,7 +318,7 @@ func (t *table) checkAbove() {
 			t.refuse(&Problem{Line: t.headerLine, Got: fmt.Sprintf("another header, below the goods in line %d", row.Line), Expected: oneTable})
 			return
 		}
-		t.list.Preview.warn(Place{t.sheet.Name, row.Line}, "skipped: above the header", quoted(words.OneLine(strings.Join(row.Cells, " "))))
+		t.list.Preview.warn(Place{t.sheet.Name, row.Line}, "skipped: above the header", quoted(rowText(row)))
 	}
 }
 

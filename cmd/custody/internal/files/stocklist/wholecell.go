@@ -95,10 +95,7 @@ func (r *reading) askAboutSilentTreatments() {
 			continue
 		}
 		r.doubtCell(UnusedCell, c)
-		r.questions = append(r.questions, &Question{
-			Key: KeyTreatment + ":" + text, Text: "What does " + quoted(text) + " mean in " + c.name() + "?",
-			Choices: []string{"untreated", unknownAnswer}, Open: true,
-		})
+		r.questions = append(r.questions, c.askMeaningOf(KeyTreatment, text, "untreated", unknownAnswer))
 	}
 }
 
