@@ -99,10 +99,14 @@ func TestImportGrid(t *testing.T) {
 	b.Inspect("shop-import-grid")
 	b.tick("A-3")
 	b.Fill("Materials for the selected", "sterling silver; citrine")
-	b.Click("Replace", "Continue", "Edit materials", "Continue")
+	b.Click("Replace")
+	b.Fill("A-1, Gross weight", "3.25 g")
+	b.Fill("A-1, Quantity", "1")
+	b.Click("Continue", "Edit materials", "Continue")
 	b.Shows("citrine", "mined in Tanzania", "other parts unknown", "Register 4 new lines?")
 	b.Click("Yes")
 	b.Shows("Registered 4 lines.")
+	wantText(t, d.types("show", "A-1"), "3.25")
 
 	// The shop says what a row is, and the typed weight holds.
 	b.Open(d.Address + "do/import")

@@ -32,6 +32,8 @@ type bill struct {
 
 	grossIsFromText bool
 	chosenKind      RowKind // Stones or Parcels, if the shop has said which these loose stones are
+	typed           typedAmounts
+	weighsOnePiece  bool // the quantity is typed, and the list has the row as one piece
 }
 
 type metalLine struct {

@@ -27,6 +27,8 @@ type stoneLine struct {
 	amountsFrom *parse.Statement
 
 	shape, colour, clarity string
+	cut                    string
+	isCutTyped             bool // so it outranks the column of loose stones
 	originColumns          []*column
 	originRow              []string // the cells of the row that has the origin
 	mine, producer         string

@@ -126,16 +126,20 @@ func (b billEditor) confirm() {
 
 // yieldToEdit drops what was wrong with the cells that an edit has replaced.
 func (b billEditor) yieldToEdit() {
+	replaced := append(slices.Clip(partMeanings), "fineness")
+	if b.typed.hasGross {
+		replaced = append(replaced, "gross-weight", "weight")
+	}
 	var kept []*Problem
 	for _, p := range b.problems {
-		if p.Column > 0 && !b.columns[p.Column-1].plays(append(partMeanings, "fineness")...) {
+		if p.Column > 0 && !b.columns[p.Column-1].plays(replaced...) {
 			kept = append(kept, p)
 		}
 	}
 	if b.problems = kept; kept == nil {
 		b.questions = nil
 	}
-	if b.grossIsFromText && slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
+	if b.typed.hasGross || b.grossIsFromText && slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Micrograms != 0 }) {
 		b.gross = 0
 	}
 	b.assumptions = slices.DeleteFunc(b.assumptions, func(a Assumption) bool {

@@ -20,8 +20,10 @@ type Entry struct {
 	Bill      string // as it would be recorded
 	ShortBill string // Bill for a person
 	Pieces    uint32 // that Bill covers
-	Problem   string
-	Kind      RowKind // as it would be recorded; empty if the row has a Problem
+	// ListedQuantity is that in the row's cell, or 0 if the row has none that can be read.
+	ListedQuantity uint32
+	Problem        string
+	Kind           RowKind // as it would be recorded; empty if the row has a Problem
 
 	start func() reading
 }
@@ -37,6 +39,7 @@ func (e Entry) With(answer string) Entry {
 func (e *Entry) fill(r *reading) {
 	e.Materials = r.Materials
 	e.Answer = r.answer
+	_, e.ListedQuantity = r.listedQuantity()
 	e.Proposed = r.proposal != nil
 	e.Bill, e.ShortBill = "", ""
 	e.Problem, e.Kind = "", ""

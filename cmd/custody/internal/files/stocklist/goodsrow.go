@@ -175,7 +175,9 @@ func (r *reading) readGoods() {
 	billEditor{b}.confirm()
 	r.Materials.Text = b.materialsText()
 	registrar{b}.register()
-	r.assumeQuantity()
+	if b.typed.quantity == 0 {
+		r.assumeQuantity()
+	}
 	trade := tradeReader{r}
 	trade.readPrice()
 	trade.readPurchase()

@@ -189,11 +189,15 @@ func (b billEditor) setMaterials(text string) error {
 		if part = strings.Trim(words.OneLine(part), ", "); part == "" {
 			continue
 		}
+		part, grades := cutGrades(part)
 		if m, ok := take(&oldMetals, func(m *metalLine) bool { return strings.EqualFold(m.text(), part) }); ok {
 			metals = append(metals, &m)
 			continue
 		}
 		if s, ok := take(&oldStones, func(s *stoneLine) bool { return strings.EqualFold(s.text(), part) }); ok {
+			if err := setGrades([]*stoneLine{&s}, grades); err != nil {
+				return err
+			}
 			stones = append(stones, &s)
 			continue
 		}
@@ -214,6 +218,9 @@ func (b billEditor) setMaterials(text string) error {
 				s.originColumns = nil
 			}
 			stones = append(stones, &s)
+		}
+		if err := setGrades(stones[len(stones)-len(parts):], grades); err != nil {
+			return err
 		}
 	}
 	if metals == nil && stones == nil && !open {

@@ -25,7 +25,7 @@ type registrar struct{ *bill }
 
 // register turns the bill into a registration: metal if it is one known alloy and no finished piece, else a piece.
 func (b registrar) register() {
-	count := b.readAmount()
+	count := b.settleAmounts()
 	if b.loose {
 		b.registerLoose(count)
 		return
@@ -388,8 +388,8 @@ func (b registrar) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 		s.Species = cmp.Or(s.Species, "other")
 	}
 	b.GemNames = b.GemNames.With(s.Material, s.Species, s.Nature, s.Name)
-	if s.Species+s.shape+s.colour+s.clarity != "" {
-		line.Description = &custodyv1.Description{Species: s.Species, Shape: s.shape, Colour: s.colour, Clarity: s.clarity}
+	if s.Species+s.shape+s.colour+s.clarity+s.cut != "" {
+		line.Description = &custodyv1.Description{Species: s.Species, Shape: s.shape, Colour: s.colour, Clarity: s.clarity, Cut: s.cut}
 	}
 	if s.Treated && s.Treatments == nil && s.Nature != labGrown {
 		name := "treated " + partName(s.Part)
@@ -534,6 +534,8 @@ func (b registrar) hasOnlyTextWeights() bool {
 func (b registrar) isEach() bool {
 	c := b.quantityColumn
 	switch answer := b.list.answers[KeyQuantity]; {
+	case b.weighsOnePiece:
+		return true
 	case b.isExported():
 		return false
 	case answer != "":
@@ -571,7 +573,9 @@ func (b registrar) describeLoose() {
 		b.looks = Parcels
 	}
 	g.Description = cmp.Or(g.Description, &custodyv1.Description{})
-	g.Description.Cut = looseReader{b.reading}.word("cut", parse.Cut)
+	if !b.stones[0].isCutTyped {
+		g.Description.Cut = looseReader{b.reading}.word("cut", parse.Cut)
+	}
 	looseReader{b.reading}.readMeasurements()
 	looseReader{b.reading}.checkSize()
 	if proto.Size(g.Description) == 0 {

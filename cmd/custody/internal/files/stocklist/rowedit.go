@@ -18,13 +18,19 @@ var (
 	typedWeight = lazyregexp.New(`(?i)\d ?(g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?) *(,|$)`)
 )
 
-// edit is setMaterials for text that may give the origin of a metal. It refuses a weight or origin that would be lost.
+// edit is setMaterials for text that may give the origin of a metal, the row's kind and its Amounts.
+// It refuses a weight or origin that would be lost.
 func (b billEditor) edit(text string) error {
 	kind, text := CutKind(text)
+	amounts, text := CutAmounts(text)
+	typed, err := amounts.read()
+	if err != nil {
+		return err
+	}
 	var alloys []metalLine
-	parts := strings.Split(strings.ReplaceAll(text, "\n", ";"), ";")
+	parts := strings.Split(text, ";")
 	for i, part := range parts {
-		part = words.OneLine(part)
+		part, grades := cutGrades(words.OneLine(part))
 		if slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.text() == part }) ||
 			slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.text() == part }) {
 			continue
@@ -42,7 +48,7 @@ func (b billEditor) edit(text string) error {
 			return fmt.Errorf("solid metal in g or dwt, or stones in ct, in place of %s", quoted(part))
 		case origin == nil:
 		case stones != nil && origin.Countries != nil:
-			parts[i] = rest + verb + " " + typedgoods.CountryNames(origin.Countries)
+			parts[i] = rest + verb + " " + typedgoods.CountryNames(origin.Countries) + strings.Join(grades, "")
 		case len(metals) == 1 && typedgoods.IsPrecious(metals[0].Metal):
 			alloys = append(alloys, metalLine{Alloy: metals[0], origin: origin})
 			parts[i] = rest
@@ -63,6 +69,7 @@ func (b billEditor) edit(text string) error {
 			lines = slices.Delete(lines, at, at+1)
 		}
 	}
+	b.typed = typed
 	return b.setKind(kind)
 }
 

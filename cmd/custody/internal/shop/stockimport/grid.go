@@ -199,6 +199,7 @@ func (g *Grid) Apply(edits map[string]Edit) error {
 
 func (r GridRow) with(edit Edit) GridRow {
 	r.Draft = edit
+	edit.Amounts = edit.InsteadOf(r.ListedQuantity)
 	answer, err := edit.answer()
 	if err != nil {
 		r.Rejection = err.Error()

@@ -60,6 +60,32 @@ func TestEditChangesOneRowOrIsRejected(t *testing.T) {
 	}
 }
 
+func TestEditKeepsItsAmountsAndGrades(t *testing.T) {
+	var saved map[string]string
+	g := NewGrid(read(madeUp, nil), func(answers map[string]string) error { saved = answers; return nil })
+	row := g.Page("007", 1).Rows[0]
+	edit := Edit{Parts: []EditPart{{Material: "14K gold"}, {"diamond, color G", "0.50 ct", "Canada"}}, Kind: stocklist.Pieces}
+	edit.Amounts = stocklist.Amounts{GrossWeight: "3 g", Quantity: "2"}
+	must(0, g.Apply(map[string]Edit{row.ID: edit}))
+
+	// The form shows the edit again, and saving that form changes nothing.
+	answer := saved[row.ID]
+	form := g.Page("007", 1).Rows[0].Form()
+	if again := row.with(form); !slices.Equal(form.Parts, edit.Parts) || again.Answer != answer {
+		t.Errorf("%q is shown as %+v, and saved again as %q", answer, form, again.Answer)
+	}
+
+	// The quantity holds until the list has another one.
+	for listed, want := range map[string]uint32{"1": 2, "5": 5} {
+		list := strings.Replace(madeUp, "ring,1", "ring,"+listed, 1)
+		rows := slices.Collect(read(list, stocklist.Answers{stocklist.RowPrefix + row.ID: answer, "quantity": "each"}).Rows())
+		got := rows[0].Register
+		if got.Count != want || got.Mass.GetMicrograms() != uint64(want)*3e6 || got.Bill[1].Description.GetColour() != "G" {
+			t.Errorf("%q with %s in the list: got %v", answer, listed, got)
+		}
+	}
+}
+
 func workbookRows() (rows [][]string) {
 	var b bytes.Buffer
 	must(0, WriteWorkbook(&b, read(madeUp, nil)))

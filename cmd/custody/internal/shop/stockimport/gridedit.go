@@ -16,6 +16,7 @@ import (
 // Edit is a row's materials as a form has them.
 type Edit struct {
 	Parts []EditPart
+	stocklist.Amounts
 	Open  bool // there may be other parts
 	Skip  bool
 	Kind  stocklist.RowKind // Pieces, Stones or Parcels; if it is empty, the materials decide
@@ -33,7 +34,8 @@ var (
 // EditOf splits materials as stocklist writes them.
 func EditOf(text string) (e Edit) {
 	e.Kind, text = stocklist.CutKind(text)
-	for part := range strings.SplitSeq(strings.ReplaceAll(text, "\n", ";"), ";") {
+	e.Amounts, text = stocklist.CutAmounts(text)
+	for part := range strings.SplitSeq(text, ";") {
 		p := EditPart{Material: words.OneLine(part)}
 		if m := originInPart.FindStringSubmatch(p.Material); m != nil {
 			p.Material = strings.TrimSuffix(p.Material, m[0])
@@ -97,7 +99,8 @@ func (e Edit) answer() (string, error) {
 	text := strings.Join(parts, "; ")
 	if text == "" {
 		return "", errors.New("name a material, or say that there may be other parts")
-	} else if len(text) > textBytesMax {
+	}
+	if text = e.Amounts.AddTo(text); len(text) > textBytesMax {
 		return "", errors.New("the materials are too long; name only metals and stones")
 	}
 	return text, nil

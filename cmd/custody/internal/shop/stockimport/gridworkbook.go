@@ -42,6 +42,8 @@ var instructions = [][]string{
 	{"Example: 14K gold 2.4 g; 12 diamonds 0.50 ct, from Canada"},
 	{`End with "; ` + parse.MoreParts + `" if there may be more.`},
 	{`Begin with "as a piece;", "as one stone;" or "as a parcel;" if the line is taken for something else.`},
+	{`Put a stone's grades after it: diamond 1.01 ct, shape round, color G, clarity VS1, cut excellent`},
+	{`Add "; gross weight 3.1 g" or "; quantity 3 instead of 2" to correct these. If your list has no quantity, add "; quantity 3".`},
 	{`Write "skip" to leave a line out of the import.`},
 	{"You may sort whole rows. A row that you delete is not confirmed."},
 	{"Then import your list again, with this file as its edits."},

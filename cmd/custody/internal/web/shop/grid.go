@@ -170,6 +170,7 @@ func gridEdits(form url.Values) map[string]stockimport.Edit {
 	edits := map[string]stockimport.Edit{}
 	for _, id := range form["row"][:min(len(form["row"]), stockimport.GridPageRows)] {
 		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Kind: stocklist.RowKind(form.Get("kind-" + id))}
+		e.Amounts = stocklist.Amounts{GrossWeight: words.OneLine(form.Get("gross-" + id)), Quantity: words.OneLine(form.Get("quantity-" + id))}
 		for fields := range slices.Chunk(form["part-"+id], 3) {
 			fields = append(fields, "", "")
 			p := stockimport.EditPart{Material: words.OneLine(fields[0]), Weight: words.OneLine(fields[1]), Origin: words.OneLine(fields[2])}
@@ -183,9 +184,13 @@ func gridEdits(form url.Values) map[string]stockimport.Edit {
 		}
 		switch action {
 		case "replace":
+			own := e.Amounts // new materials leave the row's gross weight and quantity as they are
 			e = stockimport.EditOf(form.Get("materials"))
+			e.GrossWeight, e.Quantity = cmp.Or(e.GrossWeight, own.GrossWeight), cmp.Or(e.Quantity, own.Quantity)
 		case "add":
-			e.Parts = append(e.Parts, stockimport.EditOf(form.Get("materials")).Parts...)
+			added := stockimport.EditOf(form.Get("materials"))
+			e.Parts = append(e.Parts, added.Parts...)
+			e.GrossWeight, e.Quantity = cmp.Or(added.GrossWeight, e.GrossWeight), cmp.Or(added.Quantity, e.Quantity)
 			e.Kind = "" // a metal makes a piece of a loose stone
 		case "complete":
 			e.Open = false
