@@ -345,7 +345,7 @@ func (b stoneReader) readSources(metals []*metalLine, stones []*stoneLine) {
 		switch {
 		case c.plays("origin") && c.statesNature(text):
 			b.describeStones(c, stones)
-		case c.plays("origin") && (typedgoods.CultivationPrefix.MatchString(text) || typedgoods.CultivationPrefix.MatchString(c.text)):
+		case c.plays("origin") && c.speaksOfCultivation(text):
 			b.describeStones(c, stones)
 		case c.plays("metal-origin"), isOriginOfMetal:
 			b.readMetalOrigin(c, metals)

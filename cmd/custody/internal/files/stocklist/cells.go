@@ -271,14 +271,15 @@ func (r *rowCells) text(c *column) string {
 	return ""
 }
 
-// cell gives the first cell with a meaning that says something.
-func (r *rowCells) cell(name string) (*column, string) {
+// cell gives the first cell with a meaning that says something. If none does, it gives the first such column, or nil.
+func (r *rowCells) cell(name string) (first *column, _ string) {
 	for _, c := range r.byField[name] {
 		if text := r.text(c); text != "" {
 			return c, text
 		}
+		first = cmp.Or(first, c)
 	}
-	return r.column(name), ""
+	return first, ""
 }
 
 // speaksOfNature reports whether a cell may say that stones are not natural.

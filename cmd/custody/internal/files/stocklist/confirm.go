@@ -103,12 +103,13 @@ type billEditor struct{ *bill }
 
 // confirm applies the shop's answer for the row, or else for its group.
 func (b billEditor) confirm() {
-	if b.id == "" { // edited loose stones have theirs already
-		b.id = b.rowID()
-	}
 	group := ""
 	if b.isProposed() {
 		group = b.groupKey()
+	}
+	needsID := group != "" || b.list.Reviewed || b.mayHaveAnswer()
+	if needsID && b.id == "" { // edited loose stones have theirs already
+		b.id = b.rowID()
 	}
 	if b.answer = b.ownAnswer(group); IsTyped(b.answer) {
 		if err := b.edit(b.answer); err != nil {

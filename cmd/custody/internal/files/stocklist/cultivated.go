@@ -27,14 +27,20 @@ func (r originReader) cultivatedOrigin(origin *typedgoods.Origin, nature custody
 // cultivationIn returns whether a cell or its header says "farmed in" or "grown in", or else 0, and the rest of the cell.
 func (r *rowCells) cultivationIn(c *column, nature custodyv1.Nature) (kind custodyv1.OriginKind, rest string) {
 	text, _ := r.raw(c)
-	kind, rest = typedgoods.CutCultivation(text)
-	if kind == 0 {
-		kind, _ = typedgoods.CutCultivation(c.text)
+	if rest = text; c.speaksOfCultivation(text) {
+		kind, rest = typedgoods.CutCultivation(text)
+		ofHeader, _ := typedgoods.CutCultivation(c.text)
+		kind = cmp.Or(kind, ofHeader)
 	}
 	if kind == 0 && c.means("cultivated") {
 		kind = cmp.Or(typedgoods.CultivationOf(nature), grownIn)
 	}
 	return kind, rest
+}
+
+// speaksOfCultivation reports whether a cell or its header begins with "farmed in" or "grown in".
+func (c *column) speaksOfCultivation(text string) bool {
+	return c.cultivated.matches(typedgoods.CultivationPrefix, text) || c.cultivated.matches(typedgoods.CultivationPrefix, c.text)
 }
 
 // cultivatedCell reads a cell that says, itself or by its header, where goods were farmed or grown.

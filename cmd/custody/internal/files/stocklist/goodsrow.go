@@ -50,12 +50,13 @@ var partMeanings = []string{"materials", "stones", "carat", "pieces", "metal", "
 // continues reports whether a row has only further parts of the piece that a group begins.
 func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
 	key, first := t.keyColumn(), group[0]
-	cannotContinue := key == nil || first.Cell(key.index) == "" || t.shop != nil || slices.ContainsFunc(row.Cells, parse.Total)
+	cannotContinue := key == nil || first.Cell(key.index) == "" || t.shop != nil
 	if cannotContinue {
 		return false
 	}
 	repeatsKey := row.Cell(key.index) == first.Cell(key.index)
-	if !repeatsKey && row.Cell(key.index) != "" {
+	isOtherRow := !repeatsKey && row.Cell(key.index) != "" || slices.ContainsFunc(row.Cells, parse.Total)
+	if isOtherRow {
 		return false
 	}
 	if repeatsKey && key.plays("name") && !t.isLong {

@@ -52,6 +52,7 @@ type header struct {
 	currency    string // sign or code
 	topics      parse.Topics
 	callsRemark bool // it says note, remark or comment
+	saysEach    bool // or "per stone", "average" and the like
 }
 
 const headerBytesMax = 120
@@ -87,6 +88,7 @@ func readHeader(text string) (h header) {
 	}
 	h.key = shorter.Replace(strings.Join(all, ""))
 	h.callsRemark = remarkHeader.MatchString(h.key)
+	h.saysEach = eachHeader.MatchString(h.key)
 	for _, words := range [][]string{all, withCarat, bare} {
 		if h.candidates = lookUp(shorter.Replace(strings.Join(words, ""))); h.candidates != nil {
 			break

@@ -10,12 +10,12 @@ import (
 )
 
 // readAndCheck reads the row, leniently if its mapping is confirmed, and holds the record against the row.
-func (start reading) readAndCheck() *reading {
-	read := start.readOnce
+func (start reading) readAndCheck() (r *reading) {
 	if start.isConfirmed {
-		read = start.readLeniently
+		r = start.readLeniently()
+	} else {
+		r = start.readOnce()
 	}
-	r := read()
 	checkOnePiecePerRow(r)
 	checkArrival(r)
 	if r.goods || r.mayNeedReview() {
@@ -48,7 +48,11 @@ func (start reading) readLeniently() *reading {
 
 // mayNeedReview reports whether loose stones are in doubt, or may have an answer. Other rows need no id.
 func (r *reading) mayNeedReview() bool {
-	return len(r.problems) > 0 || !r.Materials.Sure() || r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0 || r.listsAllRows()
+	return len(r.problems) > 0 || !r.Materials.Sure() || r.mayHaveAnswer() || r.listsAllRows()
+}
+
+func (r *reading) mayHaveAnswer() bool {
+	return r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0
 }
 
 // reviewedRowsMax is the most rows of a table whose review has all of them. A dealer's feed of diamonds can be far longer.

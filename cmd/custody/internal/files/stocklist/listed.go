@@ -107,7 +107,9 @@ func (r bookRow) withDetails() *Row {
 	r.AcquisitionAssumed = acquired == "" && r.list.answers[KeyAcquired] == ""
 	row := r.Row
 	r.addListing(&row)
-	row.Item, _ = ledger.ParseItemID(r.exportedCell("ledgeritem")) // zero in any other list
+	if item := r.exportedCell("ledgeritem"); item != "" {
+		row.Item, _ = ledger.ParseItemID(item)
+	}
 	row.Details = map[string]string{}
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)

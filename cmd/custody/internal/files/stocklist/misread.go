@@ -42,7 +42,8 @@ func hasBareCountries(l *custodyv1.BillLine) bool {
 // MisreadingFinder checks the origins of imported goods. Use one for many rows, since it reads each header only once.
 // The zero value is ready for use. It is not safe for concurrent use.
 type MisreadingFinder struct {
-	roles memo[role] // by header
+	roles     memo[role]     // by header
+	countries memo[[]string] // by cell
 }
 
 // Find compares the countries of imported goods with the name and details that the book has of their row.
@@ -71,7 +72,7 @@ func (f *MisreadingFinder) columnsStateAll(lines []*custodyv1.BillLine, details 
 	var stated []string
 	for header, cell := range details {
 		if r := f.roleOf(header); r.meaning == "origin" && r.mined {
-			countries, _ := parse.Countries(plainText(cell)) // a cell that cannot be read states no country
+			countries, _ := f.countries.read(plainText(cell), parse.Countries) // a cell that cannot be read states no country
 			stated = append(stated, countries...)
 		}
 	}

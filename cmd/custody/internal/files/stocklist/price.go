@@ -176,7 +176,8 @@ func (r tradeReader) checkOwnerHints() {
 	}
 	for _, c := range r.columns {
 		text := r.text(c)
-		needsNoCheck := text == "" || c.field != nil && isPlainNumber(text) || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
+		isMereNumber := isPlainNumber(text) && (c.field != nil || !c.topics.Has(parse.Ownership))
+		needsNoCheck := text == "" || isMereNumber || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "available", "sold", "owner", "stock")
 		if needsNoCheck {
 			continue
 		}

@@ -432,3 +432,27 @@ func BenchmarkCheck(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkCheckPieces reads made-up pieces without a mapping, and then takes their rows as an import does.
+func BenchmarkCheckPieces(b *testing.B) {
+	const piecesCount = 20_000
+	var list strings.Builder
+	list.WriteString("SKU,Name,Metal,Gross Wt (g),Gold Origin,Dia Wt,Dia Pcs,Stone 1,Stone 1 Wt,Stone 1 Pcs,Stone 1 Origin,Supplier,Invoice No,Price\n")
+	for i := range piecesCount {
+		fmt.Fprintf(&list, "G-%05d,Ring,14K yellow gold,%d.%02d,Peru,0.%d,%d,ruby,0.%d,2,Mozambique,Maker %d,N-%d,%d\n",
+			i, 3+i%7, i%100, 10+i%83, 4+i%19, 20+i%61, i/25%40, i/25, 400+i%3000)
+	}
+	for b.Loop() {
+		l, err := read(list.String())
+		if err != nil {
+			b.Fatal(err)
+		}
+		rowsCount := 0
+		for range l.Rows() {
+			rowsCount++
+		}
+		if rowsCount != piecesCount {
+			b.Fatalf("%d of %d rows are good", rowsCount, piecesCount)
+		}
+	}
+}

@@ -148,7 +148,7 @@ var platingWord = lazyregexp.New(`(?i)plated|plating|vermeil|filled|gilt|\dk?g[p
 func (b billChecker) checkPlating(c *column) {
 	text := b.remarkText(c)
 	isPlated := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
-	needsNoCheck := isPlated || len(text) < 4 || c.means("stock") || !platingWord.MatchString(text) || parse.Link(text)
+	needsNoCheck := isPlated || len(text) < 4 || isPlainNumber(text) || c.means("stock") || !c.plated.matches(platingWord, text) || parse.Link(text)
 	if needsNoCheck {
 		return
 	}

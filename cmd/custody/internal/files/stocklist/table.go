@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -129,6 +130,8 @@ type column struct {
 	remarks    memo[remark]
 	notNatural memo[bool]
 	treated    memo[bool]
+	plated     matchMemo
+	cultivated matchMemo
 }
 
 // name returns the header, or the position of a column that has none.
@@ -165,6 +168,14 @@ func (m *memo[T]) read(text string, read func(string) (T, error)) (T, error) {
 		}
 	}
 	return o.value, o.err
+}
+
+// matchMemo remembers which cells match one pattern.
+type matchMemo struct{ memo[bool] }
+
+func (m *matchMemo) matches(pattern *lazyregexp.Regexp, text string) bool {
+	matches, _ := m.read(text, func(text string) (bool, error) { return pattern.MatchString(text), nil })
+	return matches
 }
 
 // isEmpty reports whether a cell says nothing. Each step asks this of the same cell, so the last answer is kept.

@@ -63,7 +63,7 @@ var eachHeader = lazyregexp.New(`each|per(stone|pc|piece|unit)|avg|average`)
 // mayWeighEachStone reports whether a header such as "Dia Wt Each" leaves open what a column of carats weighs. For a
 // script, "each" beside a quantity means each piece.
 func (t *table) mayWeighEachStone(c *column) bool {
-	return c.use.Unit == "" && eachHeader.MatchString(c.key) &&
+	return c.use.Unit == "" && c.saysEach &&
 		(t.isConfirmed || t.byRole["quantity"] == nil || strings.Contains(c.key, "perstone"))
 }
 
