@@ -151,6 +151,11 @@ func (r *rowCells) isParcelByList() bool {
 // speaksOfGrowth reports whether a cell has a word of growth or imitation that its column is not there to state.
 func (r *rowCells) speaksOfGrowth(c *column) bool {
 	text, _ := r.raw(c)
+	speaks, _ := c.growth.read(text, func(text string) (bool, error) { return c.hasWordOfGrowth(text), nil })
+	return speaks
+}
+
+func (c *column) hasWordOfGrowth(text string) bool {
 	switch {
 	case len(text) < 2, !strings.ContainsFunc(text, unicode.IsLetter), c.means("stock", "customer"), c.plays("nature", "is-lab-grown", "is-natural"):
 		return false

@@ -371,10 +371,10 @@ func (r looseChecker) checkLooseWords() {
 		}
 	}
 	for _, c := range r.columns {
-		text := r.text(c)
-		if text == "" || c.use.Meaning != "note" || c.field != nil {
+		if c.use.Meaning != "note" || c.field != nil || r.text(c) == "" {
 			continue
 		}
+		text := r.text(c)
 		topics := r.cellTopics(c, text)
 		speaksOfOtherGoods := topics.Has(parse.Stage) || topics.Has(parse.Jewelry) && r.mapping.Rows == Mixed ||
 			r.contradictsDiamond(c, text) && namesOtherStone(text)

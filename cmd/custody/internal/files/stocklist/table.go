@@ -130,6 +130,7 @@ type column struct {
 	remarks    memo[remark]
 	notNatural memo[bool]
 	treated    memo[bool]
+	growth     memo[bool]
 	plated     matchMemo
 	cultivated matchMemo
 }
