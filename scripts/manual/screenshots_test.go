@@ -43,7 +43,7 @@ func (s *stage) screenshots(t *testing.T) {
 // paperScreenshots shows files that the later guides have written.
 func (s *stage) paperScreenshots(t *testing.T) {
 	takeShots(t,
-		shot{"certificate", "file://" + s.path("ring-certificate.html"), "Canada", 800, 760},
+		shot{"certificate", "file://" + s.path("ring-certificate.html"), "Canada", 800, 1080},
 		shot{"audit-report", "file://" + s.path("report.html"), "Example Audit", 860, 760},
 	)
 }
