@@ -9,7 +9,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"os/exec"
 	"strings"
 	"testing"
 
@@ -84,7 +83,7 @@ func (s *lotShop) run(line string) lotOutput {
 		run = cmd.Cmd.Run
 	}
 	err := run()
-	if _, couldNotStart := err.(*exec.Error); couldNotStart {
+	if s.program != "" && cmd.ProcessState == nil { // it could not be started
 		s.t.Fatal(err)
 	}
 	return lotOutput{stdout.String(), stderr.String(), err != nil}

@@ -202,3 +202,22 @@ func (l *lotTable) recordForms() {
 	_, page = l.seller.post("do/missing", "what=stolen&item="+id+"&request-id="+rand.Text())
 	l.add("form missing", onlyWarning(page), false)
 }
+
+func TestFormTakesBackSomePieces(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	s := newLotShop(t, "")
+	s.must(deliveryOf(12, 1))
+	s.must(sellThree)
+	sold := s.salesByCustomer()["Customer"].Sales[0].Item
+	s.seller.open("--passphrase-file=passphrase")
+	s.seller.signs("take-back", "pieces=1&identity=examined&item="+sold)
+
+	pieces := 0
+	for _, item := range s.inStock() {
+		pieces += item.Pieces
+	}
+	if pieces != 10 {
+		t.Errorf("%d pieces are in stock, want the 9 that were never sold and the 1 that came back", pieces)
+	}
+}

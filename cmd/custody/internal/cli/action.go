@@ -33,6 +33,8 @@ type Action struct {
 	Openings string
 	// Prefer decides between items that fit one name.
 	Prefer []stock.State
+	// InLot says that the plan finds the right part of a lot itself, so that Run does not warn of other pieces.
+	InLot bool
 	// Scripted, if set, returns the sentence that released scripts know, with %s for the item's id.
 	Scripted func(*outbox.Result) string
 	// Recorded, if set, may add to the result before it is printed.
@@ -74,8 +76,12 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 // Run is Commit with one plan for each named item.
 func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, stock.Target) (*planning.Plan, error)) error {
 	return c.Commit(ctx, a, func(s *shop.Service) (plans []*planning.Plan, err error) {
+		target := c.Target
+		if c.InLot {
+			target = c.TargetInLot
+		}
 		for _, item := range items {
-			t, err := c.Target(a, item, c.Prefer...)
+			t, err := target(a, item, c.Prefer...)
 			if err != nil {
 				return nil, err
 			}

@@ -56,10 +56,10 @@ type App struct {
 	isInbox      bool // see InboxShop
 	synced       bool
 	syncErr      error
-	naming       string              // see Everyday and KeepsIDs
-	typedName    bool                // an argument was a name, not an id
-	items        []ledger.ItemID     // that the arguments named
-	leftOut      []holding.OtherItem // the other pieces of the stock numbers that they named
+	naming       string             // see Everyday and KeepsIDs
+	typedName    bool               // an argument was a name, not an id
+	items        []ledger.ItemID    // that the arguments named
+	leftOut      []*holding.LeftOut // the other pieces of the stock numbers that they named
 }
 
 // Run executes one command line of the commands and gives the exit code.

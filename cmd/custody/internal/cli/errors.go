@@ -141,9 +141,10 @@ func (a *App) explain(err error) errorReport {
 	}
 	f := a.reportOf(err)
 	a.explainBook(&f)
-	if f.Field == "file" && a.running != nil && a.running.Flags().Lookup(f.Field) == nil { // it is an argument
-		if cause, ok := strings.CutPrefix(f.Message, "--file"); ok {
-			f.Message = "the file" + cause
+	mayBeArgument := f.Field == "file" || f.Field == "sale"
+	if mayBeArgument && a.running != nil && a.running.Flags().Lookup(f.Field) == nil {
+		if cause, ok := strings.CutPrefix(f.Message, "--"+f.Field); ok {
+			f.Message = "the " + f.Field + cause
 		}
 	}
 	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -83,14 +84,19 @@ func (a *App) Target(text string, prefer ...stock.State) (stock.Target, error) {
 		return t, nil
 	}
 	left, err := a.shop.Holdings.One(text, t.Item)
+	a.WarnOfOtherPieces(left)
+	return t, err
+}
+
+// WarnOfOtherPieces tells the user which pieces a command leaves out. It does nothing for nil.
+func (a *App) WarnOfOtherPieces(left *holding.LeftOut) {
 	if left == nil {
-		return t, err
+		return
 	}
-	a.leftOut = append(a.leftOut, left.Items()...)
+	a.leftOut = append(a.leftOut, left)
 	if a.Output != "json" { // a script may read its JSON together with standard error, so Print has the warning instead
 		a.Advise([]business.Warning{left.Warning()})
 	}
-	return t, nil
 }
 
 // TargetInLot is Target without the warning, for a command that passes the text on, and so covers the other pieces too.

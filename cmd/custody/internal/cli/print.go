@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 )
@@ -50,7 +51,11 @@ func (a *App) printJSON(r Result) error {
 		return jsonout.WriteIndented(a.Out, line)
 	}
 	if a.leftOut != nil {
-		others, err := json.Marshal(a.leftOut)
+		var items []holding.OtherItem
+		for _, left := range a.leftOut {
+			items = append(items, left.Items()...)
+		}
+		others, err := json.Marshal(items)
 		if err != nil {
 			return err
 		}

@@ -10,7 +10,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -170,8 +169,10 @@ func (a *App) Executed(r *outbox.Result, done string) *Written {
 	}
 	w.Concerns = r.Concerns
 	w.Warnings = append([]business.CodedWarning{}, r.Accepted...)
-	if a.leftOut != nil {
-		w.Warnings = append(w.Warnings, business.CodedWarning{Code: holding.OtherPieces, Routine: true})
+	for _, left := range a.leftOut {
+		warning := left.Warning().Coded()
+		warning.Message = left.Warning().Message
+		w.Warnings = append(w.Warnings, warning)
 	}
 	return w
 }

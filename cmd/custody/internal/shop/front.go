@@ -96,6 +96,7 @@ type holdings interface {
 	Scanned(code string) (*stock.Item, error)
 	Of(name string) (*holding.Holding, error)
 	One(name string, item ledger.ItemID) (*holding.LeftOut, error)
+	OneForCustomer(name string, item ledger.ItemID) (*holding.LeftOut, error)
 	IsSoldInParts(name string) (bool, error)
 	Deliveries() (*holding.Deliveries, error)
 }

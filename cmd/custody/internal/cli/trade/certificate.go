@@ -29,10 +29,16 @@ piece such as "ring", come from 'custody label'.
 			if err != nil {
 				return err
 			}
-			item, err := a.Item(args[0])
+			target, err := a.TargetInLot(args[0])
 			if err != nil {
 				return err
 			}
+			item := target.Item
+			left, err := s.Holdings.OneForCustomer(args[0], item)
+			if err != nil {
+				return err
+			}
+			a.WarnOfOtherPieces(left)
 			c, warnings, err := s.Papers.Certificate(cmd.Context(), papers.CertificateRequest{
 				Item: item, Buyer: buyer, Typed: args[0], LinkTerms: terms,
 			})

@@ -96,7 +96,7 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 	if err != nil {
 		return err
 	}
-	if r.Item, err = soldItem(s, item, a.TargetInLot); err != nil {
+	if r.Item, err = soldItem(a, s, item); err != nil {
 		return err
 	}
 	r.Name = item
@@ -104,6 +104,10 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 		return err
 	}
 	result, err := change(s, a.Context(), r)
+	if several, ok := errors.AsType[*fault.Error](err); ok && several.Code == retail.SeveralSales && several.Field == "invoice" {
+		hint := fmt.Sprintf("Give the invoice in place of the item: custody pay --invoice %q %s", several.Values["invoice"], r.Means)
+		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: hint}
+	}
 	if err != nil {
 		return err
 	}
@@ -112,8 +116,8 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 
 // soldItem finds the item of a sale. It returns zero for a stock number that fits several items, if the number alone
 // leads to their sales.
-func soldItem(s *shop.Service, name string, find func(string, ...stock.State) (stock.Target, error)) (none ledger.ItemID, _ error) {
-	t, lookupErr := find(name, stock.Gone)
+func soldItem(a *cli.App, s *shop.Service, name string) (none ledger.ItemID, _ error) {
+	t, lookupErr := a.TargetInLot(name, stock.Gone)
 	if !errors.Is(lookupErr, stock.ErrChoose) {
 		return t.Item, lookupErr
 	}

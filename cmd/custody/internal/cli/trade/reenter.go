@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -42,7 +43,7 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 
 // Run takes the items back.
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
-	action.Prefer = []stock.State{stock.Gone, stock.Out}
+	action.Prefer = holding.ComingBack
 	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		for _, name := range f.with {
 			item, err := s.Holdings.ResolveItem(cmd.Context(), name, stock.Out)

@@ -52,7 +52,7 @@ func (f *saleEditFlags) run(a *cli.App, cmd *cobra.Command, sale string) (err er
 	if err != nil {
 		return err
 	}
-	if f.Item, err = soldItem(s, f.item, a.Target); err != nil {
+	if f.Item, err = soldItem(a, s, f.item); err != nil {
 		return err
 	}
 	f.Name = f.item

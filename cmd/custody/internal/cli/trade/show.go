@@ -249,6 +249,8 @@ func (r *shownItem) Text(w io.Writer) {
 		var quantity string
 		if trade.Part > 0 {
 			quantity = telling.TagWeight(trade.Part, r.material)
+		} else if trade.ReturnedPieces > 0 {
+			quantity = telling.Count(int(trade.ReturnedPieces), "piece")
 		}
 		line(side, words.Join(", ", format.ISODay(trade.At), quantity, trade.Name, trade.Price.String(), trade.Note))
 		line("invoice", trade.Invoice)

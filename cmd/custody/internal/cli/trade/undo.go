@@ -73,7 +73,7 @@ it again.`,
 }
 
 func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {
-	item, err := soldItem(s, f.sale, a.TargetInLot)
+	item, err := soldItem(a, s, f.sale)
 	if err != nil {
 		return err
 	}

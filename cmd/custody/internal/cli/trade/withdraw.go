@@ -14,6 +14,7 @@ import (
 func Withdraw(a *cli.App) *cobra.Command {
 	action := cli.Action{
 		Prefer:   []stock.State{stock.Sent},
+		InLot:    true,
 		Scripted: func(*outbox.Result) string { return "Item %s is withdrawn; it stays with you." },
 	}
 	cmd := &cobra.Command{

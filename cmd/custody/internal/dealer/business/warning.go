@@ -19,12 +19,14 @@ type Warning struct {
 	Routine bool
 }
 
-// CodedWarning is a warning for programs. It has no sentence: results are stored, and would keep a deleted name.
+// CodedWarning is a warning for programs. A stored result has no sentences, since those would keep a deleted name.
 type CodedWarning struct {
 	Code    fault.Code   `json:"code"`
 	Field   string       `json:"field,omitzero"`
 	Concern summary.Code `json:"concern,omitzero"`
 	Routine bool         `json:"routine"`
+	// Message is set only by a front end, for a warning of its own that is never stored.
+	Message string `json:"message,omitzero"`
 }
 
 // Coded returns the warning for programs.

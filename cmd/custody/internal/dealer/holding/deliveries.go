@@ -48,11 +48,19 @@ func (f *Finder) Deliveries() (*Deliveries, error) {
 	return x, cmp.Or(recordedErr, err)
 }
 
+// With returns deliveries that know the splits of a holding. Without those, each part of a lot would count as a delivery.
+func (x *Deliveries) With(h *Holding) *Deliveries {
+	if len(x.Splits) > 0 || h.Shelf() == nil {
+		return x
+	}
+	return &Deliveries{Deliveries: h.family.deliveries, finder: x.finder, sales: x.sales}
+}
+
 // SaleOrder puts the oldest delivery first, and goods that the ledger would refuse to sell last.
 func (x *Deliveries) SaleOrder(a, b *stock.Item) int { return saleOrder(x.Deliveries, a, b) }
 
 // OnShelf returns the deliveries that an unscanned piece may be from. One that is sold out on the ledger still counts
-// if it was sold by number beside these, since the customers may have taken the other pieces.
+// if it was sold by number beside these, since the customers may have taken the other pieces. Call With first.
 func (x *Deliveries) OnShelf(shelf []*stock.Item) (candidates []ledger.ItemID) {
 	for _, l := range shelf {
 		own := x.Of(l.ID)

@@ -180,6 +180,27 @@ func (f *family) findMembers(named []book.Relative, lots map[ledger.ItemID]ledge
 // partOfNumber returns L.1 for L.1.2, and "" for a number without a dot.
 func partOfNumber(number string) string { return number[:max(0, strings.LastIndexByte(number, '.'))] }
 
+// hasLeftOnlyInParts reports whether some items with the number are gone, and a split has used up each of them.
+func (f *family) hasLeftOnlyInParts() bool {
+	wasSplit := map[ledger.ItemID]bool{}
+	for _, r := range f.relatives {
+		if r.IsRest {
+			wasSplit[r.Split.From] = true
+		}
+	}
+	isAnyGone := false
+	for item, m := range f.members {
+		if !f.hasNumber(m.Relative) || isPresent(m.Relative) {
+			continue
+		}
+		if !wasSplit[item] {
+			return false
+		}
+		isAnyGone = true
+	}
+	return isAnyGone
+}
+
 // present returns the members that the business may still have.
 func (f *family) present() (items []ledger.ItemID) {
 	for item, m := range f.members {

@@ -26,16 +26,17 @@ const OtherPieces fault.Code = "other-pieces"
 const namedItemsMax = 5
 
 // ResolveItem is stock.Service.ResolveItem, except that a caller who prefers goods in stock gets the first part that has
-// come back, once the lot itself is gone. Follow it with One, or pass the name on to a feature that takes a quantity.
+// come back, once the lot itself is gone; see also ComingBack. Follow it with One, or pass the name on to a feature that
+// takes a quantity.
 func (f *Finder) ResolveItem(ctx context.Context, name string, prefer ...stock.State) (ledger.ItemID, error) {
 	item, err := f.stock.ResolveItem(ctx, name, prefer...)
-	return f.orReturnedPart(name, prefer, item, err)
+	return f.inHolding(name, prefer, item, err)
 }
 
 // ResolveTarget is like ResolveItem for stock.Service.ResolveTarget.
 func (f *Finder) ResolveTarget(ctx context.Context, terminal int, name string, prefer ...stock.State) (stock.Target, error) {
 	t, err := f.stock.ResolveTarget(ctx, terminal, name, prefer...)
-	t.Item, err = f.orReturnedPart(name, prefer, t.Item, err)
+	t.Item, err = f.inHolding(name, prefer, t.Item, err)
 	return t, err
 }
 
@@ -51,6 +52,14 @@ func (f *Finder) Scanned(code string) (*stock.Item, error) {
 		return item, err
 	}
 	return f.stock.Item(meant)
+}
+
+// inHolding corrects the result of a lookup that knows nothing of the parts of a lot.
+func (f *Finder) inHolding(name string, prefer []stock.State, found ledger.ItemID, lookupErr error) (ledger.ItemID, error) {
+	if slices.Equal(prefer, ComingBack) {
+		return f.orPartThatLeft(name, found, lookupErr)
+	}
+	return f.orReturnedPart(name, prefer, found, lookupErr)
 }
 
 // orReturnedPart corrects the result of a lookup that has found only goods that are gone.
@@ -98,6 +107,10 @@ func (f *Finder) One(name string, item ledger.ItemID) (*LeftOut, error) {
 	if h == nil || err != nil {
 		return nil, err
 	}
+	return h.one(item)
+}
+
+func (h *Holding) one(item ledger.ItemID) (*LeftOut, error) {
 	if !h.Has(item) || h.family.isPart {
 		return nil, nil
 	}
@@ -106,7 +119,7 @@ func (f *Finder) One(name string, item ledger.ItemID) (*LeftOut, error) {
 	if err != nil || len(others)+len(sold) == 0 {
 		return nil, err
 	}
-	chosen, err := f.stock.Item(item)
+	chosen, err := h.finder.stock.Item(item)
 	if err != nil {
 		return nil, err
 	}
@@ -149,15 +162,19 @@ func (h *Holding) soldWithOrAfter(item ledger.ItemID) ([]*stock.Item, error) {
 	if err != nil || len(own) == 0 {
 		return nil, err
 	}
-	last := own[len(own)-1]
 	sales, err := h.Sales()
 	if err != nil {
 		return nil, err
 	}
+	return h.soldSince(own[len(own)-1], sales, item)
+}
+
+// soldSince returns the items of one of the sales and of all later ones, apart from a chosen item.
+func (h *Holding) soldSince(first book.Trade, sales Sales, chosen ledger.ItemID) ([]*stock.Item, error) {
 	var ids []ledger.ItemID
 	for _, sale := range sales.Standing {
-		isWithOrAfter := AreOneSale(sale, last) || sale.Entry > last.Entry
-		if isWithOrAfter && sale.Item != item && sale.TakenBack.IsZero() {
+		isWithOrAfter := AreOneSale(sale, first) || sale.Entry > first.Entry
+		if isWithOrAfter && sale.Item != chosen && sale.TakenBack.IsZero() {
 			ids = append(ids, sale.Item)
 		}
 	}
@@ -177,11 +194,16 @@ func (l *LeftOut) Warning() business.Warning {
 
 // Sentence names the others.
 func (l *LeftOut) Sentence() string {
-	var others []string
-	for _, other := range l.Others {
-		others = append(others, describe(other))
+	return "Other pieces of the same stock number are separate items: " + Describe(l.Others) + "."
+}
+
+// Describe names some items, each with its quantity and state.
+func Describe(items []*stock.Item) string {
+	var all []string
+	for _, item := range items {
+		all = append(all, describe(item))
 	}
-	return "Other pieces of the same stock number are separate items: " + words.Some(others, namedItemsMax, "and") + "."
+	return words.Some(all, namedItemsMax, "and")
 }
 
 func describe(item *stock.Item) string {

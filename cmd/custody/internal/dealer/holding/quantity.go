@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -88,6 +89,31 @@ func Take(shelf []*stock.Item, count uint32) (shares []Share, ok bool) {
 		before += share.Count
 	}
 	return shares, true
+}
+
+// ExplainShortage is for a request that takes count pieces from one item, and is refused because it leaves none. It says
+// what the lot has in all. It returns nil if the item is all that its stock number stands for.
+func (f *Finder) ExplainShortage(item *stock.Item, count uint32) (shortage *fault.Error, _ error) {
+	if count < Pieces(item) {
+		return nil, nil
+	}
+	h, err := f.OfItem(item)
+	if err != nil {
+		return nil, err
+	}
+	all, isOneLot := h.All()
+	if len(h.shelf) < 2 || !isOneLot || h.shelf[0].ID != item.ID {
+		return nil, nil
+	}
+	if count > all {
+		return fault.New(fault.Invalid, "part", "%s has only %d pieces, as %s: expected 1 to %[2]d", h.Number, all, Describe(h.shelf)), nil
+	}
+	if count == Pieces(item) {
+		return fault.New(fault.Invalid, "part", "%s has %d pieces, as %s; leave the part out to send the first of these items",
+			h.Number, all, Describe(h.shelf)), nil
+	}
+	return fault.New(fault.Invalid, "part", "%s has %d pieces, as %s; to take pieces from several of these items, make a shipment",
+		h.Number, all, Describe(h.shelf)), nil
 }
 
 // Pieces counts the pieces of items, without those whose sale waits for a node.

@@ -99,13 +99,13 @@ func (f *Finder) NumbersAtSale(sales []book.Trade) (map[ledger.EventID]string, e
 	return f.Book.NumbersAtSale(sales)
 }
 
-// IsSoldInParts reports whether a name is a stock number that has Sales. A payment or an undo then needs no item, and so
-// is possible even if the number fits several.
+// IsSoldInParts reports whether a name is a stock number whose sales, if any, are all among its Sales. A payment or an undo
+// then needs no item, and so is possible even if the number fits several.
 func (f *Finder) IsSoldInParts(name string) (bool, error) {
 	h, err := f.Of(name)
 	if err != nil {
 		return false, err
 	}
 	sales, err := h.Sales()
-	return len(sales.Standing)+len(sales.Voided) > 0, err
+	return len(sales.Standing)+len(sales.Voided) > 0 || h.family.hasLeftOnlyInParts(), err
 }

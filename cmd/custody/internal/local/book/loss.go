@@ -254,10 +254,10 @@ func (t *Tx) followMoves() {
 		FROM moves CROSS JOIN main.payments CROSS JOIN main.notes WHERE trade = earlier AND kind = ?2 AND subject = id`,
 		string(tradeMoved), string(paymentRemoved))
 	t.exec(moves+`INSERT INTO main.notes SELECT kind, later, value, changed_at
-		FROM moves CROSS JOIN main.notes ON subject = earlier AND (kind IN (?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9) OR kind GLOB 'earlier *')`+
+		FROM moves CROSS JOIN main.notes ON subject = earlier AND (kind IN (?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10) OR kind GLOB 'earlier *')`+
 		greaterCounts("changed_at", "value"),
 		string(tradeMoved), string(tradePrice), string(tradeInvoice), string(tradeName), string(tradeDay), string(paidUnder),
-		string(tradeAddress), string(tradeVoided), string(tradePartOf))
+		string(tradeAddress), string(tradeVoided), string(tradePartOf), string(tradeReturnedPieces))
 }
 
 // MoveItem gives an item's label, picture, files and purchase to the item that replaces it.

@@ -161,6 +161,8 @@ const (
 	tradeInvoice NoteKind[ledger.EventID, string] = "trade invoice"
 	// tradeVoided hides a trade that never took place.
 	tradeVoided NoteKind[ledger.EventID, bool] = "trade voided"
+	// tradeReturnedPieces keeps Trade.ReturnedPieces.
+	tradeReturnedPieces NoteKind[ledger.EventID, uint32] = "trade returned pieces"
 	// tradePartOf keeps Trade.PartOf.
 	tradePartOf NoteKind[ledger.EventID, string] = "trade part of"
 	// tradeSoldAs keeps Trade.SoldAs.

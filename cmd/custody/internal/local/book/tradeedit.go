@@ -116,6 +116,7 @@ func (t *Tx) revivePurchase(id ledger.EventID, r Trade, atMs int64) {
 // Reduction is what a return of some pieces leaves of their sale. The outbox stores it as JSON.
 type Reduction struct {
 	Sale     ledger.EventID `json:"sale"`
+	Pieces   uint32         `json:"pieces,omitzero"` // that are returned
 	Was      money.Price    `json:"was,omitzero"`
 	Price    money.Price    `json:"price,omitzero"`    // of the returned pieces
 	Removed  []string       `json:"removed,omitzero"`  // the ids of the payments that go to the kept pieces
@@ -125,6 +126,7 @@ type Reduction struct {
 // ReduceSale stores a reduction, and keeps the sale's earlier price.
 func (t *Tx) ReduceSale(r Reduction) {
 	t.EditSale(Trade{Event: r.Sale, Price: r.Was}, Trade{Price: r.Price})
+	tradeReturnedPieces.Put(t, r.Sale, r.Pieces)
 	for _, id := range r.Removed {
 		t.RemovePayment(id)
 	}

@@ -172,6 +172,7 @@ func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *sto
 	if err != nil {
 		return claim{}, err
 	}
+	x = x.With(h)
 	candidates := x.OfPiece(item)
 	if h.Shelf() != nil {
 		candidates = x.OnShelf(h.Shelf())

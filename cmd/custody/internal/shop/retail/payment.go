@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -126,7 +127,7 @@ func (s *Trades) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 // Codes of payments that fit no single sale.
 const (
 	NoSale       fault.Code = "no-sale"
-	SeveralSales fault.Code = "several-sales"
+	SeveralSales            = holding.SeveralSales
 )
 
 // PaymentRequest notes a payment in the book.
@@ -242,9 +243,22 @@ func (s *Payments) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 		return nil, err
 	}
 	if len(sales) == 0 {
-		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.goodsMeant(r))
+		return nil, s.noSale(r)
 	}
 	return chooseSales(sales, r.Sale, s.goodsMeant(r))
+}
+
+// noSale says that the goods of a request have no sale, and names any parts of their lot that are away.
+func (s *Payments) noSale(r PaymentRequest) error {
+	h, err := s.core.Holdings.Of(r.Name)
+	if err != nil {
+		return err
+	}
+	var unsold string
+	if parts := slices.DeleteFunc(h.Away, func(item *stock.Item) bool { return item.HasNumber(r.Name) }); len(parts) > 0 {
+		unsold = "; away, but not sold yet: " + holding.Describe(parts)
+	}
+	return fault.New(NoSale, "", "your private book has no sale of %s%s", s.goodsMeant(r), unsold)
 }
 
 // goodsMeant names the goods of a request, for an error.
@@ -283,8 +297,8 @@ func saleToPay(sales []book.Trade) (none book.Trade, err error) {
 	}
 	isOtherInvoice := func(t book.Trade) bool { return t.Invoice != open[0].Invoice || t.Waits() }
 	if open[0].Invoice != "" && !slices.ContainsFunc(open, isOtherInvoice) {
-		return none, fault.New(SeveralSales, "sale", "%d lines of invoice %.60q are unpaid, so note the payment for the invoice",
-			len(open), open[0].Invoice)
+		return none, fault.New(SeveralSales, "invoice", "%d lines of invoice %.60q are unpaid, so note the payment for the invoice",
+			len(open), open[0].Invoice).With("invoice", open[0].Invoice)
 	}
 	return none, severalSales("several sales are unpaid", open)
 }

@@ -130,8 +130,9 @@ func totalOf(parts []book.Trade) book.Trade {
 		price.Add(part.Price)
 		total.Payments = append(total.Payments, part.Payments...)
 	}
-	currency := total.Price.Currency()
-	total.Price = money.New(price.Cents(currency), currency)
+	if currency := total.Price.Currency(); total.Price.Is(money.Total) {
+		total.Price = money.New(price.Cents(currency), currency)
+	}
 	return total
 }
 

@@ -103,7 +103,7 @@ func divideSale(sale book.Trade, kept holding.Share, pieces uint32) (book.Trade,
 	}
 	holding.MarkOf(sale).Put(&keptSale)
 	returned := holding.Share{Count: pieces - kept.Count}
-	reduction := book.Reduction{Sale: sale.Event, Was: sale.Price, Price: returned.Of(sale.Price, pieces)}
+	reduction := book.Reduction{Sale: sale.Event, Pieces: returned.Count, Was: sale.Price, Price: returned.Of(sale.Price, pieces)}
 
 	currency := sale.Price.Currency()
 	open, hasTotal := keptSale.Price.Cents()

@@ -23,7 +23,7 @@ import (
 // SaleEdit corrects a sale in the book. Empty fields change nothing.
 type SaleEdit struct {
 	Item                       ledger.ItemID
-	Name                       string      // as in PaymentRequest; it counts only if Item has no sale
+	Name                       string      // as in PaymentRequest; the number of a sale in several parts means all of them
 	Sale                       string      // buyer, invoice or event id; empty for the last sale
 	Price                      money.Price // as ParseAmount returns it
 	Customer, Address, Invoice string
@@ -63,21 +63,15 @@ func (s *Payments) EditSale(ctx context.Context, e SaleEdit, confirm func(busine
 			return "", err
 		}
 	}
-	was, err := s.saleToEdit(PaymentRequest{Item: e.Item, Sale: e.Sale})
-	if fault.CodeOf(err) == NoSale && e.Name != "" {
-		was, err = s.saleToEdit(PaymentRequest{Item: e.Item, Name: e.Name, Sale: e.Sale})
-	}
+	parts, others, err := s.partsToEdit(e)
 	if err != nil {
 		return "", err
 	}
-	others, err := s.trades.OtherParts(was)
+	edited, err := s.editedParts(parts, e)
 	if err != nil {
 		return "", err
 	}
-	now, err := s.edited(was, e)
-	if err != nil {
-		return "", err
-	}
+	was, now := totalOf(parts), totalOf(edited)
 	if len(now.Payments) > 0 && (!now.Price.Equal(was.Price) || !reflect.DeepEqual(now.Payments, was.Payments)) {
 		if text := s.trades.mismatch(now); text != "" {
 			if err := confirm(business.Warning{Code: planning.PaymentMismatch, Message: text}); err != nil {
@@ -86,15 +80,22 @@ func (s *Payments) EditSale(ctx context.Context, e SaleEdit, confirm func(busine
 		}
 	}
 	_, err = s.core.Outbox.Once(ctx, planning.RequestKey{}, func() (*outbox.Result, error) {
-		if current, err := s.saleToEdit(PaymentRequest{Item: was.Item, Sale: was.Event.String()}); err != nil || !reflect.DeepEqual(current, was) {
-			return nil, cmp.Or[error](err, fault.New(planning.ItemChanged, "", "the sale has just changed; look at it again"))
+		for _, part := range parts {
+			current, err := s.saleToEdit(PaymentRequest{Item: part.Item, Sale: part.Event.String()})
+			if err != nil || !reflect.DeepEqual(current, part) {
+				return nil, cmp.Or[error](err, fault.New(planning.ItemChanged, "", "the sale has just changed; look at it again"))
+			}
 		}
-		return nil, s.core.WriteNotesAnd(nil, func(t *book.Tx) { storeEdit(t, was, now) })
+		return nil, s.core.WriteNotesAnd(nil, func(t *book.Tx) {
+			for i, part := range parts {
+				storeEdit(t, part, edited[i])
+			}
+		})
 	})
 	if err != nil {
 		return "", err
 	}
-	return words.Join(" ", s.describeEdit(was, now), s.unchangedParts(others)), nil
+	return words.Join(" ", s.describeEdit(was, edited), s.unchangedParts(others)), nil
 }
 
 // edited returns the sale after an edit. New payments have no id.
@@ -170,15 +171,20 @@ func storeEdit(t *book.Tx, was, now book.Trade) {
 	}
 }
 
-func (s *Payments) describeEdit(was, now book.Trade) string {
-	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(s.core.Signs(), now) + "."
+func (s *Payments) describeEdit(was book.Trade, parts []book.Trade) string {
+	var names []string
+	for _, part := range parts {
+		names = append(names, s.core.ItemName(part.Item))
+	}
+	now := totalOf(parts)
+	text := "The sale of " + words.Some(names, namedItemsMax, "and") + " is in your book as: " + DescribeSale(s.core.Signs(), now) + "."
 	if unpaid := Unpaid(now); !unpaid.IsZero() && now.TakenBack.IsZero() {
 		text += " " + s.core.Signs().Price(unpaid) + " is still to be paid."
 	}
 	if now.Name != was.Name && was.Name != "" {
 		text += " If a certificate names the earlier customer, print a new one."
 	}
-	return words.Join(" ", text, s.trades.CashReminder(now))
+	return words.Join(" ", text, s.trades.CashReminder(parts[0]))
 }
 
 // unchangedParts describes the other parts of a sale that an edit has left alone, or returns "".

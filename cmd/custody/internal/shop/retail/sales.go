@@ -208,6 +208,9 @@ func newSale(from book.Trade, line *stock.Item) SaleRecord {
 	if from.Part > 0 {
 		sale.Goods = part + " out of " + sale.Goods
 	}
+	if from.ReturnedPieces > 0 {
+		sale.Goods = telling.Count(int(from.ReturnedPieces), "piece") + " out of " + sale.Goods
+	}
 	if from.WithMember() {
 		sale.Party = from.Partner.String()
 	}

@@ -117,6 +117,7 @@ func (s *Service) noteDeliveries(p *planning.Plan, x *holding.Deliveries, lot *s
 	if err != nil {
 		return nil, err
 	}
+	x = x.With(h)
 	shelf := h.Shelf()
 	c := p.Change()
 	sharesNumber := slices.ContainsFunc(shelf, func(l *stock.Item) bool { return l.ID != lot.ID && l.Stock == lot.Stock })

@@ -23,6 +23,13 @@ const AllPiecesGo fault.Code = "all-pieces-go"
 // separate makes a release one of a part, if the sale names one. It returns that part, or nil if all goes.
 func (s *Service) separate(ctx context.Context, p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
 	part, err := partOf(p, to)
+	if err != nil && to.Purpose != "" {
+		shortage, readErr := s.core.Holdings.ExplainShortage(p.Goods, cmp.Or(to.Count, to.Part.GetCount()))
+		if shortage != nil {
+			return nil, shortage
+		}
+		err = cmp.Or(readErr, err)
+	}
 	if part == nil {
 		return nil, err
 	}

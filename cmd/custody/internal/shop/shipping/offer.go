@@ -141,7 +141,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
-	p.Obstacle = cmp.Or(checkTerm(n, o, p.Goods), CheckPart(p.Goods, o.Part))
+	p.Obstacle = cmp.Or(checkTerm(n, o, p.Goods), s.checkPartOfLot(p.Goods, o.Part))
 	s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
 		s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.InRepair)

@@ -55,6 +55,19 @@ func CheckPart(l *stock.Item, part *custodyv1.Portion) error {
 	}
 }
 
+// checkPartOfLot is CheckPart, but counts the parts of the lot that have come back if the item has too few pieces.
+func (s *Service) checkPartOfLot(l *stock.Item, part *custodyv1.Portion) error {
+	refusal := CheckPart(l, part)
+	if refusal == nil {
+		return nil
+	}
+	shortage, err := s.core.Holdings.ExplainShortage(l, part.Count)
+	if shortage == nil {
+		return cmp.Or(err, refusal)
+	}
+	return &business.Refusal{Refused: &client.Refused{Reason: ledger.PortionInvalid, Message: shortage.Error()}, Fault: shortage}
+}
+
 func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {
 	const orAll = ", or leave the part out to send all"
 	counted := m.Count > 1 && m.CountBasis != custodyv1.CountBasis_COUNT_BASIS_ESTIMATED

@@ -5,6 +5,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -92,7 +93,7 @@ type ReturnRequest struct {
 
 func takeBack(c *call, in ReturnRequest) (Result, error) {
 	return c.execute(func() (*planning.Batch, error) {
-		item, err := c.item(in.Item, stock.Gone, stock.Out)
+		item, err := c.item(in.Item, holding.ComingBack...)
 		if err != nil {
 			return nil, err
 		}

@@ -22,7 +22,7 @@ type form struct {
 	// fit sets the fields and first values of a form that depends on its item. It may be nil.
 	fit func(*visit, *filled) error
 	// complete adds what the form shows beside its fields. It also runs on a form that was sent, whose values it must keep.
-	// It may be nil.
+	// That form has been read by then, so a field that complete adds would be ignored; use fit. It may be nil.
 	complete func(*visit, *filled) error
 	// fromShipment marks a form that is part of a shipment's page, and has no page of its own.
 	fromShipment bool
@@ -97,7 +97,7 @@ var forms = []*form{
 	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
 		Note: "You sign that the goods are with you."},
 	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
-	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, complete: fitTakeBack, scope: anItem,
+	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, fit: fitTakeBack, scope: anItem,
 		Note: "It becomes your stock again. Its history shows the sale, and the time with the customer. " +
 			"The sale leaves your totals; your till keeps the refund. " +
 			"For a mistake, choose Change the sale or Void this sale instead.",
