@@ -3,6 +3,7 @@ package parse
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -347,17 +348,8 @@ func weightIn(tokens []token, bare bool) (micrograms uint64) {
 		if !t.isNumber || MassUnit(next.text) != "ct" && !isBare {
 			continue
 		}
-		number := t.text
-		if tokenAt(tokens, i-1).text == "/" && i >= 2 {
-			number = tokens[i-2].text + "/" + number
-			if whole := tokenAt(tokens, i-3); whole.isNumber && len(whole.text) == 1 {
-				number = whole.text + " " + number
-			}
-		} else if endsRange(tokens, i) {
-			return 0
-		}
-		weight, err := Weight(number, small)
-		if err != nil || micrograms != 0 {
+		weight := weightAt(tokens, i)
+		if weight == 0 || endsRange(tokens, i) || micrograms != 0 {
 			return 0
 		}
 		micrograms = weight
@@ -365,14 +357,45 @@ func weightIn(tokens []token, bare bool) (micrograms uint64) {
 	return micrograms
 }
 
-// endsRange reports whether a number is the second of "0.5-0.6", "1-2" or "0.5 to 0.6". Tokens have no hyphens.
-func endsRange(tokens []token, at int) bool {
-	before, number := tokenAt(tokens, at-1), tokens[at].text
-	if before.text == "to" {
-		return tokenAt(tokens, at-2).isNumber || MassUnit(tokenAt(tokens, at-2).text) == "ct"
+// weightAt reads the number or fraction that ends at a token as carats. It returns 0 if the weight is unclear.
+func weightAt(tokens []token, at int) (micrograms uint64) {
+	number := tokens[at].text
+	if tokenAt(tokens, at-1).text == "/" && at >= 2 {
+		number = tokens[at-2].text + "/" + number
+		if whole := tokenAt(tokens, at-3); whole.isNumber && len(whole.text) == 1 {
+			number = whole.text + " " + number
+		}
 	}
-	isSmallerDigit := len(before.text) == 1 && before.text <= number[:1]
-	return before.isNumber && (strings.Contains(before.text, ".") || isSmallerDigit && tokenAt(tokens, at-2).text != "x" && before.text != number)
+	micrograms, err := Weight(number, small)
+	if err != nil || mayBeThousands.MatchString(number) {
+		return 0
+	}
+	return micrograms
+}
+
+// mayBeThousands matches a number such as "10,000", whose comma may stand before decimals or between thousands.
+var mayBeThousands = lazyregexp.New(`^[1-9]\d*,\d{3}$`)
+
+// endsRange reports whether a number is the last of "0.5-0.6", "5-30", "0.5 to 0.6" or "1/4-1/2". Tokens have no hyphens.
+func endsRange(tokens []token, at int) bool {
+	isFraction := tokenAt(tokens, at-1).text == "/"
+	if isFraction {
+		at -= 2
+	}
+	before, earlier := tokenAt(tokens, at-1), tokenAt(tokens, at-2)
+	switch {
+	case before.text == "to":
+		return earlier.isNumber || MassUnit(earlier.text) == "ct"
+	case !before.isNumber:
+		return false
+	case isFraction: // "1 1/2" is one number
+		return earlier.text == "/"
+	case strings.ContainsAny(before.text, ".,"):
+		return true
+	}
+	low, _ := strconv.ParseFloat(before.text, 64)
+	high, _ := strconv.ParseFloat(strings.ReplaceAll(tokens[at].text, ",", "."), 64)
+	return low < high && earlier.text != "x"
 }
 
 // countBefore finds "12" before "round diamonds", if it begins the clause.

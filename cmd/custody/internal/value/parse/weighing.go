@@ -184,3 +184,20 @@ func (s sentence) mayBeNoWeight(i int) bool {
 	}
 	return len(s) > 2 && slices.Contains(wireGauges, s[i].first()) || next.is(traitTerm, lookTerm) || s.at(i-1).is(stoneTerm, traitTerm)
 }
+
+// CaratsIn returns the different weights in carats that a text gives, in micrograms. A weight that cannot be read is 0.
+// The end of a range, as in "5-30 ct", is no weight.
+func CaratsIn(text string) (weights []uint64, hasRange bool) {
+	tokens := tokenize(text)
+	for i, t := range tokens {
+		switch {
+		case !t.isNumber || MassUnit(tokenAt(tokens, i+1).text) != "ct":
+		case endsRange(tokens, i):
+			hasRange = true
+		default:
+			weights = append(weights, weightAt(tokens, i))
+		}
+	}
+	slices.Sort(weights)
+	return slices.Compact(weights), hasRange
+}
