@@ -172,6 +172,7 @@ func areDifferentMetals(a, b *column) bool {
 func (b *bill) refuseRivals(first, second *column) {
 	b.fail(first, "the same weight as in "+second.name()+"; otherwise keep one of the two columns as a note")
 	b.fail(second, "the same weight as in "+first.name())
+	b.rivalWeights = append(slices.Clip(b.rivalWeights), [2]*column{first, second})
 }
 
 var weighsLabels = map[string]string{

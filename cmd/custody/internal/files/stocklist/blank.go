@@ -2,12 +2,16 @@ package stocklist
 
 import (
 	"io"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 )
 
 // BlankFile is the usual name of the workbook that WriteBlank writes.
 const BlankFile = "stock-list.xlsx"
+
+// blankAdvice is the header of the workbook's sheet Help, by which the reader knows that sheet.
+const blankAdvice = "Use one row for each piece, and leave empty what you do not know."
 
 // blankColumns has each header, and what goes under it.
 var blankColumns = [][]string{
@@ -36,9 +40,11 @@ func WriteBlank(w io.Writer) error {
 	for _, c := range blankColumns {
 		stock.Columns = append(stock.Columns, sheet.Column{Header: c[0]})
 	}
-	help := sheet.Table{Name: "Help", Columns: []sheet.Column{{Header: "Use one row for each piece, and leave empty what you do not know."}}}
+	help := sheet.Table{Name: "Help", Columns: []sheet.Column{{Header: blankAdvice}}}
 	for _, c := range blankColumns {
 		help.Rows = append(help.Rows, []string{c[0] + ": " + c[1]})
 	}
 	return sheet.WriteTables(w, stock, help)
 }
+
+func (t *table) isHelpOfBlank() bool { return slices.Contains(t.headers(), blankAdvice) }

@@ -176,7 +176,10 @@ func (r *rowCells) speaksOfTreatment() bool {
 func (r *rowCells) treatedCellBeyond(codes []string) *column {
 	isRecorded := slices.ContainsFunc(codes, func(code string) bool { return code != "N" })
 	for _, c := range r.columns {
-		text, _ := r.raw(c)
+		text, isAnswered := r.raw(c)
+		if isAnswered && c.plays("treatment") && parse.Empty(text) { // "Treated" still holds if the shop does not know how
+			text = r.cells.Cell(c.index)
+		}
 		cannotSpeakOfTreatment := (len(text) < 2 || !strings.ContainsFunc(text, unicode.IsLetter)) && c.topics == 0 || c.plays("metal")
 		if cannotSpeakOfTreatment {
 			continue

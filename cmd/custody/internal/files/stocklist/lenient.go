@@ -37,7 +37,7 @@ func (start reading) readLeniently() *reading {
 			r.settleQuestions(questions)
 			return r
 		}
-		start.unread = slices.Concat(start.unread, dispensable)
+		start.unread, start.rivalWeights = slices.Concat(start.unread, dispensable), r.rivalWeights
 		for _, c := range dispensable {
 			if c.plays("stones") { // its weight must not go to another stone
 				start.unreadGroups = append(slices.Clip(start.unreadGroups), c.role.slot)
@@ -119,6 +119,12 @@ func (r *reading) settleQuestions(questions []*Question) {
 		if p.Column > 0 && p.Column <= len(r.columns) {
 			troubled = append(troubled, r.columns[p.Column-1])
 		}
+	}
+	for _, pair := range r.rivalWeights {
+		if !IsTyped(r.answer) {
+			r.mark(Competing, r.cite(pair[0])+" and "+r.cite(pair[1])+" weigh the same thing; keep one of the two columns as a note")
+		}
+		troubled = slices.DeleteFunc(troubled, func(c *column) bool { return slices.Contains(pair[:], c) })
 	}
 	for _, c := range troubled {
 		text, cell := r.cells.Cell(c.index), r.cite(c)

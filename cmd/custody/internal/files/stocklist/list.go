@@ -224,7 +224,7 @@ func (l *List) chooseTables() {
 		l.tables = []*table{slices.MaxFunc(all, func(a, b *table) int { return a.rowsCount - b.rowsCount })}
 	}
 	for _, t := range all {
-		if !slices.Contains(l.tables, t) && t.rowsCount > 0 {
+		if !slices.Contains(l.tables, t) && t.rowsCount > 0 && !t.isHelpOfBlank() {
 			l.Preview.warn(Place{t.sheet.Name, t.headerLine}, "sheet left out: it is hidden or has no weights", "")
 		}
 	}

@@ -25,7 +25,7 @@ func (r looseReader) settleParcel() {
 	g, weight := r.Register, r.column("carat")
 	_, count := r.cell("pieces")
 	_, name := r.cell("name")
-	isNamedAsLot := g.Form == single && count == "" && len(name) < 2*nameBytesMax && lotWord.MatchString(name) && r.mapping.Rows != Stones
+	isNamedAsLot := g.Form == single && count == "" && namesLot(name) && r.mapping.Rows != Stones
 	if isNamedAsLot {
 		g.Form = bulk
 	}
@@ -88,6 +88,39 @@ func (r looseReader) checkSize() {
 	d.LengthUm, d.WidthUm, d.HeightUm = 0, 0, 0
 	if !soMuch && g.OutsideIds == nil {
 		g.Form, g.Count = bulk, 0
+	}
+}
+
+// checkName holds the weight and count of loose stones against the weights and sizes in their name.
+func (r looseReader) checkName() {
+	g := r.Register
+	if IsTyped(r.answer) || r.isExported() || g.OutsideIds != nil { // a laboratory has counted and weighed the stone
+		return
+	}
+	for _, c := range r.columns {
+		if !c.plays("name") && !c.means("name") {
+			continue
+		}
+		name := r.text(c)
+		weights, hasRange := parse.CaratsIn(name)
+		if len(weights) > 1 {
+			r.doubtCell(UnclearAmount, c)
+		}
+		speaksOfSeveral := func() bool { return namesLot(name) || parse.Several(name) || hasRange && weights != nil }
+		isCountedInName := func() bool {
+			return slices.ContainsFunc(c.stonesIn(name), func(p parse.Part) bool { return p.Count > 1 })
+		}
+		switch {
+		case g.Form == bulk:
+		case outweighsSizesIn(name, g.Mass.Micrograms, g.Count):
+			r.doubtCell(UnlikelySize, c)
+			g.Form, g.Count, r.looks = bulk, 0, Parcels
+		case g.Form == single && speaksOfSeveral():
+			r.doubtCell(UnclearAmount, c)
+		case r.each && speaksOfSeveral() && !isCountedInName(): // the quantity counts lots, and not stones
+			r.doubtCell(UnclearAmount, c)
+			g.Form, g.Count = bulk, 0
+		}
 	}
 }
 
@@ -241,6 +274,7 @@ func (r looseReader) readLoose() {
 	growthQuestions := r.readGrowthWords()
 	r.readOrigin()
 	r.checkSize()
+	r.checkName()
 	r.readDescriptions()
 	tradeReader{r.reading}.readPrice()
 	tradeReader{r.reading}.readPurchase()

@@ -227,6 +227,8 @@ func TestBlankWorkbookIsReadWithoutQuestions(t *testing.T) {
 			t.Error(err)
 		} else if got := factsOf(l); got != want {
 			t.Errorf("%s gets %s", how, got)
+		} else if slices.ContainsFunc(l.Preview.Warnings, func(w *Warning) bool { return len(w.Examples) > 0 && w.Examples[0].Sheet == "Help" }) {
+			t.Errorf("%s is warned of the sheet Help", how)
 		}
 	}
 }

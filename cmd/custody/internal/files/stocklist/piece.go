@@ -578,6 +578,7 @@ func (b registrar) describeLoose() {
 	}
 	looseReader{b.reading}.readMeasurements()
 	looseReader{b.reading}.checkSize()
+	looseReader{b.reading}.checkName()
 	if proto.Size(g.Description) == 0 {
 		g.Description = nil
 	}
@@ -658,5 +659,6 @@ func (b registrar) countCenterStone(s *stoneLine) {
 	})
 	if !hasOtherKind && !isCountedOrPlural && !slices.ContainsFunc(b.names(), twoOfAKind.MatchString) {
 		s.Count = 1
+		b.assume("pieces", "a center stone is one stone", unsaid, nil)
 	}
 }

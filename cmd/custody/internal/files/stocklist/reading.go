@@ -62,6 +62,8 @@ type reading struct {
 	stoneGroups  []string  // of the lines of the bill that are no metal
 	cited        []*column // whose cells a doubt is about
 
+	rivalWeights [][2]*column // pairs of columns that weigh the same thing, and differ
+
 	skip      string // why the row is no stock
 	partly    []*column
 	problems  []*Problem

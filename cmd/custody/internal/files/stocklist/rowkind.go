@@ -208,4 +208,7 @@ func (b *bill) settleLoose() {
 	}
 }
 
-var lotWord = lazyregexp.New(`(?i)\b(lots?|pcs|pieces|set of|strands?|beads)\b|[\d ]td?w\b`)
+var lotWord = lazyregexp.New(`(?i)\b(lots?|pcs|pieces|set of|strands?|beads)\b|[\d .]t(d?w|wt|otal)\b`)
+
+// namesLot reports whether a name speaks of a lot or a total weight. Longer texts use such words for other things.
+func namesLot(name string) bool { return len(name) < 2*nameBytesMax && lotWord.MatchString(name) }

@@ -61,6 +61,7 @@ func (b billChecker) check() {
 	b.checkPlaces()
 	b.checkStyleNames()
 	b.dropSharedAmounts()
+	b.checkSplitGroups()
 	b.checkOtherCells()
 	b.checkStatedAmounts()
 	b.settleRivalFineness()
@@ -205,11 +206,31 @@ func sizeAllows(size [3]uint32, micrograms uint64, count uint32) (soMuch, soLitt
 	return carats <= heaviestStone*cube(slices.Max(size[:])), carats >= lightestStone*cube(shortest)
 }
 
+var sizeInText = lazyregexp.New(`(?i)(\d*[.,]?\d+ ?(mm)? ?[x×*] ?){0,2}\d*[.,]?\d+ ?mm\b`)
+
+// outweighsSizesIn reports whether a text has sizes, such as "8x6 mm", and stones of none of them can weigh so much.
+func outweighsSizesIn(text string, micrograms uint64, count uint32) bool {
+	const heaviestCutStone = 0.02 // carats for each cubed millimeter of a box that is as deep as it is wide
+	var caratsMax float64
+	for _, found := range sizeInText.FindAllString(text, -1) {
+		size, _ := parse.Measurements(found) // a size that cannot be read is 0, and proves nothing
+		slices.Sort(size[:])
+		length, width := float64(size[2])/1000, float64(cmp.Or(size[1], size[2]))/1000
+		caratsMax = max(caratsMax, heaviestCutStone*length*width*width*float64(max(count, 1)))
+	}
+	return caratsMax > 0 && float64(micrograms)/parse.MicrogramsPerCarat > caratsMax
+}
+
 // checkSetSize leaves the weight of a group's stones unknown if their size rules it out.
 func (b billChecker) checkSetSize(c *column) {
 	size, _ := parse.Measurements(b.text(c)) // a sieve size or a range proves nothing
 	lines := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.slot != c.use.Group })
 	if len(lines) != 1 || c.use.Group == "" && b.mapping.Rows == Mixed { // there it may be the size of a ring
+		return
+	}
+	// Further rows and further counts add stones of other sizes to the line.
+	counts := slices.DeleteFunc(slices.Clone(b.byRole["pieces"]), func(o *column) bool { return o.role.slot != c.use.Group || b.text(o) == "" })
+	if len(b.more) > 0 || len(counts) > 1 {
 		return
 	}
 	s := lines[0]
@@ -255,6 +276,30 @@ func (b billChecker) dropSharedAmounts() {
 			if hasAmount(s.Part) && (isInColumn || isInText) {
 				b.dropAmounts(s)
 			}
+		}
+	}
+}
+
+// checkSplitGroups finds stones that one group only counts, and that the weight of another group may include.
+// Only that weight is then recorded, since it holds either way.
+func (b billChecker) checkSplitGroups() {
+	for _, c := range b.byRole["pieces"] {
+		isOnlyCounted := func(s *stoneLine) bool { return s.slot == c.role.slot && s.Count > 0 && s.Micrograms == 0 }
+		at := slices.IndexFunc(b.stones, isOnlyCounted)
+		if at < 0 || b.text(c) == "" {
+			continue
+		}
+		counted := b.stones[at]
+		hasOwnWeights := slices.ContainsFunc(b.byRole["carat"], func(other *column) bool { return other.role.slot == counted.slot })
+		weighed := slices.IndexFunc(b.stones, func(s *stoneLine) bool {
+			isCenterBesideOthers := isCenter(s.slot) && (s.Count > 0 || counted.slot == "side")
+			areToldApart := isCenterBesideOthers || s.byName && counted.byName || hasOwnWeights && s.Count > 0
+			return s.Micrograms > 0 && s.SameKind(counted.Part) && !areToldApart
+		})
+		if weighed >= 0 {
+			b.doubt(UnclearAmount, b.cite(c)+" may count stones that another group weighs; if so, put both columns into one group")
+			b.stones[weighed].Count = 0
+			b.stones = slices.DeleteFunc(b.stones, func(s *stoneLine) bool { return isOnlyCounted(s) && s.SameKind(counted.Part) })
 		}
 	}
 }

@@ -25,7 +25,8 @@ type Tally struct {
 	Doubtful int             // good rows that are not sure
 	Trials   map[RowKind][]Trial
 
-	troubled map[int]int // cells that could not be read, by the number of their column
+	troubled map[int]int    // cells that could not be read, by the number of their column
+	rivals   map[int]string // the header of a column that gives other weights for the same thing, by the same number
 }
 
 // Trial is one row as it would be recorded, beside its cells.
@@ -40,6 +41,7 @@ const trialsMax = 4
 func (t *Tally) add(r *reading) {
 	if t.Looks == nil {
 		*t = Tally{Looks: map[RowKind]int{}, Kinds: map[RowKind]int{}, Trials: map[RowKind][]Trial{}, troubled: map[int]int{}}
+		t.rivals = map[int]string{}
 	}
 	kind := kindOfGoods(r.Register)
 	hasBecomePiece := r.mapping.Rows == Mixed && kind == Pieces && r.looks.isLoose() && len(r.problems) == 0
@@ -49,6 +51,9 @@ func (t *Tally) add(r *reading) {
 	t.Looks[r.looks]++
 	for _, c := range r.unread {
 		t.troubled[c.number]++
+	}
+	for _, pair := range r.rivalWeights {
+		t.rivals[pair[0].number], t.rivals[pair[1].number] = pair[1].name(), pair[0].name()
 	}
 	for _, p := range r.problems {
 		if p.Column > 0 && p.Column <= len(r.columns) {
@@ -107,7 +112,8 @@ type MappedColumn struct {
 	// Units are those that the column can have, and UsedUnit is the one that cells without a unit are read in.
 	Units    []Option
 	UsedUnit string
-	Troubled int // cells that could not be read
+	Troubled int    // cells that could not be read
+	Rival    string // the header of a column that gives other weights for the same thing
 }
 
 // Sample is a cell with its reading, which is empty if the cell is taken as it stands.
@@ -120,6 +126,7 @@ func (l *List) MappedColumns() (all []MappedColumn) {
 			continue
 		}
 		m := MappedColumn{ColumnUse: c.use, Number: c.number, Header: shorten(c.name(), 60), UsedUnit: t.usedUnit(c), Troubled: l.Tally.troubled[c.number]}
+		m.Rival = shorten(l.Tally.rivals[c.number], 60)
 		m.Letter, _ = excelize.ColumnNumberToName(c.index + 1) // a Mapping has fewer columns than a workbook
 		if len(l.tables) > 1 {
 			m.Sheet = t.sheet.Name

@@ -69,6 +69,9 @@ func (r looseReader) treatmentsIn(c *column) []string {
 func (r *reading) answeredTreatments(answer, key, which string) []string {
 	if answer != "" && parse.Empty(answer) {
 		r.warn("no treatment is recorded for the stones "+which, "")
+		if answer != "none" && !IsTyped(r.answer) { // the ledger cannot say that stones are treated without saying how
+			r.mark(UnclearTreatment, "the stones "+which)
+		}
 		return nil
 	}
 	codes, err := parse.Treatments(answer)

@@ -1,0 +1,123 @@
+package stocklist
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// All lists in this file are made up.
+
+// checkOutcomes reads each list with some changes to its proposed mapping, and compares the outcome.
+func checkOutcomes(t *testing.T, cases [][3]string) {
+	t.Helper()
+	for _, c := range cases {
+		l := readVersion4(t, c[0], strings.FieldsFunc(c[1], func(r rune) bool { return r == ';' })...)
+		if got, _, _ := strings.Cut(outcomeOf(l), " asks:"); got != c[2] {
+			t.Errorf("%q with %s\n got  %s\n want %s", c[0], c[1], got, c[2])
+		}
+	}
+}
+
+func TestStonesInTwoGroupsAreNotRecordedTwice(t *testing.T) {
+	t.Parallel()
+	const (
+		ring     = "Name,Metal,Diamond weight,No. of diamonds\nRing,14K,0.5,12"
+		doubtful = "piece: gold 585 ?; natural diamond 0.50 ct; other parts unknown #unclear-amount"
+	)
+	checkOutcomes(t, [][3]string{
+		{ring, "", "piece: gold 585 ?; 12 natural diamond 0.50 ct"},
+		{ring, "group.4=", doubtful},
+		{ring, "group.4=side", doubtful},
+		{ring, "group.3=center", doubtful},
+		{ring, "group.3=2;group.4=3", doubtful},
+		{"Name,Metal,Diamond Wt,Diamond Count,Diamond Count.1\nRing,14K,0.5,10,2", "group.5=2", doubtful},
+		{ring, "group.3=center;group.4=side", "piece: gold 585 ?; 1 natural diamond 0.50 ct; 12 natural diamond ?"},
+		{"Name,Metal,Ruby weight,No. of diamonds\nRing,14K,0.5,12", "", "piece: gold 585 ?; natural ruby 0.50 ct; 12 natural diamond ?"},
+	})
+}
+
+func TestNamesOfLooseStonesAreHeldAgainstTheirAmounts(t *testing.T) {
+	t.Parallel()
+	const stones = "rows=stones"
+	checkOutcomes(t, [][3]string{
+		// A total weight is not that of one stone.
+		{"Name\n40 Ct Twt Spinel Round", stones, "bulk 8 natural spinel #unknown-words"},
+		{"Name\nSpinel 40 ct total weight", stones, "bulk 8 natural spinel"},
+		{"Name,Carat\nSpinel lot,40", stones, "single 8 natural spinel #unclear-amount"},
+		{"Name,Qty\nSpinel lot 40 ct,3", "quantity=each;parcels=each", "bulk 24 natural spinel #unclear-amount"},
+
+		// Neither is a weight that the size rules out.
+		{"Name\n40 ct Spinel Round 2 to 3 mm", stones, "bulk 8 natural spinel #unlikely-size"},
+		{"Name,Carat\nSpinel Oval 8x6 mm,10", stones, "bulk 2 natural spinel #unlikely-size"},
+		{"Name\n1.5 ct Spinel Oval 8 mm x 6 mm", stones, "single 0.3 natural spinel"},
+		{"Name\n1 ct Diamond SI1 6.5mm", stones, "single 0.2 natural diamond"},
+		{"Name\n1 ct Diamond 6.4-6.5x4.0 mm", stones, "single 0.2 natural diamond"},
+
+		// The end of a range is no weight, and several weights are a doubt.
+		{"Name\nSpinel 5-30 cts", stones, "bad:2:0"},
+		{"Name\n\"10,000 cts Spinel\"", stones, "bad:2:0"},
+		{"Name\nSpinel 1/4-1/2 ct", stones, "bad:2:0"},
+		{"Name\nSpinel 1 1/2 ct", stones, "single 0.3 natural spinel"},
+		{"Name\nSpinel 400 ct (5-30 cts)", stones, "single 80 natural spinel #unclear-amount"},
+		{"Name\n400 ct Spinel Lot 5-30 cts", stones, "bulk 80 natural spinel #unclear-amount"},
+		{"Name\n400 ct Spinel Lot 2 ct", stones, "bulk 80 natural spinel #unclear-amount"},
+	})
+}
+
+func TestSizeOfSomeStonesDoesNotLimitTheWeightOfAll(t *testing.T) {
+	t.Parallel()
+	const (
+		header = "SKU,Metal,Diamond Wt,Diamond Size (mm),Diamond Count"
+		pieces = "rows=pieces"
+	)
+	checkOutcomes(t, [][3]string{
+		{header + "\nE,14K,1.2,1.0,10\n,,,5.2,2", pieces, "E piece: gold 585 ?; 12 natural diamond 1.20 ct"},
+		{header + ",Diamond Count.1\nE,14K,1.2,1.0,10,2", pieces + ";group.3=diamond;group.4=diamond;group.5=diamond;group.6=diamond", "E piece: gold 585 ?; 12 natural diamond 1.20 ct"},
+		{header + "\nE,14K,1.2,1.0,10", pieces, "E piece: gold 585 ?; 10 natural diamond ? #unlikely-size"},
+	})
+}
+
+func TestTreatedStonesStayDoubtfulUntilTheTreatmentIsNamed(t *testing.T) {
+	t.Parallel()
+	for _, list := range []string{
+		"Stone,Carat,Treatment\nRuby,1,", "Stone,Carat,Treatment\nDiamond,1,", "Name,Treatment\nRuby 1 ct,", "Name,Metal,Stone,Treatment\nRing,14K,Ruby,",
+	} {
+		for _, cell := range []string{"Treated", "Yes"} {
+			for answer, wantDoubtful := range map[string]int{"": 1, unknownAnswer: 1, "heated": 0} {
+				l := readVersion4(t, list+cell, "treatment:"+cell+"="+answer)
+				if l.Tally.Doubtful != wantDoubtful {
+					t.Errorf("%q with the answer %q: got %s", list+cell, answer, factsOf(l))
+				}
+			}
+		}
+	}
+	checkOutcomes(t, [][3]string{
+		{"Name,Metal,Stone,Treatment\nRing,14K,Ruby,Treated", "treatment:treated ruby=unknown", "piece: gold 585 ?; natural ruby ? #unclear-treatment"},
+		{"Stone,Carat,Treatment\nRuby,1,Yes", "treatment:Treatment=unknown", "single 0.2 natural ruby #unclear-treatment"},
+	})
+}
+
+func TestCountOfCenterStoneIsAnAssumption(t *testing.T) {
+	t.Parallel()
+	for list, want := range map[string]bool{
+		"Name,Qty,Metal,Center Stone\nRing,1,14K,Ruby":                      true,
+		"Name,Qty,Metal,Center Stone,Center Stone Count\nRing,1,14K,Ruby,1": false,
+	} {
+		assumed := readVersion4(t, list).Preview.Assumptions
+		if got := slices.ContainsFunc(assumed, func(a Assumption) bool { return a.About == "pieces" }); got != want {
+			t.Errorf("%q: got %+v", list, assumed)
+		}
+	}
+}
+
+func TestRivalWeightsNameEachOther(t *testing.T) {
+	t.Parallel()
+	l := readVersion4(t, "Name,Metal,First (g),Second (g)\nRing,14K,3,4", "column.3=metal-weight", "column.4=metal-weight", "unit.3=g", "unit.4=g")
+	if got := outcomeOf(l); got != "piece: gold 585 ? #competing" {
+		t.Errorf("got %s", got)
+	}
+	if columns := l.MappedColumns(); columns[2].Rival != "Second (g)" || columns[3].Rival != "First (g)" || columns[1].Rival != "" {
+		t.Errorf("got %+v", columns)
+	}
+}
