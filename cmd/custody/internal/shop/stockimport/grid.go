@@ -55,6 +55,14 @@ func sectionOf(e stocklist.Entry) GridSection {
 	return Reviewed
 }
 
+// shownSection returns the section that the row stands under on its page. An edit that was not saved needs a look.
+func (r GridRow) shownSection() GridSection {
+	if r.Rejection != "" {
+		return NeedsLook
+	}
+	return r.Section
+}
+
 // Edited reports whether the shop has changed the materials.
 func (r GridRow) Edited() bool { return r.Answer != "" && r.Answer != stocklist.Confirmed }
 
@@ -152,7 +160,7 @@ func (g *Grid) Page(search string, number int) GridPage {
 		r := &g.rows[i]
 		if strings.Contains(r.search, search) {
 			found = append(found, r)
-			p.Counts[r.Section]++
+			p.Counts[r.shownSection()]++
 		}
 		if sectionOf(r.Entry) == NeedsLook {
 			p.Unsure++
@@ -164,8 +172,11 @@ func (g *Grid) Page(search string, number int) GridPage {
 	p.Last = max((len(found)+GridPageRows-1)/GridPageRows, 1)
 	p.Number = min(max(number, 1), p.Last)
 	for _, r := range found[(p.Number-1)*GridPageRows : min(p.Number*GridPageRows, len(found))] {
-		p.Rows = append(p.Rows, *r)
+		shown := *r
+		shown.Section = r.shownSection()
+		p.Rows = append(p.Rows, shown)
 	}
+	slices.SortStableFunc(p.Rows, func(a, b GridRow) int { return cmp.Compare(a.Section, b.Section) })
 	return p
 }
 

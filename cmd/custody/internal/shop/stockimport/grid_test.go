@@ -54,6 +54,9 @@ func TestEditChangesOneRowOrIsRejected(t *testing.T) {
 		if rejected := want == ""; !strings.Contains(r.Bill, want) || rejected != (p.RejectedOn == 1) || rejected != (len(saved) == 0) {
 			t.Errorf("%v: %q, %q, saved %v", part, r.Bill, r.Rejection, saved)
 		}
+		if (r.Section == NeedsLook) != (r.Rejection != "") {
+			t.Errorf("%v stands under %s", part, r.Section)
+		}
 		if before[0].Stock != "A-3" || p.Rows[2].Bill != before[2].Bill {
 			t.Errorf("%v: first is %s, and the other ring is %s", part, before[0].Stock, p.Rows[2].Bill)
 		}

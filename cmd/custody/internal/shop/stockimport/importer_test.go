@@ -68,7 +68,7 @@ func (s *shop) newBook() {
 
 func (s *shop) plan(content string) *Plan {
 	s.t.Helper()
-	answers := stocklist.Answers{stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD"}
+	answers := stocklist.Answers{stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD", stocklist.KeyConfirm: "all"}
 	file, err := stocklist.Open("made-up.csv", []byte(content), answers)
 	s.must(err)
 	list, err := file.Read(answers)
@@ -201,5 +201,31 @@ func TestImportThroughANodeThatShowsNothing(t *testing.T) {
 	elsewhere := s.run(s.plan(list))
 	if first.Registered != 3 || again.Already != 3 || elsewhere.Already != 3 {
 		t.Errorf("first %+v, again %+v, on another computer %+v", first, again, elsewhere)
+	}
+}
+
+// A supplier is noted at once for goods without a purchase. Other goods may have been bought again, so the shop is asked.
+func TestNewSupplierColumnReachesKnownGoods(t *testing.T) {
+	for _, c := range []struct {
+		header, row string
+		isAsked     bool
+	}{
+		{"sku,ct,color,pieces", "A1,2,G,10", false},
+		{"sku,name,metal,gross weight (g),in stock", "A1,chain,14K,2,3", false},
+		{"sku,ct,color,invoice", "A1,1,G,4411", true},
+		{"sku,name,metal,gross weight (g),cost", "A1,chain,14K,2,500", true},
+	} {
+		s := newShop(t)
+		s.run(s.plan(c.header + "\n" + c.row))
+		later := c.header + ",supplier\n" + c.row + ",Example Gems"
+		plan := s.plan(later)
+		if isAsked := len(plan.Changed) == 1 && plan.Changed[0].IsUsual(Correction); isAsked != c.isAsked {
+			t.Errorf("%s: a correction is offered: %t, want %t", c.header, isAsked, c.isAsked)
+		}
+		s.run(plan)
+		purchase := s.plan(later).index.items[0].purchase
+		if isNoted := purchase != nil && purchase.Name == "Example Gems"; isNoted == c.isAsked {
+			t.Errorf("%s: got the purchase %+v", c.header, purchase)
+		}
 	}
 }
