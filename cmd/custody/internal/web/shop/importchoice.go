@@ -12,6 +12,8 @@ import (
 type importChoices struct {
 	Rows  site.Excerpt[stockimport.Change]
 	Usual map[string]int // the number of rows that each choice for all applies to
+	// OffersDelivery says that a row can be recorded as a delivery, which loose stones cannot.
+	OffersDelivery bool
 }
 
 // askChoices asks about the differences that no update covers.
@@ -24,15 +26,17 @@ func (t *task) askChoices(i *stockimport.Import) error {
 	}
 	shown := make([]stockimport.Change, len(rows))
 	usual := map[string]int{}
+	offersDelivery := false
 	for n, c := range rows {
 		shown[n] = *c
 		for _, choice := range c.Choices {
+			offersDelivery = offersDelivery || choice == stockimport.Delivery || choice == stockimport.Addition
 			if c.IsUsual(choice) {
 				usual[string(choice)]++
 			}
 		}
 	}
-	answer, err := t.ask(t.Ctx, prompt{Choices: &importChoices{site.FirstOf(shown, listedMax), usual}})
+	answer, err := t.ask(t.Ctx, prompt{Choices: &importChoices{site.FirstOf(shown, listedMax), usual, offersDelivery}})
 	if err != nil {
 		return err
 	}
