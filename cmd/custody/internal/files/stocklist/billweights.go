@@ -172,7 +172,7 @@ func (b weightReader) placeTotalWeight() {
 		b.stones = append(b.stones, &stoneLine{Part: *c.role.stone})
 		b.stones[len(b.stones)-1].Micrograms = total
 	case known == 0:
-		stoneReader{b.bill}.placeUnnamed([]*stoneLine{{Part: parse.Part{Micrograms: total}, mayShare: true}}, 0)
+		stoneReader(b).placeUnnamed([]*stoneLine{{Part: parse.Part{Micrograms: total}, mayShare: true}}, 0)
 	case total > known+slack:
 		b.doubt(UnnamedParts, b.cite(c))
 	case total+slack < known || unweighed != nil:

@@ -382,11 +382,11 @@ func (r looseChecker) checkLooseWords() {
 			r.doubtCell(OtherKind, c)
 		}
 	}
-	tradeReader{r.reading}.checkOwnerHints()
+	tradeReader(r).checkOwnerHints()
 	if g.Nature == natural {
 		r.askAboutSilentTreatments()
 	}
-	looseReader{r.reading}.takeNamedColor()
+	looseReader(r).takeNamedColor()
 }
 
 // checkNamedAmounts holds the kind, count and weight in the name against those of the columns.

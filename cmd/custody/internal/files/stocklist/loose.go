@@ -264,7 +264,7 @@ func (r looseReader) readLoose() {
 	r.readWeight()
 	r.readPieces()
 	r.settleParcel()
-	kindReader{r.reading}.readKind()
+	kindReader(r).readKind()
 	r.readGrades()
 	r.readOverallGrade()
 	r.readMeasurements()
@@ -276,19 +276,19 @@ func (r looseReader) readLoose() {
 	r.checkSize()
 	r.checkName()
 	r.readDescriptions()
-	tradeReader{r.reading}.readPrice()
-	tradeReader{r.reading}.readPurchase()
+	tradeReader(r).readPrice()
+	tradeReader(r).readPurchase()
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
 	r.readStage()
-	looseChecker{r.reading}.checkUnconfirmedColumns()
+	looseChecker(r).checkUnconfirmedColumns()
 	for _, q := range growthQuestions { // the ledger has no loose stones of unknown nature
-		if !(looseChecker{r.reading}).asksAbout(q.column) {
+		if !looseChecker(r).asksAbout(q.column) {
 			r.ask(q.column, "to be told whether these stones are natural", q.Question)
 		}
 	}
-	looseChecker{r.reading}.checkLooseWords()
-	tradeReader{r.reading}.readOwner()
+	looseChecker(r).checkLooseWords()
+	tradeReader(r).readOwner()
 	typedgoods.SetStage(r.Register)
 	if proto.Size(r.Register.Description) == 0 {
 		r.Register.Description = nil
@@ -390,11 +390,11 @@ func (r looseReader) readOrigin() {
 		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
 	}
 	columns := slices.Concat(r.byField["origin"], r.byField["cultivated"])
-	if c := (originReader{r.reading}).originColumn(columns, r.Register.Nature); c != nil {
-		origin = cmp.Or(originReader{r.reading}.statedOrigin(c), origin)
+	if c := originReader(r).originColumn(columns, r.Register.Nature); c != nil {
+		origin = cmp.Or(originReader(r).statedOrigin(c), origin)
 	}
 	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
-	originReader{r.reading}.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
+	originReader(r).nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
 }
 
 // captionOn returns the nearest caption that speaks of a topic, or nil.

@@ -140,7 +140,7 @@ func (b billEditor) replaceMaterials(text string, originsShown bool) bool {
 		}
 		b.metals = append(b.metals, line)
 	}
-	metalReader{b.bill}.settleMetals()
+	metalReader(b).settleMetals()
 	b.stones = nil
 	for _, part := range parts {
 		kept := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool { return !s.SameKind(part) || slices.Contains(b.stones, s) })
