@@ -33,7 +33,7 @@ type Action struct {
 	Openings string
 	// Prefer decides between items that fit one name.
 	Prefer []stock.State
-	// InLot says that the plan finds the right part of a lot itself, so that Run does not warn of other pieces.
+	// InLot says that the plan finds the right part of a lot itself. Run then warns of the pieces beside that part.
 	InLot bool
 	// Scripted, if set, returns the sentence that released scripts know, with %s for the item's id.
 	Scripted func(*outbox.Result) string
@@ -88,6 +88,13 @@ func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*sho
 			p, err := plan(s, t)
 			if err != nil {
 				return nil, err
+			}
+			if c.InLot {
+				left, err := s.Holdings.One(item, p.Item)
+				if err != nil {
+					return nil, err
+				}
+				a.WarnOfOtherPieces(left)
 			}
 			plans = append(plans, p)
 		}

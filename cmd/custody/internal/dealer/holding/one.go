@@ -99,8 +99,9 @@ type LeftOut struct {
 }
 
 // One is for a request that covers one item, which a person has named. If that name is the item's stock number, One
-// returns the other items that a seller counts toward the number: the parts in stock, the other parts of the item's
-// sale, and the pieces that were sold later. It returns nil if there are none, or if the name is an id, a tag or the
+// returns the other items that a seller counts toward the number: the parts in stock, those that are away as the item
+// is, the other parts of the item's sale, and the pieces that were sold later.
+// It returns nil if there are none, or if the name is an id, a tag or the
 // number of a part.
 func (f *Finder) One(name string, item ledger.ItemID) (*LeftOut, error) {
 	h, err := f.ofDividedLot(name)
@@ -114,7 +115,7 @@ func (h *Holding) one(item ledger.ItemID) (*LeftOut, error) {
 	if !h.Has(item) || h.family.isPart {
 		return nil, nil
 	}
-	others := h.othersInStock(item)
+	others := slices.Concat(h.othersInStock(item), h.othersAway(item))
 	sold, err := h.soldWithOrAfter(item)
 	if err != nil || len(others)+len(sold) == 0 {
 		return nil, err
@@ -149,6 +150,16 @@ func (h *Holding) othersInStock(chosen ...ledger.ItemID) []*stock.Item {
 	others := slices.DeleteFunc(slices.Clone(h.InStock), func(item *stock.Item) bool {
 		return item.HasNumber(h.Number) || slices.Contains(chosen, item.ID)
 	})
+	slices.SortFunc(others, stock.ByNumber)
+	return others
+}
+
+// othersAway returns the other items that are Away, if the chosen item is too. They may all have left on one paper.
+func (h *Holding) othersAway(chosen ledger.ItemID) []*stock.Item {
+	others := slices.DeleteFunc(slices.Clone(h.Away), func(item *stock.Item) bool { return item.ID == chosen })
+	if len(others) == len(h.Away) {
+		return nil
+	}
 	slices.SortFunc(others, stock.ByNumber)
 	return others
 }

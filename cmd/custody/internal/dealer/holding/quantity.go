@@ -102,6 +102,11 @@ func (f *Finder) ExplainShortage(item *stock.Item, count uint32) (shortage *faul
 		return nil, err
 	}
 	all, isOneLot := h.All()
+	isOnShelf := slices.ContainsFunc(h.shelf, func(other *stock.Item) bool { return other.ID == item.ID })
+	if !isOneLot && isOnShelf && count > Pieces(item) {
+		return fault.New(fault.Invalid, "part", "%s has %d pieces from several deliveries, whose origins may differ; "+
+			"send each of these by its own name: %s", h.Number, all, h.choices(h.shelf, "and")), nil
+	}
 	if len(h.shelf) < 2 || !isOneLot || h.shelf[0].ID != item.ID {
 		return nil, nil
 	}

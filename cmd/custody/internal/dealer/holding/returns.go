@@ -78,8 +78,14 @@ func (h *Holding) thatLeft() ([]*stock.Item, error) {
 	return left, nil
 }
 
-// whichOf asks a person to choose among items. The lot's number cannot name one, so an item with that number has its id.
+// whichOf asks a person to choose among items that have left.
 func (h *Holding) whichOf(items []*stock.Item) error {
+	return fault.New(SeveralSales, "", "pieces of %.60q have left as separate items; name the one that you mean: %s",
+		h.Number, h.choices(items, "or"))
+}
+
+// choices describes items for a person who has to name one. An item that has the lot's number is named by its id.
+func (h *Holding) choices(items []*stock.Item, conjunction string) string {
 	var choices []string
 	for _, item := range slices.SortedFunc(slices.Values(items), stock.ByNumber) {
 		named := *item
@@ -88,8 +94,7 @@ func (h *Holding) whichOf(items []*stock.Item) error {
 		}
 		choices = append(choices, describe(&named))
 	}
-	return fault.New(SeveralSales, "", "pieces of %.60q have left as separate items; name the one that you mean: %s",
-		h.Number, words.Some(choices, namedItemsMax, "or"))
+	return words.Some(choices, namedItemsMax, conjunction)
 }
 
 // LaterSales returns the sales that were made under a stock number after the last sale of one of its items, and still
@@ -126,19 +131,19 @@ func (h *Holding) checkNoLaterSale(item ledger.ItemID) error {
 	if err != nil || len(later) == 0 {
 		return err
 	}
-	ids := []ledger.ItemID{item}
-	for _, sale := range later {
-		ids = append(ids, sale.Item)
-	}
-	items, err := h.finder.stock.Items(book.WithID(ids...))
+	others, err := h.soldWithOrAfter(item)
 	if err != nil {
 		return err
 	}
-	return h.whichOf(items)
+	chosen, err := h.finder.stock.Item(item)
+	if err != nil {
+		return err
+	}
+	return h.whichOf(append(others, chosen))
 }
 
 // OneForCustomer is One for a paper that goes to a customer, who has most likely just bought some pieces. It refuses a
-// number that fits several sales. If it leaves out any pieces, it names those of the number's last sale first.
+// number that fits several sales. If the item is not sold, it names the pieces of the number's last sale first.
 func (f *Finder) OneForCustomer(name string, item ledger.ItemID) (*LeftOut, error) {
 	h, err := f.ofDividedLot(name)
 	if h == nil || err != nil {
@@ -148,7 +153,8 @@ func (f *Finder) OneForCustomer(name string, item ledger.ItemID) (*LeftOut, erro
 		return nil, err
 	}
 	left, err := h.one(item)
-	if left == nil || !isPresent(h.family.members[item].Relative) {
+	isUnsoldRest := h.Has(item) && !h.family.isPart && isPresent(h.family.members[item].Relative)
+	if err != nil || !isUnsoldRest {
 		return left, err
 	}
 	sales, err := h.Sales()
@@ -156,6 +162,12 @@ func (f *Finder) OneForCustomer(name string, item ledger.ItemID) (*LeftOut, erro
 		return left, err
 	}
 	sold, err := h.soldSince(sales.Standing[len(sales.Standing)-1], sales, item)
-	left.Others = append(sold, left.Others...)
-	return left, err
+	if err != nil || len(sold) == 0 {
+		return left, err
+	}
+	if left != nil {
+		sold = append(sold, left.Others...)
+	}
+	chosen, err := h.finder.stock.Item(item)
+	return &LeftOut{Item: chosen, Others: sold}, err
 }

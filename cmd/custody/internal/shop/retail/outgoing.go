@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -78,6 +79,7 @@ type OutgoingLine struct {
 	Plan  *planning.Plan // from the book's copy
 	Part  *custodyv1.Portion
 	Price money.Price
+	Mark  holding.Mark
 }
 
 // ReleaseTogether makes the plans of lines the releases of one shipment to a non-member.
@@ -95,6 +97,7 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 		stock := l.Plan.Goods.Stock
 		to.Part = l.Part
 		to.Price = l.Price
+		to.mark = l.Mark
 		to.partNumber = ""
 		if before := numbered[stock]; before > 0 {
 			numbers, err := s.workshop.PartNumbers(stock, before+1)

@@ -248,15 +248,15 @@ func (s *Payments) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	return chooseSales(sales, r.Sale, s.goodsMeant(r))
 }
 
-// noSale says that the goods of a request have no sale, and names any parts of their lot that are away.
+// noSale says that the goods of a request have no sale, and names any pieces of their stock number that are away.
 func (s *Payments) noSale(r PaymentRequest) error {
 	h, err := s.core.Holdings.Of(r.Name)
 	if err != nil {
 		return err
 	}
 	var unsold string
-	if parts := slices.DeleteFunc(h.Away, func(item *stock.Item) bool { return item.HasNumber(r.Name) }); len(parts) > 0 {
-		unsold = "; away, but not sold yet: " + holding.Describe(parts)
+	if len(h.Away) > 0 {
+		unsold = "; away, but not sold yet: " + holding.Describe(h.Away)
 	}
 	return fault.New(NoSale, "", "your private book has no sale of %s%s", s.goodsMeant(r), unsold)
 }

@@ -20,6 +20,14 @@ import (
 // events therefore takes all of them back, splits them, and releases again those that the customer keeps. In the book,
 // the kept pieces have a sale with the day, customer and invoice of the first one.
 
+// MayReturnInPart reports whether goods are several equal pieces that a private customer has. A business has its pieces on
+// a line of an invoice or memo, which cannot be divided afterward.
+func MayReturnInPart(goods *stock.Item) bool {
+	view := goods.Raw().View
+	isWithCustomer := view.GetCustody().GetOutside().GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER
+	return isWithCustomer && view.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE && view.GetMatter().GetCount() > 1
+}
+
 // planReturnOfPart turns the plan that takes back all pieces of an item into one that takes back only some.
 func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in TakingIn) (*planning.Plan, error) {
 	goods, view := back.Goods, back.Goods.Raw().View
@@ -31,6 +39,9 @@ func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in 
 		return nil, fault.New(fault.Invalid, "part", "%s has only %s: expected 1 to %d", goods.Label, telling.Count(int(sold), "piece"), sold)
 	case in.Part == sold:
 		return back, nil
+	case !MayReturnInPart(goods):
+		return nil, fault.New(fault.Invalid, "part", "only a private customer can return some pieces; take all of %s back, "+
+			"and send the pieces that the business keeps on a new invoice or memo", goods.Label)
 	case in.Mass != nil || in.Count != 0 || !in.Label.Empty():
 		return nil, fault.New(fault.Invalid, "part", "take the pieces back first, and then weigh or label them")
 	}

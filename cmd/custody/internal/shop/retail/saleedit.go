@@ -50,6 +50,13 @@ func (s *Payments) saleToEdit(r PaymentRequest) (none book.Trade, err error) {
 	case last.Waits():
 		return none, fault.New(fault.Invalid, "", "this sale is not recorded yet; cancel it and enter it again")
 	case (last.WithMember() || r.Name != "") && len(sales) > 1:
+		for i, sale := range sales { // so that each choice has its whole price
+			others, err := s.trades.OtherParts(sale)
+			if err != nil {
+				return none, err
+			}
+			sales[i] = totalOf(append([]book.Trade{sale}, others...))
+		}
 		return none, severalSales("there are several sales", sales)
 	}
 	return last, nil

@@ -2,6 +2,7 @@ package retail
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -14,8 +15,11 @@ import (
 
 // Summary gives the number of sales and their sums.
 func (c *CustomerRecord) Summary() string {
-	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"),
-		words.After("in cash ", telling.List(c.Cash, "and")))
+	cash := words.After("in cash ", telling.List(c.Cash, "and"))
+	if cash != "" && slices.ContainsFunc(c.Sales, func(sale SaleRecord) bool { return sale.TakenBack != "" }) {
+		cash += " before any refund"
+	}
+	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"), cash)
 }
 
 // Remarks gives what is noted beside goods, price and payments.

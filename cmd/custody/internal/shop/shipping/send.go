@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -58,6 +59,7 @@ type LineRequest struct {
 	SplitOff bool
 
 	reverses book.Reversal // set in a return for credit
+	mark     holding.Mark  // set if the line is one of several that a quantity was spread over
 }
 
 // ShipmentPlan is a checked action on a shipment, not signed yet.
@@ -312,6 +314,9 @@ func (s *Service) planLine(
 	o.forCredit = r.reverses != book.Reversal{}
 	if err := s.offer(ctx, n, p, o); err != nil {
 		return nil, err
+	}
+	if sale := p.Change().Trade; sale != nil {
+		r.mark.Put(sale)
 	}
 	listingOf(p).Rate = l.Rate
 	if p.Obstacle == nil && p.Goods.State == stock.Sent {

@@ -134,14 +134,14 @@ func (s *Service) drawOnReturnedParts(requested []LineRequest) (lines []LineRequ
 			lines = append(lines, line)
 			continue
 		}
-		shelf, err := s.shelfBehind(items[line.Item])
+		h, err := s.core.Holdings.OfItem(items[line.Item])
 		if err != nil {
 			return nil, err
 		}
-		shelf = slices.DeleteFunc(shelf, func(goods *stock.Item) bool {
+		shelf := slices.DeleteFunc(shelfBehind(h, items[line.Item]), func(goods *stock.Item) bool {
 			return goods.ID != line.Item && slices.ContainsFunc(requested, func(other LineRequest) bool { return other.Item == goods.ID })
 		})
-		lines = append(lines, line.spreadOver(shelf)...)
+		lines = append(lines, line.spreadOver(h.Number, shelf)...)
 	}
 	return lines, nil
 }
@@ -181,23 +181,22 @@ func (s *Service) itemsOfLines(lines []LineRequest) (map[ledger.ItemID]*stock.It
 
 // shelfBehind returns the shelf of a lot, if the item is what the lot's number stands for: the rest of the lot, or the
 // first returned part once the rest is gone. It returns nil for several deliveries, among which the sender chooses.
-func (s *Service) shelfBehind(item *stock.Item) ([]*stock.Item, error) {
-	h, err := s.core.Holdings.OfItem(item)
-	if err != nil {
-		return nil, err
-	}
+func shelfBehind(h *holding.Holding, item *stock.Item) []*stock.Item {
 	shelf := h.Shelf()
 	if _, isOneLot := h.All(); !isOneLot || shelf == nil || !item.HasNumber(h.Number) && shelf[0].ID != item.ID {
-		return nil, nil
+		return nil
 	}
-	return slices.Clone(shelf), nil
+	return slices.Clone(shelf)
 }
 
 // spreadOver returns a line for each item that the pieces are taken from. The shares of a total price add up to the cent.
-func (l LineRequest) spreadOver(shelf []*stock.Item) (lines []LineRequest) {
+func (l LineRequest) spreadOver(number string, shelf []*stock.Item) (lines []LineRequest) {
 	shares, isEnough := holding.Take(shelf, l.Part.Count)
 	if !isEnough {
 		return []LineRequest{l}
+	}
+	if len(shares) > 1 {
+		l.mark.Number = number
 	}
 	for _, share := range shares {
 		line := l

@@ -107,10 +107,10 @@ func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
 	return p, atPieces(err)
 }
 
-// fitTakeBack asks how many pieces come back, if several were sold together.
+// fitTakeBack asks how many pieces come back, if a customer bought several together.
 func fitTakeBack(_ *visit, f *filled) error {
-	if goods := f.Line.Goods; goods.GetForm() == custodyv1.Form_FORM_PIECE && goods.GetCount() > 1 {
-		pieces := site.Field{Name: "pieces", Label: fmt.Sprintf("How many, if not all %d", goods.GetCount()), Example: "1"}
+	if retail.MayReturnInPart(f.Line) {
+		pieces := site.Field{Name: "pieces", Label: fmt.Sprintf("How many, if not all %d", f.Line.Goods.GetCount()), Example: "1"}
 		f.Fields = slices.Concat([]site.Field{pieces}, f.Fields)
 	}
 	return nil
