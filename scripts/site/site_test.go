@@ -22,15 +22,15 @@ func files(texts map[string]string) fstest.MapFS {
 
 func TestLinksLeadIntoTheSite(t *testing.T) {
 	repository := files(map[string]string{
-		index:               "## Tasks\n- [Sell](dealer/sell.md), with [a note](../node/DESIGN.md)\n## Without pages\n",
+		index:                 "## Tasks\n- [Sell](dealer/sell.md), with [a note](../node/DESIGN.md)\n## Without pages\n",
 		"docs/dealer/sell.md": "[a](../README.md#tasks) [b](../../node/a.yaml) [c](https://example.org/x.md) `[d](gone.md)`\n```\n[e](gone.md)\n```\n",
-		"node/DESIGN.md":    "# Node\n[a](../docs/dealer/sell.md)",
-		"node/a.yaml":       "[a](gone.md)",
-		"node/unlinked.md":  "",
+		"node/DESIGN.md":      "# Node\n[a](../docs/dealer/sell.md)",
+		"node/a.yaml":         "[a](gone.md)",
+		"node/unlinked.md":    "",
 	})
 	want := map[string]string{
 		"index.md":              "## Tasks\n- [Sell](dealer/sell.md), with [a note](source/node/DESIGN.md)\n## Without pages\n",
-		"dealer/sell.md":          "[a](../index.md#tasks) [b](../source/node/a.yaml) [c](https://example.org/x.md) `[d](gone.md)`\n```\n[e](gone.md)\n```\n",
+		"dealer/sell.md":        "[a](../index.md#tasks) [b](../source/node/a.yaml) [c](https://example.org/x.md) `[d](gone.md)`\n```\n[e](gone.md)\n```\n",
 		"source/node/DESIGN.md": "# Node\n[a](../../dealer/sell.md)",
 		"source/node/a.yaml":    "[a](gone.md)",
 		"SUMMARY.md":            "[Manual](index.md)\n\n# Tasks\n\n- [Sell](dealer/sell.md)\n- [Notes from the source code]()\n  - [Node](source/node/DESIGN.md)\n",
