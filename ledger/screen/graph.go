@@ -58,6 +58,8 @@ type ComponentResult struct {
 	Loose Verdict
 	// MetalMicrograms is the weight that What gives, if the component is a weighed metal.
 	MetalMicrograms uint64
+	// OfAlloy says that Origin is only that of the alloy's main metal; see telling.RepeatsOrigin.
+	OfAlloy bool
 }
 
 // Moved is the verdict on an item at one of its movements: whether the rule file hit it

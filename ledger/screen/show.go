@@ -54,6 +54,8 @@ type ReportComponent struct {
 	Reasons   []ReportReason   `json:"reasons,omitempty"`
 	// MetalMicrograms lets a reader round the weight in What.
 	MetalMicrograms uint64 `json:"-"`
+	// OfAlloy says that Origin is only that of the alloy's main metal.
+	OfAlloy bool `json:"of_alloy,omitempty"`
 }
 
 // ReportReason is a Reason.
@@ -183,7 +185,7 @@ func components(r Result) []ReportComponent {
 		rc := ReportComponent{
 			Item: c.Item.String(), Line: c.Line, Component: c.Component, What: c.What, Material: c.Material, Unknown: c.Unknown,
 			Origin: c.Origin, Basis: c.Basis, SaysSo: c.SaysSo, Producer: c.Producer, Verdict: c.Verdict, Loose: c.Loose, Covered: c.Covered,
-			NoRule: c.NoRule, MetalMicrograms: c.MetalMicrograms,
+			NoRule: c.NoRule, MetalMicrograms: c.MetalMicrograms, OfAlloy: c.OfAlloy,
 		}
 		for _, reason := range c.Reasons {
 			rr := ReportReason{Rule: reason.Rule, Because: reason.Because, Verdict: reason.Verdict, Why: reason.Texts, Match: reason.Match, BadNews: reason.BadNews, Loose: reason.Loose}
@@ -281,6 +283,9 @@ func Title(name, reviewed string) string {
 // OriginText returns the origin and who says so.
 func (c ReportComponent) OriginText() string {
 	text := c.Origin
+	if c.OfAlloy {
+		text = telling.AlloyRecordedAs + text
+	}
 	if c.SaysSo != "" {
 		text += ", " + c.SaysSo
 	}

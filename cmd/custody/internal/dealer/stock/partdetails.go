@@ -3,7 +3,6 @@ package stock
 import (
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -61,7 +60,7 @@ func (s *Summary) PartDetails() []PartDetail {
 		}
 		for j, o := range p.Origins {
 			parts[i].Origins[j] = newOriginDetail(o, s.Current)
-			parts[i].Origins[j].OfAlloy = !o.Unknown() && alloy.RepeatsOrigin(o, p.Origins)
+			parts[i].Origins[j].OfAlloy = !o.Unknown() && telling.RepeatsOrigin(o, p.Origins)
 		}
 	}
 	return parts

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -104,8 +103,8 @@ func (s style) origins(material custodyv1.Material, all []summary.Origin) string
 	var parts []string
 	for _, o := range all {
 		text := s.origin(o)
-		if !o.Unknown() && alloy.RepeatsOrigin(o, all) {
-			text = words.Of(o.Metal) + ", origin " + alloy.NotKnownSeparately
+		if !o.Unknown() && telling.RepeatsOrigin(o, all) {
+			text = words.Of(o.Metal) + ", origin " + telling.NotKnownSeparately
 		}
 		if len(all) > 1 {
 			text = s.mass(material, o.Micrograms) + " " + text

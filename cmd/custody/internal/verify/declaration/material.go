@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/alloy"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
@@ -40,11 +39,10 @@ func (item *Item) addMaterials(s *summary.Summary) {
 			m.attributeRemoved(telling.SplitRemoved(s, n, o))
 			m.isRestated = telling.IsRestated(s, n, o)
 			m.listed = listedNames(part, o)
-			if !m.Unknown() && alloy.RepeatsOrigin(o, part.Origins) {
+			if !m.Unknown() && telling.RepeatsOrigin(o, part.Origins) {
 				m.ofAlloy = true
-				const lead = alloy.NotKnownSeparately + "; the alloy is recorded as "
-				m.Text = lead + m.Text
-				m.unattributed = words.After(lead, m.unattributed)
+				m.Text = telling.AlloyRecordedAs + m.Text
+				m.unattributed = words.After(telling.AlloyRecordedAs, m.unattributed)
 			}
 			if telling.MayBePlatingOf(s, part) {
 				m.Material = telling.PossiblyPlating

@@ -1,5 +1,4 @@
-// Package alloy decides what a record says about the lesser metals of an alloy.
-package alloy
+package telling
 
 import (
 	"slices"
@@ -10,6 +9,9 @@ import (
 
 // NotKnownSeparately is what outputs give as the origin of a metal for which RepeatsOrigin is true.
 const NotKnownSeparately = "not known separately"
+
+// AlloyRecordedAs leads the recorded origin of such a metal, in an output that gives that origin too.
+const AlloyRecordedAs = NotKnownSeparately + "; the alloy is recorded as "
 
 // RepeatsOrigin reports whether a lesser metal may only repeat the origin of the main one. Whoever enters 18K gold
 // from Peru says nothing of the copper in it, but the record gives that origin to every metal of the alloy.
