@@ -128,7 +128,8 @@ func (a Answers) Validate() error {
 		case isNoPlainMetal():
 			problems = append(problems, fmt.Errorf("%s=%s: expected a metal such as 14K gold, sterling silver or base metal", key, value))
 		case key == KeySpecies && !isStoneName(value):
-			problems = append(problems, fmt.Errorf("species %q: expected one kind of stone, such as sapphire, or other", value))
+			problems = append(problems, fmt.Errorf("species %q: expected one kind of stone, such as sapphire; "+
+				"for moissanite, cubic zirconia and the like, say other and give their nature", value))
 		case key == KeyCurrency && !currencyCode.MatchString(value):
 			problems = append(problems, fmt.Errorf("currency %q: expected three letters such as USD", value))
 		}

@@ -304,7 +304,7 @@ func (b stoneReader) narrow(stones []*stoneLine, group *stoneLine, usual []parse
 }
 
 // twoOfAKind matches the name of a piece that has a center stone in each of its parts, or several in a row.
-var twoOfAKind = lazyregexp.New(`(?i)\b(ear\w*|ers?|studs?|hoops?|drops|pair|pr|cuff ?links?|set|(two|three|five|[2-9])[ -]?stones?|trilogy|toi)\b`)
+var twoOfAKind = lazyregexp.New(`(?i)\b(ear\w*|ers?|studs?|hoops?|drops|pair|pr|cuff ?links?|set|(two|three|five|[2-9])[ -]?stones?|trilogy|toi|cluster|tennis|eternity)\b`)
 
 func (b stoneReader) slotIsGraded(slot string) bool {
 	return slices.ContainsFunc(b.byRole["color"], func(c *column) bool { return c.role.slot == slot && b.text(c) != "" && isDiamondColour(b.text(c)) })

@@ -110,11 +110,12 @@ type List struct {
 	HasFollowed bool
 	Tally       Tally
 
-	assumed []Assumption // also while the preview is blocked
-	answers Answers
-	named   parse.Kind // what the file's name mentions
-	tables  []*table
-	added   []*column // that the followed Mapping lacks
+	assumed     []Assumption // also while the preview is blocked
+	answers     Answers
+	cellAnswers []cellAnswer
+	named       parse.Kind // what the file's name mentions
+	tables      []*table
+	added       []*column // that the followed Mapping lacks
 	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
 	proposed   map[int]ColumnUse
 	isHeldBack bool // the list was read without a proposed use, which needs a person
@@ -138,6 +139,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 	}
 	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}}
 	l.Preview = &Preview{Bad: []*Problem{}, proposals: map[string]*Proposal{}, raised: map[string]int{}}
+	l.cellAnswers = answers.aboutCells()
 	l.RowAnswers = map[string]string{}
 	l.Suppliers = map[string]bool{}
 	l.used = map[string]bool{}

@@ -18,6 +18,35 @@ type Wording struct {
 	Materials string `json:"materials"`     // the cells that name the parts
 	Goods     string `json:"goods"`         // all that describe the goods, and the answers that complete them
 	Edit      string `json:"edit,omitzero"` // the materials that the shop typed instead, if any
+	// Answers covers those that say how the row's origins, treatments and natures are read. Release 0.6.0 kept none.
+	Answers string `json:"answers,omitzero"`
+}
+
+// SameAnswers reports whether a row's cells are read as an earlier row's were, as far as the book knows.
+func (w Wording) SameAnswers(earlier Wording) bool {
+	return earlier.Answers == "" || w.Answers == earlier.Answers
+}
+
+// cellAnswer says how to read origins or treatments. Its subject is a cell's text, or names columns.
+type cellAnswer struct{ subject, text string }
+
+// aboutCells leaves out the answers that hold for one list, since those are meant for its new rows.
+func (a Answers) aboutCells() []cellAnswer {
+	var found []cellAnswer
+	for key, answer := range a {
+		meaning, subject, isOfCell := strings.Cut(key, ":")
+		if isOfCell && slices.Contains([]string{"origin", "metal-origin", KeyTreatment}, meaning) {
+			found = append(found, cellAnswer{subject: strings.ToLower(subject), text: key + "=" + answer})
+		}
+	}
+	return found
+}
+
+// concerns reports whether the answer may be about a filled cell.
+func (a cellAnswer) concerns(c *column, text string) bool {
+	header := strings.ToLower(c.name())
+	return strings.EqualFold(a.subject, text) || strings.HasSuffix(a.subject, " under "+header) ||
+		slices.Contains(strings.Split(a.subject, " or "), header)
 }
 
 // SameMaterials reports whether a row names its parts as an earlier one did, and has no new edit.
@@ -27,7 +56,7 @@ func (w Wording) SameMaterials(earlier Wording) bool {
 
 // SameGoods is like SameMaterials for all that describes the goods.
 func (w Wording) SameGoods(earlier Wording) bool {
-	return w.Goods == earlier.Goods && w.SameMaterials(earlier)
+	return w.Goods == earlier.Goods && w.SameMaterials(earlier) && w.SameAnswers(earlier)
 }
 
 // bookRow prepares a good row for the private book.
@@ -42,6 +71,10 @@ func (r bookRow) addListing(row *Row) {
 	row.Name = r.shownName()
 	var materials []string
 	goods := []string{r.list.answers[KeyNature]}
+	answers := []string{r.list.answers[KeyGemNature]}
+	if r.hasCell("origin") {
+		answers = append(answers, r.list.answers[KeyOrigin])
+	}
 	columns := r.columns
 	if !r.isConfirmed {
 		columns = r.guess.columns // the hashes in a book were made from these meanings
@@ -59,12 +92,17 @@ func (r bookRow) addListing(row *Row) {
 				continue
 			}
 			goods = append(goods, c.role.meaning+" "+text)
+			for _, answer := range r.list.cellAnswers {
+				if answer.concerns(c, text) {
+					answers = append(answers, answer.text)
+				}
+			}
 			if c.plays("name", "kind", "description", "materials", "metal", "fineness", "stones", "nature") || c.means("nature") {
 				materials = append(materials, text)
 			}
 		}
 	}
-	row.Wording = Wording{Materials: hashOfSet(materials), Goods: hashOfSet(goods)}
+	row.Wording = Wording{Materials: hashOfSet(materials), Goods: hashOfSet(goods), Answers: hashOfSet(answers)}
 	if IsTyped(r.answer) {
 		row.Wording.Edit = hashOfSet([]string{r.answer})
 	} else if r.spelled != nil {

@@ -98,6 +98,19 @@ func TestTreatedStonesStayDoubtfulUntilTheTreatmentIsNamed(t *testing.T) {
 	})
 }
 
+func TestNamesOfPiecesAreHeldAgainstTheirStones(t *testing.T) {
+	t.Parallel()
+	const header = "Name,Metal,Center Stone,Center Ct,Side Stone,Side Ct\n"
+	checkOutcomes(t, [][3]string{
+		{header + "Diamond cluster ring,14K,Diamond,0.75,,", "", "piece: gold 585 ?; natural diamond 0.75 ct"},
+		{header + "Diamond tennis bracelet,14K,Diamond,3.00,,", "", "piece: gold 585 ?; natural diamond 3.00 ct"},
+		{header + "Diamond ring 1.50 ct total weight,14K,Diamond,1.00,Diamond,0.50", "",
+			"piece: gold 585 ?; 1 natural diamond 1.00 ct; natural diamond 0.50 ct"},
+		{header + "Diamond ring 2.00 ct total weight,14K,Diamond,1.00,Diamond,0.50", "",
+			"piece: gold 585 ?; 1 natural diamond 1.00 ct; natural diamond 0.50 ct #competing"},
+	})
+}
+
 func TestCountOfCenterStoneIsAnAssumption(t *testing.T) {
 	t.Parallel()
 	for list, want := range map[string]bool{

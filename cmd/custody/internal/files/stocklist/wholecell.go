@@ -27,6 +27,9 @@ func (b billChecker) checkStatedAmounts() {
 				continue
 			}
 			lines := b.linesOf(p)
+			if len(lines) > 1 && outweighs(p, lines, slack) {
+				b.doubtCell(Competing, k.column)
+			}
 			if len(lines) != 1 {
 				continue
 			}
@@ -39,6 +42,18 @@ func (b billChecker) checkStatedAmounts() {
 			}
 		}
 	}
+}
+
+// outweighs reports whether stones are stated to weigh more than all their lines together, each of which is weighed.
+func outweighs(stated parse.Part, lines []*stoneLine, slack uint64) bool {
+	var sum uint64
+	for _, s := range lines {
+		if s.Micrograms == 0 {
+			return false
+		}
+		sum += s.Micrograms
+	}
+	return stated.Micrograms > sum+slack
 }
 
 // bareNumber matches a whole number that has no unit, and is no part of a size or grade.

@@ -274,6 +274,23 @@ func TestOnlyANewEditIsADifference(t *testing.T) {
 	WantEqual(t, "another edit", len(edited("gold 585").Plan.Changed), 1)
 }
 
+func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion4)
+	const list = "SKU,Name,Metal,Stone,Carat,Origin\nO-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
+	answered := func(key, value string) *stockimport.Import {
+		i := s.plan(list)
+		Must(0, i.Apply(stocklist.Remedy{Key: key, Value: value}))
+		return Must(i, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
+	}
+	s.imports(list)
+	WantEqual(t, "the same answers", s.differences(list), "")
+	WantEqual(t, "a treatment for the new rows of a list", len(answered(stocklist.KeyListTreatment, "heated").Plan.Changed), 0)
+	WantEqual(t, "an answer about a cell that the row lacks", len(answered("origin:Ceylon", "Sri Lanka").Plan.Changed), 0)
+	changed := answered(stocklist.KeyOrigin, "mined").Plan.Changed
+	WantEqual(t, "changed rows", len(changed), 1)
+	WantEqual(t, "a correction is offered", slices.Contains(changed[0].Choices, stockimport.Correction), true)
+}
+
 func TestRowsWithoutNumbers(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion4)
 	const list = "Title,Quantity\nSterling silver fern pendant,%d\nSterling silver acorn charm%s,1\n"
