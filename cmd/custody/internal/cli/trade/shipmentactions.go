@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -183,14 +184,23 @@ func linesNamed(sh *shipping.Shipment, texts []string, all ...shipping.LineState
 		case len(found) == 0 && (text == "all" || text == "rest"):
 			found = sh.In(all...)
 		case len(found) != 1:
-			return nil, fault.New(fault.Invalid, "", "%.60q fits %d lines of %s: expected a stock number, or line:N as 'custody shipment show' counts them",
-				text, len(found), sh.Title())
+			return nil, fault.New(fault.Invalid, "", "%.60q fits %d lines of %s: expected the number of a line's goods, such as %s, "+
+				"or line:N as 'custody shipment show' counts them", text, len(found), sh.Title(), someLabels(sh))
 		}
 		for _, l := range found {
 			items = append(items, l.Item)
 		}
 	}
 	return items, nil
+}
+
+// someLabels names the goods of a shipment's first lines. A part of a lot may have another number there than was typed.
+func someLabels(sh *shipping.Shipment) string {
+	var labels []string
+	for _, l := range sh.Lines[:min(len(sh.Lines), 3)] {
+		labels = append(labels, l.Label)
+	}
+	return telling.List(labels, "or")
 }
 
 func without(items, others []ledger.ItemID) []ledger.ItemID {

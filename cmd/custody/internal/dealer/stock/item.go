@@ -42,6 +42,7 @@ type Item struct {
 	With       ledger.PartyID // the other member, if there is one
 	Offer      ledger.EventID // of an item that is Waiting or Sent
 	IsPurchase bool           // accepting Offer buys the goods
+	IsCredited bool           // that purchase is a customer's return for credit
 	Due        time.Time      // of the answer or the return; zero if nothing is due
 	Late       bool
 	Entry      uint64 // the index of the ledger's last entry on the item

@@ -234,6 +234,7 @@ func (b *Builder) addOffer(item *Item, offer *custodyv1.OpenOffer, purpose busin
 		item.State = Waiting
 		item.With = wire.PartyID(offer.From)
 		item.IsPurchase = wire.MovesTitle(offer.Mode)
+		item.IsCredited = purpose.ForCredit
 	case b.IsMe(offer.From):
 		item.State = Sent
 		item.With = wire.PartyID(offer.To)

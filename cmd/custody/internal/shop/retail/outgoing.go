@@ -93,11 +93,16 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 	}
 	to.shipment = newShipmentID()
 	numbered := map[string]int{} // deliveries share a stock number, and their parts must not
+	saleIDs := map[string]string{}
 	for _, l := range lines {
 		stock := l.Plan.Goods.Stock
 		to.Part = l.Part
 		to.Price = l.Price
 		to.mark = l.Mark
+		if l.Mark.Number != "" { // the lines that one quantity was spread over are one sale
+			saleIDs[l.Mark.Number] = cmp.Or(saleIDs[l.Mark.Number], newShipmentID())
+			to.mark.Sale = saleIDs[l.Mark.Number]
+		}
 		to.partNumber = ""
 		if before := numbered[stock]; before > 0 {
 			numbers, err := s.workshop.PartNumbers(stock, before+1)

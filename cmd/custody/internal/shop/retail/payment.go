@@ -315,12 +315,14 @@ func severalSales(problem string, sales []book.Trade) error {
 	var choices []string
 	for _, t := range sales {
 		id := cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())
-		if t.Waits() { // two computers may have used one invoice number
+		isOtherLine := func(other book.Trade) bool { return other.Event != t.Event && other.Invoice == t.Invoice }
+		mayShareInvoice := t.Waits() || slices.ContainsFunc(sales, isOtherLine) // two computers may have used one number
+		if mayShareInvoice {
 			id = t.Event.String()
 		}
 		choices = append(choices, words.Join(", ", t.Name, t.Price.String(), id))
 	}
-	return fault.New(SeveralSales, "sale", "%s, so name the buyer or the invoice: %s", problem, strings.Join(choices, "; "))
+	return fault.New(SeveralSales, "sale", "%s, so name the buyer, the invoice or the id: %s", problem, strings.Join(choices, "; "))
 }
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.

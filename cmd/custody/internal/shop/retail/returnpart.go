@@ -41,7 +41,8 @@ func (s *Returns) planReturnOfPart(ctx context.Context, back *planning.Plan, in 
 		return back, nil
 	case !MayReturnInPart(goods):
 		return nil, fault.New(fault.Invalid, "part", "only a private customer can return some pieces; take all of %s back, "+
-			"and send the pieces that the business keeps on a new invoice or memo", goods.Label)
+			"and send the pieces of %[1]s that the business keeps on a new invoice or memo; if they are paid for, remove that payment first, "+
+			"and note it for the new invoice, or your cash totals count it twice", goods.Label)
 	case in.Mass != nil || in.Count != 0 || !in.Label.Empty():
 		return nil, fault.New(fault.Invalid, "part", "take the pieces back first, and then weigh or label them")
 	}

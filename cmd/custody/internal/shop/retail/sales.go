@@ -155,7 +155,7 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*stock.Item, q Sal
 		if !q.covers(sale) {
 			continue
 		}
-		c.Sales = append(c.Sales, newSale(sale, withCount(sale, lines[sale.Item])))
+		c.Sales = append(c.Sales, newSale(sale, asSold(sale, lines[sale.Item])))
 		if sale.TakenBack.IsZero() {
 			total.Add(sale.Net())
 		}
@@ -165,6 +165,17 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*stock.Item, q Sal
 	}
 	c.Total, c.Cash = total.Texts(), cash.Texts()
 	return c
+}
+
+// asSold returns the goods as a list of sales describes them.
+func asSold(sale book.Trade, line *stock.Item) *stock.Item {
+	if line == nil || !line.Raw().View.GetPortion() {
+		return withCount(sale, line)
+	}
+	// While a member offers a part back, the business sees only that part, whose quantity is not the one that was sold.
+	partlyOffered := *line
+	partlyOffered.Description = "part of it was offered back to you"
+	return &partlyOffered
 }
 
 // withCount adds the number sold to findings and other counted metal, whose name has only a weight.

@@ -52,7 +52,7 @@ func (s *Trades) SalesPage(q SalesQuery, after string, limit int) ([]ListedSale,
 	page := make([]ListedSale, len(positions))
 	for i, position := range positions {
 		sale := *byPosition[position]
-		page[i] = ListedSale{SaleRecord: newSale(sale, withCount(sale, goods[sale.Item])), Position: position}
+		page[i] = ListedSale{SaleRecord: newSale(sale, asSold(sale, goods[sale.Item])), Position: position}
 		if sold := goods[sale.Item]; sold != nil {
 			page[i].Stock = sold.Stock
 		}

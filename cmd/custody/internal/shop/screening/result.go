@@ -102,7 +102,7 @@ func withTagWeight(c screen.ReportComponent) string {
 func (i ScreenedItem) origin(what func(screen.ReportComponent) string) (origins []string) {
 	for _, c := range i.Components {
 		origin := ": " + c.OriginText()
-		if c.Unknown {
+		if c.Unknown || c.OfAlloy {
 			origin = ": origin " + c.OriginText()
 		}
 		if i.Offered != "" || i.isCorrected { // What has the recorded weight of the whole item

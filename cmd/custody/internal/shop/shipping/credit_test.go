@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -95,4 +96,20 @@ func TestReturnOfAParcelInParts(t *testing.T) {
 	buyer.Take(t, invoice.Lines[0].Label, 50)
 	seller.AcceptAll(buyer.CarryOut(creditOf(buyer, invoice.ID, line.Item, "")).Shipment)
 	wantBooks(t, seller, buyer, 0, 0, 0)
+}
+
+// With confidential trade, the seller sees only the offered part of a lot that a member returns in part.
+func TestSaleDoesNotTakeTheCountOfAnOfferedReturn(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t, ledgertest.ConfidentialOnVersion5)
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	_, chains := seller.Lots(t)
+	invoice := buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: chains, Price: money.Stored("100 USD")}))
+	buyer.CarryOut(creditOf(buyer, invoice.ID, chains, "3"))
+
+	offered := Must(seller.Fresh().Stock.Item(chains))
+	WantEqual(t, "pieces that the seller sees", offered.Raw().View.GetMatter().GetCount(), 3)
+	WantEqual(t, "the offer is a return for credit", offered.IsCredited, true)
+	sale := Must(seller.Trades.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
+	WantEqual(t, "the sale has the offered quantity: "+sale.Goods, strings.Contains(sale.Goods, offered.Description), false)
 }

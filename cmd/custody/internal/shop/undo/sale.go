@@ -20,6 +20,9 @@ import (
 
 const looksReturned = "Its history shows a sale and a return, so it looks pre-owned."
 
+// namedLinesMax is how many lines of an invoice a caveat names.
+const namedLinesMax = 5
+
 func isRelease(step book.Step) bool { return step.Verb == book.Sold || step.Verb == book.Released }
 
 // voidSale reverses a sale, or a memo or return to a non-member.
@@ -78,7 +81,36 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 	if err := r.numberReturned(l, p); err != nil {
 		return err
 	}
+	if err := r.mentionOtherLines(l, p.Goods.Outgoing); err != nil {
+		return err
+	}
 	return r.mentionOtherParts(l, sale)
+}
+
+// hasStep reports whether the action that is undone includes an event.
+func (r *planner) hasStep(event ledger.EventID) bool {
+	return slices.ContainsFunc(r.steps, func(step book.Step) bool { return step.Event == event })
+}
+
+// mentionOtherLines says, once for a sale, which lines of its invoice to a non-member stay sold.
+func (r *planner) mentionOtherLines(l *Line, own *book.Outgoing) error {
+	if own == nil || r.action.Kind != book.SaleAction || l.Event != r.steps[0].Event {
+		return nil
+	}
+	lines, err := r.book.OutgoingLines(own.Shipment)
+	if err != nil {
+		return err
+	}
+	var staying []string
+	for _, line := range lines {
+		if line.End == "" && !r.hasStep(line.Event) {
+			staying = append(staying, r.label(book.Step{Item: line.Item}))
+		}
+	}
+	if staying != nil {
+		l.Caveat = words.Join(" ", l.Caveat, "Other lines of the same invoice stay sold: "+words.Some(staying, namedLinesMax, "and")+".")
+	}
+	return nil
 }
 
 // mentionOtherParts names the parts of a sale that stay sold, because the action that is undone lacks them.
@@ -89,7 +121,7 @@ func (r *planner) mentionOtherParts(l *Line, sale book.Trade) error {
 	}
 	var staying []string
 	for _, part := range parts {
-		if !slices.ContainsFunc(r.steps, func(step book.Step) bool { return step.Event == part.Event }) {
+		if !r.hasStep(part.Event) {
 			staying = append(staying, r.label(book.Step{Item: part.Item}))
 		}
 	}
