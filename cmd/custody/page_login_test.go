@@ -35,4 +35,9 @@ func TestPageWithoutLogin(t *testing.T) {
 		shop.looksFor(b, "Nothing yet")
 		b.Hides("not up to date")
 	}
+
+	// The seller has offered all its goods, so its stock is not empty.
+	north.open()
+	north.looksFor(b, "are on offer")
+	b.Hides("Nothing yet")
 }

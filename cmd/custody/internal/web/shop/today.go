@@ -62,6 +62,8 @@ type day struct {
 	Chart      chart
 	Step       nextStep
 	InStock    int
+	// HasOtherGoods means that the stock list has goods although none is in stock.
+	HasOtherGoods bool
 }
 
 // pageSections is the argument of the template "day-sections".
@@ -96,11 +98,9 @@ func (v *visit) readDay() (d day, err error) {
 	d.Jobs = v.Jobs.Asking()
 	d.Working = v.Jobs.Working()
 	d.Drafts = v.drafts.waiting()
-	stock, err := v.Dealer.List(stock.Query{State: stock.InStock, Limit: 1})
-	if err != nil {
+	if err := d.countStock(v.Dealer); err != nil {
 		return d, err
 	}
-	d.InStock = stock.Totals.Count
 	if d.Unsettled, err = v.Dealer.Unsettled(); err != nil {
 		return d, err
 	}
@@ -124,6 +124,22 @@ func (v *visit) readDay() (d day, err error) {
 	d.Chart.OriginShares, err = v.Dealer.Supplier.OriginShares()
 	d.Chart.tag = v.InUnit()
 	return d, err
+}
+
+func (d *day) countStock(shop *shop.Service) error {
+	here, err := shop.List(stock.Query{State: stock.InStock, Limit: 1})
+	if err != nil {
+		return err
+	}
+	if d.InStock = here.Totals.Count; d.InStock > 0 {
+		return nil
+	}
+	anywhere, err := shop.List(stock.Query{Limit: 1})
+	if err != nil {
+		return err
+	}
+	d.HasOtherGoods = anywhere.Totals.Count > 0
+	return nil
 }
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
