@@ -139,7 +139,7 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	switch {
 	case k.State != book.InStock:
 	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
-		c.fix = compareParts(row, k.goods(), k.lot.isReworded(row)).fix
+		c.fix = compareParts(row, k.goods(), k.lot).fix
 		if k.sealed {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool {
 				return slices.Contains(typedgoods.GradeNames, name) || slices.Contains(typedgoods.NumberNames, name)

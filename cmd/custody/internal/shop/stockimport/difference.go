@@ -95,7 +95,7 @@ func materialDifferences(row *stocklist.Row, k *known, goods *custodyv1.ItemRegi
 	if row.Item == k.ID && len(row.Register.Bill) > len(goods.Bill) { // an export also lists the items set in a piece
 		return found
 	}
-	parts := compareParts(row, goods, k.lot.isReworded(row)).found
+	parts := compareParts(row, goods, k.lot).found
 	was, now := format.Materials(goods), format.Materials(row.Register)
 	if slices.ContainsFunc(now, func(name string) bool { return !slices.Contains(was, name) }) {
 		found = append(found, Difference{Field: fieldMaterials, Was: strings.Join(was, ", "), Now: strings.Join(now, ", "), named: true})

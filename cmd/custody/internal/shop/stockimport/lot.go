@@ -120,6 +120,12 @@ func (l *lot) isReworded(row *stocklist.Row) bool {
 	return l != nil && !l.hadWords(row) && (row.Wording.Edit != "" || !l.hadCells(row))
 }
 
+// isReanswered reports whether the same row was recorded with other answers about its cells, and never with these.
+func (l *lot) isReanswered(row *stocklist.Row) bool {
+	hadOtherAnswers := l.agreed(func(one listing) bool { return one.Goods == row.Wording.Goods && !row.Wording.SameAnswers(one.Wording) })
+	return hadOtherAnswers && !l.agreed(func(one listing) bool { return row.Wording.SameGoods(one.Wording) })
+}
+
 // hadCells is like hadWords, but ignores edits. Earlier versions kept no listings, only the cells.
 func (l *lot) hadCells(row *stocklist.Row) bool {
 	if l.agreed(func(listing) bool { return true }) {

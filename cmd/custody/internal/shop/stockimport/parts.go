@@ -35,14 +35,19 @@ type comparison struct {
 	was, now typedgoods.Values
 	// reworded means that the row names its parts in other words than before, so that an omission counts.
 	reworded bool
+	// reanswered means that the same cells are read by other answers, so that an origin or treatment can be withdrawn.
+	reanswered bool
 
 	found []Difference
 	fix   typedgoods.Values // turns the record into the row
 }
 
-func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, reworded bool) *comparison {
+func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, l *lot) *comparison {
 	listed := row.Register
-	c := &comparison{row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed), reworded: reworded, fix: typedgoods.Values{}}
+	c := &comparison{
+		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
+		reworded: l.isReworded(row), reanswered: l.isReanswered(row), fix: typedgoods.Values{},
+	}
 	const piece = custodyv1.Form_FORM_PIECE
 	switch {
 	case goods.Form == piece && listed.Form == piece:
@@ -145,7 +150,9 @@ func (c *comparison) line(noun, own, listed string) {
 	for _, name := range comparedValues {
 		was, now := c.was[own+name], c.now[listed+name]
 		lacksFineness := name == "material" && strings.HasPrefix(was, now+" ")
-		if was == now || now == "" && !c.doubts(name) || lacksFineness && !c.reworded {
+		isWithdrawn := c.reanswered && (name == "origin" || name == "treatments")
+		isLeftOut := now == "" && !isWithdrawn && !c.doubts(name)
+		if was == now || isLeftOut || lacksFineness && !c.reworded {
 			continue
 		}
 		c.fix[own+name] = now

@@ -41,7 +41,8 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 			return err
 		}
 		differs := r.leavesDifference(row.change) || len(r.result.Refused) > refusals
-		if l, isNews := r.newListing(row, differs); isNews {
+		keepsOldAnswers := differs && row.item.lot.isReanswered(row.Row) // so that the next import finds the same difference
+		if l, isNews := r.newListing(row, differs); isNews && !keepsOldAnswers {
 			listings[row.item.ID] = l
 		}
 		if row.Purchase != (stocklist.Purchase{}) && row.open == 0 && row.item.purchase == nil {

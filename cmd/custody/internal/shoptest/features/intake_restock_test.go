@@ -291,6 +291,40 @@ func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
 	WantEqual(t, "a correction is offered", slices.Contains(changed[0].Choices, stockimport.Correction), true)
 }
 
+func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
+	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nO-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None\n"
+	for value, withdrawal := range map[string]stocklist.Remedy{
+		"2.origin":     {Key: stocklist.KeyOrigin, Value: "made-in"},
+		"2.treatments": {Key: "treatment:None", Value: "unknown"},
+	} {
+		t.Run(value, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			imports := func(remedies []stocklist.Remedy, choices ...stockimport.Choice) (changed int) {
+				i := s.plan(list)
+				for _, remedy := range remedies {
+					Must(0, i.Apply(remedy))
+				}
+				Must(0, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
+				i.Plan.ChooseForAll(choices...)
+				Must(s.Intake.PlanCorrections(t.Context(), i))
+				Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+				s.Fresh()
+				return len(i.Plan.Changed)
+			}
+			recorded := func() string { return typedgoods.ValuesOf(s.item("O-1").Raw().Goods)[value] }
+			claims := []stocklist.Remedy{{Key: stocklist.KeyOrigin, Value: "mined"}, {Key: "treatment:None", Value: "untreated"}}
+			imports(claims)
+			WantEqual(t, "the claim is recorded", recorded() != "", true)
+
+			later := append(claims, withdrawal)
+			WantEqual(t, "changed rows, left as they are", imports(later), 1)
+			WantEqual(t, "changed rows, corrected", imports(later, stockimport.Correction), 1)
+			WantEqual(t, "the claim afterward", recorded(), "")
+			WantEqual(t, "changed rows afterward", imports(later), 0)
+		})
+	}
+}
+
 func TestRowsWithoutNumbers(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion4)
 	const list = "Title,Quantity\nSterling silver fern pendant,%d\nSterling silver acorn charm%s,1\n"
