@@ -28,6 +28,8 @@ type listing struct {
 	Source   string `json:"source"`
 	Open     uint32 `json:"open,omitzero"`    // pieces beyond the stock that were not recorded
 	Differs  bool   `json:"differs,omitzero"` // from the record, which was left as it was
+	// Reanswered means that the same cells were listed with other answers before.
+	Reanswered bool `json:"reanswered,omitzero"`
 
 	delivery *known
 }
@@ -120,10 +122,11 @@ func (l *lot) isReworded(row *stocklist.Row) bool {
 	return l != nil && !l.hadWords(row) && (row.Wording.Edit != "" || !l.hadCells(row))
 }
 
-// isReanswered reports whether the same row was recorded with other answers about its cells, and never with these.
+// isReanswered reports whether the same cells were ever listed with other answers.
 func (l *lot) isReanswered(row *stocklist.Row) bool {
-	hadOtherAnswers := l.agreed(func(one listing) bool { return one.Goods == row.Wording.Goods && !row.Wording.SameAnswers(one.Wording) })
-	return hadOtherAnswers && !l.agreed(func(one listing) bool { return row.Wording.SameGoods(one.Wording) })
+	return l != nil && slices.ContainsFunc(l.listings, func(one listing) bool {
+		return one.Goods == row.Wording.Goods && (one.Reanswered || !row.Wording.SameAnswers(one.Wording))
+	})
 }
 
 // hadCells is like hadWords, but ignores edits. Earlier versions kept no listings, only the cells.

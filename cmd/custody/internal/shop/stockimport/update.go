@@ -41,8 +41,7 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 			return err
 		}
 		differs := r.leavesDifference(row.change) || len(r.result.Refused) > refusals
-		keepsOldAnswers := differs && row.item.lot.isReanswered(row.Row) // so that the next import finds the same difference
-		if l, isNews := r.newListing(row, differs); isNews && !keepsOldAnswers {
+		if l, isNews := r.newListing(row, differs); isNews {
 			listings[row.item.ID] = l
 		}
 		if row.Purchase != (stocklist.Purchase{}) && row.open == 0 && row.item.purchase == nil {
@@ -123,6 +122,7 @@ func (r *run) newListing(row knownRow, differs bool) (listing, bool) {
 	l := r.listingOf(row.Row)
 	l.Open = row.open
 	l.Differs = differs
+	l.Reanswered = row.item.lot.isReanswered(row.Row)
 	return l, row.item.lot != nil && !slices.ContainsFunc(row.item.lot.listings, func(old listing) bool {
 		return old.repeats(l) && l.SameGoods(old.Wording) && old.Open <= l.Open && (!old.Differs || differs)
 	})

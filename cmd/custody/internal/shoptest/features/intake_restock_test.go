@@ -292,7 +292,7 @@ func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
 }
 
 func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
-	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nO-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None\n"
+	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None,20\n"
 	for value, withdrawal := range map[string]stocklist.Remedy{
 		"2.origin":     {Key: stocklist.KeyOrigin, Value: "made-in"},
 		"2.treatments": {Key: "treatment:None", Value: "unknown"},
@@ -311,16 +311,25 @@ func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
 				s.Fresh()
 				return len(i.Plan.Changed)
 			}
-			recorded := func() string { return typedgoods.ValuesOf(s.item("O-1").Raw().Goods)[value] }
+			recorded := func() string { return typedgoods.ValuesOf(s.item("C-1").Raw().Goods)[value] }
 			claims := []stocklist.Remedy{{Key: stocklist.KeyOrigin, Value: "mined"}, {Key: "treatment:None", Value: "untreated"}}
 			imports(claims)
 			WantEqual(t, "the claim is recorded", recorded() != "", true)
+			s.order(1, 3)
 
 			later := append(claims, withdrawal)
 			WantEqual(t, "changed rows, left as they are", imports(later), 1)
 			WantEqual(t, "changed rows, corrected", imports(later, stockimport.Correction), 1)
 			WantEqual(t, "the claim afterward", recorded(), "")
+			correction := Must(s.Undo.Recent(1))[0].ID
 			WantEqual(t, "changed rows afterward", imports(later), 0)
+
+			undone := Must(s.Undo.Plan(t.Context(), correction))
+			Must(0, cmp.Or(s.Undo.Commit(t.Context(), undone, true), undone.Err()))
+			s.Fresh()
+			WantEqual(t, "the claim is back after an undo", recorded() != "", true)
+			WantEqual(t, "changed rows after an undo", imports(later, stockimport.Correction), 1)
+			WantEqual(t, "the claim after a second correction", recorded(), "")
 		})
 	}
 }
