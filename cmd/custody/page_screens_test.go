@@ -22,7 +22,7 @@ import (
 // notScreens are the routes that answer with a file, a part of a page or a redirect.
 var notScreens = []string{
 	"/photo/{item}", "/file/{sum}", "/shipment/{id}/file", "/shipment/{id}/declare", "/ask/{job}/{kind}", "/computers/{job}",
-	"/summary/{item}", "/job/{job}/proof", "/job/{job}/file", "/news", "/shipping-line", "/parts",
+	"/summary/{item}", "/job/{job}/proof", "/job/{job}/file", "/news", "/shipping-line", "/parts", "/blank-list",
 	"/purchase/{offer}", "/start/resume", "/start/sample", "/start/state", "/start/answer",
 	"/declare/{id}", // the result of /declare again, once signed; TestPageSignsADeclaration opens it
 }

@@ -83,6 +83,9 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		var dry struct{ Plan struct{ Warnings warnings } }
 		done.Warnings = nil
 		must(0, cmp.Or(json.Unmarshal([]byte(out.String()), &dry), json.Unmarshal([]byte(signed.stdout), &done)))
+		for i := range dry.Plan.Warnings {
+			dry.Plan.Warnings[i].Message = "" // a stored result has no sentences
+		}
 		found := slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == c.warning })
 		if dry.Plan.Warnings == nil || !slices.Equal(dry.Plan.Warnings, done.Warnings) || c.warning != "" && !found {
 			t.Errorf("%s: warnings %v, then %v; want %q", c.line, dry.Plan.Warnings, done.Warnings, c.warning)
