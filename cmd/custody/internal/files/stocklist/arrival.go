@@ -59,7 +59,7 @@ func (a arrival) hasCell(c *column, text string) bool {
 	case "total-carat":
 		return a.anyStone(c, isWeighed)
 	case "pieces":
-		return a.isRead(c, text) && a.anyStone(c, func(line *custodyv1.BillLine) bool { return line.Form != bulk })
+		return a.isRead(c, text) && a.hasCount(c, text)
 	case "weight", "gross-weight", "metal-weight", "fine-weight":
 		return c.use.Unit == unknownAnswer || a.hasWeight(c, text)
 	case "origin", "metal-origin", "cultivated":
@@ -143,6 +143,16 @@ func (a arrival) hasCarats(c *column, text string) bool {
 	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
 		sum += line.Mass.GetMicrograms()
 		return isWeighed(line) && slices.Contains([]uint64{0, line.Mass.Micrograms, sum}, listed)
+	})
+}
+
+// hasCount reports whether stones are counted. Set stones must be at least as many as the cell says, since columns may add up.
+func (a arrival) hasCount(c *column, text string) bool {
+	listed, _ := parse.Count(text) // 0 if another step has to read it
+	var sum uint32
+	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
+		sum += max(line.Count, 1)
+		return line.Form != bulk && (a.row.Register.Form != finished || sum >= listed)
 	})
 }
 

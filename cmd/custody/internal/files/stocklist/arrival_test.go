@@ -40,6 +40,10 @@ func TestConfirmedCellsArrive(t *testing.T) {
 		}
 		file.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
 		l, err := file.Read(made.answers)
+		if header, _ := file.sheets[0].Header(made.answers.knowsHeader); header.Line != 1 {
+			counts["lists with another header"]++ // a person would see those headers, and not confirm this mapping
+			continue
+		}
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s%v", *firstSeed+n, err, made.content(), made.answers)
 		}
