@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
@@ -170,6 +171,10 @@ func (s *lotShop) checkOneItemNamesTheRest(items []listedLot) {
 	others := slices.DeleteFunc(slices.Clone(items), func(item listedLot) bool { return item.Stock == lotNumber })
 	if len(items)-len(others) != 1 || len(others) > namedMax {
 		return
+	}
+	isOfferedDelivery := func(item listedLot) bool { return item.Stock == lotNumber && item.State == stock.Sent }
+	if slices.ContainsFunc(s.listed(), isOfferedDelivery) {
+		return // that one may have been stolen too, so the command asks which delivery is meant
 	}
 	out := s.run("incident L stolen --dry-run")
 	for _, other := range others {

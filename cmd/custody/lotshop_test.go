@@ -118,9 +118,14 @@ type listedLot struct {
 	Pieces      int
 }
 
+// listed returns the seller's items, including those that are on offer.
+func (s *lotShop) listed() []listedLot {
+	return jsonDocuments[struct{ Items []listedLot }](s.must("list -o json"))[0].Items
+}
+
 // inStock returns the seller's items that are in stock.
 func (s *lotShop) inStock() (items []listedLot) {
-	for _, item := range jsonDocuments[struct{ Items []listedLot }](s.must("list -o json"))[0].Items {
+	for _, item := range s.listed() {
 		if item.State == stock.InStock {
 			item.Pieces = max(item.Pieces, 1)
 			items = append(items, item)
