@@ -146,13 +146,18 @@ func (a arrival) hasCarats(c *column, text string) bool {
 	})
 }
 
-// hasCount reports whether stones are counted. Set stones must be at least as many as the cell says, since columns may add up.
+// hasCount reports whether the record has a cell's number of stones, in one line or as the sum of several.
 func (a arrival) hasCount(c *column, text string) bool {
+	r := a.row
 	listed, _ := parse.Count(text) // 0 if another step has to read it
+	isOtherSummand := func(other *column) bool { return other != c && other.role.slot == c.role.slot && r.text(other) != "" }
+	mayBeMore := r.quantityColumn != nil || len(r.more) > 0 || slices.ContainsFunc(r.byRole["pieces"], isOtherSummand)
 	var sum uint32
 	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
-		sum += max(line.Count, 1)
-		return line.Form != bulk && (a.row.Register.Form != finished || sum >= listed)
+		count := max(line.Count, 1)
+		sum += count
+		isListed := slices.Contains([]uint32{0, count, sum}, listed) || mayBeMore && sum > listed
+		return line.Form != bulk && (r.Register.Form != finished || isListed)
 	})
 }
 

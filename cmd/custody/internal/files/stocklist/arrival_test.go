@@ -67,6 +67,34 @@ func TestConfirmedCellsArrive(t *testing.T) {
 	}
 }
 
+// The search found this list, whose two columns of counts are about the same stones.
+func TestSecondCountOfStonesIsNotDropped(t *testing.T) {
+	t.Parallel()
+	const list = "Field 15,Metal,Field 17,Stone pieces,side Stone color,Name,Stone Wt\n" +
+		"3,14K,VS1,3,G,Pendant,0.95\n1,14K,VS1,3,G,Pendant,0.95\n3,14K,VS1,1,G,Pendant,0.95\n"
+	answers := Answers{
+		KeyRows: string(Pieces), KeyNature: "natural", KeyConfirm: "all",
+		"column.1": "pieces", "group.1": "side", "column.2": "metal", "column.3": "clarity", "group.3": "side", "column.4": "pieces",
+		"column.5": "color", "group.5": "side", "column.6": "name", "column.7": "carat", "unit.7": "ct",
+	}
+	file, err := Open("list.csv", []byte(list), answers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
+	l, err := file.Read(answers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sure []bool
+	for row := range l.Rows() {
+		sure = append(sure, row.Materials.Sure())
+	}
+	if want := []bool{true, false, false}; !slices.Equal(sure, want) {
+		t.Errorf("the rows are sure: %v, want %v", sure, want)
+	}
+}
+
 // madeUpColumn is a column with its confirmed use.
 type madeUpColumn struct {
 	ColumnUse
