@@ -172,8 +172,8 @@ func (s *lotShop) checkOneItemNamesTheRest(items []listedLot) {
 	if len(items)-len(others) != 1 || len(others) > namedMax {
 		return
 	}
-	isOfferedDelivery := func(item listedLot) bool { return item.Stock == lotNumber && item.State == stock.Sent }
-	if slices.ContainsFunc(s.listed(), isOfferedDelivery) {
+	isDeliveryAway := func(item listedLot) bool { return item.Stock == lotNumber && item.State != stock.InStock }
+	if slices.ContainsFunc(s.listed(), isDeliveryAway) {
 		return // that one may have been stolen too, so the command asks which delivery is meant
 	}
 	out := s.run("incident L stolen --dry-run")
