@@ -34,9 +34,12 @@ type Relative struct {
 // It reads only those items.
 func (b *Book) RelativesOf(number string) ([]Relative, error) {
 	// The slash is the character after the dot.
-	return b.relatives(`i.stock = ?1 COLLATE NOCASE OR (i.stock > ?2 COLLATE NOCASE AND i.stock < ?3 COLLATE NOCASE)`,
-		number, number+".", number+"/")
+	return b.relatives(isUnderNumber, number, number+".", number+"/")
 }
+
+// isUnderNumber has two queries, because SQLite reads the whole table for an OR of terms with a collation.
+const isUnderNumber = `i.rowid IN (SELECT rowid FROM items WHERE stock = ?1 COLLATE NOCASE
+	UNION ALL SELECT rowid FROM items WHERE stock > ?2 COLLATE NOCASE AND stock < ?3 COLLATE NOCASE)`
 
 // RelativesWithID is like RelativesOf for some items, whatever their numbers.
 func (b *Book) RelativesWithID(items []ledger.ItemID) ([]Relative, error) {
