@@ -71,6 +71,24 @@ func (l Label) Write(t *book.Tx, item ledger.ItemID) {
 	}
 }
 
+// IncludeDeliveries reports whether two of the rows are different deliveries of one product, whatever their order.
+func IncludeDeliveries(b *book.Book, rows []*book.Row) (bool, error) {
+	all, err := b.Deliveries()
+	return err == nil && hasSeveralDeliveries(all, rows), err
+}
+
+func hasSeveralDeliveries(deliveries *book.Deliveries, rows []*book.Row) bool {
+	byProduct := map[ledger.ItemID]ledger.ItemID{}
+	for _, row := range rows {
+		product, delivery := deliveries.Product(row.ID), deliveries.Of(row.ID)
+		if other, isSeen := byProduct[product]; isSeen && other != delivery {
+			return true
+		}
+		byProduct[product] = delivery
+	}
+	return false
+}
+
 // AreDeliveries reports whether two items are different deliveries of one product.
 func AreDeliveries(b *book.Book, x, y ledger.ItemID) bool {
 	all, err := b.Deliveries()

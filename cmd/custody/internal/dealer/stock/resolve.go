@@ -159,11 +159,11 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 	if len(rows) == 1 {
 		return rows[0].ID, nil
 	}
-	deliveries, err := s.Book.Deliveries()
+	areDeliveries, err := business.IncludeDeliveries(s.Book, rows)
 	if err != nil {
 		return ledger.ItemID{}, err
 	}
-	if hasSeveralDeliveries(deliveries, rows) {
+	if areDeliveries {
 		return ledger.ItemID{}, whichDelivery(s, text, rows)
 	}
 	var choices []string
@@ -172,19 +172,6 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, items[row.ID].Status())))
 	}
 	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; %w: %s", text, len(rows), ErrChoose, words.Some(choices, 5, "or"))
-}
-
-// hasSeveralDeliveries reports whether two of the rows are different deliveries of one product, whatever their order.
-func hasSeveralDeliveries(deliveries *book.Deliveries, rows []*book.Row) bool {
-	byProduct := map[ledger.ItemID]ledger.ItemID{}
-	for _, row := range rows {
-		product, delivery := deliveries.Product(row.ID), deliveries.Of(row.ID)
-		if other, isSeen := byProduct[product]; isSeen && other != delivery {
-			return true
-		}
-		byProduct[product] = delivery
-	}
-	return false
 }
 
 // withoutDividedLots leaves out the lots that a split has used up, if their rest is among the rows and still exists.
