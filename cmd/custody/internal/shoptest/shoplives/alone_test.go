@@ -298,13 +298,28 @@ func (s *loneShop) settle(want fault.Code) {
 	if fault.CodeOf(stop) != want {
 		s.t.Errorf("before signing: %v, want the code %s", stop, want) // the life goes on, to show what that costs
 	}
+	wentOnWithoutDrive := stop != nil && !recovers && s.unplugged
 	s.plug(true)
 	if stop != nil && recovers {
 		s.restore()
 	}
+	if wentOnWithoutDrive {
+		s.acceptBackupsDatedAhead()
+	}
 	for range 12 {
 		s.sell()
 	}
+}
+
+// acceptBackupsDatedAhead goes on once more. A shop that went on without its drive has accepted only backups up to the
+// date of its last one, so a backup from a wrong year rightly stops it again.
+func (s *loneShop) acceptBackupsDatedAhead() {
+	s.run(func(service *shoptest.Shop) {
+		isDatedAhead := func(g backup.Generation) bool { return g.Made.After(service.Now()) }
+		if _, stop := service.Signer(); fault.CodeOf(stop) == backup.Newer && slices.ContainsFunc(s.goodBackups(), isDatedAhead) {
+			must(service.OwnBackup.GoOn(s.t.Context()))
+		}
+	})
 }
 
 func (s *loneShop) recoverFrom(path string) (*enroll.Recovered, error) {
