@@ -205,7 +205,12 @@ func (c *computer) agree() {
 		if sh.Incoming || len(r.Keep)+len(r.Return) == 0 {
 			continue
 		}
-		for _, result := range c.commitShipment(c.Memos.PlanSettlement(c.ctx, r)).Results {
+		plan, err := c.Memos.PlanSettlement(c.ctx, r)
+		if fault.CodeOf(err) == business.SoldBefore {
+			c.log("%v", err) // the ledger has lost an invoice for these goods, which is to be recorded again first
+			continue
+		}
+		for _, result := range c.commitShipment(plan, err).Results {
 			for _, l := range sh.In(shipping.LineKept) {
 				if l.Received == result.Item && l.Price.String() != "" {
 					c.sales[l.Price.String()].offer = result.Receipt.Event
