@@ -95,7 +95,7 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 			}
 			c := s.component(part, o, f)
 			c.Item = item
-			c.OfAlloy = !o.Unknown() && telling.RepeatsOrigin(o, part.Origins)
+			c.OfAlloy = telling.RepeatsOrigin(o, part.Origins)
 			c.Part = n + 1
 			c.Component = min(i+1, len(part.Origins))
 			if record != nil {

@@ -19,5 +19,6 @@ func RepeatsOrigin(o summary.Origin, all []summary.Origin) bool {
 	isRepeated := func(main summary.Origin) bool {
 		return !main.Alloying && main.Kind == o.Kind && main.Countries == o.Countries
 	}
-	return o.Alloying && (o.Metal == custodyv1.Metal_METAL_OTHER || slices.ContainsFunc(all, isRepeated))
+	isLesserMetalWithOrigin := o.Alloying && !o.Unknown()
+	return isLesserMetalWithOrigin && (o.Metal == custodyv1.Metal_METAL_OTHER || slices.ContainsFunc(all, isRepeated))
 }

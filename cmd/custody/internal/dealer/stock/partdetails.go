@@ -60,7 +60,7 @@ func (s *Summary) PartDetails() []PartDetail {
 		}
 		for j, o := range p.Origins {
 			parts[i].Origins[j] = newOriginDetail(o, s.Current)
-			parts[i].Origins[j].OfAlloy = !o.Unknown() && telling.RepeatsOrigin(o, p.Origins)
+			parts[i].Origins[j].OfAlloy = telling.RepeatsOrigin(o, p.Origins)
 		}
 	}
 	return parts

@@ -103,7 +103,7 @@ func (s style) origins(material custodyv1.Material, all []summary.Origin) string
 	var parts []string
 	for _, o := range all {
 		text := s.origin(o)
-		if !o.Unknown() && telling.RepeatsOrigin(o, all) {
+		if telling.RepeatsOrigin(o, all) {
 			text = words.Of(o.Metal) + ", origin " + telling.NotKnownSeparately
 		}
 		if len(all) > 1 {
