@@ -100,9 +100,8 @@ type LeftOut struct {
 
 // One is for a request that covers one item, which a person has named. If that name is the item's stock number, One
 // returns the other items that a seller counts toward the number: the parts in stock, those that are away as the item
-// is, the other parts of the item's sale, and the pieces that were sold later.
-// It returns nil if there are none, or if the name is an id, a tag or the
-// number of a part.
+// is, the other parts of the item's sale, and the pieces that were sold later. It returns nil if there are none, or if
+// the name is an id, a tag or the number of a part.
 func (f *Finder) One(name string, item ledger.ItemID) (*LeftOut, error) {
 	h, err := f.ofDividedLot(name)
 	if h == nil || err != nil {

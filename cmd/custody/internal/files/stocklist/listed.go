@@ -18,7 +18,7 @@ type Wording struct {
 	Materials string `json:"materials"`     // the cells that name the parts
 	Goods     string `json:"goods"`         // all that describe the goods, and the answers that complete them
 	Edit      string `json:"edit,omitzero"` // the materials that the shop typed instead, if any
-	// Answers covers those that say how the row's origins, treatments and natures are read. Release 0.6.0 kept none.
+	// Answers is the hash of the answers that say how the row's origins, treatments and natures are read. Release 0.6.0 kept none.
 	Answers string `json:"answers,omitzero"`
 }
 
@@ -27,16 +27,22 @@ func (w Wording) SameAnswers(earlier Wording) bool {
 	return earlier.Answers == "" || w.Answers == earlier.Answers
 }
 
-// cellAnswer says how to read origins or treatments. Its subject is a cell's text, or names columns.
-type cellAnswer struct{ subject, text string }
+// cellAnswer is an answer that says how to read an origin or a treatment.
+type cellAnswer struct {
+	subject string   // a cell's text, "MARK under HEADER" or "HEADER or HEADER", in lower case
+	headers []string // the subject, split at " or "
+	text    string   // the key and the answer
+}
 
-// aboutCells leaves out the answers that hold for one list, since those are meant for its new rows.
+// aboutCells returns the answers about origins and treatments in cells. It leaves out an origin or treatment that was
+// stated for the whole list, since that is meant only for the list's new rows.
 func (a Answers) aboutCells() []cellAnswer {
 	var found []cellAnswer
 	for key, answer := range a {
 		meaning, subject, isOfCell := strings.Cut(key, ":")
 		if isOfCell && slices.Contains([]string{"origin", "metal-origin", KeyTreatment}, meaning) {
-			found = append(found, cellAnswer{subject: strings.ToLower(subject), text: key + "=" + answer})
+			subject = strings.ToLower(subject)
+			found = append(found, cellAnswer{subject: subject, headers: strings.Split(subject, " or "), text: key + "=" + answer})
 		}
 	}
 	return found
@@ -45,8 +51,7 @@ func (a Answers) aboutCells() []cellAnswer {
 // concerns reports whether the answer may be about a filled cell.
 func (a cellAnswer) concerns(c *column, text string) bool {
 	header := strings.ToLower(c.name())
-	return strings.EqualFold(a.subject, text) || strings.HasSuffix(a.subject, " under "+header) ||
-		slices.Contains(strings.Split(a.subject, " or "), header)
+	return strings.EqualFold(a.subject, text) || strings.HasSuffix(a.subject, " under "+header) || slices.Contains(a.headers, header)
 }
 
 // SameMaterials reports whether a row names its parts as an earlier one did, and has no new edit.

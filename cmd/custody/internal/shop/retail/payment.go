@@ -316,7 +316,8 @@ func severalSales(problem string, sales []book.Trade) error {
 	for _, t := range sales {
 		id := cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())
 		isOtherLine := func(other book.Trade) bool { return other.Event != t.Event && other.Invoice == t.Invoice }
-		mayShareInvoice := t.Waits() || slices.ContainsFunc(sales, isOtherLine) // two computers may have used one number
+		// An invoice may have several of the sales, and two computers may have given one number to sales that wait.
+		mayShareInvoice := t.Waits() || slices.ContainsFunc(sales, isOtherLine)
 		if mayShareInvoice {
 			id = t.Event.String()
 		}

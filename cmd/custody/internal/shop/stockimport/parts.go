@@ -149,10 +149,10 @@ func (c *comparison) hideDerivedWeight(bill []*custodyv1.BillLine) {
 func (c *comparison) line(noun, own, listed string) {
 	for _, name := range comparedValues {
 		was, now := c.was[own+name], c.now[listed+name]
-		lacksFineness := name == "material" && strings.HasPrefix(was, now+" ")
+		omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
 		isWithdrawn := c.reanswered && (name == "origin" || name == "treatments")
 		isLeftOut := now == "" && !isWithdrawn && !c.doubts(name)
-		if was == now || isLeftOut || lacksFineness && !c.reworded {
+		if was == now || isLeftOut || omitsOnlyFineness {
 			continue
 		}
 		c.fix[own+name] = now
