@@ -267,6 +267,7 @@ type Row struct {
 	// Category is the name of jewelry or metal if its description is ignored.
 	Category string
 	Wording  Wording
+	Speaks   Claims // what its cells speak of, whether or not the registration has it
 	// AcquisitionAssumed is set if neither the list nor an answer says how the goods came.
 	AcquisitionAssumed bool
 	// Details has the cells that the ledger does not get in full, by header.

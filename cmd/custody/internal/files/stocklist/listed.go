@@ -27,8 +27,36 @@ func (w Wording) SameAnswers(earlier Wording) bool {
 	return earlier.Answers == "" || w.Answers == earlier.Answers
 }
 
+// Claims says which of the facts that a shop can withdraw are meant.
+type Claims struct{ Origin, Treatment bool }
+
+// Within reports whether c has one of the other claims.
+func (c Claims) Within(other Claims) bool {
+	return c.Origin && other.Origin || c.Treatment && other.Treatment
+}
+
+// claimsInCells includes the cells that an answer has set aside, or whose column is now a note.
+func (r bookRow) claimsInCells() (found Claims) {
+	for _, c := range r.columns {
+		text := r.cells.Cell(c.index)
+		if text == "" {
+			continue
+		}
+		meanings := []string{c.use.Meaning, c.ownMeaning}
+		for _, answer := range r.list.cellAnswers {
+			if answer.concerns(c, text) {
+				meanings = append(meanings, answer.meaning)
+			}
+		}
+		found.Origin = found.Origin || hasAnyOf(meanings, []string{"origin", "metal-origin", "cultivated", "made-in"})
+		found.Treatment = found.Treatment || slices.Contains(meanings, KeyTreatment)
+	}
+	return found
+}
+
 // cellAnswer is an answer that says how to read an origin or a treatment.
 type cellAnswer struct {
+	meaning string
 	subject string   // a cell's text, "MARK under HEADER" or "HEADER or HEADER", in lower case
 	headers []string // the subject, split at " or "
 	text    string   // the key and the answer
@@ -42,7 +70,7 @@ func (a Answers) aboutCells() []cellAnswer {
 		meaning, subject, isOfCell := strings.Cut(key, ":")
 		if isOfCell && slices.Contains([]string{"origin", "metal-origin", KeyTreatment}, meaning) {
 			subject = strings.ToLower(subject)
-			found = append(found, cellAnswer{subject: subject, headers: strings.Split(subject, " or "), text: key + "=" + answer})
+			found = append(found, cellAnswer{meaning: meaning, subject: subject, headers: strings.Split(subject, " or "), text: key + "=" + answer})
 		}
 	}
 	return found
@@ -149,6 +177,7 @@ func (r bookRow) withDetails() *Row {
 	_, acquired := r.cell("acquired")
 	r.AcquisitionAssumed = acquired == "" && r.list.answers[KeyAcquired] == ""
 	row := r.Row
+	row.Speaks = r.claimsInCells()
 	r.addListing(&row)
 	if item := r.exportedCell("ledgeritem"); item != "" {
 		row.Item, _ = ledger.ParseItemID(item)

@@ -205,6 +205,9 @@ func (t headerReader) decideRoles() {
 	afterStoneWeight := false
 	for _, c := range t.columns {
 		c.role = readRole(strings.TrimSpace(c.text + " " + c.unitBelow))
+		if c.ownMeaning = c.role.meaning; c.ownMeaning == "" && len(c.candidates) > 0 {
+			c.ownMeaning = c.candidates[0].field.name
+		}
 		c.checkRole(afterStoneWeight && !slices.ContainsFunc(t.columns, func(o *column) bool { return readRole(o.text).meaning == "pieces" }))
 		c.hasOptions = c.preset == "" && optionsHeader.MatchString(strings.Join(roleHeaderWords(c.text), " "))
 		c.namesStone = !c.hasOptions && t.stated(c) == "note" && parse.Stones(strings.Join(roleHeaderWords(c.text), " ")) != nil

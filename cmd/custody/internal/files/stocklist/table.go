@@ -86,9 +86,10 @@ type column struct {
 	use       ColumnUse // in the Mapping
 
 	role       role
-	namesStone bool // its header does, and it is kept as a note
-	isCharge   bool // its numbers are a maker's costs, whatever its header names
-	hasOptions bool // its cells are what a customer may order
+	ownMeaning string // that its header has by itself
+	namesStone bool   // its header does, and it is kept as a note
+	isCharge   bool   // its numbers are a maker's costs, whatever its header names
+	hasOptions bool   // its cells are what a customer may order
 	// isKnownByCells says that only its cells show that it lists materials, so these are a Proposal.
 	isKnownByCells bool
 	isUnreadPart   bool // it has no role, but its header speaks of stones, metal or weight

@@ -41,6 +41,7 @@ type Difference struct {
 
 	ofPart bool // it is in a line of a bill
 	named  bool // it follows from the words for the parts alone
+	claims stocklist.Claims
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -51,7 +52,7 @@ var updateOf = map[string]Update{
 
 func differencesFrom(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	for _, fact := range format.Facts {
-		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name]}
+		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], claims: claimsOf(fact.Name)}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}

@@ -30,6 +30,9 @@ const (
 	ListUnconfirmed fault.Code = "list-unconfirmed"
 	// Incomplete means that some rows were held back, and the others are recorded.
 	Incomplete fault.Code = "import-incomplete"
+
+	// ClaimKept is the warning that a record keeps an origin or treatment which its row does not give.
+	ClaimKept fault.Code = "claim-kept"
 )
 
 // ImportRequest is a stock list with what is known about it.

@@ -150,13 +150,13 @@ func (c *comparison) line(noun, own, listed string) {
 	for _, name := range comparedValues {
 		was, now := c.was[own+name], c.now[listed+name]
 		omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
-		isWithdrawn := c.reanswered && (name == "origin" || name == "treatments")
+		isWithdrawn := c.reanswered && claimsOf(name) != stocklist.Claims{}
 		isLeftOut := now == "" && !isWithdrawn && !c.doubts(name)
 		if was == now || isLeftOut || omitsOnlyFineness {
 			continue
 		}
 		c.fix[own+name] = now
-		d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material"}
+		d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material", claims: claimsOf(name)}
 		if name == "material" && noun != "" {
 			d.Field = "fineness"
 		}

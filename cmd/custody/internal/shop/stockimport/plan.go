@@ -41,6 +41,7 @@ type Plan struct {
 	stated  stocklist.Purchase // for all rows
 	invoice invoice            // that all rows are from, if the book knows any goods
 	matches []match            // by row; nil if nothing is known
+	kept    keptClaims
 }
 
 // Entry names a known item.
@@ -203,6 +204,7 @@ func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated sto
 		p.compare(row, m)
 	}
 	p.findGone(layouts)
+	p.kept.addTo(list.Preview)
 	return p, nil
 }
 
@@ -254,6 +256,9 @@ func (p *Plan) compare(row *stocklist.Row, m *match) {
 	k := m.item
 	found, explained := p.differencesSince(row, k)
 	m.outdated = explained
+	if m.by != byLikeness && m.by != byTakenReport {
+		p.kept.check(row, k, found)
+	}
 	if k.lot == nil && len(found) == 0 && m.by != byLikeness { // most loose stones
 		p.countUnchanged(k)
 		return
@@ -314,8 +319,11 @@ func (p *Plan) countUnchanged(k *known) {
 func (p *Plan) differencesSince(row *stocklist.Row, k *known) (found []Difference, contradicted bool) {
 	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
 	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
+	// Release 0.6.0 did not note the answers about cells, so the same cells may have been read otherwise.
+	knowsAnswers := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && l.Answers == row.Wording.Answers })
 	for _, d := range differences(row, k) {
-		explained := (sameGoods && d.isOfGoods() || sameWords && d.named) && !k.isRestored()
+		mayBeReanswered := !knowsAnswers && d.claims.Within(row.Speaks)
+		explained := (sameGoods && d.isOfGoods() && !mayBeReanswered || sameWords && d.named) && !k.isRestored()
 		if d.Fixed || explained && d.Was != "" && d.Update != Reweigh {
 			contradicted = true
 		}

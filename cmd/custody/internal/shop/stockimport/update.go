@@ -124,7 +124,8 @@ func (r *run) newListing(row knownRow, differs bool) (listing, bool) {
 	l.Differs = differs
 	l.Reanswered = row.item.lot.isReanswered(row.Row)
 	return l, row.item.lot != nil && !slices.ContainsFunc(row.item.lot.listings, func(old listing) bool {
-		return old.repeats(l) && l.SameGoods(old.Wording) && old.Open <= l.Open && (!old.Differs || differs)
+		lacksAnswers := old.Answers == "" && !differs // it is from release 0.6.0
+		return old.repeats(l) && l.SameGoods(old.Wording) && !lacksAnswers && old.Open <= l.Open && (!old.Differs || differs)
 	})
 }
 

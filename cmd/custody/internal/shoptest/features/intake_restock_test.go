@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,8 +56,11 @@ func newStore(t *testing.T, rules func(*ledger.Genesis)) store {
 	return s
 }
 
-func (s store) plan(list string) *stockimport.Import {
+func (s store) plan(list string) *stockimport.Import { return s.planWith(list, nil) }
+
+func (s store) planWith(list string, further stocklist.Answers) *stockimport.Import {
 	answers := stocklist.Answers{stocklist.KeyConfirm: "all", stocklist.KeyQuantity: "each", stocklist.KeyNature: "natural"}
+	maps.Copy(answers, further)
 	file := Must(stocklist.Open("made-up.csv", []byte(list), answers))
 	i := Must(stockimport.ReadImport(s.Fresh().Book, stockimport.ImportRequest{File: file, Answers: answers, Attended: true}))
 	return Must(i, s.Intake.PlanImport(s.t.Context(), i, stockimport.ImportOptions{}))
@@ -330,6 +334,98 @@ func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
 			WantEqual(t, "the claim is back after an undo", recorded() != "", true)
 			WantEqual(t, "changed rows after an undo", imports(later, stockimport.Correction), 1)
 			WantEqual(t, "the claim after a second correction", recorded(), "")
+		})
+	}
+}
+
+// importsWith imports a list with some answers, takes every usual correction, and returns the plan's import.
+func (s store) importsWith(list string, answers stocklist.Answers) *stockimport.Import {
+	i := s.planWith(list, answers)
+	i.Plan.ChooseForAll(stockimport.Correction)
+	Must(s.Intake.PlanCorrections(s.t.Context(), i))
+	Must(s.Intake.CommitImport(s.t.Context(), i, stockimport.ImportOptions{}))
+	s.Fresh()
+	return i
+}
+
+// forgetAnswers makes the book's listings what release 0.6.0 wrote.
+func (s store) forgetAnswers() {
+	listings := book.Bind[map[string]any](book.ListedRow)
+	for key, listing := range Must(listings.All(s.Book)) {
+		delete(listing, "answers")
+		Must(0, listings.Set(s.Book, key, listing))
+	}
+}
+
+func rowsThatKeepAClaim(i *stockimport.Import) (numbers string) {
+	for _, w := range i.List.Preview.Warnings {
+		for _, example := range w.Examples {
+			if w.Code == stockimport.ClaimKept {
+				numbers += example.Found
+			}
+		}
+	}
+	return numbers
+}
+
+// A claim that the shop's answers no longer support is never passed over in silence.
+func TestImportNamesTheClaimsThatItKeeps(t *testing.T) {
+	const (
+		stones = "SKU,Stone,Carat,Origin,Treatment\nC-1,Natural ruby,1.0,SL,None\nC-2,Natural ruby,1.5,Kenya,Heated\n"
+		rings  = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None\nC-2,Band,14K gold,,,,\n"
+	)
+	claims := stocklist.Answers{"origin:SL": "Sri Lanka", stocklist.KeyOrigin: "mined", "treatment:None": "untreated"}
+	for name, c := range map[string]struct{ list, key, answer, want string }{
+		"a stone's origin":          {stones, "origin:SL", "unknown", "C-1"},
+		"a stone's treatment":       {stones, "treatment:None", "unknown", "C-1"},
+		"a column that is a note":   {stones, "column:origin", "note", "C-1C-2"},
+		"an ignored column":         {stones, "column:treatment", stocklist.LeftOut, "C-1C-2"},
+		"an older ring's origin":    {rings, stocklist.KeyOrigin, "made-in", "C-1"},
+		"an older ring's treatment": {rings, "treatment:None", "unknown", "C-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			s.importsWith(c.list, claims)
+			WantEqual(t, "warned of with the same answers", rowsThatKeepAClaim(s.importsWith(c.list, claims)), "")
+			s.forgetAnswers()
+			registered := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
+
+			later := maps.Clone(claims)
+			later[c.key] = c.answer
+			for range 2 {
+				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(c.list, later)), c.want)
+			}
+			WantEqual(t, "the record is as it was", maps.Equal(typedgoods.ValuesOf(s.item("C-1").Raw().Goods), registered), true)
+		})
+	}
+}
+
+func TestEmptyCellKeepsAClaimWithoutWarning(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Stone,Carat,Origin\nC-1,Natural ruby,1.0,%s\nC-2,Natural ruby,1.5,Kenya\n"
+	s.importsWith(fmt.Sprintf(list, "Kenya"), nil)
+	WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(fmt.Sprintf(list, ""), nil)), "")
+}
+
+func TestLaterAnswerChangesARowOfTheLastRelease(t *testing.T) {
+	const list = "SKU,Name,Metal,Stone,Carat,Origin\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
+	for name, c := range map[string]struct {
+		first string
+		later []string
+		want  string
+	}{
+		"an origin is added": {"unknown", []string{"mined"}, "Mozambique"},
+		// One import without a difference notes the answers, so that a later one can withdraw the claim.
+		"an origin is withdrawn": {"mined", []string{"mined", "made-in"}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			s.importsWith(list, stocklist.Answers{stocklist.KeyOrigin: c.first})
+			s.forgetAnswers()
+			for _, answer := range c.later {
+				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, stocklist.Answers{stocklist.KeyOrigin: answer})), "")
+			}
+			WantEqual(t, "the origin", typedgoods.ValuesOf(s.item("C-1").Raw().Goods)["2.origin"], c.want)
 		})
 	}
 }
