@@ -202,9 +202,14 @@ func (b billEditor) choose(answer string) {
 	case Skip:
 		b.skip = "left out, as you said"
 	case confirmNone:
+		isOnlyProposed := func(s *stoneLine) bool { return s.proposed && s.slot == "" && !s.byName }
+		if b.loose && isOnlyProposed(b.stones[0]) {
+			b.fail(nil, "the kind of stone, since these are loose: only a piece can be of unknown materials")
+			return
+		}
 		b.incomplete = true
 		b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return m.proposed })
-		b.stones = slices.DeleteFunc(b.stones, func(s *stoneLine) bool { return s.proposed && s.slot == "" && !s.byName })
+		b.stones = slices.DeleteFunc(b.stones, isOnlyProposed)
 		for _, s := range b.stones {
 			s.dropProposedOrigin()
 		}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -93,6 +95,29 @@ func TestEditSetsGrades(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", c.edit, got, c.want)
+		}
+	}
+}
+
+// Loose stones are one kind of stone and nothing else, whatever is answered about their proposed materials.
+func TestAnswersAboutProposedLooseStones(t *testing.T) {
+	const list = "SKU,Name,Metal\nA-1,Band,14K gold\nA-2,Loose sapphire 1.20 ct,\n"
+	for answer, want := range map[string]string{
+		Confirmed: "single", "unknown": "", "14K gold": "piece gold", "14K gold, sapphire": "piece gold sapphire",
+		"sapphire, ruby": "piece ruby sapphire",
+	} {
+		l, err := read(list, "confirm:loose sapphire="+answer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for row := range l.Rows() {
+			if row.Stock == "A-2" {
+				got = words.Join(" ", words.Of(row.Register.Form), strings.Join(format.Materials(row.Register), " "))
+			}
+		}
+		if got != want {
+			t.Errorf("after the answer %q, the row is %q, want %q", answer, got, want)
 		}
 	}
 }

@@ -155,6 +155,7 @@ func (b billEditor) replaceMaterials(text string, originsShown bool) bool {
 		}
 		b.stones = append(b.stones, kept...)
 	}
+	b.loose = b.loose && b.mayBeLoose()
 	return true
 }
 
