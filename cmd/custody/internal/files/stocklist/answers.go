@@ -164,7 +164,8 @@ type Question struct {
 	// Column is the number in the Mapping of the column that the question is about, or 0.
 	Column int `json:"-"`
 
-	findings []finding
+	// findings are the reasons for a question about what a column means.
+	findings []finding `json:"-"`
 }
 
 // isOfList reports whether the question is about the whole list or a column, and not about the words of some rows.

@@ -18,6 +18,12 @@ type arrival struct {
 	stones, metals []*custodyv1.BillLine
 }
 
+// checkRecord holds a finished registration against its row.
+func checkRecord(r *reading) {
+	checkOnePiecePerRow(r)
+	checkArrival(r)
+}
+
 // checkArrival marks a row for all that its record lacks. The shop's own edit of the materials outranks the cells.
 func checkArrival(r *reading) {
 	isSigned := len(r.problems) == 0 && r.skip == ""

@@ -45,16 +45,15 @@ type metalLine struct {
 
 // metalsIn is parse.Metals for a cell. A number alone is a fineness.
 func (c *column) metalsIn(text string) []parse.Alloy {
-	found, _ := c.metals.read(text, func(text string) ([]parse.Alloy, error) {
+	return c.metals.of(text, func(text string) []parse.Alloy {
 		if alloy, err := parse.Fineness(text); err == nil {
-			return []parse.Alloy{alloy}, nil
+			return []parse.Alloy{alloy}
 		}
-		return parse.Metals(c.gloss(text).text), nil
+		return parse.Metals(c.gloss(text).text)
 	})
-	return found
 }
 
-// gather assembles the bill from the piece's rows, and then has it checked.
+// gather assembles the bill from the piece's rows.
 func (b *bill) gather() {
 	metals, stones, weights, texts := metalReader{b}, stoneReader{b}, weightReader{b}, proseReader{b}
 	texts.readClaims()
@@ -87,7 +86,6 @@ func (b *bill) gather() {
 	texts.dropMovement()
 	metals.settleMetals()
 	weights.readTextWeights()
-	billChecker{b}.check()
 }
 
 // isSolidAndPlated reports whether a cell lists a shop's options, and not the materials of one piece.

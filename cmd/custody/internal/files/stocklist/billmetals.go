@@ -228,6 +228,5 @@ func (b metalReader) mayNameMetal(k claim) bool {
 }
 
 func (c *column) hasMoreThanMetals(text string) bool {
-	has, _ := c.oddMetals.read(text, func(text string) (bool, error) { return parse.OtherThanMetals(c.gloss(text).text) != nil, nil })
-	return has
+	return c.oddMetals.of(text, func(text string) bool { return parse.OtherThanMetals(c.gloss(text).text) != nil })
 }

@@ -35,8 +35,7 @@ type stoneLine struct {
 }
 
 func (c *column) stonesIn(text string) []parse.Part {
-	found, _ := c.stones.read(text, func(text string) ([]parse.Part, error) { return parse.Stones(c.gloss(text).text), nil })
-	return found
+	return c.stones.of(text, func(text string) []parse.Part { return parse.Stones(c.gloss(text).text) })
 }
 
 // stoneReader puts on a bill the stones of each group of columns, with all that the group says of them.
@@ -132,10 +131,9 @@ func (t *table) hasTwin(c *column) bool {
 var noStones = lazyregexp.New(`(?i)^(\W*(none|plain|metal only|(no|without) (gem)?stones?))+\W*$`)
 
 func (c *column) saysNoStones(text string) bool {
-	says, _ := c.noStones.read(text, func(text string) (bool, error) {
-		return isYesNo(text) && !isYes(text) || noStones.MatchString(text), nil
+	return c.noStones.of(text, func(text string) bool {
+		return isYesNo(text) && !isYes(text) || noStones.MatchString(text)
 	})
-	return says
 }
 
 // readSlot sets a slot's weight and count, and returns the stones that its cells or headers name.

@@ -11,7 +11,7 @@ func TestCaptions(t *testing.T) {
 		{top + "ENGAGEMENT RINGS\nHalo\nA2,2,D\nLoose\nA3,3,E", "", "asks kind:ENGAGEMENT RINGS[jewelry"},
 		{top + "A2*,2,D\n* clarity enhanced", "", "asks treatment:* clarity"},
 		{top + "A2*,2,D\n* clarity enhanced @treatment=filled", "A1 1.00 G | A2* 2.00 D F", ""},
-		{top + "A2,2,D\nA2 is on memo @owner=not-own", "A1 1.00 G", notOwn},
+		{top + "A2,2,D\nA2 is on memo @owner=not-own", "A1 1.00 G", "not your own stock"},
 		{top + "All stones are lab grown", "", "asks kind:All"},
 		{top + "LG-2,2,D", "", "asks kind:LG"},
 		{top + "LGD2,2,D @kind:LGD=laboratory-grown", "A1 1.00 G | LGD2 laboratory-grown 2.00 D", ""},
@@ -28,7 +28,7 @@ func TestAnswerLeavesOtherTopicsOpen(t *testing.T) {
 	checkAll(t, []expectation{
 		{list, "", "nature owner note]"},
 		{asNature, "", "asks owner:Kommission"},
-		{asNature + " @owner:Kommission=not-own", "laboratory-grown ruby 1.00", notOwn},
+		{asNature + " @owner:Kommission=not-own", "laboratory-grown ruby 1.00", "not your own stock"},
 		{list + " @column:bemerkung=owner @owner:synthetisch=own", "", "asks kind:synthetisch"},
 	})
 }

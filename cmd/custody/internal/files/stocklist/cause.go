@@ -102,16 +102,6 @@ func isAbbreviation(word string) bool {
 	return len(word) < 3 || len(word) < 6 && !strings.ContainsAny(word, "aeiouy")
 }
 
-func (l *List) mayDefine(word string) bool {
-	may, _ := l.definable.read(word, func(word string) (bool, error) { return l.glossary[word] == "" && parse.MayDefine(word), nil })
-	return may
-}
-
-func (l *List) suggestions(word string) []string {
-	found, _ := l.suggested.read(word, func(word string) ([]string, error) { return parse.Suggestions(word), nil })
-	return found
-}
-
 // countCauses adds a row that the shop has not edited to its causes.
 func (l *List) countCauses(r *reading) {
 	if r.Materials.Sure() || IsTyped(r.answer) {
@@ -164,7 +154,7 @@ func (l *List) askCauses() {
 			p.Causes = append(p.Causes, c)
 			continue
 		}
-		isUsualShorthand := l.Mapping != nil && key.kind == shortWord && l.suggestions(key.subject) != nil
+		isUsualShorthand := l.Mapping != nil && key.kind == shortWord && l.common.suggestions(key.subject) != nil
 		if c.Lines < max(2, p.Lines/200) && !isUsualShorthand {
 			continue
 		}
@@ -226,7 +216,7 @@ func (c *Cause) add(other *Cause) {
 func (l *List) questionOf(key cause, lines string) *Question {
 	switch word := key.subject; key.kind {
 	case shortWord:
-		choices := append(slices.Clone(l.suggestions(word)), parse.NoMaterial)
+		choices := append(slices.Clone(l.common.suggestions(word)), parse.NoMaterial)
 		return &Question{
 			Key: WordKey(word), Text: fmt.Sprintf("%s, in %s: what does it stand for?", strings.ToUpper(word), lines), Open: true,
 			Choices: slices.DeleteFunc(choices, func(meaning string) bool { return parse.CheckMeaning(word, meaning) != nil }), Labels: map[string]string{parse.NoMaterial: "a name or style, not a material"},

@@ -151,8 +151,7 @@ func (r *rowCells) isParcelByList() bool {
 // speaksOfGrowth reports whether a cell has a word of growth or imitation that its column is not there to state.
 func (r *rowCells) speaksOfGrowth(c *column) bool {
 	text, _ := r.raw(c)
-	speaks, _ := c.growth.read(text, func(text string) (bool, error) { return c.hasWordOfGrowth(text), nil })
-	return speaks
+	return c.growth.of(text, c.hasWordOfGrowth)
 }
 
 func (c *column) hasWordOfGrowth(text string) bool {
@@ -184,9 +183,9 @@ func (r *rowCells) treatedCellBeyond(codes []string) *column {
 		if cannotSpeakOfTreatment {
 			continue
 		}
-		says, _ := c.treated.read(text, func(text string) (bool, error) {
+		says := c.treated.of(text, func(text string) bool {
 			isFlagged := c.topics.Has(parse.Treatment) && !c.topics.Has(parse.Affirms) && isYes(text)
-			return isFlagged || isEnhancedCode(text) || parse.SaysTreated(text) || c.use.Meaning == "note" && !c.isAside() && namesTreatment(text), nil
+			return isFlagged || isEnhancedCode(text) || parse.SaysTreated(text) || c.use.Meaning == "note" && !c.isAside() && namesTreatment(text)
 		})
 		isUnrecorded := says && (!isRecorded || !c.plays("treatment") && !hasAll(codes, parse.Annotation(text).Treatments))
 		if isUnrecorded {
@@ -225,7 +224,7 @@ func (r *rowCells) cellOfSeveral() string {
 		if isNoWording {
 			continue
 		}
-		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {
+		if c.several.of(text, parse.Several) {
 			return text
 		}
 	}

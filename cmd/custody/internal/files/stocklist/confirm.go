@@ -89,15 +89,6 @@ func (r *reading) ownAnswer(group string) string {
 	return cmp.Or(l.Saved.Rows[r.id], answer)
 }
 
-// use returns an answer, and notes that it has found a row.
-func (l *List) use(key string) string {
-	answer := l.answers[key]
-	if answer != "" {
-		l.used[key] = true
-	}
-	return answer
-}
-
 // billEditor applies the shop's answer for a row or its group to a checked bill.
 type billEditor struct{ *bill }
 
@@ -222,7 +213,7 @@ func (l *List) checkRowAnswers() error {
 		subject, isProposal := strings.CutPrefix(key, proposalPrefix)
 		answer := l.answers[key]
 		needsNoReport := func() bool {
-			return !IsRowKey(key) || l.used[key] || answer == Confirmed || answer == "" || l.Preview.Blocked
+			return !IsRowKey(key) || l.common.used[key] || answer == Confirmed || answer == "" || l.Preview.Blocked
 		}
 		switch {
 		case needsNoReport():

@@ -40,7 +40,7 @@ func (r *rowCells) cultivationIn(c *column, nature custodyv1.Nature) (kind custo
 
 // speaksOfCultivation reports whether a cell or its header begins with "farmed in" or "grown in".
 func (c *column) speaksOfCultivation(text string) bool {
-	return c.cultivated.matches(typedgoods.CultivationPrefix, text) || c.cultivated.matches(typedgoods.CultivationPrefix, c.text)
+	return c.cultivated.of(text, typedgoods.CultivationPrefix.MatchString) || c.cultivated.of(c.text, typedgoods.CultivationPrefix.MatchString)
 }
 
 // cultivatedCell reads a cell that says, itself or by its header, where goods were farmed or grown.

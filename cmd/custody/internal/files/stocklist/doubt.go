@@ -41,6 +41,19 @@ var (
 // looseChecker holds assembled loose stones against the words of their row.
 type looseChecker struct{ *reading }
 
+// checkLoose raises the doubts about assembled loose stones. It asks the questions about growth that no question about
+// a whole column covers.
+func checkLoose(row *reading, growthQuestions []cellQuestion) {
+	r := looseChecker{row}
+	r.checkUnconfirmedColumns()
+	for _, q := range growthQuestions { // the ledger has no loose stones of unknown nature
+		if !r.asksAbout(q.column) {
+			r.ask(q.column, "to be told whether these stones are natural", q.Question)
+		}
+	}
+	r.checkLooseWords()
+}
+
 // checkUnconfirmedColumns asks about every cell of loose stones that the ledger does not get and that may change what
 // they are, until somebody has confirmed the columns.
 func (r looseChecker) checkUnconfirmedColumns() {
@@ -148,7 +161,7 @@ func (r looseChecker) contradictsDiamond(c *column, text string) bool {
 
 // cellTopics returns what a cell speaks of, less what the row has settled.
 func (r *reading) cellTopics(c *column, text string) parse.Topics {
-	topics, _ := c.cellTopics.read(text, func(text string) (parse.Topics, error) {
+	topics := c.cellTopics.of(text, func(text string) parse.Topics {
 		topics := parse.TopicsOf(text)
 		if c.field == nil && !c.isAside() && parse.GrownCode(text) {
 			topics |= parse.Growth
@@ -164,7 +177,7 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 		if c.hasJewelry && parse.Mentions(text) == (parse.Kind{}) && c.hasUnknownWord(text) {
 			topics |= parse.Jewelry
 		}
-		return topics, nil
+		return topics
 	})
 	if topics == 0 || c.means("customer") {
 		return topics & parse.Ownership
@@ -314,10 +327,9 @@ func (c *column) hasUnknownWord(text string) bool {
 	if !strings.ContainsFunc(text, unicode.IsLetter) {
 		return false
 	}
-	unknown, _ := c.unknown.read(text, func(text string) (bool, error) {
-		return parse.HasUnknownWord(text) && !readBy(parse.Countries)(text), nil
+	return c.unknown.of(text, func(text string) bool {
+		return parse.HasUnknownWord(text) && !readBy(parse.Countries)(text)
 	})
-	return unknown
 }
 
 var englishWeight = lazyregexp.New(`ct|wt|wg|crt|size|sz|mass$|points|^.?$`)
@@ -382,11 +394,9 @@ func (r looseChecker) checkLooseWords() {
 			r.doubtCell(OtherKind, c)
 		}
 	}
-	tradeReader(r).checkOwnerHints()
 	if g.Nature == natural {
 		r.askAboutSilentTreatments()
 	}
-	looseReader(r).takeNamedColor()
 }
 
 // checkNamedAmounts holds the kind, count and weight in the name against those of the columns.

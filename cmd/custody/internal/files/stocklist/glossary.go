@@ -69,9 +69,9 @@ func (c *column) gloss(text string) glossed {
 	if len(c.glossary) == 0 {
 		return glossed{text: text}
 	}
-	g, _ := c.glossed.read(text, func(text string) (g glossed, _ error) {
+	g := c.glossed.of(text, func(text string) (g glossed) {
 		g.text, g.words = c.glossary.Apply(plainText(text))
-		return g, nil
+		return g
 	})
 	if g.words == nil {
 		g.text = text

@@ -2,6 +2,7 @@ package stocklist
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -16,32 +17,34 @@ import (
 const billRowsMax = 256
 
 // groups yields each row with the rows below it that list further parts of the same piece.
-func (t *table) groups(yield func([]sheet.Row) bool) {
-	var group []sheet.Row
-	for row := range t.rows {
-		if !t.hasGoods {
-			if !yield([]sheet.Row{row}) {
-				return
+func (t *table) groups() iter.Seq[[]sheet.Row] {
+	return func(yield func([]sheet.Row) bool) {
+		var group []sheet.Row
+		for row := range t.rows {
+			if !t.hasGoods {
+				if !yield([]sheet.Row{row}) {
+					return
+				}
+				continue
 			}
-			continue
-		}
-		if group != nil && row.Copied != nil {
-			// The further parts of a piece do not repeat the weights and counts that are merged over its rows.
-			if own := t.withoutCopiedAmounts(row); t.continues(group, own) {
-				row = own
+			if group != nil && row.Copied != nil {
+				// The further parts of a piece do not repeat the weights and counts that are merged over its rows.
+				if own := t.withoutCopiedAmounts(row); t.continues(group, own) {
+					row = own
+				}
 			}
-		}
-		if group != nil && (len(group) == billRowsMax || !t.continues(group, row)) {
-			if !yield(group) {
-				return
+			if group != nil && (len(group) == billRowsMax || !t.continues(group, row)) {
+				if !yield(group) {
+					return
+				}
+				group = nil
 			}
-			group = nil
+			row.Cells = slices.Clone(row.Cells)
+			group = append(group, row)
 		}
-		row.Cells = slices.Clone(row.Cells)
-		group = append(group, row)
-	}
-	if group != nil {
-		yield(group)
+		if group != nil {
+			yield(group)
+		}
 	}
 }
 
@@ -91,22 +94,21 @@ func (t *table) marksGoods(row sheet.Row) bool {
 		if c.plays("description") && t.isNamedLoose(row) {
 			return false
 		}
-		marks, _ := c.marksGoods.read(text, func(text string) (bool, error) {
+		return c.marksGoods.of(text, func(text string) bool {
 			switch text = c.gloss(text).text; {
 			case c.plays("metal-weight", "fine-weight", "fineness"):
-				return true, nil
+				return true
 			case c.means("mounting"):
-				return isYes(text) || !isYesNo(text), nil
+				return isYes(text) || !isYesNo(text)
 			case c.plays("metal", "materials"):
-				return namesMetal(text) && !strings.Contains(strings.ToLower(text), "sheen") || namesJewelry(text), nil
+				return namesMetal(text) && !strings.Contains(strings.ToLower(text), "sheen") || namesJewelry(text)
 			case c.plays("name", "kind"), c.plays("description") && t.byRole["name"] == nil:
-				return namesJewelry(text) || len(text) >= nameBytesMax && describesJewelry(text), nil
+				return namesJewelry(text) || len(text) >= nameBytesMax && describesJewelry(text)
 			case c.plays("description"):
-				return opensWithJewelry(text), nil
+				return opensWithJewelry(text)
 			}
-			return false, nil
+			return false
 		})
-		return marks
 	})
 }
 
@@ -146,15 +148,16 @@ func (t *table) listsFindings() bool {
 	})
 }
 
-// readGoods reads a row of jewelry or metal.
-func (r *reading) readGoods() {
+// assembleBill reads a row of jewelry or metal into its materials. It returns nil if the row has no goods that can be
+// read. The caller has the bill checked, and then calls finishBill.
+func assembleBill(r *reading) *bill {
 	r.goods = true
 	r.Register = &custodyv1.ItemRegister{
 		Acquisition: readChoice(r, "acquired", r.acquisition),
 		Mass:        &custodyv1.Mass{Basis: readChoice(r, "basis", r.basis)},
 	}
 	if !r.checkCells() || r.isNoteRow(r.cells) && !r.marksGoods(r.cells) {
-		return
+		return nil
 	}
 	r.gatherCaptions()
 	r.readStock()
@@ -170,6 +173,12 @@ func (r *reading) readGoods() {
 	b := &bill{reading: r, form: r.form()}
 	b.obeyRowKind()
 	b.gather()
+	return b
+}
+
+// finishBill applies the shop's edit to a checked bill, and makes the row's registration of it.
+func finishBill(b *bill) {
+	r := b.reading
 	b.readVariations()
 	b.settleLoose()
 	b.noteSource()

@@ -16,8 +16,7 @@ func (start reading) readAndCheck() (r *reading) {
 	} else {
 		r = start.readOnce()
 	}
-	checkOnePiecePerRow(r)
-	checkArrival(r)
+	checkRecord(r)
 	if r.goods || r.mayNeedReview() {
 		r.citeCells()
 	}
@@ -52,7 +51,7 @@ func (r *reading) mayNeedReview() bool {
 }
 
 func (r *reading) mayHaveAnswer() bool {
-	return r.trial != nil || r.list.hasRowAnswers || len(r.list.Saved.Rows) > 0
+	return r.trial != nil || r.list.mayHaveRowAnswers()
 }
 
 // reviewedRowsMax is the most rows of a table whose review has all of them. A dealer's feed of diamonds can be far longer.

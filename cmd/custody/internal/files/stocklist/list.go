@@ -12,14 +12,11 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,20 +29,11 @@ const FileBytesMax = 256 << 20
 
 // File is a stock list whose headers were found.
 type File struct {
-	Name   string // for messages
+	setting
 	SHA256 [sha256.Size]byte
 	// Layout is the same for all lists with these headers.
 	Layout  string
 	Headers []string
-	// RulesVersion is asked where a cell needs more than version 1, which Open assumes.
-	RulesVersion func() uint32
-	// NeedVersion3, if set, is asked where a row needs rules version 3. Its error makes the row a bad line.
-	NeedVersion3 func() error
-	// InDollars, if set, reports whether the business's own currency is USD. Without an answer, $ then means USD.
-	InDollars func() bool
-	// Reviewed makes Read keep the Entries.
-	Reviewed bool
-	Saved    Saved
 
 	content []byte
 	sheets  []*sheet.Sheet
@@ -53,7 +41,8 @@ type File struct {
 
 // Open reads a file, whose content must not change afterwards.
 func Open(name string, content []byte, answers Answers) (*File, error) {
-	f := &File{Name: name, SHA256: sha256.Sum256(content), content: content, RulesVersion: func() uint32 { return ledger.RulesVersion1 }}
+	f := &File{SHA256: sha256.Sum256(content), content: content}
+	f.Name, f.RulesVersion = name, func() uint32 { return ledger.RulesVersion1 }
 	if err := f.split(answers); err != nil {
 		return nil, err
 	}
@@ -111,25 +100,21 @@ type List struct {
 	Tally       Tally
 
 	assumed     []Assumption // also while the preview is blocked
+	common      *common
 	answers     Answers
 	cellAnswers []cellAnswer
-	named       parse.Kind // what the file's name mentions
 	tables      []*table
-	added       []*column // that the followed Mapping lacks
+	guesses     map[*table]*guess // nil if the answers give every column its meaning
+	added       []*column         // that the followed Mapping lacks
 	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
 	proposed   map[int]ColumnUse
 	isHeldBack bool // the list was read without a proposed use, which needs a person
 	// notGoods has the rows that are bad or were skipped.
-	notGoods      map[Place]bool
-	used          map[string]bool // keys of the answers that found a row
-	hasRowAnswers bool
-	entryIndex    map[string]int
-
-	glossary  parse.Glossary
-	causes    map[cause]*Cause
-	definable memo[bool]
-	suggested memo[[]string]
-	misread   MisreadingFinder
+	notGoods   map[Place]bool
+	entryIndex map[string]int
+	proposals  map[string]*Proposal // by their materials
+	causes     map[cause]*Cause
+	misread    MisreadingFinder
 }
 
 // Read checks the whole list. An error means that no answer would make it readable.
@@ -137,31 +122,18 @@ func (f *File) Read(answers Answers) (*List, error) {
 	if err := errors.Join(answers.Validate(), f.split(answers)); err != nil {
 		return nil, err
 	}
-	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}}
-	l.Preview = &Preview{Bad: []*Problem{}, proposals: map[string]*Proposal{}, raised: map[string]int{}}
-	l.cellAnswers = answers.aboutCells()
-	l.RowAnswers = map[string]string{}
-	l.Suppliers = map[string]bool{}
-	l.used = map[string]bool{}
-	l.hasRowAnswers = slices.ContainsFunc(slices.Collect(maps.Keys(answers)), IsRowKey)
-	l.entryIndex = map[string]int{}
-	l.causes = map[cause]*Cause{}
-	l.glossary = parse.Glossary{}
-	maps.Copy(l.glossary, f.Saved.Words)
-	maps.Copy(l.glossary, answers.Glossary())
-	l.named = parse.Mentions(filepath.Base(f.Name))
+	shared := newCommon(&f.setting, answers)
+	l := &List{
+		File: f, Preview: shared.Preview, RowAnswers: map[string]string{}, Suppliers: map[string]bool{},
+		common: shared, answers: shared.answers, cellAnswers: answers.aboutCells(),
+		notGoods: map[Place]bool{}, entryIndex: map[string]int{}, proposals: map[string]*Proposal{}, causes: map[cause]*Cause{},
+	}
 	l.chooseTables()
 	if err := l.settleMapping(); err != nil {
 		return nil, err
 	}
 	for _, t := range l.tables {
-		columnSetter{t}.obey()
-		columnSetter{t}.addAbbreviations()
-		t.settleColumns()
-		t.surveyKinds()
-		t.findCaptions()
-		t.checkAbove()
-		t.checkEncoding()
+		prepareTable(t)
 	}
 	if err := l.checkNamedColumns(); err != nil {
 		return nil, err
@@ -191,7 +163,7 @@ func (f *File) Read(answers Answers) (*List, error) {
 			Key: KeyAcquired, Value: "bought-from-non-member",
 		}
 	}
-	if l.answers[KeyNature] == "natural" && l.named.Nature == labGrown {
+	if l.answers[KeyNature] == "natural" && shared.named.Nature == labGrown {
 		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")
 	}
 	l.describeColumns()
@@ -208,7 +180,7 @@ func (l *List) chooseTables() {
 	var names []string
 	wanted := l.answers[KeySheet]
 	for _, s := range l.sheets {
-		t := newTable(l, s)
+		t := newTable(l.common, s)
 		all = append(all, t)
 		if wanted != "" && strings.EqualFold(s.Name, wanted) {
 			l.tables = []*table{t}
@@ -281,8 +253,8 @@ func (l *List) Rows() iter.Seq[*Row] {
 			return
 		}
 		for _, t := range l.tables {
-			for r := range t.readings {
-				if !l.notGoods[r.Place] && !yield((bookRow{r}).withDetails()) {
+			for r := range t.readings() {
+				if !l.notGoods[r.Place] && !yield((bookRow{r, l}).withDetails()) {
 					return
 				}
 			}

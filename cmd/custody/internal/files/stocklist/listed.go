@@ -43,7 +43,7 @@ func (r bookRow) claimsInCells() (found Claims) {
 			continue
 		}
 		meanings := []string{c.use.Meaning, c.ownMeaning}
-		for _, answer := range r.list.cellAnswers {
+		for _, answer := range r.of.cellAnswers {
 			if answer.concerns(c, text) {
 				meanings = append(meanings, answer.meaning)
 			}
@@ -93,7 +93,10 @@ func (w Wording) SameGoods(earlier Wording) bool {
 }
 
 // bookRow prepares a good row for the private book.
-type bookRow struct{ *reading }
+type bookRow struct {
+	*reading
+	of *List
+}
 
 // addListing gives a row of jewelry or metal its Wording, and names it by its description instead of its category.
 func (r bookRow) addListing(row *Row) {
@@ -110,7 +113,7 @@ func (r bookRow) addListing(row *Row) {
 	}
 	columns := r.columns
 	if !r.isConfirmed {
-		columns = r.guess.columns // the hashes in a book were made from these meanings
+		columns = r.of.guesses[r.table].columns // the hashes in a book were made from these meanings
 	}
 	for _, c := range columns {
 		saysNothingOfGoods := c.ignored || c.isCharge || c.field == nil && c.plays("") || c.means(priceFields...) ||
@@ -125,7 +128,7 @@ func (r bookRow) addListing(row *Row) {
 				continue
 			}
 			goods = append(goods, c.role.meaning+" "+text)
-			for _, answer := range r.list.cellAnswers {
+			for _, answer := range r.of.cellAnswers {
 				if answer.concerns(c, text) {
 					answers = append(answers, answer.text)
 				}
@@ -201,7 +204,7 @@ func (r bookRow) withDetails() *Row {
 		}
 	}
 	if r.goods {
-		row.vouchForOrigins(&r.list.misread)
+		r.of.misread.vouchFor(&row)
 		r.keepPlatings(&row)
 	}
 	return &row

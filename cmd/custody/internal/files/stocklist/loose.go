@@ -250,14 +250,17 @@ func (r looseReader) readGrowthWords() (open []cellQuestion) {
 	return open
 }
 
-func (r looseReader) readLoose() {
+// assembleLoose reads a row as loose stones, up to the checks of its words. It returns false if the cells cannot be
+// read at all. The caller settles the questions about words of growth, and then calls finishLoose.
+func assembleLoose(row *reading) (growthQuestions []cellQuestion, ok bool) {
+	r := looseReader{row}
 	r.Register = &custodyv1.ItemRegister{
 		Form: custodyv1.Form_FORM_SINGLE, Description: &custodyv1.Description{},
 		Acquisition: readChoice(r.reading, "acquired", r.acquisition),
 		Mass:        &custodyv1.Mass{Basis: readChoice(r.reading, "basis", r.basis)},
 	}
 	if !r.checkCells() {
-		return
+		return nil, false
 	}
 	r.gatherCaptions()
 	r.readStock()
@@ -271,7 +274,7 @@ func (r looseReader) readLoose() {
 	r.readReport()
 	r.readTreatments()
 	r.takeNamedTreatments()
-	growthQuestions := r.readGrowthWords()
+	growthQuestions = r.readGrowthWords()
 	r.readOrigin()
 	r.checkSize()
 	r.checkName()
@@ -281,13 +284,16 @@ func (r looseReader) readLoose() {
 	_, r.Name = r.cell("name")
 	_, r.Customer = r.cell("customer")
 	r.readStage()
-	looseChecker(r).checkUnconfirmedColumns()
-	for _, q := range growthQuestions { // the ledger has no loose stones of unknown nature
-		if !looseChecker(r).asksAbout(q.column) {
-			r.ask(q.column, "to be told whether these stones are natural", q.Question)
-		}
+	return growthQuestions, true
+}
+
+// finishLoose completes the registration of loose stones that were checked, and settles whose they are.
+func finishLoose(row *reading) {
+	r := looseReader{row}
+	if !r.isExported() {
+		r.takeNamedColor()
 	}
-	looseChecker(r).checkLooseWords()
+	tradeReader(r).checkOwnerHints()
 	tradeReader(r).readOwner()
 	typedgoods.SetStage(r.Register)
 	if proto.Size(r.Register.Description) == 0 {

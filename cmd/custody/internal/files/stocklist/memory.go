@@ -74,7 +74,7 @@ func (t *table) overruledCells(add func(key, text string)) {
 	seen := make([]memo[bool], len(t.columns))
 	for row := range t.rows {
 		for i, c := range t.columns {
-			_, _ = seen[i].read(row.Cell(i), func(text string) (bool, error) {
+			seen[i].of(row.Cell(i), func(text string) bool {
 				isNoDiamondColor := func() bool {
 					return c.means("color") && !c.isEmpty(text) && !isDiamondColour(text) && (t.material == diamond || t.stone.Material == diamond)
 				}
@@ -88,7 +88,7 @@ func (t *table) overruledCells(add func(key, text string)) {
 					add(KeyMaterial, text)
 					add(KeySpecies, text)
 				}
-				return true, nil
+				return true
 			})
 		}
 	}

@@ -61,17 +61,12 @@ func (f *MisreadingFinder) Find(goods *custodyv1.ItemRegister, name string, deta
 	return f.findInText(goods, lines, name, details)
 }
 
-func (f *MisreadingFinder) roleOf(header string) role {
-	r, _ := f.roles.read(header, func(header string) (role, error) { return readRole(header), nil })
-	return r
-}
-
 // columnsStateAll reports whether columns of mining origins name every country that could be misread. That is so in
 // most lists, and findInText would then read all other cells only to find nothing.
 func (f *MisreadingFinder) columnsStateAll(lines []*custodyv1.BillLine, details map[string]string) bool {
 	var stated []string
 	for header, cell := range details {
-		if r := f.roleOf(header); r.meaning == "origin" && r.mined {
+		if r := f.roles.of(header, readRole); r.meaning == "origin" && r.mined {
 			countries, _ := f.countries.read(plainText(cell), parse.Countries) // a cell that cannot be read states no country
 			stated = append(stated, countries...)
 		}
@@ -121,7 +116,7 @@ func (f *MisreadingFinder) readOriginText(madeIn, name string, details map[strin
 	t.sentences = parse.Sentences(name)
 	t.described = slices.Clone(t.sentences)
 	for _, header := range slices.Sorted(maps.Keys(details)) {
-		text, r := plainText(details[header]), f.roleOf(header)
+		text, r := plainText(details[header]), f.roles.of(header, readRole)
 		t.hasParts = t.hasParts || slices.Contains(partMeanings, r.meaning)
 		countries, err := parse.Countries(text)
 		isOrigin := r.meaning == "origin"
@@ -235,11 +230,11 @@ func statedCountries(sentence string, stone parse.Part) []string {
 	return countries
 }
 
-// vouchForOrigins keeps today's reading from being taken for a Misreading.
-func (row *Row) vouchForOrigins(finder *MisreadingFinder) {
+// vouchFor keeps today's reading of a row's origins from being taken for a Misreading.
+func (f *MisreadingFinder) vouchFor(row *Row) {
 	var origins []string
 	for _, name := range []string{row.Name, ""} { // the shop may rename it
-		for _, m := range finder.Find(row.Register, name, row.Details) {
+		for _, m := range f.Find(row.Register, name, row.Details) {
 			origins = words.AppendOnce(origins, m.Of+" from "+typedgoods.CountryNames(strings.Fields(m.Was)))
 		}
 	}

@@ -97,7 +97,7 @@ func (l *List) settleMapping() error {
 	}
 	for _, t := range l.tables {
 		if t.mapping, t.isConfirmed = m, l.Mapping != nil; !t.isConfirmed {
-			t.guess.handOver(t)
+			l.isHeldBack = l.guesses[t].handOver(t) || l.isHeldBack
 		}
 	}
 	l.askAboutAdded()
@@ -110,6 +110,17 @@ func (t *table) settleColumns() {
 	t.completeRoles()
 	t.preferShipped()
 	t.decidePrice()
+}
+
+// prepareTable makes a table ready to be read through its mapping.
+func prepareTable(t *table) {
+	columnSetter{t}.obey()
+	columnSetter{t}.addAbbreviations()
+	t.settleColumns()
+	t.surveyKinds()
+	t.findCaptions()
+	t.checkAbove()
+	t.checkEncoding()
 }
 
 // columnSetter gives a table's columns the fields and roles that their uses in the mapping stand for.

@@ -207,8 +207,8 @@ func TestOriginsInPublicLists(t *testing.T) {
 	for _, folder := range []string{"catalogs", "lists", "made-up-lists", "shops"} {
 		paths, _ := filepath.Glob(filepath.Join(dir, folder, "*.*[vx]")) // .csv and .xlsx
 		for _, path := range paths {
-			for _, table := range readAnyhow(t, path).tables {
-				for r := range table.readings {
+			for _, one := range readAnyhow(t, path).tables {
+				for r := range one.readings() {
 					at := fmt.Sprintf("%s/%s:%d", folder, filepath.Base(path), r.Line)
 					if got := countriesOf(r.Register); got != want[at] {
 						t.Errorf("%s: got %q, want %q", at, got, want[at])

@@ -75,7 +75,7 @@ var goneWords = lazyregexp.New(`(?i)\b(sold|out[ -]of[ -]stock|not in stock|no s
 	`^(sld|scrapped|melted( down)?|missing|lost|stolen)[^\pL]*$`)
 
 // goneRemarks returns the remarks that may say that the goods are sold or not available.
-func (r *rowCells) goneRemarks() (found []caption) {
+func (r tradeReader) goneRemarks() (found []caption) {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
 		if text == "" || len(text) >= nameBytesMax || !c.isRemark() {
@@ -96,7 +96,7 @@ func (c *column) flagsUnavailable(text string) bool {
 }
 
 // showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.
-func (r *rowCells) showsUnavailable(c *column) bool {
+func (r tradeReader) showsUnavailable(c *column) bool {
 	text, _ := r.raw(c)
 	mayShow := c.saysAvailable || c.saysUnavailable || c.means("available", "status")
 	if text == "" || !mayShow || r.isPassedOver(c) {
@@ -117,7 +117,7 @@ func (r *rowCells) showsUnavailable(c *column) bool {
 }
 
 // showsSale reports whether the row has an entry under a header such as "Date Sold".
-func (r *rowCells) showsSale(c *column) bool {
+func (r tradeReader) showsSale(c *column) bool {
 	isNoColumnOfSales := !c.topics.Has(parse.Sale) || c.ignored || c.why == asAnswered || r.isConfirmed && !c.means("sold")
 	if isNoColumnOfSales {
 		return false

@@ -21,8 +21,7 @@ func (c *column) isRemark() bool {
 }
 
 func (c *column) saysNotNatural(text string) bool {
-	says, _ := c.notNatural.read(text, func(text string) (bool, error) { return parse.SaysNotNatural(text), nil })
-	return says
+	return c.notNatural.of(text, parse.SaysNotNatural)
 }
 
 var metalTone = lazyregexp.New(`(?i)\b(gold|silver|platinum)[ -]?(toned?|colou?r(ed)?|look)\b|` +

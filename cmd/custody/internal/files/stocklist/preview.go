@@ -39,8 +39,7 @@ type Preview struct {
 	// Unanswered counts the bad lines that lack only the answer to their proposal.
 	Unanswered int `json:"unconfirmed,omitempty"`
 
-	proposals map[string]*Proposal // by key
-	raised    map[string]int       // how many rows raised the question about a column, by its key
+	raised map[string]int // how many rows raised the question about a column, by its key
 }
 
 // Column says what a column was taken for.
@@ -89,6 +88,9 @@ func (p *Preview) warn(place Place, text, found string) *Warning {
 
 func (p *Preview) ask(q *Question) {
 	if q.Header != "" {
+		if p.raised == nil {
+			p.raised = map[string]int{}
+		}
 		p.raised[q.Key]++
 	}
 	aboutCell := strings.Contains(q.Key, ":") && q.Header == ""
@@ -101,6 +103,10 @@ func (p *Preview) ask(q *Question) {
 	}
 }
 
+// timesRaised returns how many rows have raised the question about a column.
+func (p *Preview) timesRaised(key string) int { return p.raised[key] }
+
+// block asks a question without whose answer no row is imported.
 func (p *Preview) block(q *Question) {
 	p.Blocked = true
 	p.ask(q)

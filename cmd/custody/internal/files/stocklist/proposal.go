@@ -159,12 +159,12 @@ func (b billEditor) replaceMaterials(text string, originsShown bool) bool {
 	return true
 }
 
-// propose counts a row in its group.
-func (p *Preview) propose(r *reading) {
-	group := p.proposals[r.proposal.Materials]
+// countProposal counts a row in its group.
+func (l *List) countProposal(r *reading) {
+	p, group := l.Preview, l.proposals[r.proposal.Materials]
 	if group == nil {
 		group = r.proposal
-		p.proposals[group.Materials] = group
+		l.proposals[group.Materials] = group
 		p.Proposals = append(p.Proposals, group)
 	}
 	if group.Answer != "" && r.proposal.Answer == "" { // the answer held only for rows that were imported before

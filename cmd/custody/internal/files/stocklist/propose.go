@@ -39,7 +39,7 @@ func (l *List) Propose() (*Mapping, []*Question, error) {
 	}
 	var questions []*Question
 	for t, c := range l.mappedColumns {
-		if q := t.guess.askMeaning(t.guess.columns[c.index], m.Columns[c.number]); q != nil {
+		if q := l.guesses[t].askMeaning(c.index, m.Columns[c.number]); q != nil {
 			questions = append(questions, q)
 		}
 	}
@@ -47,7 +47,8 @@ func (l *List) Propose() (*Mapping, []*Question, error) {
 }
 
 // handOver gives a table whose mapping nobody has confirmed all that the guess leaves open, and the guess's reasons.
-func (t *guess) handOver(to *table) {
+// It reports whether it has taken a use out of the mapping, because that use needs a person.
+func (t *guess) handOver(to *table) (isHeldBack bool) {
 	for i, c := range t.columns {
 		own := to.columns[i]
 		own.why, own.topics, own.decimalKey = c.why, c.topics, c.decimalKey
@@ -61,7 +62,7 @@ func (t *guess) handOver(to *table) {
 			own.isKnownByCells = true
 			continue
 		default:
-			to.mapping.Columns[c.number], t.list.isHeldBack = ColumnUse{Meaning: "note"}, true
+			to.mapping.Columns[c.number], isHeldBack = ColumnUse{Meaning: "note"}, true
 		}
 		own.isUnreadPart = t.isUnreadPart(c)
 	}
@@ -76,27 +77,34 @@ func (t *guess) handOver(to *table) {
 			to.preview.block(q)
 		}
 	}
+	return isHeldBack
 }
 
 // IsKnownExport reports whether the list comes from software whose columns need no confirmation.
 func (l *List) IsKnownExport() bool { return l.tables[0].shop != nil || l.tables[0].isExport() }
 
 func (l *List) proposeColumns() map[int]ColumnUse {
+	l.guesses = map[*table]*guess{}
 	for _, t := range l.tables {
-		t.guess = newGuess(t)
+		l.guesses[t] = newGuess(t)
 	}
 	uses := map[int]ColumnUse{}
 	for t, c := range l.mappedColumns {
-		c = t.guess.columns[c.index]
 		// An empty note gets no meaning, so that the shop is asked once a later list fills the column.
-		if use := t.guess.checkProposal(c, t.guess.proposeUse(c)).normal(); use.Meaning != "note" || c.filled > 0 {
+		if use := l.guesses[t].useOf(c.index); use.Meaning != "note" || c.filled > 0 {
 			uses[c.number] = use
 		}
 	}
 	for _, t := range l.tables {
-		t.guess.proposeNumberedGroups(uses)
+		l.guesses[t].proposeNumberedGroups(uses)
 	}
 	return uses
+}
+
+// useOf returns the use that a column's header and cells suggest.
+func (t *guess) useOf(index int) ColumnUse {
+	c := t.columns[index]
+	return t.checkProposal(c, t.proposeUse(c)).normal()
 }
 
 // proposeUse turns what the reader guessed of a column, for loose stones and for pieces, into one use.
@@ -187,7 +195,8 @@ func (t *guess) mayWeighAllStones(c *column) bool {
 func (t *table) isMany(rows int) bool { return rows > 1 && rows*10 >= t.rowsCount*3 }
 
 // askMeaning returns the question about a column whose proposed use may well be wrong, or nil.
-func (t *guess) askMeaning(c *column, use ColumnUse) *Question {
+func (t *guess) askMeaning(index int, use ColumnUse) *Question {
+	c := t.columns[index]
 	q := &Question{Key: MeaningKey(c.number), Column: c.number, Labels: map[string]string{}}
 	switch {
 	case t.stated(c) != "" || c.preset != "":
@@ -239,7 +248,7 @@ func (t *guess) concernOf(c *column) concern {
 	for _, q := range p.Questions {
 		for _, f := range q.findings {
 			isEvidence := f.topics != 0 || namesOtherStone(f.example)
-			concernsWholeColumn := q.Key == key && isEvidence && (c.topics.Has(f.topics) || t.isMany(p.raised[key]))
+			concernsWholeColumn := q.Key == key && isEvidence && (c.topics.Has(f.topics) || t.isMany(p.timesRaised(key)))
 			if concernsWholeColumn {
 				return f.concern
 			}

@@ -112,14 +112,12 @@ func (p *prose) statements(c *column, text string) []*parse.Statement {
 	if !strings.ContainsFunc(text, unicode.IsLetter) || !c.plays("description") && parse.Link(text) {
 		return nil
 	}
-	all, _ := p.cells[c.index].read(text, func(text string) (all []*parse.Statement, _ error) {
+	return p.cells[c.index].of(text, func(text string) (all []*parse.Statement) {
 		for _, sentence := range parse.Sentences(plainText(c.gloss(text).text)) {
-			st, _ := p.sentences.read(sentence, readSentence)
-			all = append(all, st)
+			all = append(all, p.sentences.of(sentence, readSentence))
 		}
-		return all, nil
+		return all
 	})
-	return all
 }
 
 func plainText(text string) string {
@@ -246,7 +244,7 @@ func (b billChecker) isMakersName(word string) bool {
 	})
 }
 
-func (b *bill) isNoKarat(amount string) bool {
+func (b billChecker) isNoKarat(amount string) bool {
 	fineness := parse.Karat(strings.TrimSuffix(amount, " ct"))
 	return fineness == 0 || !b.hasMetal(parse.Alloy{Metal: gold, Fineness: fineness})
 }
@@ -291,7 +289,7 @@ func (b *bill) noteRival(c *column) {
 }
 
 // checkNatures rules out "natural" where any text speaks of growth or imitation, and for precious stones in cheap metal.
-func (b billChecker) checkNatures() {
+func (b *bill) checkNatures() {
 	var growth []string
 	for _, k := range b.claims {
 		if k.rank > inColumn || k.Parts == nil || k.Hedged != nil {

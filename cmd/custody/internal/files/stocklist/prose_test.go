@@ -84,44 +84,32 @@ func TestProse(t *testing.T) {
 		if got != c.want || hasDoubt != (c.doubt != "") || m.Sure() == hasDoubt || rows[0].Register.BillIncomplete != hasDoubt {
 			t.Errorf("%q: got %q, %v; want %q, %s", c.list, m.Text, m.Doubts, c.want, c.doubt)
 		}
-		b := firstBill(l)
-		if err := (billEditor{b}).setMaterials(m.Text); err != nil {
-			t.Errorf("%q: %v", m.Text, err)
+		l.Reviewed = true
+		reviewed, err := l.Read(l.answers)
+		if err != nil {
+			t.Fatal(err)
 		}
-		registrar{b}.register()
-		if !proto.Equal(b.Register, rows[0].Register) {
-			t.Errorf("%q is read back as %v", m.Text, b.Register)
+		_, typed := readRows(t, c.list, RowPrefix+reviewed.Entries[0].ID+"="+m.Text)
+		if len(typed) != 1 || !proto.Equal(typed[0].Register, rows[0].Register) {
+			t.Errorf("%q is read back as %v", m.Text, typed)
 		}
 	}
-}
-
-// firstBill returns the bill of the first row before it is registered.
-func firstBill(l *List) *bill {
-	for r := range l.tables[0].readings {
-		b := &bill{reading: r, form: r.form()}
-		b.Register.Bill = nil
-		b.Register.Mass = registrar{b}.massOf(1, 1, false)
-		b.gather()
-		return b
-	}
-	return nil
 }
 
 func TestTypedMaterialsAreUnderstoodInFull(t *testing.T) {
 	t.Parallel()
-	l, err := read("SKU,Name\nA-1,14K ring")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for text, want := range map[string]string{
 		"18K gold 3 g; 2 lab-grown diamonds 0.5 ct": "gold 750 3 g; 2 laboratory-grown diamond 0.5 ct",
 		"sterling, ruby, no heat; other gem":        "silver 925; ruby; gem",
 		"14K and hauyne":                            "",
 		"ruby or spinel":                            "",
 	} {
-		b := firstBill(l)
-		if err := (billEditor{b}).setMaterials(text); (err != nil) != (want == "") || err == nil && b.materialsText() != want {
-			t.Errorf("%q: got %q, %v; want %q", text, b.materialsText(), err, want)
+		got := ""
+		if _, rows := readRows(t, "SKU,Name\nA-1,14K ring", "confirm:A-1="+text); len(rows) == 1 {
+			got = rows[0].Materials.Text
+		}
+		if got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
 }

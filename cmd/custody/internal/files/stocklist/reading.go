@@ -87,7 +87,10 @@ func (start reading) readOnce() *reading {
 	start.jewelry = start.needsBill()
 	r := start
 	if !r.jewelry {
-		looseReader{&r}.readLoose()
+		if growthQuestions, ok := assembleLoose(&r); ok {
+			checkLoose(&r, growthQuestions)
+			finishLoose(&r)
+		}
 		if r.jewelry && r.mapping.Rows.isLoose() {
 			r.jewelry = false // needsBill has found no kind of jewelry in the row
 		}
@@ -95,7 +98,10 @@ func (start reading) readOnce() *reading {
 	}
 	if r.jewelry {
 		r = start
-		r.readGoods()
+		if b := assembleBill(&r); b != nil {
+			checkBill(b)
+			finishBill(b)
+		}
 	}
 	r.warnOfCopiedAmounts()
 	r.applyLimits()

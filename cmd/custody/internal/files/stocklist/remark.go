@@ -16,13 +16,13 @@ type remark struct {
 	note    parse.Part // what it says without naming a stone
 }
 
-func readRemark(text string) (r remark, _ error) {
+func readRemark(text string) (r remark) {
 	if parse.Link(text) || isMass(text) {
-		return r, nil
+		return r
 	}
 	r.grown = parse.TopicsOf(text).Has(parse.Growth) || parse.GrownCode(text)
 	if len(text) >= nameBytesMax {
-		return r, nil
+		return r
 	}
 	if alloys := parse.Metals(text); slices.ContainsFunc(alloys, func(a parse.Alloy) bool { return a.Plating }) {
 		r.plating = alloys
@@ -30,7 +30,7 @@ func readRemark(text string) (r remark, _ error) {
 	if r.stones = parse.Stones(text); r.stones == nil && r.plating == nil {
 		r.note = parse.Annotation(text)
 	}
-	return r, nil
+	return r
 }
 
 var mayBePart = concern{
@@ -54,7 +54,7 @@ func (b proseReader) readRemarks() {
 			doubtful = b.readGrownName(text) || doubtful
 			continue
 		}
-		remark, _ := c.remarks.read(text, readRemark)
+		remark := c.remarks.of(text, readRemark)
 		doubtful = doubtful || remark.grown || c.topics.Has(parse.Growth) && (isYes(text) != c.topics.Has(parse.Affirms))
 		switch {
 		case c.isUnreadPart && (isYes(text) || !isYesNo(text)):
@@ -153,8 +153,7 @@ func (c *column) saysNotStock(text string) bool {
 	if !strings.ContainsAny(text, "sSrR") { // most cells are numbers, which would only fill the memo
 		return false
 	}
-	says, _ := c.notStock.read(text, func(text string) (bool, error) {
-		return notStock.MatchString(text) && !howItIsSold.MatchString(text), nil
+	return c.notStock.of(text, func(text string) bool {
+		return notStock.MatchString(text) && !howItIsSold.MatchString(text)
 	})
-	return says
 }

@@ -30,7 +30,7 @@ func (l *List) checkRows() {
 	seen := map[[12]byte]int32{}
 	for _, t := range l.tables {
 		v := &review{List: l, seen: seen}
-		for r := range t.readings {
+		for r := range t.readings() {
 			if why := v.notStock(r); why != "" {
 				l.notGoods[r.Place] = true
 				l.Preview.Skipped++
@@ -234,7 +234,7 @@ func (v *review) file(r *reading) {
 		return
 	}
 	if r.proposal != nil {
-		if p.propose(r); r.proposal.Answer == "" {
+		if v.countProposal(r); r.proposal.Answer == "" {
 			p.BadCount, p.Unanswered, v.notGoods[r.Place] = p.BadCount+1, p.Unanswered+1, true
 			return
 		}

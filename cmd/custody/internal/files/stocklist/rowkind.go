@@ -194,7 +194,7 @@ func (b *bill) settleLoose() {
 	takesStatedStone := b.meantLoose && len(b.stones) == 0 && b.unread == nil && b.stone != (parse.Kind{})
 	if takesStatedStone {
 		b.stones = []*stoneLine{{Part: parse.Part{Material: cmp.Or(b.stone.Material, gem), Species: b.stone.Species}}}
-		billChecker{b}.checkNatures()
+		b.checkNatures()
 	}
 	b.loose = b.mayBeLoose() && (b.meantLoose || b.saysLoose())
 	isWeighedOnlyInName := b.loose && b.meantLoose && b.stones[0].Micrograms == 0 && !b.hasCell("carat") && b.suspects == nil

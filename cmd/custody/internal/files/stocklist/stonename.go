@@ -43,13 +43,13 @@ func (r looseChecker) checkStoneNames() {
 
 // unsignedWords returns the leftover words of a cell that names a stone, less those that the row signs.
 func (r looseChecker) unsignedWords(c *column, text string) string {
-	left, _ := c.leftover.read(text, func(text string) (string, error) {
+	left := c.leftover.of(text, func(text string) string {
 		kind := parse.Mentions(text)
 		namesNoStone := kind.Species == "" && (kind.Material == 0 || kind.Material == gem && !c.statesStone())
 		if namesNoStone {
-			return "", nil
+			return ""
 		}
-		return strings.Join(parse.Leftover(text), " "), nil
+		return strings.Join(parse.Leftover(text), " ")
 	})
 	if left == "" {
 		return ""

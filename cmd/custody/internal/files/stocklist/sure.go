@@ -56,7 +56,9 @@ var grownInLink = lazyregexp.New(`(?i)lab[-_]?(grown|created)|synthetic|moissani
 // billChecker holds an assembled bill against its row. It raises doubts, and takes back what cells contradict.
 type billChecker struct{ *bill }
 
-func (b billChecker) check() {
+// checkBill raises the doubts about an assembled bill.
+func checkBill(assembled *bill) {
+	b := billChecker{assembled}
 	b.checkClaims()
 	b.checkPlaces()
 	b.checkStyleNames()
@@ -149,7 +151,7 @@ var platingWord = lazyregexp.New(`(?i)plated|plating|vermeil|filled|gilt|\dk?g[p
 func (b billChecker) checkPlating(c *column) {
 	text := b.remarkText(c)
 	isPlated := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
-	needsNoCheck := isPlated || len(text) < 4 || isPlainNumber(text) || c.means("stock") || !c.plated.matches(platingWord, text) || parse.Link(text)
+	needsNoCheck := isPlated || len(text) < 4 || isPlainNumber(text) || c.means("stock") || !c.plated.of(text, platingWord.MatchString) || parse.Link(text)
 	if needsNoCheck {
 		return
 	}

@@ -3,12 +3,12 @@ package stocklist
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -20,7 +20,7 @@ const samplesMax = 200
 
 // table is one sheet of a list.
 type table struct {
-	list           *List
+	list           *common
 	sheet          *sheet.Sheet
 	above          []sheet.Row // the header
 	notes          []sheet.Row // below the header
@@ -59,7 +59,6 @@ type table struct {
 	// isConfirmed says that a person has given the mapping. Otherwise it is only proposed, and nobody may ever look at
 	// a doubt, so the table refuses what it could only guess.
 	isConfirmed   bool
-	guess         *guess // nil if the answers give every column its meaning
 	mainGroup     string // the stone group whose columns describe a loose stone
 	weighsInNames bool   // no column has weights, and the names are those of weighed stones
 
@@ -132,8 +131,8 @@ type column struct {
 	notNatural memo[bool]
 	treated    memo[bool]
 	growth     memo[bool]
-	plated     matchMemo
-	cultivated matchMemo
+	plated     memo[bool]
+	cultivated memo[bool]
 }
 
 // name returns the header, or the position of a column that has none.
@@ -172,12 +171,10 @@ func (m *memo[T]) read(text string, read func(string) (T, error)) (T, error) {
 	return o.value, o.err
 }
 
-// matchMemo remembers which cells match one pattern.
-type matchMemo struct{ memo[bool] }
-
-func (m *matchMemo) matches(pattern *lazyregexp.Regexp, text string) bool {
-	matches, _ := m.read(text, func(text string) (bool, error) { return pattern.MatchString(text), nil })
-	return matches
+// of is read for a function that cannot fail.
+func (m *memo[T]) of(text string, compute func(string) T) T {
+	value, _ := m.read(text, func(text string) (T, error) { return compute(text), nil })
+	return value
 }
 
 // isEmpty reports whether a cell says nothing. Each step asks this of the same cell, so the last answer is kept.
@@ -187,14 +184,14 @@ func (c *column) isEmpty(text string) bool {
 	}
 	if text != c.lastCell {
 		if c.lastCell, c.lastIsEmpty = text, false; !strings.ContainsAny(text, "123456789") {
-			c.lastIsEmpty, _ = c.empty.read(text, func(text string) (bool, error) { return parse.Empty(text), nil })
+			c.lastIsEmpty = c.empty.of(text, parse.Empty)
 		}
 	}
 	return c.lastIsEmpty
 }
 
 // newTable finds the header of a sheet, and surveys the cells under it.
-func newTable(l *List, s *sheet.Sheet) *table {
+func newTable(l *common, s *sheet.Sheet) *table {
 	top, _ := s.Header(l.answers.knowsHeader)
 	shop := platform.FindCatalog(s, l.answers.excludesLocation)
 	if shop != nil {
@@ -296,25 +293,27 @@ func (t *table) rows(yield func(sheet.Row) bool) {
 }
 
 // readings reads each row under the heading that was last above it.
-func (t *table) readings(yield func(*reading) bool) {
-	heading := t.titleKind
-	var headings []caption
-	for group := range t.groups {
-		row := group[0]
-		start := reading{rowCells: rowCells{table: t, cells: t.fillSpans(row), more: group[1:]}, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
-		start.captions = slices.Concat(t.titles, headings)
-		r := start.read()
-		if r.isNote() && !t.footnoteLines[row.Line] {
-			if !isShape(row) {
-				headings = nextHeadings(headings, rowText(row))
+func (t *table) readings() iter.Seq[*reading] {
+	return func(yield func(*reading) bool) {
+		heading := t.titleKind
+		var headings []caption
+		for group := range t.groups() {
+			row := group[0]
+			start := reading{rowCells: rowCells{table: t, cells: t.fillSpans(row), more: group[1:]}, heading: heading, Row: Row{Place: Place{t.sheet.Name, row.Line}}}
+			start.captions = slices.Concat(t.titles, headings)
+			r := start.read()
+			if r.isNote() && !t.footnoteLines[row.Line] {
+				if !isShape(row) {
+					headings = nextHeadings(headings, rowText(row))
+				}
+				if kind := parse.Mentions(strings.Join(row.Cells, " ")); kind.Nature != 0 || kind.Material != 0 && !isShape(row) {
+					kind.Nature = cmp.Or(kind.Nature, heading.Nature)
+					heading = kind
+				}
 			}
-			if kind := parse.Mentions(strings.Join(row.Cells, " ")); kind.Nature != 0 || kind.Material != 0 && !isShape(row) {
-				kind.Nature = cmp.Or(kind.Nature, heading.Nature)
-				heading = kind
+			if !yield(r) {
+				return
 			}
-		}
-		if !yield(r) {
-			return
 		}
 	}
 }

@@ -115,16 +115,16 @@ func (r *reading) askAboutSilentTreatments() {
 }
 
 // readSentence is parse.ReadStatement, but takes the "EF" of "VVS/EF diamond" for a range of color grades.
-func readSentence(text string) (*parse.Statement, error) {
+func readSentence(text string) *parse.Statement {
 	st := parse.ReadStatement(text)
 	isRange := func(word string) bool { return len(word) == 2 && strings.Contains("defghijklm", word) }
 	if !slices.ContainsFunc(st.Unknown, isRange) || len(st.Parts) != 1 || st.Parts[0].Material != diamond {
-		return st, nil
+		return st
 	}
 	st.Suspect = slices.DeleteFunc(slices.Clone(st.Suspect), isRange)
 	st.Unknown = slices.DeleteFunc(st.Unknown, isRange)
 	if len(st.Unknown) == 0 {
 		st.Unknown, st.Suspect = nil, nil
 	}
-	return st, nil
+	return st
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -198,8 +197,12 @@ func TestBookKeepsAnAnsweredVariety(t *testing.T) {
 
 func TestUnknownWordBesideGoldMayMeanPlated(t *testing.T) {
 	const list = "Name,Metal,Purity\nRing,Zorped with gold,18K"
-	choices := metalChoices("Zorped with gold", []parse.Alloy{{Metal: gold}})
-	l, err := readMapped(list, "metal:Zorped with gold="+choices[len(choices)-1])
+	l, err := readMapped(list)
+	if err != nil || len(l.Preview.Causes) == 0 {
+		t.Fatal("no question about the word: ", err)
+	}
+	choices := l.Preview.Causes[0].Choices
+	l, err = readMapped(list, "metal:Zorped with gold="+choices[len(choices)-1])
 	if err != nil {
 		t.Fatal(err)
 	}
