@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -104,7 +105,7 @@ func madeUpList(count int, format sheet.Format) []byte {
 
 // streamSigned is the yardstick: how long the nodes need for the same rows when the sender has no work left.
 func streamSigned(t *testing.T, n *localnet.Net, content []byte) time.Duration {
-	answers := stocklist.Answers{stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD"}
+	answers := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyCurrency: "USD"}
 	author := newPageDealer(t, n, 0, "North Gems").author
 	var events []ledger.SignedEvent
 	for row := range sure(sure(stocklist.Open("list.csv", content, answers)).Read(answers)).Rows() {

@@ -4,37 +4,67 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"path/filepath"
+	"path"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// The reader of stock lists grows with every odd list, so it has two limits that other packages do without.
+// The reader of stock lists grows with every odd list, so it has limits that other packages do without.
 const (
-	readerFiles      = "../../cmd/custody/internal/files/stocklist/*.go"
+	readerRoot       = clientRoot + "files/stocklist"
 	readerMethodsMax = 60
 	unnamedTermsMax  = 3
 )
 
+// readerImports has, for each package of the reader, those that it may import. No step sees a later one, and neither
+// proposing nor raising doubts can assemble goods.
+var readerImports = map[string]string{
+	"terms":     "",
+	"dialog":    "terms",
+	"readout":   "terms dialog",
+	"table":     "terms dialog readout",
+	"propose":   "terms dialog readout table",
+	"cells":     "terms dialog readout table",
+	"draft":     "terms dialog readout table cells",
+	"assemble":  "terms dialog readout table cells draft",
+	"doubt":     "terms dialog readout table cells draft",
+	"recheck":   "terms dialog readout table draft",
+	"stocklist": "terms dialog readout table propose cells draft assemble doubt recheck",
+}
+
 func parseReader(t *testing.T) (*token.FileSet, []*ast.File) {
 	t.Helper()
-	paths, err := filepath.Glob(readerFiles)
-	if err != nil || len(paths) == 0 {
-		t.Fatalf("no files match %s: %v", readerFiles, err)
-	}
 	positions := token.NewFileSet()
 	var files []*ast.File
-	for _, path := range paths {
-		if strings.HasSuffix(path, "_test.go") {
+	for name, source := range texts(t) {
+		if !below(name, readerRoot) || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
+		file, err := parser.ParseFile(positions, name, source, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
 		files = append(files, file)
 	}
+	if len(files) == 0 {
+		t.Fatal("no Go file is below ", readerRoot)
+	}
 	return positions, files
+}
+
+func TestReaderFlowsOneWay(t *testing.T) {
+	t.Parallel()
+	positions, files := parseReader(t)
+	for _, file := range files {
+		for _, spec := range file.Imports {
+			imported := strings.Trim(spec.Path.Value, `"`)
+			isAllowed := slices.Contains(strings.Fields(readerImports[file.Name.Name]), path.Base(imported))
+			if below(imported, module+"/"+readerRoot) && !isAllowed {
+				t.Errorf("%s: imports %s, against the order of the reader's steps", positions.Position(spec.Pos()), path.Base(imported))
+			}
+		}
+	}
 }
 
 // TestReaderTypesHaveOneJob counts the methods that each type declares.
@@ -45,14 +75,14 @@ func TestReaderTypesHaveOneJob(t *testing.T) {
 	for _, file := range files {
 		for _, declaration := range file.Decls {
 			if method, ok := declaration.(*ast.FuncDecl); ok && method.Recv != nil {
-				counts[readerTypeName(method.Recv.List[0].Type)]++
+				counts[file.Name.Name+"."+readerTypeName(method.Recv.List[0].Type)]++
 			}
 		}
 	}
 	t.Log(counts)
 	for name, count := range counts {
 		if count > readerMethodsMax {
-			t.Errorf("stocklist.%s has %d methods, and may have %d; give one of its jobs a type of its own", name, count, readerMethodsMax)
+			t.Errorf("%s has %d methods, and may have %d; give one of its jobs a type of its own", name, count, readerMethodsMax)
 		}
 	}
 }

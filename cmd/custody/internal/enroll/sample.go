@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 )
@@ -71,7 +72,7 @@ func (s *staging) fillSample(ctx context.Context) error {
 }
 
 func (s *staging) importSample(ctx context.Context, service *stockimport.Service, list string) error {
-	answers := stocklist.Answers{stocklist.KeyConfirm: "all", stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD"}
+	answers := dialog.Answers{dialog.KeyConfirm: "all", dialog.KeyNature: "natural", dialog.KeyCurrency: "USD"}
 	file, err := stocklist.Open("sample.csv", []byte(list), answers)
 	if err != nil {
 		return err

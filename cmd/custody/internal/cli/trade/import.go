@@ -16,6 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -105,7 +107,7 @@ Headers are recognized as the trade writes them. For others, --column takes:
 			}
 			i := &listImport{app: a, flags: flags, print: a.Print, asks: a.Interactive() && a.Output == "text" && !flags.yes}
 			if flags.confirm || flags.review != "" || flags.check && !i.asks { // a check shows the rows as they would be confirmed
-				answers[stocklist.KeyConfirm] = "all"
+				answers[dialog.KeyConfirm] = "all"
 			}
 			return i.run(cmd.Context(), args[0], answers)
 		},
@@ -119,7 +121,7 @@ Headers are recognized as the trade writes them. For others, --column takes:
 
 func columnNames() string {
 	var lines []string
-	for names := range slices.Chunk(stocklist.Columns(), 6) {
+	for names := range slices.Chunk(dialog.Columns(), 6) {
 		lines = append(lines, strings.Join(names, ", "))
 	}
 	return strings.Join(lines, ",\n  ")
@@ -135,7 +137,7 @@ type listImport struct {
 	print  func(cli.Result) error // prints the result of an answer, reply or request, or collects it
 }
 
-func (i *listImport) run(ctx context.Context, path string, answers stocklist.Answers) error {
+func (i *listImport) run(ctx context.Context, path string, answers dialog.Answers) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return i.takeDeclaration(transfer.ReadDeclarationFolder(os.DirFS(path)))
 	}
@@ -224,14 +226,14 @@ func (i *listImport) showPreview() {
 }
 
 func (i *listImport) request(
-	ctx context.Context, path string, content []byte, answers stocklist.Answers,
+	ctx context.Context, path string, content []byte, answers dialog.Answers,
 ) (r stockimport.ImportRequest, err error) {
 	f := i.flags
 	r = stockimport.ImportRequest{
 		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),
 	}
 	r.IgnoreEdits = f.askAgain
-	r.Purchase = stocklist.Purchase{Supplier: f.bought.Supplier, Invoice: f.bought.Invoice}
+	r.Purchase = readout.Purchase{Supplier: f.bought.Supplier, Invoice: f.bought.Invoice}
 	r.Purchase.Day, _ = retail.ParseDay(f.bought.Day) // register reports a bad one
 	r.Mapped = f.mapped
 	if err := f.addEdits(answers); err != nil {
@@ -247,7 +249,7 @@ func (i *listImport) request(
 }
 
 // read does all that needs neither key nor node. It creates no book.
-func (i *listImport) read(ctx context.Context, path string, content []byte, answers stocklist.Answers) error {
+func (i *listImport) read(ctx context.Context, path string, content []byte, answers dialog.Answers) error {
 	request, err := i.request(ctx, path, content, answers)
 	if err != nil {
 		return err
@@ -262,7 +264,7 @@ func (i *listImport) read(ctx context.Context, path string, content []byte, answ
 	}
 	i.report = newImportReport(i.Import, i.flags.rows)
 	if !i.flags.confirm {
-		delete(i.Answers, stocklist.KeyConfirm)
+		delete(i.Answers, dialog.KeyConfirm)
 	}
 	i.report.confirmed = i.flags.confirm
 	if i.flags.saveMapping != "" {

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -113,11 +113,11 @@ func (i *listImport) ask(ctx context.Context, q *stockimport.ImportQuestion) err
 	}
 }
 
-func questionText(q *stocklist.Question) string {
-	if q.Key == stocklist.KeyWeight {
+func questionText(q *dialog.Question) string {
+	if q.Key == dialog.KeyWeight {
 		return fmt.Sprintf("%s Say --column 'carat=HEADER'; the list has %s.", q.Text, telling.List(q.Choices, "and"))
 	}
-	if len(stocklist.WordsOf(q.Key)) > 1 {
+	if len(dialog.WordsOf(q.Key)) > 1 {
 		return q.Text + " Leave those out of " + flagFor(q, q.Choices[0]) + "."
 	}
 	var flags []string

@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -27,14 +28,14 @@ func (i *listImport) confirmColumns(ctx context.Context) error {
 	}
 	// Sheet and encoding decide which columns there are.
 	for _, q := range i.ListQuestions() {
-		if q.Key != stocklist.KeySheet && q.Key != stocklist.KeyEncoding {
+		if q.Key != dialog.KeySheet && q.Key != dialog.KeyEncoding {
 			continue
 		}
 		if err := i.ask(ctx, &stockimport.ImportQuestion{Question: q.Question}); err != nil {
 			return err
 		}
 		if answer := i.Answers[q.Key]; answer != "" {
-			if err := i.Change(stocklist.Answers{q.Key: answer}); err != nil {
+			if err := i.Change(dialog.Answers{q.Key: answer}); err != nil {
 				return err
 			}
 			isNew = i.List.Mapping != nil && !i.List.IsKnownExport()
@@ -67,34 +68,34 @@ func (i *listImport) confirmColumns(ctx context.Context) error {
 }
 
 // parseColumnChange reads one of the lines that columnsHelp describes.
-func parseColumnChange(line string) (stocklist.Answers, error) {
+func parseColumnChange(line string) (dialog.Answers, error) {
 	if key, value, ok := strings.Cut(line, "="); ok {
-		return stocklist.Answers{strings.TrimSpace(key): strings.TrimSpace(value)}, nil
+		return dialog.Answers{strings.TrimSpace(key): strings.TrimSpace(value)}, nil
 	}
 	first, rest, _ := strings.Cut(words.OneLine(line), " ")
-	if first == stocklist.KeyRows && rest != "" {
-		return stocklist.Answers{stocklist.KeyRows: rest}, nil
+	if first == dialog.KeyRows && rest != "" {
+		return dialog.Answers{dialog.KeyRows: rest}, nil
 	}
 	number, err := strconv.Atoi(first)
 	if err != nil || rest == "" {
 		return nil, errors.New("expected a column's number and its meaning, such as 5 gross-weight; ? lists the meanings")
 	}
-	changes := stocklist.Answers{}
-	for _, key := range []string{stocklist.MeaningKey(number), stocklist.UnitKey(number)} {
+	changes := dialog.Answers{}
+	for _, key := range []string{dialog.MeaningKey(number), dialog.UnitKey(number)} {
 		word, after, _ := strings.Cut(rest, " ")
-		if word != "" && (stocklist.Answers{key: word}).Validate() == nil {
+		if word != "" && (dialog.Answers{key: word}).Validate() == nil {
 			changes[key], rest = word, after
 		}
 	}
 	if len(changes) == 0 {
 		return nil, fmt.Errorf("%.40q is no meaning or unit of column %d; ? lists the meanings", rest, number)
 	}
-	meaning := changes[stocklist.MeaningKey(number)]
-	if rest != "" && !stocklist.IsOfStones(meaning) {
+	meaning := changes[dialog.MeaningKey(number)]
+	if rest != "" && !dialog.IsOfStones(meaning) {
 		return nil, fmt.Errorf("%.40q is no unit, and a stone group needs a meaning about stones before it", rest)
 	}
 	if meaning != "" {
-		changes[stocklist.GroupKey(number)] = strings.ToLower(rest)
+		changes[dialog.GroupKey(number)] = strings.ToLower(rest)
 	}
 	return changes, nil
 }
@@ -122,7 +123,7 @@ func (i *listImport) writeColumnTable(w io.Writer) {
 }
 
 func (i *listImport) writeMeanings(w io.Writer) {
-	fmt.Fprintf(w, "Meanings:\n  %s, %s\nFacts:\n", columnNames(), stocklist.LeftOut)
+	fmt.Fprintf(w, "Meanings:\n  %s, %s\nFacts:\n", columnNames(), dialog.LeftOut)
 	for _, q := range i.List.FactsOfList() {
 		fmt.Fprintf(w, "  %s=%s (%s)\n", q.Key, answerHint(q), q.Text)
 	}
@@ -130,9 +131,9 @@ func (i *listImport) writeMeanings(w io.Writer) {
 
 // decideColumns asks about the columns whose proposed meaning is doubtful, unless the person has changed them.
 func (i *listImport) decideColumns(ctx context.Context) error {
-	changes := stocklist.Answers{}
+	changes := dialog.Answers{}
 	for _, q := range i.ListQuestions() {
-		if !q.IsDue() || q.Key != stocklist.MeaningKey(q.Column) {
+		if !q.IsDue() || q.Key != dialog.MeaningKey(q.Column) {
 			continue
 		}
 		fmt.Fprintf(i.app.Err, "Column %d. ", q.Column)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
@@ -47,7 +48,7 @@ type importFlags struct {
 	weighs, metalUnit, metal string
 	confirm                  bool
 	review, edits            string
-	mapped                   stocklist.Answers // from --mapping alone
+	mapped                   dialog.Answers // from --mapping alone
 }
 
 func (f *importFlags) add(cmd *cobra.Command) {
@@ -120,17 +121,17 @@ func (f *importFlags) validate() error {
 }
 
 // stated gathers what the command line says of the list. Flags come before --mapping.
-func (f *importFlags) stated() (stocklist.Answers, error) {
+func (f *importFlags) stated() (dialog.Answers, error) {
 	answers, err := readMapping(f.mapping)
 	if err != nil {
 		return nil, err
 	}
 	f.mapped = maps.Clone(answers)
 	for key, value := range map[string]string{
-		stocklist.KeyNature: words.InFull(f.nature), stocklist.KeyMaterial: words.Of(f.material), stocklist.KeyAcquired: words.Of(f.acquisition), stocklist.KeyBasis: words.Of(f.basis),
-		stocklist.KeyStage: words.Of(f.stage), stocklist.KeySpecies: f.species,
-		stocklist.KeyWeighs: f.weighs, stocklist.KeyMetalUnit: f.metalUnit, stocklist.KeyMetal: f.metal,
-		stocklist.KeyCurrency: f.currency, stocklist.KeySeparator: f.separator, stocklist.KeyEncoding: f.encoding, stocklist.KeySheet: f.sheet,
+		dialog.KeyNature: words.InFull(f.nature), dialog.KeyMaterial: words.Of(f.material), dialog.KeyAcquired: words.Of(f.acquisition), dialog.KeyBasis: words.Of(f.basis),
+		dialog.KeyStage: words.Of(f.stage), dialog.KeySpecies: f.species,
+		dialog.KeyWeighs: f.weighs, dialog.KeyMetalUnit: f.metalUnit, dialog.KeyMetal: f.metal,
+		dialog.KeyCurrency: f.currency, dialog.KeySeparator: f.separator, dialog.KeyEncoding: f.encoding, dialog.KeySheet: f.sheet,
 	} {
 		if value != "" {
 			answers[key] = value
@@ -141,10 +142,10 @@ func (f *importFlags) stated() (stocklist.Answers, error) {
 		if header == "" {
 			return nil, fmt.Errorf("--column %q: expected NAME=HEADER, such as carat=Weight", text)
 		}
-		answers[stocklist.ColumnKey(header)] = name
+		answers[dialog.ColumnKey(header)] = name
 	}
 	for _, text := range f.ignore {
-		answers[stocklist.ColumnKey(text)] = stocklist.LeftOut
+		answers[dialog.ColumnKey(text)] = dialog.LeftOut
 	}
 	for _, text := range f.answers {
 		at := strings.LastIndexByte(text, '=')
@@ -158,21 +159,21 @@ func (f *importFlags) stated() (stocklist.Answers, error) {
 }
 
 // splitIgnored reads an --ignore-column that is no header of the file as several, with commas between.
-func (f *importFlags) splitIgnored(answers stocklist.Answers, headers []string) {
+func (f *importFlags) splitIgnored(answers dialog.Answers, headers []string) {
 	for _, text := range f.ignore {
 		if slices.ContainsFunc(headers, func(h string) bool { return strings.EqualFold(h, text) }) {
 			continue
 		}
 		several, _ := csv.NewReader(strings.NewReader(text)).Read() // what cannot be split names no column
-		delete(answers, stocklist.ColumnKey(text))
+		delete(answers, dialog.ColumnKey(text))
 		for _, header := range several {
-			answers[stocklist.ColumnKey(header)] = stocklist.LeftOut
+			answers[dialog.ColumnKey(header)] = dialog.LeftOut
 		}
 	}
 }
 
-func readMapping(path string) (stocklist.Answers, error) {
-	answers := stocklist.Answers{}
+func readMapping(path string) (dialog.Answers, error) {
+	answers := dialog.Answers{}
 	if path == "" {
 		return answers, nil
 	}
@@ -184,7 +185,7 @@ func readMapping(path string) (stocklist.Answers, error) {
 }
 
 // writeMapping replaces no file but an earlier mapping: the name may be the list's by a slip.
-func writeMapping(path string, answers stocklist.Answers) error {
+func writeMapping(path string, answers dialog.Answers) error {
 	if _, err := readMapping(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("--save-mapping: %s exists and is no mapping; name another file", path)
 	}
@@ -196,11 +197,11 @@ func writeMapping(path string, answers stocklist.Answers) error {
 }
 
 // flagFor writes an answer as it can be pasted into a command line.
-func flagFor(q *stocklist.Question, value string) string {
+func flagFor(q *dialog.Question, value string) string {
 	switch {
 	case q.Header != "":
 		return "--column " + words.Quote(value+"="+q.Header)
-	case q.Key == stocklist.KeySpecies && value == "diamond":
+	case q.Key == dialog.KeySpecies && value == "diamond":
 		return "--material diamond"
 	case slices.Contains(keysWithFlags, q.Key) && value != "unknown":
 		return "--" + q.Key + " " + words.Quote(value)
@@ -209,6 +210,6 @@ func flagFor(q *stocklist.Question, value string) string {
 }
 
 var keysWithFlags = []string{
-	stocklist.KeyNature, stocklist.KeyCurrency, stocklist.KeySheet, stocklist.KeyEncoding, stocklist.KeySpecies, stocklist.KeyStage, stocklist.KeyAcquired,
-	stocklist.KeyWeighs, stocklist.KeyMetalUnit, stocklist.KeyMetal,
+	dialog.KeyNature, dialog.KeyCurrency, dialog.KeySheet, dialog.KeyEncoding, dialog.KeySpecies, dialog.KeyStage, dialog.KeyAcquired,
+	dialog.KeyWeighs, dialog.KeyMetalUnit, dialog.KeyMetal,
 }

@@ -9,7 +9,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -23,8 +24,8 @@ import (
 type importReport struct {
 	File   string `json:"file"`
 	SHA256 string `json:"sha256"`
-	*stocklist.Preview
-	Answers    stocklist.Answers       `json:"answers"`
+	*readout.Preview
+	Answers    dialog.Answers          `json:"answers"`
 	Remembered []string                `json:"remembered,omitempty"` // keys of answers
 	Rows       []stockimport.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
 	*stockimport.Plan
@@ -72,11 +73,11 @@ func newImportReport(i *stockimport.Import, complete bool) importReport {
 	return r
 }
 
-func remedyText(r *stocklist.Remedy) string {
+func remedyText(r *readout.Remedy) string {
 	if r == nil {
 		return ""
 	}
-	return "; " + r.When + ", say " + flagFor(&stocklist.Question{Key: r.Key, Header: r.Header}, r.Value)
+	return "; " + r.When + ", say " + flagFor(&dialog.Question{Key: r.Key, Header: r.Header}, r.Value)
 }
 
 func rowText(row stockimport.ImportRow) string {
@@ -117,7 +118,7 @@ func (r *importReport) writePreview(w io.Writer, i *stockimport.Import) {
 	r.writeProposals(w)
 	writeSection(w, r, "Worth a look:", r.Warnings, r.warningText)
 	writeSection(w, &importReport{complete: true}, "Errors:", r.groupedProblems(), func(text string) string { return text })
-	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *stocklist.Question) bool { return !q.Optional })
+	optional := slices.DeleteFunc(slices.Clone(r.Questions), func(q *dialog.Question) bool { return !q.Optional })
 	writeSection(w, r, "Open, and not needed for the import:", optional, questionText)
 	r.writeColumns(w)
 	writeFirst(w, r, answersShown, "As you answered for the last list with these headers (--ask-again to change):",
@@ -181,18 +182,18 @@ func (r *importReport) writeProposals(w io.Writer) {
 		answer := r.Answers[group.Key]
 		fmt.Fprintf(w, "  %s: %s, such as %s (%s)%s\n", group.Shown, telling.Count(group.Lines, "line"), e.Place, e.Found, words.After("; you said ", words.OneLine(answer)))
 	}
-	if !r.confirmed && slices.ContainsFunc(r.Proposals, func(p *stocklist.Proposal) bool { return r.Answers[p.Key] == "" }) {
+	if !r.confirmed && slices.ContainsFunc(r.Proposals, func(p *readout.Proposal) bool { return r.Answers[p.Key] == "" }) {
 		fmt.Fprintln(w, "--confirm-materials signs them. To correct lines, say --review FILE.xlsx, or --answer 'confirm:STOCK NUMBER=MATERIALS'.")
 	}
 	fmt.Fprintln(w)
 }
 
 var assumptionFlags = map[string]string{
-	stocklist.KeyMaterial: "--species", stocklist.KeyStage: "--stage", stocklist.KeyUnit: "--answer unit=g", stocklist.KeyAcquired: "--acquired",
-	stocklist.KeyCount: "--column 'in-stock=HEADER'",
+	dialog.KeyMaterial: "--species", dialog.KeyStage: "--stage", dialog.KeyUnit: "--answer unit=g", dialog.KeyAcquired: "--acquired",
+	dialog.KeyCount: "--column 'in-stock=HEADER'",
 }
 
-func answerHint(q *stocklist.Question) string {
+func answerHint(q *dialog.Question) string {
 	if q.Open {
 		return "VALUE"
 	}
@@ -238,7 +239,7 @@ func (r *importReport) writeColumns(w io.Writer) {
 			why = " [" + c.Why + "]"
 		}
 		switch {
-		case c.Meaning == stocklist.LeftOut || c.Examples == nil:
+		case c.Meaning == dialog.LeftOut || c.Examples == nil:
 			ignored = append(ignored, c.Header)
 		case c.Meaning == "":
 			private = append(private, c.Header+why)
@@ -261,7 +262,7 @@ func (r *importReport) writeColumns(w io.Writer) {
 	fmt.Fprintln(w)
 }
 
-func (r *importReport) warningText(warning *stocklist.Warning) string {
+func (r *importReport) warningText(warning *readout.Warning) string {
 	if warning.Examples == nil {
 		return warning.Text
 	}

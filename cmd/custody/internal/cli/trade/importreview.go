@@ -10,13 +10,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // addEdits adds the answers in the workbook of --edits.
-func (f *importFlags) addEdits(answers stocklist.Answers) error {
+func (f *importFlags) addEdits(answers dialog.Answers) error {
 	if f.edits == "" {
 		return nil
 	}
@@ -29,7 +30,7 @@ func (f *importFlags) addEdits(answers stocklist.Answers) error {
 		return fmt.Errorf("%s: %w", f.edits, err)
 	}
 	for key, answer := range edits {
-		if answer != stocklist.Confirmed || answers[key] == "" {
+		if answer != dialog.Confirmed || answers[key] == "" {
 			answers[key] = answer
 			delete(f.mapped, key)
 		}

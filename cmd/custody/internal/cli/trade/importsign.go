@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -100,7 +100,7 @@ func (i *listImport) send(ctx context.Context, s *shop.Service, options stockimp
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64
 	var items []importedItem
-	options.OnRow = func(row *stocklist.Row, item ledger.ItemID) {
+	options.OnRow = func(row *readout.Row, item ledger.ItemID) {
 		done++
 		bar.Set(done)
 		if i.flags.items != "" || !i.flags.bought.IsZero() {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -18,9 +18,9 @@ import (
 
 // corrections is what the book says against the records of goods that still exist, by item.
 type corrections struct {
-	misread  map[ledger.ItemID][]stocklist.Misreading // see Finder.Misreadings
-	concerns map[ledger.ItemID]summary.Concerns       // of the misread origins and of the book's corrections
-	Figures  map[ledger.ItemID][]book.Figure          // the corrected finenesses and weights
+	misread  map[ledger.ItemID][]recheck.Misreading // see Finder.Misreadings
+	concerns map[ledger.ItemID]summary.Concerns     // of the misread origins and of the book's corrections
+	Figures  map[ledger.ItemID][]book.Figure        // the corrected finenesses and weights
 }
 
 func (c corrections) addConcern(item ledger.ItemID, concern summary.Concern) {
@@ -69,7 +69,7 @@ func (s *Finder) findCorrections() (corrections, error) {
 
 	// 3. Pass the corrections on to these goods, and then the misreadings that no correction has settled.
 	found := corrections{
-		misread:  map[ledger.ItemID][]stocklist.Misreading{},
+		misread:  map[ledger.ItemID][]recheck.Misreading{},
 		concerns: map[ledger.ItemID]summary.Concerns{},
 		Figures:  map[ledger.ItemID][]book.Figure{},
 	}
@@ -161,7 +161,7 @@ func concernOfCorrection(c book.Correction) summary.Concern {
 
 // addMisreadings adds the misread origins that still need the owner's attention.
 func (s *Finder) addMisreadings(
-	to corrections, misread map[ledger.ItemID][]stocklist.Misreading, goods heirGoods, settled settledValues,
+	to corrections, misread map[ledger.ItemID][]recheck.Misreading, goods heirGoods, settled settledValues,
 ) error {
 	earlier, err := s.Book.WrongGoods()
 	if err != nil {
@@ -171,7 +171,7 @@ func (s *Finder) addMisreadings(
 	for source, list := range misread {
 		for _, m := range list {
 			lacksCountry := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
-			isSame := func(other stocklist.Misreading) bool { return other.Change == m.Change }
+			isSame := func(other recheck.Misreading) bool { return other.Change == m.Change }
 			for _, item := range goods.having(source, m.Change) {
 				// If an earlier version of the item lacked the country, a person has entered the country since.
 				isSetByPerson := slices.ContainsFunc(earlier[item], lacksCountry)
@@ -188,7 +188,7 @@ func (s *Finder) addMisreadings(
 				// A misreading that only the book corrects is listed again once the record itself can be amended.
 				canAmend := rulesAllowAmending && s.IsAmendable(goods.rows[item].Copy, m.Change)
 				if isCorrected && canAmend && !slices.ContainsFunc(to.misread[item], isSame) {
-					to.misread[item] = append(to.misread[item], stocklist.Misreading{Change: m.Change, Text: m.Text})
+					to.misread[item] = append(to.misread[item], recheck.Misreading{Change: m.Change, Text: m.Text})
 				}
 			}
 		}

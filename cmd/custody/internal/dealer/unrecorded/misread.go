@@ -7,7 +7,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -23,7 +24,7 @@ const OriginsMisread fault.Code = "origins-misread"
 
 // Misreadings returns the misread origins that the owner has neither corrected nor confirmed, and those that only
 // the book corrects although the record can now be amended. It asks no node, and the result is shared.
-func (s *Finder) Misreadings() (map[ledger.ItemID][]stocklist.Misreading, error) {
+func (s *Finder) Misreadings() (map[ledger.ItemID][]recheck.Misreading, error) {
 	found, err := s.Corrections()
 	return found.misread, err
 }
@@ -41,7 +42,7 @@ func (s *Finder) MisreadWarnings() ([]business.Warning, error) {
 
 // searchImports returns the misread origins of all imported items. It reads each item once, and after that only the
 // items with a misread origin.
-func (s *Finder) searchImports() (map[ledger.ItemID][]stocklist.Misreading, error) {
+func (s *Finder) searchImports() (map[ledger.ItemID][]recheck.Misreading, error) {
 	var last struct {
 		Mark  int64
 		Items []ledger.ItemID
@@ -64,13 +65,13 @@ func (s *Finder) searchImports() (map[ledger.ItemID][]stocklist.Misreading, erro
 // after. It also returns the mark for the next call.
 func findMisreadings(
 	b *book.Book, after int64, known []ledger.ItemID,
-) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
-	all := map[ledger.ItemID][]stocklist.Misreading{}
-	var finder stocklist.MisreadingFinder
+) (_ map[ledger.ItemID][]recheck.Misreading, mark int64, _ error) {
+	all := map[ledger.ItemID][]recheck.Misreading{}
+	var finder recheck.Finder
 	mark, err := b.ImportedItems(after, known, func(item book.Item) error {
 		var details map[string]string
 		goods, err := item.Decode()
-		if err != nil || !stocklist.MayBeMisread(goods) || json.Unmarshal([]byte(item.Details), &details) != nil {
+		if err != nil || !recheck.MayBeMisread(goods) || json.Unmarshal([]byte(item.Details), &details) != nil {
 			return nil // whatever reads the whole item reports the damage
 		}
 		if found := finder.Find(goods, item.Name, details); found != nil {
@@ -96,14 +97,14 @@ func findMisreadings(
 // allowForEdits adjusts the misreadings whose country appears in the materials that the shop typed for a row. Such a
 // misreading is dropped, unless the row's own text suggests the country too. It is then marked as unsure, because the
 // shop may only have left the suggestion in place.
-func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) error {
+func allowForEdits(b *book.Book, all map[ledger.ItemID][]recheck.Misreading) error {
 	answers, err := b.RowAnswers()
 	if err != nil {
 		return err
 	}
 	var edits []string
 	for _, answer := range answers {
-		if stocklist.IsTyped(answer) {
+		if dialog.IsTyped(answer) {
 			edits = append(edits, answer)
 		}
 	}
@@ -129,7 +130,7 @@ func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) e
 		for i, m := range all[item] {
 			all[item][i].Unsure = m.Unsure || slices.Contains(typed, m.Was)
 		}
-		all[item] = slices.DeleteFunc(all[item], func(m stocklist.Misreading) bool {
+		all[item] = slices.DeleteFunc(all[item], func(m recheck.Misreading) bool {
 			return m.Text == "" && slices.Contains(typed, m.Was)
 		})
 	}

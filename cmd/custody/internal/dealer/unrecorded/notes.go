@@ -1,13 +1,13 @@
 package unrecorded
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
 // The kinds of notes whose values are types of this package. Package book describes each kind.
 var (
-	wordingNote       = book.Bind[stocklist.Wording](book.ListedRow) // the part of a row that this package reads
+	wordingNote       = book.Bind[readout.Wording](book.ListedRow) // the part of a row that this package reads
 	offeredWarnings   = book.Bind[[]OfferWarning](book.OfferedWarnings)
 	UnmatchedNotes    = book.Bind[Unmatched](book.UnplacedNews)
 	ReceivedProposals = book.Bind[Received](book.ReceivedProposal)

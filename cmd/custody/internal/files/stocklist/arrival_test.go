@@ -11,6 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -40,7 +44,7 @@ func TestConfirmedCellsArrive(t *testing.T) {
 		}
 		file.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
 		l, err := file.Read(made.answers)
-		if header, _ := file.sheets[0].Header(made.answers.knowsHeader); header.Line != 1 {
+		if header, _ := file.sheets[0].Header(table.KnownHeaders(made.answers)); header.Line != 1 {
 			counts["lists with another header"]++ // a person would see those headers, and not confirm this mapping
 			continue
 		}
@@ -72,8 +76,8 @@ func TestSecondCountOfStonesIsNotDropped(t *testing.T) {
 	t.Parallel()
 	const list = "Field 15,Metal,Field 17,Stone pieces,side Stone color,Name,Stone Wt\n" +
 		"3,14K,VS1,3,G,Pendant,0.95\n1,14K,VS1,3,G,Pendant,0.95\n3,14K,VS1,1,G,Pendant,0.95\n"
-	answers := Answers{
-		KeyRows: string(Pieces), KeyNature: "natural", KeyConfirm: "all",
+	answers := dialog.Answers{
+		dialog.KeyRows: string(dialog.Pieces), dialog.KeyNature: "natural", dialog.KeyConfirm: "all",
 		"column.1": "pieces", "group.1": "side", "column.2": "metal", "column.3": "clarity", "group.3": "side", "column.4": "pieces",
 		"column.5": "color", "group.5": "side", "column.6": "name", "column.7": "carat", "unit.7": "ct",
 	}
@@ -97,7 +101,7 @@ func TestSecondCountOfStonesIsNotDropped(t *testing.T) {
 
 // madeUpColumn is a column with its confirmed use.
 type madeUpColumn struct {
-	ColumnUse
+	dialog.ColumnUse
 	header string
 }
 
@@ -117,7 +121,7 @@ type madeUpRow struct {
 type madeUpList struct {
 	columns []madeUpColumn
 	rows    []madeUpRow
-	answers Answers
+	answers dialog.Answers
 }
 
 func oneOf[T any](random *rand.Rand, all ...T) T { return all[random.IntN(len(all))] }
@@ -142,9 +146,9 @@ var madeUpCells = map[string][]madeUpCell{
 }
 
 func makeUpList(random *rand.Rand) *madeUpList {
-	kind := oneOf(random, Pieces, Pieces, Stones, Mixed)
-	l := &madeUpList{answers: Answers{KeyRows: string(kind), KeyNature: "natural", KeyConfirm: "all", KeyOrigin: "mined"}}
-	add := func(percent int, use ColumnUse, headers ...string) {
+	kind := oneOf(random, dialog.Pieces, dialog.Pieces, dialog.Stones, dialog.Mixed)
+	l := &madeUpList{answers: dialog.Answers{dialog.KeyRows: string(kind), dialog.KeyNature: "natural", dialog.KeyConfirm: "all", dialog.KeyOrigin: "mined"}}
+	add := func(percent int, use dialog.ColumnUse, headers ...string) {
 		if random.IntN(100) < percent {
 			// A header may say nothing, since the mapping gives the meaning.
 			l.columns = append(l.columns, madeUpColumn{use, oneOf(random, append(headers, fmt.Sprint("Field ", 10+len(l.columns)))...)})
@@ -157,38 +161,38 @@ func makeUpList(random *rand.Rand) *madeUpList {
 	}
 
 	// Choose the columns and the stated facts.
-	add(100, ColumnUse{Meaning: "stock"}, "SKU")
-	add(70, ColumnUse{Meaning: oneOf(random, "name", "description")}, "Name", "Details")
+	add(100, dialog.ColumnUse{Meaning: "stock"}, "SKU")
+	add(70, dialog.ColumnUse{Meaning: oneOf(random, "name", "description")}, "Name", "Details")
 	groups := []string{""}
-	if kind != Stones {
-		add(70, ColumnUse{Meaning: "metal"}, "Metal")
-		add(30, ColumnUse{Meaning: "gross-weight", Unit: "g"}, "Gross Wt")
-		add(10, ColumnUse{Meaning: "metal-origin"}, "Metal Origin")
-		add(10, ColumnUse{Meaning: "made-in"}, "Made in")
-		state(40, KeyUnnamedMetal, "sterling silver")
+	if kind != dialog.Stones {
+		add(70, dialog.ColumnUse{Meaning: "metal"}, "Metal")
+		add(30, dialog.ColumnUse{Meaning: "gross-weight", Unit: "g"}, "Gross Wt")
+		add(10, dialog.ColumnUse{Meaning: "metal-origin"}, "Metal Origin")
+		add(10, dialog.ColumnUse{Meaning: "made-in"}, "Made in")
+		state(40, dialog.KeyUnnamedMetal, "sterling silver")
 		groups = oneOf(random, []string{""}, []string{"center"}, []string{"center", "side"}, []string{"", "side"}, nil)
 	}
 	for _, group := range groups {
-		add(70, ColumnUse{Meaning: "stones", Group: group}, group+" Stone")
-		add(90, ColumnUse{Meaning: "carat", Unit: "ct", Group: group}, group+" Stone Wt")
+		add(70, dialog.ColumnUse{Meaning: "stones", Group: group}, group+" Stone")
+		add(90, dialog.ColumnUse{Meaning: "carat", Unit: "ct", Group: group}, group+" Stone Wt")
 		for _, meaning := range []string{"pieces", "origin", "treatment", "nature", "shape", "color", "clarity"} {
-			add(25, ColumnUse{Meaning: meaning, Group: group}, group+" Stone "+meaning)
-			add(3, ColumnUse{Meaning: meaning, Group: group}, "Other "+meaning)
+			add(25, dialog.ColumnUse{Meaning: meaning, Group: group}, group+" Stone "+meaning)
+			add(3, dialog.ColumnUse{Meaning: meaning, Group: group}, "Other "+meaning)
 		}
-		add(15, ColumnUse{Meaning: "origin", Group: oneOf(random, group, "")}, "Origin", "Mining Country")
+		add(15, dialog.ColumnUse{Meaning: "origin", Group: oneOf(random, group, "")}, "Origin", "Mining Country")
 		if group != "" {
 			state(30, "group-stone."+group, "sapphire", "diamond")
 		}
 	}
 	// These two headers are always known, so that the first line is found as the header.
-	l.columns = append(l.columns, madeUpColumn{ColumnUse{Meaning: "supplier"}, "Supplier"}, madeUpColumn{ColumnUse{Meaning: "invoice"}, "Invoice"})
-	state(15, KeyListOrigin, "Brazil")
-	state(15, KeyListTreatment, "heated")
+	l.columns = append(l.columns, madeUpColumn{dialog.ColumnUse{Meaning: "supplier"}, "Supplier"}, madeUpColumn{dialog.ColumnUse{Meaning: "invoice"}, "Invoice"})
+	state(15, dialog.KeyListOrigin, "Brazil")
+	state(15, dialog.KeyListTreatment, "heated")
 	random.Shuffle(len(l.columns), func(a, b int) { l.columns[a], l.columns[b] = l.columns[b], l.columns[a] })
 	for i, c := range l.columns {
-		l.answers.Set(MeaningKey(i+1), c.Meaning)
-		l.answers.Set(UnitKey(i+1), c.Unit)
-		l.answers.Set(GroupKey(i+1), c.Group)
+		l.answers.Set(dialog.MeaningKey(i+1), c.Meaning)
+		l.answers.Set(dialog.UnitKey(i+1), c.Unit)
+		l.answers.Set(dialog.GroupKey(i+1), c.Group)
 	}
 	for n := range 1 + random.IntN(5) {
 		l.rows = append(l.rows, l.makeUpRow(random, n, kind))
@@ -196,7 +200,7 @@ func makeUpList(random *rand.Rand) *madeUpList {
 	return l
 }
 
-func (l *madeUpList) makeUpRow(random *rand.Rand, number int, kind RowKind) madeUpRow {
+func (l *madeUpList) makeUpRow(random *rand.Rand, number int, kind dialog.RowKind) madeUpRow {
 	row := madeUpRow{inName: map[uint64]string{}}
 	for _, c := range l.columns {
 		var cell madeUpCell
@@ -216,9 +220,9 @@ func (l *madeUpList) makeUpRow(random *rand.Rand, number int, kind RowKind) made
 	return row
 }
 
-func (row *madeUpRow) makeUpName(random *rand.Rand, kind RowKind) string {
+func (row *madeUpRow) makeUpName(random *rand.Rand, kind dialog.RowKind) string {
 	name, stonesCount := "Loose", 1
-	if kind == Pieces || kind == Mixed && random.IntN(3) > 0 {
+	if kind == dialog.Pieces || kind == dialog.Mixed && random.IntN(3) > 0 {
 		name, stonesCount = oneOf(random, "Ring", "Pendant", "Brooch", "Rhodium plated locket", "Locket PVX"), random.IntN(3)
 	}
 	weights := random.Perm(len(madeUpCells["carat"]))
@@ -266,19 +270,19 @@ func kindOfLine(line *custodyv1.BillLine) string {
 
 // lineHas reports whether one line of a record has the value of a cell.
 func lineHas(line *custodyv1.BillLine, meaning string, cell madeUpCell) bool {
-	if isOfMetal := strings.HasPrefix(meaning, "metal"); isOfMetal != (line.Material == metal) {
+	if isOfMetal := strings.HasPrefix(meaning, "metal"); isOfMetal != (line.Material == terms.Metal) {
 		return false
 	}
 	switch meaning {
 	case "metal":
-		text := format.Bill(&custodyv1.ItemRegister{Form: finished, Bill: []*custodyv1.BillLine{line}})
+		text := format.Bill(&custodyv1.ItemRegister{Form: terms.Finished, Bill: []*custodyv1.BillLine{line}})
 		return strings.HasPrefix(text, fmt.Sprint(cell.word, " ", cell.value/10))
 	case "stones":
 		return kindOfLine(line) == cell.word
 	case "carat":
 		return line.Mass.GetMicrograms() == cell.value
 	case "pieces":
-		return uint64(line.Count) == cell.value || cell.value == 1 && line.Form == single
+		return uint64(line.Count) == cell.value || cell.value == 1 && line.Form == terms.Single
 	case "origin", "metal-origin":
 		return slices.ContainsFunc(line.Origin, func(c *custodyv1.OriginComponent) bool { return slices.Contains(c.Countries, cell.word) })
 	case "treatment":
@@ -291,10 +295,10 @@ func lineHas(line *custodyv1.BillLine, meaning string, cell madeUpCell) bool {
 }
 
 // faults returns how a record breaks the rule.
-func (l *madeUpList) faults(made madeUpRow, row *Row) []string {
+func (l *madeUpList) faults(made madeUpRow, row *readout.Row) []string {
 	g := row.Register
 	lines := g.Bill
-	if g.Form != finished {
+	if g.Form != terms.Finished {
 		lines = []*custodyv1.BillLine{typedgoods.AsLine(g)}
 	}
 	has := func(meaning string, cell madeUpCell) bool {
@@ -303,12 +307,12 @@ func (l *madeUpList) faults(made madeUpRow, row *Row) []string {
 	found := map[string]bool{}
 
 	// A guess overrides nothing, whether or not the row is doubtful.
-	isMeantAsPiece := (row.Name != "" || l.answers[KeyRows] == string(Pieces)) && !strings.HasPrefix(row.Name, "Loose")
-	namesNoMetal := g.Form == finished && isMeantAsPiece && l.filled(made, "metal") == nil
-	found["the stated metal is ignored"] = namesNoMetal && l.answers[KeyUnnamedMetal] != "" && !has("metal", madeUpCell{"", "silver", 9250})
+	isMeantAsPiece := (row.Name != "" || l.answers[dialog.KeyRows] == string(dialog.Pieces)) && !strings.HasPrefix(row.Name, "Loose")
+	namesNoMetal := g.Form == terms.Finished && isMeantAsPiece && l.filled(made, "metal") == nil
+	found["the stated metal is ignored"] = namesNoMetal && l.answers[dialog.KeyUnnamedMetal] != "" && !has("metal", madeUpCell{"", "silver", 9250})
 	if !slices.ContainsFunc(l.columns, func(c madeUpColumn) bool { return c.Meaning == "stones" || c.Group == "side" }) {
 		for _, line := range lines {
-			isInvented := line.Material != metal && made.stones != nil && !slices.Contains(made.stones, kindOfLine(line))
+			isInvented := line.Material != terms.Metal && made.stones != nil && !slices.Contains(made.stones, kindOfLine(line))
 			found["a default adds a stone to a row that names others"] = found["a default adds a stone to a row that names others"] || isInvented
 		}
 	}
@@ -326,7 +330,7 @@ func (l *madeUpList) faults(made madeUpRow, row *Row) []string {
 			case c.Meaning == "origin":
 				arrives = has("origin", cell) || has("metal-origin", cell) // without stones, it is the origin of the metal
 			case c.Meaning == "nature":
-				arrives = has("nature", cell) || !slices.ContainsFunc(lines, func(line *custodyv1.BillLine) bool { return line.Material != metal })
+				arrives = has("nature", cell) || !slices.ContainsFunc(lines, func(line *custodyv1.BillLine) bool { return line.Material != terms.Metal })
 			default:
 				arrives = has(c.Meaning, cell)
 			}
@@ -335,13 +339,13 @@ func (l *madeUpList) faults(made madeUpRow, row *Row) []string {
 			}
 		}
 		for _, line := range lines {
-			if line.Nature != natural {
+			if line.Nature != terms.Natural {
 				continue
 			}
-			if l.answers[KeyListOrigin] != "" && l.filled(made, "origin") == nil && !lineHas(line, "origin", madeUpCell{word: "BR"}) {
+			if l.answers[dialog.KeyListOrigin] != "" && l.filled(made, "origin") == nil && !lineHas(line, "origin", madeUpCell{word: "BR"}) {
 				found["a sure row loses the stated origin"] = true
 			}
-			if l.answers[KeyListTreatment] != "" && l.filled(made, "treatment") == nil && !lineHas(line, "treatment", madeUpCell{word: "H"}) {
+			if l.answers[dialog.KeyListTreatment] != "" && l.filled(made, "treatment") == nil && !lineHas(line, "treatment", madeUpCell{word: "H"}) {
 				found["a sure row loses the stated treatment"] = true
 			}
 		}

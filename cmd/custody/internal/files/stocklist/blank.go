@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 )
 
 // BlankFile is the usual name of the workbook that WriteBlank writes.
@@ -47,4 +48,4 @@ func WriteBlank(w io.Writer) error {
 	return sheet.WriteTables(w, stock, help)
 }
 
-func (t *table) isHelpOfBlank() bool { return slices.Contains(t.headers(), blankAdvice) }
+func isHelpOfBlank(t *table.Table) bool { return slices.Contains(t.Headers(), blankAdvice) }

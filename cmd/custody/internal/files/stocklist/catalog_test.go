@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -31,7 +34,7 @@ func TestCatalogs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := map[string]map[string]*Row{}
+	files := map[string]map[string]*readout.Row{}
 	count := map[string]int{}
 	for line := range strings.Lines(string(labels)) {
 		if line[0] == '#' {
@@ -69,13 +72,13 @@ func TestCatalogs(t *testing.T) {
 
 // readCatalog returns the rows by line, and counts the decisions. Its answers add nothing about materials.
 // The business's currency is the dollar.
-func readCatalog(t *testing.T, path string, count map[string]int) map[string]*Row {
+func readCatalog(t *testing.T, path string, count map[string]int) map[string]*readout.Row {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	usual := Answers{KeyNature: "natural", KeyCurrency: "USD", KeyWeighs: "shipping", KeyQuantity: "each", KeyMetalUnit: "g"}
-	answers := Answers{KeyConfirm: "all"}
+	usual := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyCurrency: "USD", dialog.KeyWeighs: "shipping", dialog.KeyQuantity: "each", dialog.KeyMetalUnit: "g"}
+	answers := dialog.Answers{dialog.KeyConfirm: "all"}
 	file, err := Open(path, content, answers)
 	if err != nil {
 		t.Fatal(err)
@@ -109,7 +112,7 @@ func readCatalog(t *testing.T, path string, count map[string]int) map[string]*Ro
 		count["confirmations"] += min(len(list.Preview.Proposals), 1)
 		count["groups that a terminal asks about"] += len(list.Preview.Proposals)
 		count["optional questions"] += len(list.Preview.Causes)
-		rows := map[string]*Row{}
+		rows := map[string]*readout.Row{}
 		for row := range list.Rows() {
 			rows[fmt.Sprint(row.Line)] = row
 		}
@@ -119,7 +122,7 @@ func readCatalog(t *testing.T, path string, count map[string]int) map[string]*Ro
 
 // judge returns "wrong" for a false material or value, or a complete bill that lacks a part; else "right" if
 // the bill has all that the label has, and "incomplete" if not.
-func judge(row *Row, label []string) string {
+func judge(row *readout.Row, label []string) string {
 	got := labelOf(row)
 	verdict := "right"
 	gross := ""
@@ -127,7 +130,7 @@ func judge(row *Row, label []string) string {
 		gross, label = label[at], slices.Delete(slices.Clone(label), at, at+1)
 		verdict = "incomplete"
 	}
-	if g := row.Register; g.Form == finished && g.Mass != nil && g.Mass.Basis != calculated {
+	if g := row.Register; g.Form == terms.Finished && g.Mass != nil && g.Mass.Basis != terms.Calculated {
 		if verdict = "right"; gross != vocabulary.Decimal(g.Mass.Micrograms/uint64(max(g.Count, 1)), custodyv1.Unit_UNIT_GRAM)+"g" {
 			return "wrong"
 		}
@@ -153,7 +156,7 @@ func judge(row *Row, label []string) string {
 		for _, fact := range want[1:] {
 			switch {
 			case fact[0] == '?' || slices.Contains(facts, fact):
-			case fact == "plated", !hasDigit(fact) && slices.Contains(facts, "natural"):
+			case fact == "plated", !terms.HasDigit(fact) && slices.Contains(facts, "natural"):
 				return "wrong"
 			default:
 				verdict = "incomplete"
@@ -167,27 +170,27 @@ func judge(row *Row, label []string) string {
 }
 
 // labelOf returns the facts of one piece by material, in the words of the labels.
-func labelOf(row *Row) map[string][]string {
+func labelOf(row *readout.Row) map[string][]string {
 	facts := map[string][]string{}
 	stones := map[string][]*custodyv1.BillLine{}
 	lines := row.Register.Bill
-	if row.Register.Form != finished {
+	if row.Register.Form != terms.Finished {
 		lines = []*custodyv1.BillLine{typedgoods.AsLine(row.Register)}
 	}
 	for _, l := range lines {
 		one := &custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{l}}
 		name := strings.Fields(format.Materials(one)[0])[0]
-		if l.Material == pearl || l.Material == gem && name == "other" {
+		if l.Material == terms.Pearl || l.Material == terms.Gem && name == "other" {
 			name = words.Of(l.Material)
 		}
 		var own []string
 		switch text := strings.Fields(strings.ReplaceAll(format.Bill(one), ",", "")); {
-		case l.Material != metal:
+		case l.Material != terms.Metal:
 			stones[name] = append(stones[name], l)
 			own = []string{cmp.Or(words.Of(l.Nature), "unknown")}
 		case strings.Contains(row.Plating, name):
 			own = []string{"plated"}
-		case hasDigit(text[1]) && text[2] != "g":
+		case terms.HasDigit(text[1]) && text[2] != "g":
 			own = text[1:2]
 		}
 		facts[name] = append(facts[name], own...)
@@ -201,7 +204,7 @@ func labelOf(row *Row) map[string][]string {
 		for _, l := range lines {
 			count += max(l.Count, 1)
 		}
-		if !slices.ContainsFunc(lines, func(l *custodyv1.BillLine) bool { return l.Form == bulk }) {
+		if !slices.ContainsFunc(lines, func(l *custodyv1.BillLine) bool { return l.Form == terms.Bulk }) {
 			facts[name] = append(facts[name], fmt.Sprint("x", count/pieces))
 		}
 	}

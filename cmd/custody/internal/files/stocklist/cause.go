@@ -7,21 +7,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Cause is a question whose answer settles a doubt of several rows. The list can be imported without it.
-type Cause struct {
-	*Question
-	Lines    int       `json:"lines"`
-	Examples []Example `json:"examples"`
-}
-
 const (
-	causesMax     = 40
-	causeExamples = 3
+	causesMax = 40
 	// plainWordsMax is the most words that one question takes for names and sales talk.
 	plainWordsMax = 40
 	// Fewer such words are asked about one by one.
@@ -47,17 +43,14 @@ type cause struct {
 	subject string
 }
 
-// theMetalUnderPlating is the subject of a doubt.
-const theMetalUnderPlating = "the metal under the plating"
-
 // causes returns what the doubts of a row come from, as far as one answer can settle that for other rows too.
 func (r rowSummary) causes() (found []cause) {
 	var plain []string
 	for _, d := range r.Materials.Doubts {
 		for _, word := range d.Words {
 			switch {
-			case d.Code != UnknownWords || !r.list.mayDefine(word):
-			case slices.Contains(r.suspects, word) || r.list.suggestions(word) != nil || isAbbreviation(word):
+			case d.Code != readout.UnknownWords || !r.List.MayDefine(word):
+			case slices.Contains(r.Suspects, word) || r.List.Suggestions(word) != nil || terms.IsAbbreviation(word):
 				found = append(found, cause{shortWord, word})
 			default:
 				plain = append(plain, word)
@@ -67,27 +60,27 @@ func (r rowSummary) causes() (found []cause) {
 	mayNameParts := found != nil // then the other doubts may go with these
 	others := 0
 	for _, d := range r.Materials.Doubts {
-		if d.Code != UnknownWords {
+		if d.Code != readout.UnknownWords {
 			others++
 		}
-		if d.Code == NoMetalIsNamed && r.namesNoMetal {
+		if d.Code == readout.NoMetalIsNamed && r.NamesNoMetal {
 			found = append(found, cause{kind: unnamedMetal})
 		}
 		for _, word := range d.Words {
 			switch {
-			case d.Code == MayBeColor && (word == KeyGold || word == KeySilver):
+			case d.Code == readout.MayBeColor && (word == dialog.KeyGold || word == dialog.KeySilver):
 				found = append(found, cause{bareMetal, word})
-			case d.Code != UnnamedParts || mayNameParts:
-			case word == theMetalUnderPlating:
+			case d.Code != readout.UnnamedParts || mayNameParts:
+			case word == draft.TheMetalUnderPlating:
 				found = append(found, cause{kind: underPlating})
-			case r.list.mayDefine(word):
+			case r.List.MayDefine(word):
 				found = append(found, cause{impliedPart, word})
 			}
 		}
 	}
-	for _, c := range r.rivals {
-		if !r.isConfirmed {
-			found = append(found, cause{rivalColumn, c.name()})
+	for _, c := range r.Rivals {
+		if !r.IsConfirmed {
+			found = append(found, cause{rivalColumn, c.Name()})
 		}
 	}
 	if others == 0 && plain != nil {
@@ -97,14 +90,9 @@ func (r rowSummary) causes() (found []cause) {
 	return found
 }
 
-// isAbbreviation reports whether a word is too short for a name, or has no vowel.
-func isAbbreviation(word string) bool {
-	return len(word) < 3 || len(word) < 6 && !strings.ContainsAny(word, "aeiouy")
-}
-
 // countCauses adds a row that the shop has not edited to its causes.
-func (l *List) countCauses(r *reading) {
-	if r.Materials.Sure() || IsTyped(r.answer) {
+func (l *List) countCauses(r *draft.Reading) {
+	if r.Materials.Sure() || dialog.IsTyped(r.Answer) {
 		return
 	}
 	for _, key := range (rowSummary{r}).causes() {
@@ -113,14 +101,14 @@ func (l *List) countCauses(r *reading) {
 }
 
 // countCause adds a row to a cause. The question is nil for a cause that askCauses words later.
-func (l *List) countCause(r *reading, key cause, q *Question) {
+func (l *List) countCause(r *draft.Reading, key cause, q *dialog.Question) {
 	c := l.causes[key]
 	if c == nil {
-		c = &Cause{Question: q}
+		c = &readout.Cause{Question: q}
 		l.causes[key] = c
 	}
-	if c.Lines++; c.Lines <= causeExamples {
-		c.Examples = append(c.Examples, Example{r.Place, rowSummary{r}.excerpt(key)})
+	if c.Lines++; c.Lines <= readout.CauseExamples {
+		c.Examples = append(c.Examples, readout.Example{Place: r.Place, Found: rowSummary{r}.excerpt(key)})
 	}
 }
 
@@ -129,7 +117,7 @@ const excerptWords = 6
 
 // excerpt returns the row's stock number and name, and the words around the subject if the name lacks it.
 func (r rowSummary) excerpt(key cause) string {
-	name := words.OneLine(fmt.Sprintf("%s %.70s", r.Stock, cmp.Or(r.wording, r.Name)))
+	name := words.OneLine(fmt.Sprintf("%s %.70s", r.Stock, cmp.Or(r.ProposedFrom, r.Name)))
 	word, _, _ := strings.Cut(strings.ReplaceAll(key.subject, " ", ","), ",")
 	hasWord := func(text string) bool { return slices.Contains(parse.Words(text), word) }
 	for _, cell := range r.Materials.Source {
@@ -154,19 +142,19 @@ func (l *List) askCauses() {
 			p.Causes = append(p.Causes, c)
 			continue
 		}
-		isUsualShorthand := l.Mapping != nil && key.kind == shortWord && l.common.suggestions(key.subject) != nil
+		isUsualShorthand := l.Mapping != nil && key.kind == shortWord && l.common.Suggestions(key.subject) != nil
 		if c.Lines < max(2, p.Lines/200) && !isUsualShorthand {
 			continue
 		}
 		if c.Question = l.questionOf(key, telling.Count(c.Lines, "line")); l.answers[c.Key] == "" {
 			c.Optional = true
 			if l.Mapping != nil && key.kind == shortWord {
-				c.offerUnknownNature(key.subject)
+				c.OfferUnknownNature(key.subject)
 			}
 			p.Causes = append(p.Causes, c)
 		}
 	}
-	slices.SortFunc(p.Causes, func(a, b *Cause) int { return cmp.Or(b.Lines-a.Lines, strings.Compare(a.Key, b.Key)) })
+	slices.SortFunc(p.Causes, func(a, b *readout.Cause) int { return cmp.Or(b.Lines-a.Lines, strings.Compare(a.Key, b.Key)) })
 	p.Causes = p.Causes[:min(len(p.Causes), causesMax)]
 }
 
@@ -182,8 +170,8 @@ func (l *List) gatherPlainWords() {
 	slices.SortFunc(sets, func(a, b cause) int {
 		return cmp.Or(l.causes[b].Lines*size(a)-l.causes[a].Lines*size(b), strings.Compare(a.subject, b.subject))
 	})
-	all := &Cause{}
-	chosen := map[string]*Cause{}
+	all := &readout.Cause{}
+	chosen := map[string]*readout.Cause{}
 	for _, key := range sets {
 		set, c := strings.Split(key.subject, ","), l.causes[key]
 		delete(l.causes, key)
@@ -191,10 +179,10 @@ func (l *List) gatherPlainWords() {
 		if len(chosen)+len(added) > plainWordsMax {
 			continue
 		}
-		all.add(c)
+		all.Add(c)
 		for _, word := range set {
-			chosen[word] = cmp.Or(chosen[word], &Cause{})
-			chosen[word].add(c)
+			chosen[word] = cmp.Or(chosen[word], &readout.Cause{})
+			chosen[word].Add(c)
 		}
 	}
 	if len(chosen) >= plainWordsMin {
@@ -203,55 +191,50 @@ func (l *List) gatherPlainWords() {
 	}
 	for word, c := range chosen {
 		key := cause{shortWord, word}
-		l.causes[key] = cmp.Or(l.causes[key], &Cause{})
-		l.causes[key].add(c)
+		l.causes[key] = cmp.Or(l.causes[key], &readout.Cause{})
+		l.causes[key].Add(c)
 	}
 }
 
-func (c *Cause) add(other *Cause) {
-	c.Lines += other.Lines
-	c.Examples = append(c.Examples, other.Examples[0])[:min(len(c.Examples)+1, causeExamples)]
-}
-
-func (l *List) questionOf(key cause, lines string) *Question {
+func (l *List) questionOf(key cause, lines string) *dialog.Question {
 	switch word := key.subject; key.kind {
 	case shortWord:
-		choices := append(slices.Clone(l.common.suggestions(word)), parse.NoMaterial)
-		return &Question{
-			Key: WordKey(word), Text: fmt.Sprintf("%s, in %s: what does it stand for?", strings.ToUpper(word), lines), Open: true,
+		choices := append(slices.Clone(l.common.Suggestions(word)), parse.NoMaterial)
+		return &dialog.Question{
+			Key: dialog.WordKey(word), Text: fmt.Sprintf("%s, in %s: what does it stand for?", strings.ToUpper(word), lines), Open: true,
 			Choices: slices.DeleteFunc(choices, func(meaning string) bool { return parse.CheckMeaning(word, meaning) != nil }), Labels: map[string]string{parse.NoMaterial: "a name or style, not a material"},
 		}
 	case impliedPart:
-		return &Question{
-			Key: WordKey(word), Text: fmt.Sprintf("%q, in %s that do not say of what: is it the same in all of them?", word, lines), Open: true,
+		return &dialog.Question{
+			Key: dialog.WordKey(word), Text: fmt.Sprintf("%q, in %s that do not say of what: is it the same in all of them?", word, lines), Open: true,
 			Choices: []string{"diamond", "cubic zirconia", "other gem", "other material", parse.NoMaterial},
 			Labels:  map[string]string{parse.NoMaterial: "only a style, with no further material"},
 		}
 	case bareMetal:
-		return &Question{
-			Key: word, Text: fmt.Sprintf("%q without a fineness, in %s: what is it?", word, lines), Choices: bareMetalChoices[:3],
+		return &dialog.Question{
+			Key: word, Text: fmt.Sprintf("%q without a fineness, in %s: what is it?", word, lines), Choices: dialog.BareMetalChoices[:3],
 			Labels: map[string]string{"solid": "solid " + word, "plated": word + " plating", "color": "only a color"},
 		}
 	case unnamedMetal:
-		return &Question{
-			Key: KeyUnnamedMetal, Text: fmt.Sprintf("No metal is named in %s. Is it the same in all of them?", lines), Open: true,
+		return &dialog.Question{
+			Key: dialog.KeyUnnamedMetal, Text: fmt.Sprintf("No metal is named in %s. Is it the same in all of them?", lines), Open: true,
 			Choices: []string{"14K gold", "sterling silver", "base metal"},
 		}
 	case underPlating:
-		return &Question{
-			Key: KeyUnderPlating, Text: fmt.Sprintf("What is under the plating, in %s that do not say?", lines), Open: true,
+		return &dialog.Question{
+			Key: dialog.KeyUnderPlating, Text: fmt.Sprintf("What is under the plating, in %s that do not say?", lines), Open: true,
 			Choices: []string{"base metal", "sterling silver"},
 		}
 	case rivalColumn:
-		return &Question{
-			Key: ColumnKey(word), Header: word, Choices: []string{"note", "description"},
+		return &dialog.Question{
+			Key: dialog.ColumnKey(word), Header: word, Choices: []string{"note", "description"},
 			Text:   fmt.Sprintf("Column %q is not read, and names materials in %s. Are they in the pieces?", word, lines),
 			Labels: map[string]string{"note": "no, it is only a note", "description": "yes, read it as a description"},
 		}
 	}
 	all := strings.Split(key.subject, ",")
-	return &Question{
-		Key: WordKey(all...), Open: true, Choices: []string{parse.NoMaterial}, Labels: map[string]string{parse.NoMaterial: "none of them does"},
+	return &dialog.Question{
+		Key: dialog.WordKey(all...), Open: true, Choices: []string{parse.NoMaterial}, Labels: map[string]string{parse.NoMaterial: "none of them does"},
 		Text: fmt.Sprintf("These words, in %s, look like names and sales talk: %s. Which of them name a material or a treatment?", lines, strings.Join(all, ", ")),
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
 
@@ -20,7 +22,7 @@ func namesList(names ...string) string {
 }
 
 // materialsOf returns the materials of each row, and ? after those of a marked one.
-func materialsOf(rows []*Row) string {
+func materialsOf(rows []*readout.Row) string {
 	var all []string
 	for _, row := range rows {
 		text := strings.TrimRight(strings.TrimSuffix(row.Materials.Text, parse.MoreParts), "; ")
@@ -70,13 +72,13 @@ func TestWordsOverruleNoWarningWord(t *testing.T) {
 	t.Parallel()
 	for _, word := range []string{"lab", "LG", "cvd", "created", "sim", "simualted", "faux", "cz", "moissanite", "GP", "plated", "filled", "vermeil", "tone", "heated", "shell", "moiss", "verm", "pltd", "cr", "lc", "crt", "crtd", "gpl"} {
 		for _, meaning := range []string{"none", "diamond", "14K gold"} {
-			if (Answers{WordKey(word): meaning}).Validate() == nil {
+			if (dialog.Answers{dialog.WordKey(word): meaning}).Validate() == nil {
 				t.Errorf("%s may stand for %s", word, meaning)
 			}
 		}
 	}
 	for _, meaning := range []string{"", "zorp", "ruby or spinel", "1 ct diamond", strings.Repeat("ruby ", 30)} {
-		if (Answers{WordKey("xy"): meaning}).Validate() == nil {
+		if (dialog.Answers{dialog.WordKey("xy"): meaning}).Validate() == nil {
 			t.Errorf("a word may stand for %q", meaning)
 		}
 	}
@@ -103,9 +105,9 @@ func TestWordsLeaveTheRowItsOwnText(t *testing.T) {
 		t.Fatal(err)
 	}
 	file.Reviewed, file.Saved.Words = true, parse.Glossary{"ss": "stainless steel"}
-	answers := Answers{KeyNature: "natural", KeyConfirm: "all"}
+	answers := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyConfirm: "all"}
 	before, _ := file.Read(answers)
-	answers[WordKey("SS")], answers[RowPrefix+before.Entries[1].ID] = "sterling silver", "platinum 950; opal"
+	answers[dialog.WordKey("SS")], answers[dialog.RowPrefix+before.Entries[1].ID] = "sterling silver", "platinum 950; opal"
 	after, _ := file.Read(answers)
 	rows := slices.Collect(after.Rows())
 	if got := materialsOf(rows); got != "silver 925; ruby | platinum 950; opal" || rows[0].Name != "SS ruby ring" {
@@ -193,14 +195,14 @@ func TestNoColumnIsPassedOverInSilence(t *testing.T) {
 		for _, cause := range l.Preview.Causes {
 			asked = append(asked, cause.Question)
 		}
-		offers := func(q *Question) bool { return q.Header == c.header && slices.Contains(q.Choices, c.meaning) }
+		offers := func(q *dialog.Question) bool { return q.Header == c.header && slices.Contains(q.Choices, c.meaning) }
 		if c.meaning == "" && asked != nil || c.meaning != "" && !slices.ContainsFunc(asked, offers) {
 			t.Errorf("%s: got %d questions, want one that offers %q", c.header, len(asked), c.meaning)
 		}
 		if c.meaning == "" || c.meaning == "treatment" {
 			continue
 		}
-		l, after := readConfirmed(t, list, ColumnKey(c.header)+"="+c.meaning, "metal-unit=g")
+		l, after := readConfirmed(t, list, dialog.ColumnKey(c.header)+"="+c.meaning, "metal-unit=g")
 		if l.Preview.Causes != nil || len(after) == len(before) && after[1].Register.String() == before[1].Register.String() && after[0].Register.String() == before[0].Register.String() {
 			t.Errorf("%s as %s changes nothing", c.header, c.meaning)
 		}
@@ -231,7 +233,7 @@ func FuzzGlossary(f *testing.F) {
 	f.Add("SS/14K lab grown XD ring .25TDW, weight: 3 g", "xd", "natural diamond")
 	f.Add("Total carat weight: 0.5, Tibetan silver", "tibetan", "none")
 	f.Fuzz(func(t *testing.T, text, word, meaning string) {
-		if CheckWord(word, meaning) != nil {
+		if dialog.CheckWord(word, meaning) != nil {
 			return
 		}
 		glossed, _ := parse.Glossary{word: meaning}.Apply(text)
@@ -242,7 +244,7 @@ func FuzzGlossary(f *testing.F) {
 	})
 }
 
-func readConfirmed(t *testing.T, list string, answers ...string) (*List, []*Row) {
+func readConfirmed(t *testing.T, list string, answers ...string) (*List, []*readout.Row) {
 	t.Helper()
 	return readRows(t, list, append(answers, "confirm=all")...)
 }
@@ -319,7 +321,7 @@ func TestPrivateRemarkInANameIsWarnedOf(t *testing.T) {
 	if w := l.Preview.Warnings; len(w) != 1 || w[0].Count != 1 || w[0].Examples[0].Line != 3 {
 		t.Errorf("got %v", w)
 	}
-	if !slices.ContainsFunc(l.Preview.Assumptions, func(a Assumption) bool { return a.About == aboutName && a.Lines == 2 }) {
+	if !slices.ContainsFunc(l.Preview.Assumptions, func(a readout.Assumption) bool { return a.About == readout.AboutName && a.Lines == 2 }) {
 		t.Errorf("got %v", l.Preview.Assumptions)
 	}
 }

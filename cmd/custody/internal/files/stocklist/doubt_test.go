@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 )
 
 func TestGuesses(t *testing.T) {
@@ -67,7 +70,7 @@ func TestUnreadColumnsAreAskedAbout(t *testing.T) {
 		if l, err := read(list); err != nil || rowsOf(l) != "" {
 			t.Errorf("%s: read without a question (%v)", column, err)
 		}
-		expectation{column, "A1 1.00 G", ""}.check(t, list, ColumnKey(header)+"=note", "note:"+text+"=natural")
+		expectation{column, "A1 1.00 G", ""}.check(t, list, dialog.ColumnKey(header)+"=note", "note:"+text+"=natural")
 	}
 }
 
@@ -109,7 +112,7 @@ func TestDefaultsNeedSilence(t *testing.T) {
 		{"sku,Weight (g)\nA1,3.2", "", "asks species"},
 		{"sku,Weight (chow)\nA1,3 @weight=Weight (chow)", "", "asks unit"},
 		{"sku,Gold wt (g),Dia wt\nA1,4,0.5\n,,0.2\nA2,,1", "A1 jewelry | A2 1.00", "further parts"},
-		{"ct,color,Xyz\n" + strings.Repeat("1,G,a\n", samplesMax) + "1,G,consigned", "", "asks column:xyz"},
+		{"ct,color,Xyz\n" + strings.Repeat("1,G,a\n", table.SamplesMax) + "1,G,consigned", "", "asks column:xyz"},
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -56,7 +58,7 @@ func TestEditSetsGrossWeightAndQuantity(t *testing.T) {
 		{"3,1", "gross weight 4", "each", 0, 0},
 		{"3,1", "ruby 10 ct; gross weight 1 g", "each", 0, 0},
 	} {
-		g := editedRow(t, header+c.cells, "14K gold; "+c.edit, KeyQuantity+"="+c.weightsAre)
+		g := editedRow(t, header+c.cells, "14K gold; "+c.edit, dialog.KeyQuantity+"="+c.weightsAre)
 		var pieces uint32
 		if g != nil {
 			pieces = max(g.Count, 1)
@@ -88,7 +90,7 @@ func TestEditSetsGrades(t *testing.T) {
 		got := "refused"
 		if g := editedRow(t, c.list, c.edit); g != nil {
 			d := g.Description
-			if g.Form == finished {
+			if g.Form == terms.Finished {
 				d = g.Bill[1].Description
 			}
 			got = strings.Join([]string{d.GetShape(), d.GetColour(), d.GetClarity(), d.GetCut()}, "|")
@@ -103,7 +105,7 @@ func TestEditSetsGrades(t *testing.T) {
 func TestAnswersAboutProposedLooseStones(t *testing.T) {
 	const list = "SKU,Name,Metal\nA-1,Band,14K gold\nA-2,Loose sapphire 1.20 ct,\n"
 	for answer, want := range map[string]string{
-		Confirmed: "single", "unknown": "", "14K gold": "piece gold", "14K gold, sapphire": "piece gold sapphire",
+		dialog.Confirmed: "single", "unknown": "", "14K gold": "piece gold", "14K gold, sapphire": "piece gold sapphire",
 		"sapphire, ruby": "piece ruby sapphire",
 	} {
 		l, err := read(list, "confirm:loose sapphire="+answer)

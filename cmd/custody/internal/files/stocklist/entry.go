@@ -3,18 +3,21 @@ package stocklist
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/cells"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/doubt"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // Entry is a row for review. Loose stones that are sure have one only if the table listsAllRows. Rows with the same ID share one.
 type Entry struct {
-	Place
+	readout.Place
 	ID, Stock string
 	Alike     int // further rows with the ID
-	Materials Materials
+	Materials readout.Materials
 	Answer    string // the shop's; KeyConfirm is none
 	Proposed  bool
 	Bill      string // as it would be recorded
@@ -23,34 +26,34 @@ type Entry struct {
 	// ListedQuantity is that in the row's cell, or 0 if the row has none that can be read.
 	ListedQuantity uint32
 	Problem        string
-	Kind           RowKind // as it would be recorded; empty if the row has a Problem
+	Kind           dialog.RowKind // as it would be recorded; empty if the row has a Problem
 
-	start func() reading
+	start func() draft.Reading
 }
 
 // With reads the entry's row alone with another answer. It uses the entry's List, and leaves its rows as they are.
 func (e Entry) With(answer string) Entry {
 	start := e.start()
-	start.trial = &answer
-	e.fill(start.read())
+	start.Trial = &answer
+	e.fill(readRow(start))
 	return e
 }
 
-func (e *Entry) fill(r *reading) {
+func (e *Entry) fill(r *draft.Reading) {
 	e.Materials = r.Materials
-	e.Answer = r.answer
-	_, e.ListedQuantity = r.listedQuantity()
-	e.Proposed = r.proposal != nil
+	e.Answer = r.Answer
+	_, e.ListedQuantity = r.ListedQuantity()
+	e.Proposed = r.Proposal != nil
 	e.Bill, e.ShortBill = "", ""
 	e.Problem, e.Kind = "", ""
-	isUncheckedTrial := r.trial != nil && r.goods && len(r.problems) == 0 && r.blocking == nil
+	isUncheckedTrial := r.Trial != nil && r.Goods && len(r.Problems) == 0 && r.Blocking == nil
 	if isUncheckedTrial {
-		r.checkGoodsRules()
+		doubt.CheckGoodsRules(r)
 	}
 	switch {
-	case r.answer == Skip:
-	case len(r.problems) > 0:
-		p := r.problems[0]
+	case r.Answer == dialog.Skip:
+	case len(r.Problems) > 0:
+		p := r.Problems[0]
 		e.Problem = words.Join(": ", p.Header, words.Join(", ", words.After("found ", p.Got), "expected "+p.Expected))
 	default:
 		named := r.GemNames.Goods(r.Register)
@@ -58,43 +61,37 @@ func (e *Entry) fill(r *reading) {
 		e.ShortBill = format.ShortBill(named, "")
 		e.Pieces = r.Register.GetCount()
 		if !format.IsJewelryOrMetal(r.Register) {
-			e.ShortBill, e.Pieces = r.looseText(), 0
+			e.ShortBill, e.Pieces = looseText(r), 0
 		}
 	}
 }
 
 // noteAnswer keeps a checked row's answer and, if the list is reviewed, its entry.
-func (l *List) noteAnswer(r *reading) {
-	if r.id == "" {
+func (l *List) noteAnswer(r *draft.Reading) {
+	if r.ID == "" {
 		return
 	}
-	isAcceptedWithDoubts := func() bool { return r.proposal == nil && r.isConfirmed && l.Reviewed && !r.Materials.Sure() }
+	isAcceptedWithDoubts := func() bool { return r.Proposal == nil && r.IsConfirmed && l.Reviewed && !r.Materials.Sure() }
 	switch {
-	case len(r.problems) > 0 && r.answer != Skip:
-	case r.answer != "":
-		l.RowAnswers[r.id] = r.answer
-	case r.proposal != nil && r.proposal.Answer != "", isAcceptedWithDoubts():
-		l.Accepted = append(l.Accepted, r.id)
+	case len(r.Problems) > 0 && r.Answer != dialog.Skip:
+	case r.Answer != "":
+		l.RowAnswers[r.ID] = r.Answer
+	case r.Proposal != nil && r.Proposal.Answer != "", isAcceptedWithDoubts():
+		l.Accepted = append(l.Accepted, r.ID)
 	}
 	if !l.Reviewed {
 		return
 	}
-	if at, ok := l.entryIndex[r.id]; ok {
+	if at, ok := l.entryIndex[r.ID]; ok {
 		l.Entries[at].Alike++
 		return
 	}
-	e := Entry{Place: r.Place, ID: r.id, Stock: r.Stock}
-	e.start = r.table.restart(r.cells, r.more, r.heading, r.captions)
+	e := Entry{Place: r.Place, ID: r.ID, Stock: r.Stock}
+	// Keep only what is needed to read the row again.
+	row, heading, captions := cells.Reader{Table: r.Table, Cells: r.Cells, More: r.More}, r.Heading, r.Captions
+	row.Cells.Cells = slices.Clone(row.Cells.Cells)
+	e.start = func() draft.Reading { return draft.Start(row, heading, slices.Clone(captions)) }
 	e.fill(r)
 	l.entryIndex[e.ID] = len(l.Entries)
 	l.Entries = append(l.Entries, e)
-}
-
-// restart keeps only what is needed to read a row again.
-func (t *table) restart(row sheet.Row, more []sheet.Row, heading parse.Kind, captions []caption) func() reading {
-	row.Cells = slices.Clone(row.Cells)
-	return func() reading {
-		return reading{rowCells: rowCells{table: t, cells: row, more: more}, heading: heading, captions: slices.Clone(captions),
-			Row: Row{Place: Place{t.sheet.Name, row.Line}}}
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -58,9 +59,9 @@ func TestExports(t *testing.T) {
 		{"Items\n" + square, "", "Square", "S-1 5 gold 585", ""},
 		{square, "column:current quantity b=none", "Square", "S-1 2 gold 585|S-2 1 silver 925", ""},
 		{square, "column:current quantity b=in-stock", "Square", "S-1 3 gold 585", ""},
-		{wix, "", "Wix", "W-1 1 gold 585|W-3 2 gold 750", KeyUncounted},
+		{wix, "", "Wix", "W-1 1 gold 585|W-3 2 gold 750", dialog.KeyUncounted},
 		{wix, "uncounted=skip", "Wix", "W-3 2 gold 750", ""},
-		{plain, "", "", "R-1 1 gold 585|R-2 1 gold 585", KeyCount},
+		{plain, "", "", "R-1 1 gold 585|R-2 1 gold 585", dialog.KeyCount},
 		{plain, "count=Showroom", "", "R-1 4 gold 585", ""},
 	} {
 		l, err := read(c.list, "confirm=all", c.answer)
@@ -114,16 +115,16 @@ func TestPlatformCounts(t *testing.T) {
 		"empty counts":              {list: woo("3", strings.ReplaceAll(wooSizes, "parent", "")), want: "W 3 gold 585 400 USD each"},
 		"a row of signs":            {list: woo("1", wooSizes+"```"), want: "W 1 gold 585 400 USD"},
 		"none at the parent":        {list: woo("0", wooSizes)},
-		"no count at the parent":    {list: woo("", wooSizes), want: "W 1 gold 585 400 USD", asks: KeyUncounted},
+		"no count at the parent":    {list: woo("", wooSizes), want: "W 1 gold 585 400 USD", asks: dialog.KeyUncounted},
 		"no parent":                 {list: wooHeader + wooSizes, bad: 2},
-		"metals share a count":      {list: wooMetals, asks: KeyVariants, bad: 1},
+		"metals share a count":      {list: wooMetals, asks: dialog.KeyVariants, bad: 1},
 		"metals go in together":     {list: wooMetals, answer: "variants=together", want: "W 2"},
-		"listed metals":             {list: etsyMetals, asks: KeyVariants, bad: 1},
+		"listed metals":             {list: etsyMetals, asks: dialog.KeyVariants, bad: 1},
 		"listed metals together":    {list: etsyMetals, answer: "variants=together", want: "E-G,E-S,E-F 6 ruby 9 USD each"},
 		"listed metals left out":    {list: etsyMetals, answer: "variants=skip"},
 		"listed stones":             {list: etsyHeader + `Ring,9,USD,2,"14K gold,Ruby,Opal",Stone,"Ruby,Opal",E-1`, answer: "variants=together", want: "E-1 2 gold 585 9 USD each"},
-		"listed carats":             {list: etsyHeader + `1 ct diamond ring,9,USD,2,14K gold,Size,"0.5 ct,1 ct",E-1`, asks: KeyVariants, bad: 1},
-		"listed SKUs":               {list: etsyHeader + `Ring,9,USD,2,14K gold,Size,"5,6","E-5,E-6"`, asks: KeyVariants, bad: 1},
+		"listed carats":             {list: etsyHeader + `1 ct diamond ring,9,USD,2,14K gold,Size,"0.5 ct,1 ct",E-1`, asks: dialog.KeyVariants, bad: 1},
+		"listed SKUs":               {list: etsyHeader + `Ring,9,USD,2,14K gold,Size,"5,6","E-5,E-6"`, asks: dialog.KeyVariants, bad: 1},
 		"listed sizes":              {list: etsyHeader + `Ring,9,USD,2,14K gold,Size,"5,6",E-1`, want: "E-1 2 gold 585 9 USD each"},
 	} {
 		l, err := read(c.list, "confirm=all", c.answer)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -14,8 +16,8 @@ import (
 func (l *List) headerNames() map[int]string {
 	numbers := map[string][]int{}
 	for _, c := range l.mappedColumns {
-		header := strings.ToLower(c.text)
-		numbers[header] = append(numbers[header], c.number)
+		header := strings.ToLower(c.Text)
+		numbers[header] = append(numbers[header], c.Number)
 	}
 	names := map[int]string{}
 	for header, all := range numbers {
@@ -30,23 +32,23 @@ func (l *List) headerNames() map[int]string {
 
 // follow moves the uses of a Mapping for other headers to the columns that have the same headers now.
 // A column that is new gets no meaning, and the list is blocked until it has one.
-func (l *List) follow(m *Mapping) error {
-	before := map[string]ColumnUse{}
+func (l *List) follow(m *dialog.Mapping) error {
+	before := map[string]dialog.ColumnUse{}
 	for number, name := range m.Names {
 		before[name] = m.Columns[number]
 	}
-	m.Columns = map[int]ColumnUse{}
+	m.Columns = map[int]dialog.ColumnUse{}
 	names := l.headerNames()
-	var added []*column
+	var added []*table.Column
 	for t, c := range l.mappedColumns {
-		if use, isKnown := before[names[c.number]]; isKnown {
-			m.Columns[c.number] = use
-		} else if c.filled > 0 && t.stated(c) == "" {
+		if use, isKnown := before[names[c.Number]]; isKnown {
+			m.Columns[c.Number] = use
+		} else if c.Filled > 0 && t.Stated(c) == "" {
 			added = append(added, c)
 		}
 	}
 	if !AreMostlyShared(len(m.Columns), len(before), len(m.Columns)+len(added)) {
-		return fmt.Errorf("%s: %w", l.Name, ErrOtherHeaders)
+		return fmt.Errorf("%s: %w", l.Name, dialog.ErrOtherHeaders)
 	}
 	l.HasFollowed, l.added = true, added
 	return nil
@@ -61,29 +63,29 @@ func AreMostlyShared(shared, ofOne, ofOther int) bool {
 func (l *List) askAboutAdded() {
 	for _, c := range l.added {
 		q := l.addedQuestion(c)
-		q.Key, q.Header = ColumnKey(c.name()), c.name()
-		l.Preview.block(q)
+		q.Key, q.Header = dialog.ColumnKey(c.Name()), c.Name()
+		l.Preview.Block(q)
 	}
 }
 
 // AddedQuestions returns the same questions for a person, who answers by the column's position.
-func (l *List) AddedQuestions() (all []*Question) {
+func (l *List) AddedQuestions() (all []*dialog.Question) {
 	for _, c := range l.added {
 		all = append(all, l.addedQuestion(c))
 	}
 	return all
 }
 
-func (l *List) addedQuestion(c *column) *Question {
-	use := l.Mapping.Columns[c.number]
-	return &Question{
-		Key: MeaningKey(c.number), Column: c.number, Text: fmt.Sprintf("Column %q is new. What does it give?", c.name()),
+func (l *List) addedQuestion(c *table.Column) *dialog.Question {
+	use := l.Mapping.Columns[c.Number]
+	return &dialog.Question{
+		Key: dialog.MeaningKey(c.Number), Column: c.Number, Text: fmt.Sprintf("Column %q is new. What does it give?", c.Name()),
 		Choices: words.AppendOnce([]string{use.Meaning}, "note"),
-		Labels:  map[string]string{use.Meaning: use.Label(), "note": ColumnUse{Meaning: "note"}.Label()},
+		Labels:  map[string]string{use.Meaning: use.Label(), "note": dialog.ColumnUse{Meaning: "note"}.Label()},
 	}
 }
 
 // NamesHeader reports whether an answer names a header, which another list may lack.
 func NamesHeader(key string) bool {
-	return strings.HasPrefix(key, columnPrefix) || key == KeyWeight || key == KeyCount
+	return strings.HasPrefix(key, dialog.ColumnPrefix) || key == dialog.KeyWeight || key == dialog.KeyCount
 }

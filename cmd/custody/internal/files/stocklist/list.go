@@ -1,8 +1,10 @@
 // Package stocklist reads a dealer's stock list, as it is, into registrations of stones, jewelry and metal.
 //
-// Open takes a file apart. File.Read reads every row through a Mapping, stated or proposed, and
-// gives a List with a Preview of all that was understood. What the file leaves open is a
-// Question; the caller gets the answer and reads again. Nothing here prompts or prints.
+// Open takes a file apart. File.Read reads every row through a mapping, stated or proposed, and
+// gives a List with a preview of all that was understood. What the file leaves open is a
+// question; the caller gets the answer and reads again. Nothing here prompts or prints.
+//
+// Package dialog has the questions and answers, and package readout the results. DESIGN.md lists the steps between them.
 package stocklist
 
 import (
@@ -16,12 +18,17 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/cells"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/propose"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // FileBytesMax is the size of the largest list.
@@ -29,7 +36,7 @@ const FileBytesMax = 256 << 20
 
 // File is a stock list whose headers were found.
 type File struct {
-	setting
+	table.Setting
 	SHA256 [sha256.Size]byte
 	// Layout is the same for all lists with these headers.
 	Layout  string
@@ -40,7 +47,7 @@ type File struct {
 }
 
 // Open reads a file, whose content must not change afterwards.
-func Open(name string, content []byte, answers Answers) (*File, error) {
+func Open(name string, content []byte, answers dialog.Answers) (*File, error) {
 	f := &File{SHA256: sha256.Sum256(content), content: content}
 	f.Name, f.RulesVersion = name, func() uint32 { return ledger.RulesVersion1 }
 	if err := f.split(answers); err != nil {
@@ -48,7 +55,7 @@ func Open(name string, content []byte, answers Answers) (*File, error) {
 	}
 	most := -1
 	for _, s := range f.sheets {
-		if header, count := s.Header(answers.knowsHeader); count > most && header.Filled() > 0 {
+		if header, count := s.Header(table.KnownHeaders(answers)); count > most && header.Filled() > 0 {
 			f.Headers, most = header.Cells, count
 		}
 	}
@@ -57,34 +64,28 @@ func Open(name string, content []byte, answers Answers) (*File, error) {
 		if !f.sheets[0].Format.Workbook && bytes.Contains(content, []byte(`"`)) {
 			got = "a quoted cell that does not end"
 		}
-		return nil, &Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone or piece"}
+		return nil, &readout.Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone or piece"}
 	}
 	layout := sha256.Sum256([]byte(strings.ToLower(words.OneLine(strings.Join(f.Headers, " ")))))
 	f.Layout = hex.EncodeToString(layout[:8])
 	return f, nil
 }
 
-func (f *File) split(answers Answers) (err error) {
+func (f *File) split(answers dialog.Answers) (err error) {
 	if f.sheets != nil && f.sheets[0].Format.Workbook {
 		return nil // no answer changes its cells
 	}
-	stated := sheet.Format{Separator: answers[KeySeparator], Encoding: answers[KeyEncoding]}
-	if f.sheets, err = sheet.Read(f.content, stated, answers.knowsHeader); err != nil {
+	stated := sheet.Format{Separator: answers[dialog.KeySeparator], Encoding: answers[dialog.KeyEncoding]}
+	if f.sheets, err = sheet.Read(f.content, stated, table.KnownHeaders(answers)); err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}
 	return nil
 }
 
-// knowsHeader leaves out weak headers, many of which are cells too: D, Natural.
-func (a Answers) knowsHeader(text string) bool {
-	return text != "" && (a[ColumnKey(text)] != "" || a[KeyWeight] == text || isGoodsHeader(text) ||
-		slices.ContainsFunc(readHeader(text).candidates, func(c candidate) bool { return !c.weak || c.field.name == "carat" }))
-}
-
 // List is a stock list that was read and checked. It is not safe for concurrent use.
 type List struct {
 	*File
-	Preview    *Preview
+	Preview    *readout.Preview
 	Entries    []Entry
 	RowAnswers map[string]string // by row id
 	Accepted   []string          // ids of the rows that only KeyConfirm confirms
@@ -92,48 +93,48 @@ type List struct {
 	Suppliers  map[string]bool   // that the good rows name
 
 	// Mapping is the one that the answers give. It is nil if the list was read with the proposed one.
-	Mapping *Mapping
+	Mapping *dialog.Mapping
 	// HasNewColumns says that the answers had no meaning for a filled column, so that its meaning is only proposed.
 	HasNewColumns bool
 	// HasFollowed says that the answers were for other headers, and that Mapping has their uses at the new positions.
 	HasFollowed bool
 	Tally       Tally
 
-	assumed     []Assumption // also while the preview is blocked
-	common      *common
-	answers     Answers
+	assumed     []readout.Assumption // also while the preview is blocked
+	common      *table.Common
+	answers     dialog.Answers
 	cellAnswers []cellAnswer
-	tables      []*table
-	guesses     map[*table]*guess // nil if the answers give every column its meaning
-	added       []*column         // that the followed Mapping lacks
+	tables      []*table.Table
+	guesses     map[*table.Table]*propose.Guess // nil if the answers give every column its meaning
+	added       []*table.Column                 // that the followed Mapping lacks
 	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
-	proposed   map[int]ColumnUse
+	proposed   map[int]dialog.ColumnUse
 	isHeldBack bool // the list was read without a proposed use, which needs a person
 	// notGoods has the rows that are bad or were skipped.
-	notGoods   map[Place]bool
+	notGoods   map[readout.Place]bool
 	entryIndex map[string]int
-	proposals  map[string]*Proposal // by their materials
-	causes     map[cause]*Cause
-	misread    MisreadingFinder
+	proposals  map[string]*readout.Proposal // by their materials
+	causes     map[cause]*readout.Cause
+	misread    recheck.Finder
 }
 
 // Read checks the whole list. An error means that no answer would make it readable.
-func (f *File) Read(answers Answers) (*List, error) {
+func (f *File) Read(answers dialog.Answers) (*List, error) {
 	if err := errors.Join(answers.Validate(), f.split(answers)); err != nil {
 		return nil, err
 	}
-	shared := newCommon(&f.setting, answers)
+	shared := table.NewCommon(&f.Setting, answers)
 	l := &List{
 		File: f, Preview: shared.Preview, RowAnswers: map[string]string{}, Suppliers: map[string]bool{},
-		common: shared, answers: shared.answers, cellAnswers: answers.aboutCells(),
-		notGoods: map[Place]bool{}, entryIndex: map[string]int{}, proposals: map[string]*Proposal{}, causes: map[cause]*Cause{},
+		common: shared, answers: shared.Answers, cellAnswers: aboutCells(answers),
+		notGoods: map[readout.Place]bool{}, entryIndex: map[string]int{}, proposals: map[string]*readout.Proposal{}, causes: map[cause]*readout.Cause{},
 	}
 	l.chooseTables()
 	if err := l.settleMapping(); err != nil {
 		return nil, err
 	}
 	for _, t := range l.tables {
-		prepareTable(t)
+		cells.Prepare(t)
 	}
 	if err := l.checkNamedColumns(); err != nil {
 		return nil, err
@@ -149,25 +150,25 @@ func (f *File) Read(answers Answers) (*List, error) {
 		l.Preview.Assumptions = nil
 	}
 	// What a column means may settle the other questions.
-	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
+	slices.SortStableFunc(l.Preview.Questions, func(a, b *dialog.Question) int { return terms.FalseFirst(a.Header == "", b.Header == "") })
 	l.askCauses()
 	for _, t := range l.tables {
-		if t.readCount > 0 && !t.isConfirmed {
-			t.checkUnreadColumns()
+		if t.ReadCount > 0 && !t.IsConfirmed {
+			propose.CheckUnreadColumns(t)
 		}
 	}
-	l.Preview.askProposals()
-	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
-		l.Preview.warn(Place{}, "the list speaks of purchases", "").Remedy = &Remedy{
+	l.Preview.AskProposals()
+	if l.HasPurchases() && l.answers[dialog.KeyAcquired] == "" {
+		l.Preview.Warn(readout.Place{}, "the list speaks of purchases", "").Remedy = &readout.Remedy{
 			When: "for goods bought since your records began", Statement: "I bought these goods since my records began",
-			Key: KeyAcquired, Value: "bought-from-non-member",
+			Key: dialog.KeyAcquired, Value: "bought-from-non-member",
 		}
 	}
-	if l.answers[KeyNature] == "natural" && shared.named.Nature == labGrown {
-		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")
+	if l.answers[dialog.KeyNature] == "natural" && shared.Named.Nature == terms.LabGrown {
+		l.Preview.Warn(readout.Place{}, "you said natural, but the file's name says laboratory-grown", "")
 	}
 	l.describeColumns()
-	if l.tables[0].rowsCount == 0 {
+	if l.tables[0].RowsCount == 0 {
 		return nil, fmt.Errorf("%s has a header, but no goods under it", f.Name)
 	}
 	return l, nil
@@ -176,30 +177,30 @@ func (f *File) Read(answers Answers) (*List, error) {
 // chooseTables takes the one sheet that has stock. Of several, one may be last month's or
 // hold what is sold.
 func (l *List) chooseTables() {
-	var all []*table
+	var all []*table.Table
 	var names []string
-	wanted := l.answers[KeySheet]
+	wanted := l.answers[dialog.KeySheet]
 	for _, s := range l.sheets {
-		t := newTable(l.common, s)
+		t := table.New(l.common, s)
 		all = append(all, t)
 		if wanted != "" && strings.EqualFold(s.Name, wanted) {
-			l.tables = []*table{t}
+			l.tables = []*table.Table{t}
 			return
 		}
-		if !s.Hidden && t.rowsCount > 0 && t.mayHaveWeights() {
+		if !s.Hidden && t.RowsCount > 0 && t.MayHaveWeights() {
 			l.tables, names = append(l.tables, t), append(names, s.Name)
 		}
 	}
 	wantsOtherSheet := func() bool { return len(names) == 1 && wanted != "all" && wanted != "" && names[0] != "" }
 	switch {
 	case len(names) > 1 && wanted != "all", wantsOtherSheet():
-		l.Preview.block(&Question{Key: KeySheet, Text: "Which sheet has the stock to register?", Choices: append(names, "all")})
+		l.Preview.Block(&dialog.Question{Key: dialog.KeySheet, Text: "Which sheet has the stock to register?", Choices: append(names, "all")})
 	case len(names) == 0:
-		l.tables = []*table{slices.MaxFunc(all, func(a, b *table) int { return a.rowsCount - b.rowsCount })}
+		l.tables = []*table.Table{slices.MaxFunc(all, func(a, b *table.Table) int { return a.RowsCount - b.RowsCount })}
 	}
 	for _, t := range all {
-		if !slices.Contains(l.tables, t) && t.rowsCount > 0 && !t.isHelpOfBlank() {
-			l.Preview.warn(Place{t.sheet.Name, t.headerLine}, "sheet left out: it is hidden or has no weights", "")
+		if !slices.Contains(l.tables, t) && t.RowsCount > 0 && !isHelpOfBlank(t) {
+			l.Preview.Warn(readout.Place{Sheet: t.Source.Name, Line: t.HeaderLine}, "sheet left out: it is hidden or has no weights", "")
 		}
 	}
 }
@@ -207,53 +208,29 @@ func (l *List) chooseTables() {
 func (l *List) checkNamedColumns() error {
 	var headers []string
 	for _, t := range l.tables {
-		headers = append(headers, t.headers()...)
+		headers = append(headers, t.Headers()...)
 	}
-	count := l.answers[KeyCount]
-	if count != "" && count != onePiece && !slices.ContainsFunc(headers, func(h string) bool { return strings.EqualFold(h, count) }) {
+	count := l.answers[dialog.KeyCount]
+	if count != "" && count != dialog.OnePiece && !slices.ContainsFunc(headers, func(h string) bool { return strings.EqualFold(h, count) }) {
 		return fmt.Errorf("count=%s: expected one, or a header; the list has %s", count, telling.List(headers, "and"))
 	}
 	for key, meaning := range l.answers {
-		header, named := strings.CutPrefix(key, columnPrefix)
-		if named && meaning != LeftOut && !slices.ContainsFunc(headers, func(h string) bool { return ColumnKey(h) == key }) {
+		header, named := strings.CutPrefix(key, dialog.ColumnPrefix)
+		if named && meaning != dialog.LeftOut && !slices.ContainsFunc(headers, func(h string) bool { return dialog.ColumnKey(h) == key }) {
 			return fmt.Errorf("column %s: the list has no header %q; it has %s", meaning, header, telling.List(headers, "and"))
 		}
 	}
 	return nil
 }
 
-// Row is one item of a list.
-type Row struct {
-	Place
-	// Register is the registration, without a reference. All below it is private.
-	Register  *custodyv1.ItemRegister
-	Stock     string // the dealer's own number, if the row has one
-	Price     string // such as "326 USD" or "1400 USD/ct", if the row has one
-	Name      string
-	Customer  string
-	Plating   string // the metals of the bill that are only its surface
-	GemNames  format.GemNames
-	Purchase  Purchase
-	Materials Materials
-	Item      ledger.ItemID // set in a list that 'custody list' wrote
-	// Category is the name of jewelry or metal if its description is ignored.
-	Category string
-	Wording  Wording
-	Speaks   Claims // what its cells speak of, whether or not the registration has it
-	// AcquisitionAssumed is set if neither the list nor an answer says how the goods came.
-	AcquisitionAssumed bool
-	// Details has the cells that the ledger does not get in full, by header.
-	Details map[string]string
-}
-
 // Rows gives the good rows, anew and the same each time; none while the preview is blocked.
-func (l *List) Rows() iter.Seq[*Row] {
-	return func(yield func(*Row) bool) {
+func (l *List) Rows() iter.Seq[*readout.Row] {
+	return func(yield func(*readout.Row) bool) {
 		if l.Preview.Blocked {
 			return
 		}
 		for _, t := range l.tables {
-			for r := range t.readings() {
+			for r := range rowsOfTable(t) {
 				if !l.notGoods[r.Place] && !yield((bookRow{r, l}).withDetails()) {
 					return
 				}

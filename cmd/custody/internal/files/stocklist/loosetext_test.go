@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 )
 
 // describedAsSigned returns what is signed of a made-up emerald beyond its weight, and what is asked.
@@ -69,7 +72,7 @@ func TestLooseDescriptions(t *testing.T) {
 		{"gem,ct,lab,name\nemerald,1,GIA,Sample report 2200000011", "emerald 1.00", "asks report:described"},
 	})
 	l, _ := read("gem,ct,name\nsapphire,1,Heated blue sapphire")
-	if !slices.Contains(l.Preview.Assumptions, Assumption{About: KeyTreatment, Value: "heated", Why: fromDescription, Lines: 1}) {
+	if !slices.Contains(l.Preview.Assumptions, readout.Assumption{About: dialog.KeyTreatment, Value: "heated", Why: readout.FromDescription, Lines: 1}) {
 		t.Error(l.Preview.Assumptions)
 	}
 }

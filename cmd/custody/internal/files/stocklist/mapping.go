@@ -2,286 +2,193 @@ package stocklist
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/telling"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/propose"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 )
 
-// Mapping says how a list is read: what its rows are, and what each column means. The reader proposes one, the shop
-// confirms it, and from then on the reader obeys it. It travels in Answers, so that flags, files, the API and the book
-// need no second format:
-//
-//	list, _ := file.Read(answers)
-//	proposed, _, _ := list.Propose()
-//	proposed.AddTo(answers)
-//	answers[UnitKey(5)] = "dwt"
-//	list, _ = file.Read(answers)
-type Mapping struct {
-	// Headers is a hash of the headers that Columns belongs to. If it is empty, any headers will do.
-	Headers string
-	// Names has those headers by position, so that the uses can follow them to another list. Release 0.6.0 saved none.
-	Names map[int]string
-	Rows  RowKind
-	// Columns is keyed by position, from 1. The columns of a further sheet with other headers follow those of the first.
-	Columns map[int]ColumnUse
-	Groups  map[string]GroupFacts
-}
-
-// ColumnUse is what one column means.
-type ColumnUse struct {
-	Meaning string // one of Columns, or LeftOut
-	Unit    string // of cells that name none; if it is empty, the header's unit or an answer for the list holds
-	Group   string // ties together the columns about the same stones; empty for a row's only stones
-}
-
-// GroupFacts holds for the stones of a group where their cells do not say it.
-type GroupFacts struct{ Stone, Nature string }
-
-func (g GroupFacts) nature() custodyv1.Nature {
-	nature, _ := words.Lookup[custodyv1.Nature](g.Nature)
-	return nature
-}
-
-// Keys of the answers that need a Mapping, or hold one.
-const (
-	KeyRows          = "rows"
-	KeyHeaders       = "headers"
-	KeyGemNature     = "gem-nature"     // outranks KeyNature for set stones other than diamonds
-	KeyListOrigin    = "list-origin"    // the mining countries of natural stones whose row names none
-	KeyListTreatment = "list-treatment" // the treatment of stones whose row names none
-
-	meaningPrefix     = "column."
-	unitPrefix        = "unit."
-	groupPrefix       = "group."
-	headerPrefix      = "header."
-	groupStonePrefix  = "group-stone."
-	groupNaturePrefix = "group-nature."
-)
-
-// MeaningKey returns the key of a column's meaning.
-func MeaningKey(number int) string { return meaningPrefix + strconv.Itoa(number) }
-
-// UnitKey returns the key of a column's unit.
-func UnitKey(number int) string { return unitPrefix + strconv.Itoa(number) }
-
-// GroupKey returns the key of a column's stone group.
-func GroupKey(number int) string { return groupPrefix + strconv.Itoa(number) }
-
-// cutKey splits "unit.5" after its point.
-func cutKey(key string) (prefix, subject string) {
-	at := strings.IndexByte(key, '.') + 1
-	return key[:at], key[at:]
-}
-
-// IsMappingKey reports whether an answer makes the reader use a Mapping.
-func IsMappingKey(key string) bool {
-	prefix, _ := cutKey(key)
-	return slices.Contains([]string{KeyRows, KeyHeaders, KeyGemNature, KeyListOrigin, KeyListTreatment}, key) ||
-		IsColumnKey(key) || prefix == groupStonePrefix || prefix == groupNaturePrefix
-}
-
-// IsColumnKey reports whether an answer gives the meaning, unit, group or header of a column by its position.
-func IsColumnKey(key string) bool {
-	prefix, _ := cutKey(key)
-	return prefix == meaningPrefix || prefix == unitPrefix || prefix == groupPrefix || prefix == headerPrefix
-}
-
-// IsKnownToOlderReleases reports whether releases without mappings accept an answer. They may share the shop's book,
-// and refuse a list for which the book remembers any other answer.
-func IsKnownToOlderReleases(key, answer string) bool {
-	isUsed := func(meaning string) bool {
-		return answer == meaning || strings.HasPrefix(key, meaning+":") || strings.HasPrefix(key, meaning+".")
+// settleMapping gives the tables their Mapping. A column that the answers leave out gets its proposed use.
+func (l *List) settleMapping() error {
+	headers, count := l.numberColumns()
+	m := &dialog.Mapping{Rows: dialog.Mixed, Columns: map[int]dialog.ColumnUse{}}
+	if stated := l.answers.Mapping(); stated != nil && l.takesMapping() {
+		m, l.Mapping = stated, stated
 	}
-	return !IsMappingKey(key) && !slices.ContainsFunc([]string{"shipped", "quantity-unit", "stones-per-carat", "total-carat"}, isUsed)
-}
-
-// Outranks reports whether the answers say something that a part of a remembered Mapping would otherwise overrule.
-func (a Answers) Outranks(key, remembered string) bool {
-	switch prefix, subject := cutKey(key); {
-	case prefix == groupNaturePrefix, key == KeyGemNature:
-		return a[KeyNature] != "" && remembered == "natural"
-	case prefix == unitPrefix && a[meaningPrefix+subject] != "":
-		return true
-	case key == KeyRows:
-		return a[KeyMaterial]+a[KeyForm] != ""
-	case prefix == unitPrefix && isCurrency(remembered):
-		return a[KeyCurrency] != ""
-	case prefix == unitPrefix:
-		return a[KeyUnit] != "" && remembered != caratsEach || a[KeyMetalUnit] != "" && slices.Contains(goodsUnits, remembered)
-	}
-	return false
-}
-
-// WithoutMapping returns a copy of the answers with which the reader proposes a Mapping.
-func (a Answers) WithoutMapping() Answers {
-	rest := maps.Clone(a)
-	maps.DeleteFunc(rest, func(key, _ string) bool { return IsMappingKey(key) })
-	return rest
-}
-
-// columnsMax is the most columns that a Mapping can have.
-const columnsMax = 1_000
-
-var groupName = lazyregexp.New(`^[a-z0-9 -]{0,60}$`)
-
-func isCurrency(unit string) bool {
-	return currencyCode.MatchString(unit) && unit == strings.ToUpper(unit)
-}
-
-// checkMappingAnswer returns why an answer cannot be part of any Mapping, or nil.
-func checkMappingAnswer(key, value string) error {
-	expect := func(ok bool, expected string) error {
-		if ok {
-			return nil
-		}
-		return fmt.Errorf("%.60s=%.60s: expected %s", key, value, expected)
-	}
-	oneOf := func(choices []string) error {
-		return expect(slices.Contains(choices, value), telling.List(choices, "or"))
-	}
-	prefix, subject := cutKey(key)
-	switch cmp.Or(prefix, key) {
-	case KeyHeaders:
-		return nil
-	case KeyRows:
-		return expect(slices.Contains(RowKinds, RowKind(value)), "pieces, stones, parcels, metal or mixed")
-	case KeyListOrigin:
-		countries, err := parse.Countries(value)
-		return expect(err == nil && len(countries) > 0, "every possible mining country, such as Zambia or Botswana/Canada")
-	case KeyListTreatment:
-		codes, err := parse.Treatments(value)
-		return expect(err == nil && codes != "", "a treatment such as heated or oiled, or untreated")
-	case groupStonePrefix:
-		return expect(len(parse.Stones(value)) == 1, "one kind of stone, such as diamond or cubic zirconia")
-	case groupNaturePrefix, KeyGemNature:
-		return oneOf(natureChoices)
-	}
-	if number, _ := strconv.Atoi(subject); number < 1 || number > columnsMax || strconv.Itoa(number) != subject {
-		return expect(false, fmt.Sprintf("the number of a column after the point, from 1 to %d", columnsMax))
-	}
-	switch prefix {
-	case headerPrefix:
-		return nil
-	case unitPrefix:
-		return expect(value == "" || unitNames[value] != "" || isCurrency(value), "a unit such as ct, ct-each, g, dwt, ozt or USD")
-	case groupPrefix:
-		return expect(groupName.MatchString(value), "a short name in small letters or a number, such as center, side or 2")
-	}
-	return oneOf(append(Columns(), LeftOut))
-}
-
-// mapping returns what valid answers have of a Mapping, or nil if they have nothing.
-func (a Answers) mapping() (m *Mapping) {
-	for key := range a {
-		if !IsMappingKey(key) {
-			continue
-		}
-		if m == nil {
-			m = &Mapping{Headers: a[KeyHeaders], Rows: cmp.Or(RowKind(a[KeyRows]), Mixed), Columns: map[int]ColumnUse{}, Groups: map[string]GroupFacts{}}
-			m.Names = map[int]string{}
-		}
-		switch prefix, subject := cutKey(key); prefix {
-		case meaningPrefix, unitPrefix, groupPrefix:
-			number, _ := strconv.Atoi(subject)
-			m.Columns[number] = ColumnUse{Meaning: a[MeaningKey(number)], Unit: a[UnitKey(number)], Group: a[GroupKey(number)]}
-		case headerPrefix:
-			number, _ := strconv.Atoi(subject)
-			m.Names[number] = a[key]
-		case groupStonePrefix, groupNaturePrefix:
-			m.Groups[subject] = GroupFacts{Stone: a[groupStonePrefix+subject], Nature: a[groupNaturePrefix+subject]}
+	if m.Headers != "" && m.Headers != headers {
+		if err := l.follow(m); err != nil {
+			return err
 		}
 	}
-	return m
+	isWhole := m.Headers != ""
+	m.Headers, m.Names = headers, l.headerNames()
+	for number := range m.Columns {
+		if number > count {
+			return fmt.Errorf("%s has no column %d; its last column is %d", l.Name, number, count)
+		}
+	}
+	for t, c := range l.mappedColumns {
+		use := m.Columns[c.Number]
+		if use.Meaning == "" && (c.Filled > 0 || !isWhole) {
+			if l.proposed == nil {
+				l.proposed, l.HasNewColumns = l.proposeColumns(), true
+			}
+			p := l.proposed[c.Number]
+			use = dialog.ColumnUse{Meaning: p.Meaning, Unit: cmp.Or(use.Unit, p.Unit), Group: cmp.Or(use.Group, p.Group)}
+		}
+		if unit := m.Columns[c.Number].Unit; unit != "" && use.Normal().Unit == "" {
+			return fmt.Errorf("column %d (%s) means %s, which cannot be in %s", c.Number, c.Name(), use.Meaning, unit)
+		}
+		use.Meaning = cmp.Or(t.Stated(c), use.Meaning) // a flag that names the header outranks the mapping
+		m.Columns[c.Number] = use.Normal()
+	}
+	for _, t := range l.tables {
+		if t.Mapping, t.IsConfirmed = m, l.Mapping != nil; !t.IsConfirmed {
+			l.isHeldBack = l.guesses[t].HandOver(t) || l.isHeldBack
+		}
+	}
+	l.askAboutAdded()
+	return nil
 }
 
-// Set gives an answer, or takes it back if the value is empty.
-func (a Answers) Set(key, value string) {
-	if a[key] = value; value == "" {
-		delete(a, key)
+// numberColumns gives each column its position in a Mapping. Sheets with the same headers share their numbers.
+func (l *List) numberColumns() (hash string, count int) {
+	sum := sha256.New()
+	offsets := map[string]int{}
+	for _, t := range l.tables {
+		var headers strings.Builder
+		for _, c := range t.Columns {
+			headers.WriteString(strings.ToLower(c.Text) + "\n")
+		}
+		offset, isKnown := offsets[headers.String()]
+		if !isKnown {
+			offset, offsets[headers.String()] = count, count
+			count += len(t.Columns)
+			fmt.Fprintln(sum, headers.String())
+		}
+		for _, c := range t.Columns {
+			c.Number = offset + c.Index + 1
+		}
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:8]), count
+}
+
+// mappedColumns yields one column for each position in a Mapping.
+func (l *List) mappedColumns(yield func(*table.Table, *table.Column) bool) {
+	last := 0
+	for _, t := range l.tables {
+		for _, c := range t.Columns {
+			if c.Number <= last {
+				continue
+			}
+			if last = c.Number; !yield(t, c) {
+				return
+			}
+		}
 	}
 }
 
-// AddTo writes the mapping into answers, in place of all that they say of columns by position.
-func (m *Mapping) AddTo(a Answers) {
-	maps.DeleteFunc(a, func(key, _ string) bool { return IsColumnKey(key) })
-	for number, name := range m.Names {
-		a.Set(headerPrefix+strconv.Itoa(number), name)
-	}
-	a.Set(KeyHeaders, m.Headers)
-	a.Set(KeyRows, string(m.Rows))
-	for number, use := range m.Columns {
-		use.addTo(a, number)
-	}
-	for group, facts := range m.Groups {
-		a.Set(groupStonePrefix+group, facts.Stone)
-		a.Set(groupNaturePrefix+group, facts.Nature)
-	}
+// takesMapping is false until the sheet is chosen, and for this program's own export, whose columns are fixed.
+func (l *List) takesMapping() bool {
+	asksSheet := slices.ContainsFunc(l.Preview.Questions, func(q *dialog.Question) bool { return q.Key == dialog.KeySheet })
+	return !asksSheet && !l.tables[0].IsExport()
 }
 
-func (use ColumnUse) addTo(a Answers, number int) {
-	a.Set(MeaningKey(number), use.Meaning)
-	a.Set(UnitKey(number), use.Unit)
-	a.Set(GroupKey(number), use.Group)
+// Propose returns the Mapping that a list suggests, which was read without one. The questions are about the columns
+// whose proposed meaning needs a person's decision. The mapping is nil if the list takes none.
+func (l *List) Propose() (*dialog.Mapping, []*dialog.Question, error) {
+	if !l.takesMapping() {
+		return nil, nil, nil
+	}
+	headers, count := l.numberColumns()
+	if count > dialog.ColumnsMax {
+		return nil, nil, fmt.Errorf("%s has more than %d columns; delete those that you do not need", l.Name, dialog.ColumnsMax)
+	}
+	m := &dialog.Mapping{Headers: headers, Names: l.headerNames(), Rows: dialog.Mixed, Columns: l.proposed}
+
+	// The rows are of one kind if all of them look so, once the columns have these meanings.
+	looks := l.Tally.Looks
+	if looks == nil || l.isHeldBack {
+		answers := maps.Clone(l.answers)
+		m.AddTo(answers)
+		mixed, err := l.Read(answers)
+		if err != nil {
+			return nil, nil, err
+		}
+		looks = mixed.Tally.Looks
+	}
+	if kinds := slices.Collect(maps.Keys(looks)); len(kinds) == 1 && !l.IsKnownExport() {
+		m.Rows = kinds[0]
+	}
+	var questions []*dialog.Question
+	for t, c := range l.mappedColumns {
+		if q := l.guesses[t].AskMeaning(c.Index, m.Columns[c.Number]); q != nil {
+			questions = append(questions, q)
+		}
+	}
+	return m, questions, nil
 }
 
-// normal returns the use with one name for each meaning, and without a unit or group that the meaning cannot have.
-func (use ColumnUse) normal() ColumnUse {
-	switch use.Meaning {
-	case "species":
-		use.Meaning = "stones"
-	case "material":
-		use.Meaning = "materials"
+// IsKnownExport reports whether the list comes from software whose columns need no confirmation.
+func (l *List) IsKnownExport() bool { return l.tables[0].Shop != nil || l.tables[0].IsExport() }
+
+func (l *List) proposeColumns() map[int]dialog.ColumnUse {
+	l.guesses = map[*table.Table]*propose.Guess{}
+	for _, t := range l.tables {
+		l.guesses[t] = propose.NewGuess(t)
 	}
-	if !slices.Contains(unitsOf(use.Meaning), use.Unit) && !(isMoney(use.Meaning) && isCurrency(use.Unit)) {
-		use.Unit = ""
+	uses := map[int]dialog.ColumnUse{}
+	for t, c := range l.mappedColumns {
+		// An empty note gets no meaning, so that the shop is asked once a later list fills the column.
+		if use := l.guesses[t].UseOf(c.Index); use.Meaning != "note" || c.Filled > 0 {
+			uses[c.Number] = use
+		}
 	}
-	if !IsOfStones(use.Meaning) {
-		use.Group = ""
+	for _, t := range l.tables {
+		l.guesses[t].ProposeNumberedGroups(uses)
 	}
-	return use
+	return uses
 }
 
 // Change returns the list's answers with some changes, and without the earlier answers that the changes contradict.
 // An empty value takes an answer back.
-func (l *List) Change(answers, changes Answers) Answers {
+func (l *List) Change(answers, changes dialog.Answers) dialog.Answers {
 	a := maps.Clone(answers)
 	for key, value := range changes {
 		a.Set(key, value)
 	}
-	m := a.mapping()
+	m := a.Mapping()
 	if m == nil {
 		return a
 	}
 	for t, c := range l.mappedColumns {
-		if changes[MeaningKey(c.number)] == "" {
+		if changes[dialog.MeaningKey(c.Number)] == "" {
 			continue
 		}
-		use := m.Columns[c.number].normal()
-		if changes[UnitKey(c.number)] == "" {
-			a.Set(UnitKey(c.number), use.Unit)
+		use := m.Columns[c.Number].Normal()
+		if changes[dialog.UnitKey(c.Number)] == "" {
+			a.Set(dialog.UnitKey(c.Number), use.Unit)
 		}
-		a.Set(GroupKey(c.number), use.Group)
-		a.forgetHeader(c)
-		if t.shop != nil && use.Meaning == LeftOut { // the profile leaves a location out of the quantity by its header
-			a[ColumnKey(c.name())] = LeftOut
+		a.Set(dialog.GroupKey(c.Number), use.Group)
+		forgetHeader(a, c)
+		if t.Shop != nil && use.Meaning == dialog.LeftOut { // the profile leaves a location out of the quantity by its header
+			a[dialog.ColumnKey(c.Name())] = dialog.LeftOut
 		}
 
 		// A row has one stock number, one quantity and so on, so the column that had the meaning becomes a note.
-		if f := fieldNamed(use.Meaning); f == nil || f.many || IsOfStones(use.Meaning) {
+		if f := dialog.FieldNamed(use.Meaning); f == nil || f.Many || dialog.IsOfStones(use.Meaning) {
 			continue
 		}
-		for _, other := range t.columns {
-			if changes[MeaningKey(other.number)] == "" && other.use.Meaning == use.Meaning {
-				ColumnUse{Meaning: "note"}.addTo(a, other.number)
-				a.forgetHeader(other)
+		for _, other := range t.Columns {
+			if changes[dialog.MeaningKey(other.Number)] == "" && other.Use.Meaning == use.Meaning {
+				dialog.ColumnUse{Meaning: "note"}.AddTo(a, other.Number)
+				forgetHeader(a, other)
 			}
 		}
 	}
@@ -289,10 +196,10 @@ func (l *List) Change(answers, changes Answers) Answers {
 }
 
 // forgetHeader takes back the answers that name a column by its header.
-func (a Answers) forgetHeader(c *column) {
-	delete(a, ColumnKey(c.name()))
-	for _, key := range []string{KeyWeight, KeyCount} {
-		if strings.EqualFold(a[key], c.name()) {
+func forgetHeader(a dialog.Answers, c *table.Column) {
+	delete(a, dialog.ColumnKey(c.Name()))
+	for _, key := range []string{dialog.KeyWeight, dialog.KeyCount} {
+		if strings.EqualFold(a[key], c.Name()) {
 			delete(a, key)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 )
 
 // readMapped reads a list with its proposed Mapping, after some changes of the form KEY=VALUE.
@@ -21,7 +23,7 @@ func readMapped(content string, changed ...string) (*List, error) {
 	if m == nil {
 		return l, err
 	}
-	answers, changes := maps.Clone(l.answers), Answers{}
+	answers, changes := maps.Clone(l.answers), dialog.Answers{}
 	m.AddTo(answers)
 	l.Reviewed = true
 	if l, err = l.Read(answers); err != nil {
@@ -198,14 +200,14 @@ func TestMappingHoldsOnlyForItsHeaders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := read("SKU,Price,Carat\nA,1,2", KeyHeaders+"="+l.Mapping.Headers); !errors.Is(err, ErrOtherHeaders) {
+	if _, err := read("SKU,Price,Carat\nA,1,2", dialog.KeyHeaders+"="+l.Mapping.Headers); !errors.Is(err, dialog.ErrOtherHeaders) {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestMenuHasEveryMeaning(t *testing.T) {
-	for _, meaning := range append(Columns(), LeftOut) {
-		if (ColumnUse{Meaning: meaning}).normal().Label() == "" {
+	for _, meaning := range append(dialog.Columns(), dialog.LeftOut) {
+		if (dialog.ColumnUse{Meaning: meaning}).Normal().Label() == "" {
 			t.Errorf("%s is missing", meaning)
 		}
 	}
@@ -213,13 +215,13 @@ func TestMenuHasEveryMeaning(t *testing.T) {
 
 // FuzzMapping checks that any column can have any meaning, and that the reader then asks nothing about what columns mean.
 func FuzzMapping(f *testing.F) {
-	meanings := append(Columns(), LeftOut)
+	meanings := append(dialog.Columns(), dialog.LeftOut)
 	for n := range 3 * len(meanings) {
 		f.Add(mappedCases[n%len(mappedCases)][0], uint8(n%4), uint8(n), uint8(n/3))
 	}
 	f.Fuzz(func(t *testing.T, list string, index, meaning, kind uint8) {
-		number, chosen := int(index)+1, ColumnUse{Meaning: meanings[int(meaning)%len(meanings)]}.normal()
-		l, err := readMapped(list, MeaningKey(number)+"="+chosen.Meaning, KeyRows+"="+string(RowKinds[int(kind)%len(RowKinds)]))
+		number, chosen := int(index)+1, dialog.ColumnUse{Meaning: meanings[int(meaning)%len(meanings)]}.Normal()
+		l, err := readMapped(list, dialog.MeaningKey(number)+"="+chosen.Meaning, dialog.KeyRows+"="+string(dialog.RowKinds[int(kind)%len(dialog.RowKinds)]))
 		if err != nil || l.Mapping == nil {
 			return
 		}

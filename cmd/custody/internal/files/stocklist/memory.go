@@ -8,6 +8,9 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -24,69 +27,69 @@ func (l *List) Overruled() map[string]string {
 		}
 	}
 	for _, t := range l.tables {
-		for _, c := range append(slices.Clone(t.titles), newTitle("", filepath.Base(l.Name))) {
-			t.overruledIn(c, add)
+		for _, c := range append(slices.Clone(t.Titles), table.NewTitle("", filepath.Base(l.Name))) {
+			overruledIn(t, c, add)
 		}
-		for _, row := range slices.Concat(t.above, t.notes) {
-			t.overruledIn(newTitle("", rowText(row)), add)
+		for _, row := range slices.Concat(t.Above, t.Notes) {
+			overruledIn(t, table.NewTitle("", table.RowText(row)), add)
 		}
-		t.overruledCells(add)
+		overruledCells(t, add)
 	}
 	return found
 }
 
-func (t *table) overruledIn(c caption, add func(key, text string)) {
-	if c.kind.Nature > natural {
-		add(KeyGemNature, words.Of(c.kind.Nature))
-		for group, facts := range t.mapping.Groups {
-			if facts.nature() == natural {
-				add(groupNaturePrefix+group, words.Of(c.kind.Nature))
+func overruledIn(t *table.Table, c table.Caption, add func(key, text string)) {
+	if c.Kind.Nature > terms.Natural {
+		add(dialog.KeyGemNature, words.Of(c.Kind.Nature))
+		for group, facts := range t.Mapping.Groups {
+			if facts.NatureValue() == terms.Natural {
+				add(dialog.GroupNaturePrefix+group, words.Of(c.Kind.Nature))
 			}
 		}
 	}
-	if c.kind.Nature != 0 && c.kind.Nature != t.nature {
-		add(KeyNature, words.Of(c.kind.Nature))
-		add(KeyHeading, c.text)
+	if c.Kind.Nature != 0 && c.Kind.Nature != t.Nature {
+		add(dialog.KeyNature, words.Of(c.Kind.Nature))
+		add(dialog.KeyHeading, c.Text)
 	}
-	if c.kind.Species != t.stone.Species && (c.kind.Material != 0 || c.kind.Species != "") {
-		add(KeyMaterial, c.kind.Species)
-		add(KeySpecies, c.kind.Species)
+	if c.Kind.Species != t.Stone.Species && (c.Kind.Material != 0 || c.Kind.Species != "") {
+		add(dialog.KeyMaterial, c.Kind.Species)
+		add(dialog.KeySpecies, c.Kind.Species)
 	}
-	namesOtherStage := t.stage == rough && strings.Contains(strings.ToLower(c.text), "polished") ||
-		t.stage == polished && c.topics.Has(parse.Stage)
+	namesOtherStage := t.Stage == terms.Rough && strings.Contains(strings.ToLower(c.Text), "polished") ||
+		t.Stage == terms.Polished && c.Topics.Has(parse.Stage)
 	if namesOtherStage {
-		add(KeyStage, c.text)
+		add(dialog.KeyStage, c.Text)
 	}
-	if c.topics.Has(parse.Ownership) {
-		add(KeyOwner, c.text)
+	if c.Topics.Has(parse.Ownership) {
+		add(dialog.KeyOwner, c.Text)
 	}
-	if c.topics.Has(parse.Treatment) {
-		add(KeyTreatment, c.text)
+	if c.Topics.Has(parse.Treatment) {
+		add(dialog.KeyTreatment, c.Text)
 	}
 }
 
-func (t *table) overruledCells(add func(key, text string)) {
-	isMuted := func(c *column) bool { return c.ignored || c.means("note") }
-	saidStone := t.material != 0 || t.stone != parse.Kind{}
-	if !saidStone && t.nature <= natural && !slices.ContainsFunc(t.columns, isMuted) {
+func overruledCells(t *table.Table, add func(key, text string)) {
+	isMuted := func(c *table.Column) bool { return c.Ignored || c.Means("note") }
+	saidStone := t.Material != 0 || t.Stone != parse.Kind{}
+	if !saidStone && t.Nature <= terms.Natural && !slices.ContainsFunc(t.Columns, isMuted) {
 		return
 	}
-	seen := make([]memo[bool], len(t.columns))
-	for row := range t.rows {
-		for i, c := range t.columns {
-			seen[i].of(row.Cell(i), func(text string) bool {
+	seen := make([]table.Memo[bool], len(t.Columns))
+	for row := range t.Rows {
+		for i, c := range t.Columns {
+			seen[i].Of(row.Cell(i), func(text string) bool {
 				isNoDiamondColor := func() bool {
-					return c.means("color") && !c.isEmpty(text) && !isDiamondColour(text) && (t.material == diamond || t.stone.Material == diamond)
+					return c.Means("color") && !c.IsEmpty(text) && !terms.IsDiamondColour(text) && (t.Material == terms.Diamond || t.Stone.Material == terms.Diamond)
 				}
 				switch {
-				case isMuted(c) && t.mayMatter(c, text):
-					add(ColumnKey(c.name()), text)
-				case c.field == nil && !c.ignored && !c.isAside(), c.means("name"):
-					kind, _ := mentions(text)
-					t.overruledIn(caption{kind: kind}, add)
+				case isMuted(c) && mayMatter(t, c, text):
+					add(dialog.ColumnKey(c.Name()), text)
+				case c.Field == nil && !c.Ignored && !c.IsAside(), c.Means("name"):
+					kind, _ := terms.Mentions(text)
+					overruledIn(t, table.Caption{Kind: kind}, add)
 				case isNoDiamondColor():
-					add(KeyMaterial, text)
-					add(KeySpecies, text)
+					add(dialog.KeyMaterial, text)
+					add(dialog.KeySpecies, text)
 				}
 				return true
 			})
@@ -95,14 +98,14 @@ func (t *table) overruledCells(add func(key, text string)) {
 }
 
 // mayMatter reports whether a cell could raise a question if its column had no answer.
-func (t *table) mayMatter(c *column, text string) bool {
-	if c.isEmpty(text) || parse.Link(text) {
+func mayMatter(t *table.Table, c *table.Column, text string) bool {
+	if c.IsEmpty(text) || parse.Link(text) {
 		return false
 	}
-	said := newCaption("", text)
+	said := table.NewCaption("", text)
 	own, known := parse.Owned(text)
-	return said.topics != 0 || said.kind.Nature > natural || said.kind.Jewelry || isOtherStone(said.kind) ||
-		isEnhancedCode(text) || namesTreatment(text) || parse.Sold(text) || known && !own || otherParty.MatchString(text) ||
-		c.topics&^(parse.Aside|parse.Party|parse.Purchase) != 0 ||
-		!c.isAside() && (isYesNo(text) || (t.isForeign(c) || !t.hasDiamonds) && c.hasUnknownWord(text))
+	return said.Topics != 0 || said.Kind.Nature > terms.Natural || said.Kind.Jewelry || terms.IsOtherStone(said.Kind) ||
+		terms.IsEnhancedCode(text) || terms.NamesTreatment(text) || parse.Sold(text) || known && !own || terms.OtherParty.MatchString(text) ||
+		c.Topics&^(parse.Aside|parse.Party|parse.Purchase) != 0 ||
+		!c.IsAside() && (terms.IsYesNo(text) || (t.IsForeign(c) || !t.HasDiamonds) && c.HasUnknownWord(text))
 }

@@ -2,11 +2,13 @@ package stocklist
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
 )
 
 // All rows here are made up. Each has one diamond.
@@ -39,9 +41,9 @@ func TestMisreadings(t *testing.T) {
 		{"Diamond necklace, 18 in", "Herkomst steen", "IN", "IN", ""},
 	} {
 		origin := &custodyv1.OriginComponent{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: strings.Fields(c.recorded)}
-		goods := &custodyv1.ItemRegister{Form: finished, Bill: []*custodyv1.BillLine{{Material: diamond, Origin: []*custodyv1.OriginComponent{origin}}}}
+		goods := &custodyv1.ItemRegister{Form: terms.Finished, Bill: []*custodyv1.BillLine{{Material: terms.Diamond, Origin: []*custodyv1.OriginComponent{origin}}}}
 		got := ""
-		for _, m := range new(MisreadingFinder).Find(goods, c.name, map[string]string{c.header: c.cell}) {
+		for _, m := range new(recheck.Finder).Find(goods, c.name, map[string]string{c.header: c.cell}) {
 			got += fmt.Sprintf("%q %s", m.Now, map[bool]string{false: "sure", true: "unsure"}[m.Unsure])
 		}
 		if got != c.want {
@@ -61,8 +63,8 @@ func TestColorNamesAreMisreadings(t *testing.T) {
 		{"Ceylon blue sapphire ring", "sapphire", "LK", 0},
 	} {
 		origin := &custodyv1.OriginComponent{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: strings.Fields(c.recorded)}
-		line := &custodyv1.BillLine{Material: gem, Description: &custodyv1.Description{Species: c.species}, Origin: []*custodyv1.OriginComponent{origin}}
-		found := new(MisreadingFinder).Find(&custodyv1.ItemRegister{Form: finished, Bill: []*custodyv1.BillLine{line}}, c.name, nil)
+		line := &custodyv1.BillLine{Material: terms.Gem, Description: &custodyv1.Description{Species: c.species}, Origin: []*custodyv1.OriginComponent{origin}}
+		found := new(recheck.Finder).Find(&custodyv1.ItemRegister{Form: terms.Finished, Bill: []*custodyv1.BillLine{line}}, c.name, nil)
 		if len(found) != c.want || c.want > 0 && found[0].Now != "" {
 			t.Errorf("%+v: got %+v", c, found)
 		}
@@ -74,38 +76,8 @@ func TestTodaysReadingIsNoMisreading(t *testing.T) {
 	long := strings.Repeat("A classic design. ", 30)
 	_, rows := readRows(t, "Name,Description\n14K diamond necklace 18 in,"+long+"The diamond is mined in India.\n14K Indian ruby ring,\n", "confirm=all")
 	for _, row := range rows {
-		if found := new(MisreadingFinder).Find(row.Register, "Renamed", row.Details); countriesOf(row.Register) != "IN" || found != nil {
+		if found := new(recheck.Finder).Find(row.Register, "Renamed", row.Details); countriesOf(row.Register) != "IN" || found != nil {
 			t.Errorf("%s: got %q, %+v", row.Name, countriesOf(row.Register), found)
 		}
-	}
-}
-
-func TestOriginColumnsHideNoMisreading(t *testing.T) {
-	line := func(species string, countries ...string) *custodyv1.BillLine {
-		return &custodyv1.BillLine{
-			Material: gem, Description: &custodyv1.Description{Species: species},
-			Origin: []*custodyv1.OriginComponent{{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}},
-		}
-	}
-	bill := []*custodyv1.BillLine{line("ruby", "MZ"), line("sapphire", "IN", "LK")}
-	goods := &custodyv1.ItemRegister{Form: finished, CustomsOrigin: "IN", Bill: bill}
-	const name = "Ruby necklace, 18 in"
-	var finder MisreadingFinder
-	var skipped, misread int
-	for _, header := range []string{"Stone 2 Origin", "Origin", "Made in", "Supplier", "Notes"} {
-		for _, cell := range []string{"India/Sri Lanka", "Sri Lanka", "India?", "n/a", "<b>India or Sri Lanka</b>"} {
-			details := map[string]string{"Stone 1 Origin": "Mozambique", header: cell}
-			want := new(MisreadingFinder).findInText(goods, bill, name, details)
-			if got := finder.Find(goods, name, details); !slices.Equal(got, want) {
-				t.Errorf("%v: got %v, want %v", details, got, want)
-			}
-			if finder.columnsStateAll(bill, details) {
-				skipped++
-			}
-			misread += len(want)
-		}
-	}
-	if skipped == 0 || misread == 0 {
-		t.Errorf("%d rows were skipped and %d misread, want some of each", skipped, misread)
 	}
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -80,19 +82,19 @@ func TestOneAnswerKeepsAColumnOfFacts(t *testing.T) {
 	t.Parallel()
 	const withSides = "SKU,Name,Metal,Center Stone,Side Stones,Origin\nA,Ring,14K,Sapphire,Diamond,Australia\nB,Ring,14K,Ruby,Diamond,Tanzania"
 	for _, c := range []struct{ list, answer, want string }{
-		{withSides, originOfOne, "ruby ?, mined in Tanzania; natural diamond ?"},
-		{withSides, originOfAll, "ruby ?, mined in Tanzania; natural diamond ?, mined in Tanzania"},
-		{withSides, originPrivate, "ruby ?; natural diamond ?"},
-		{"SKU,Name,Metal,Stone,Origin\nA,Ring,14K,Cultured pearl,Japan\nB,Pendant,14K,Cultured pearl,China", originHolds, "farmed in China"},
-		{"SKU,Carat,Color,Nature,Origin\nA,1,G,lab grown,India\nB,2,G,lab grown,China", originHolds, "diamond G IN G CN"},
-		{"SKU,Carat,Color,Origin\nA,1,G,Madagascar\nB,2,G,Kenya", originHolds, "diamond G MG G KE"},
+		{withSides, dialog.OriginOfOne, "ruby ?, mined in Tanzania; natural diamond ?"},
+		{withSides, dialog.OriginOfAll, "ruby ?, mined in Tanzania; natural diamond ?, mined in Tanzania"},
+		{withSides, dialog.OriginPrivate, "ruby ?; natural diamond ?"},
+		{"SKU,Name,Metal,Stone,Origin\nA,Ring,14K,Cultured pearl,Japan\nB,Pendant,14K,Cultured pearl,China", dialog.OriginHolds, "farmed in China"},
+		{"SKU,Carat,Color,Nature,Origin\nA,1,G,lab grown,India\nB,2,G,lab grown,China", dialog.OriginHolds, "diamond G IN G CN"},
+		{"SKU,Carat,Color,Origin\nA,1,G,Madagascar\nB,2,G,Kenya", dialog.OriginHolds, "diamond G MG G KE"},
 		{"SKU,Stone,Carat,Notes\nA,Sapphire,1,H\nB,Ruby,2,\"H, chipped\"", "heated", "ruby H H"},
 		{"SKU,Name,Metal,Stone,Notes\nA,Ring,14K,Sapphire,H\nB,Ring,14K,Ruby,H", "heated", "ruby ?, heated"},
 		{"SKU,Stone,Carat,Notes\nA,Sapphire,1,H\nB,Ruby,2,H", "none", "natural ruby"},
 	} {
 		// The list has one question for both rows, and neither row is sure without its answer.
 		l := readVersion4(t, c.list, "origin-is=mined")
-		asked := slices.DeleteFunc(l.Preview.Causes, func(q *Cause) bool { return !strings.Contains(q.Key, " under ") })
+		asked := slices.DeleteFunc(l.Preview.Causes, func(q *readout.Cause) bool { return !strings.Contains(q.Key, " under ") })
 		if len(asked) != 1 || asked[0].Lines != 2 || l.Tally.Doubtful+l.Preview.BadCount != 2 {
 			t.Errorf("%q has %d questions, and is read as %s", c.list, len(asked), factsOf(l))
 			continue
@@ -119,19 +121,19 @@ func TestTypedAnswerReplacesTheWholeProposal(t *testing.T) {
 
 func TestAnEditChoosesWhatTheRowIs(t *testing.T) {
 	t.Parallel()
-	for _, rows := range []RowKind{Mixed, Pieces, Stones} {
+	for _, rows := range []dialog.RowKind{dialog.Mixed, dialog.Pieces, dialog.Stones} {
 		l := readVersion4(t, "SKU,Title\nL-1,Teal Sapphire 1.25 ct\nL-2,Glass-clear Topaz 2.10 ct\nL-3,Citrine Lot 50 ct size 0.50-1.00 ct",
-			KeyRows+"="+string(rows))
+			dialog.KeyRows+"="+string(rows))
 		if len(l.Entries) != 3 {
 			t.Fatalf("%s: %d of 3 rows can be edited", rows, len(l.Entries))
 		}
 		for _, e := range l.Entries {
-			for _, kind := range []RowKind{Pieces, Stones, Parcels} {
-				if got := e.With(WithKind(kind, "citrine 50 ct")); got.Kind != kind || !strings.Contains(got.ShortBill, "50") {
+			for _, kind := range []dialog.RowKind{dialog.Pieces, dialog.Stones, dialog.Parcels} {
+				if got := e.With(dialog.WithKind(kind, "citrine 50 ct")); got.Kind != kind || !strings.Contains(got.ShortBill, "50") {
 					t.Errorf("%s, %s as %s: got %s %q, %s", rows, e.Stock, kind, got.Kind, got.ShortBill, got.Problem)
 				}
 			}
-			for _, impossible := range []string{WithKind(Stones, "3 citrine 5 ct"), WithKind(Parcels, "14K gold; citrine 5 ct"), WithKind(Stones, "citrine")} {
+			for _, impossible := range []string{dialog.WithKind(dialog.Stones, "3 citrine 5 ct"), dialog.WithKind(dialog.Parcels, "14K gold; citrine 5 ct"), dialog.WithKind(dialog.Stones, "citrine")} {
 				if e.With(impossible).Problem == "" {
 					t.Errorf("%s, %s: %q is accepted", rows, e.Stock, impossible)
 				}
@@ -148,7 +150,7 @@ func FuzzTypedKind(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		kind, _ := CutKind(text)
+		kind, _ := dialog.CutKind(text)
 		for _, e := range l.Entries {
 			if got := e.With(text); kind != "" && got.Problem == "" && got.Kind != kind {
 				t.Errorf("%q makes a row of %s", text, got.Kind)
@@ -164,7 +166,7 @@ func TestMappingFollowsItsHeaders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	readNext := func(list string, answers Answers) (*List, error) {
+	readNext := func(list string, answers dialog.Answers) (*List, error) {
 		file, err := Open("next.csv", []byte(list), answers)
 		if err != nil {
 			t.Fatal(err)
@@ -185,19 +187,19 @@ func TestMappingFollowsItsHeaders(t *testing.T) {
 		t.Errorf("with a new column: %v", err)
 	}
 	answered := maps.Clone(first.answers)
-	answered[ColumnKey("Shelf")] = "note"
+	answered[dialog.ColumnKey("Shelf")] = "note"
 	if l, err := readNext(added, answered); err != nil || outcomeOf(l) != want {
 		t.Errorf("with its answer: %v", err)
 	}
 
 	// A mapping of release 0.6.0 has no headers to follow, and holds for its own.
 	old := maps.Clone(first.answers)
-	maps.DeleteFunc(old, func(key, _ string) bool { return strings.HasPrefix(key, headerPrefix) })
+	maps.DeleteFunc(old, func(key, _ string) bool { return strings.HasPrefix(key, dialog.HeaderPrefix) })
 	if l, err := readNext("Tag,Item,Metal,Wt,Stones\nA-2,Band,14K,2,none", old); err != nil || outcomeOf(l) != want {
 		t.Errorf("an old mapping: %v", err)
 	}
-	for list, answers := range map[string]Answers{added: old, "Tag,Shape,Carat,Color,Wt\nA,Round,1,G,2": first.answers} {
-		if _, err := readNext(list, answers); !errors.Is(err, ErrOtherHeaders) {
+	for list, answers := range map[string]dialog.Answers{added: old, "Tag,Shape,Carat,Color,Wt\nA,Round,1,G,2": first.answers} {
+		if _, err := readNext(list, answers); !errors.Is(err, dialog.ErrOtherHeaders) {
 			t.Errorf("%q: got %v", list, err)
 		}
 	}
@@ -227,7 +229,7 @@ func TestBlankWorkbookIsReadWithoutQuestions(t *testing.T) {
 			t.Error(err)
 		} else if got := factsOf(l); got != want {
 			t.Errorf("%s gets %s", how, got)
-		} else if slices.ContainsFunc(l.Preview.Warnings, func(w *Warning) bool { return len(w.Examples) > 0 && w.Examples[0].Sheet == "Help" }) {
+		} else if slices.ContainsFunc(l.Preview.Warnings, func(w *readout.Warning) bool { return len(w.Examples) > 0 && w.Examples[0].Sheet == "Help" }) {
 			t.Errorf("%s is warned of the sheet Help", how)
 		}
 	}

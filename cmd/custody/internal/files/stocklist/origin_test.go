@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,12 +29,12 @@ func countriesOf(g *custodyv1.ItemRegister) string {
 	return strings.Join(all, " ")
 }
 
-func hasDoubt(row *Row, code DoubtCode) bool {
-	return slices.ContainsFunc(row.Materials.Doubts, func(d MaterialDoubt) bool { return d.Code == code })
+func hasDoubt(row *readout.Row, code readout.DoubtCode) bool {
+	return slices.ContainsFunc(row.Materials.Doubts, func(d readout.MaterialDoubt) bool { return d.Code == code })
 }
 
 // readRows reads a made-up list. A text without a header is a name.
-func readRows(t *testing.T, list string, answers ...string) (*List, []*Row) {
+func readRows(t *testing.T, list string, answers ...string) (*List, []*readout.Row) {
 	t.Helper()
 	if !strings.Contains(list, "\n") {
 		list = "SKU,Name\nA-1,\"" + list + `"`
@@ -146,7 +148,7 @@ func TestProseStatesAnOriginOnlyPlainly(t *testing.T) {
 			continue
 		}
 		got := countriesOf(rows[0].Register)
-		if hasDoubt(rows[0], UnclearOrigin) {
+		if hasDoubt(rows[0], readout.UnclearOrigin) {
 			got += doubt
 		}
 		if got != want {
@@ -158,7 +160,7 @@ func TestProseStatesAnOriginOnlyPlainly(t *testing.T) {
 func TestTextsThatDisagreeGiveNoOrigin(t *testing.T) {
 	t.Parallel()
 	_, rows := readRows(t, "Name,Description\n14K Ceylon sapphire ring,A sapphire from Madagascar.", "confirm=all")
-	if got := countriesOf(rows[0].Register); got != "" || !hasDoubt(rows[0], Competing) {
+	if got := countriesOf(rows[0].Register); got != "" || !hasDoubt(rows[0], readout.Competing) {
 		t.Errorf("got %q, %v", got, rows[0].Materials.Doubts)
 	}
 }
@@ -177,7 +179,7 @@ func TestConfirmationShowsTheCountry(t *testing.T) {
 		}
 	}
 
-	l.Saved.Stated = Answers{plain: Confirmed} // a command line of an earlier release
+	l.Saved.Stated = dialog.Answers{plain: dialog.Confirmed} // a command line of an earlier release
 	l, err := l.Read(l.answers)
 	if err != nil || len(slices.Collect(l.Rows())) != 2 || len(l.Preview.Proposals) != 2 {
 		t.Errorf("got %v, %+v", err, l.Preview)
@@ -208,7 +210,7 @@ func TestOriginsInPublicLists(t *testing.T) {
 		paths, _ := filepath.Glob(filepath.Join(dir, folder, "*.*[vx]")) // .csv and .xlsx
 		for _, path := range paths {
 			for _, one := range readAnyhow(t, path).tables {
-				for r := range one.readings() {
+				for r := range rowsOfTable(one) {
 					at := fmt.Sprintf("%s/%s:%d", folder, filepath.Base(path), r.Line)
 					if got := countriesOf(r.Register); got != want[at] {
 						t.Errorf("%s: got %q, want %q", at, got, want[at])
@@ -229,9 +231,9 @@ func readAnyhow(t *testing.T, path string) *List {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answers := Answers{KeyNature: "natural", KeyCurrency: "USD", KeyConfirm: "all", KeyWeighs: "shipping", KeyQuantity: "each"}
+	answers := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyCurrency: "USD", dialog.KeyConfirm: "all", dialog.KeyWeighs: "shipping", dialog.KeyQuantity: "each"}
 	if strings.Contains(path, "sapphire_offers") {
-		answers[KeySpecies] = "sapphire"
+		answers[dialog.KeySpecies] = "sapphire"
 	}
 	file, err := Open(path, content, answers)
 	for err == nil {

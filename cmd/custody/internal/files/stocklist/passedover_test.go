@@ -6,10 +6,14 @@ import (
 	"testing"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 )
 
-func hasNaturalStone(row *Row) bool {
-	return slices.ContainsFunc(row.Register.Bill, func(l *custodyv1.BillLine) bool { return l.Nature == natural })
+func hasNaturalStone(row *readout.Row) bool {
+	return slices.ContainsFunc(row.Register.Bill, func(l *custodyv1.BillLine) bool { return l.Nature == terms.Natural })
 }
 
 // All rows here are made up.
@@ -30,7 +34,7 @@ func TestPassedOverColumnFlagsItsRow(t *testing.T) {
 		{note: "Japan", natural: true, sure: true},
 		{note: "at lab; labor 40; glass case 2", natural: true, sure: true},
 	} {
-		for _, meaning := range []string{"note", LeftOut} {
+		for _, meaning := range []string{"note", dialog.LeftOut} {
 			_, rows := readRows(t, "SKU,Name,Metal,Stone,Notes\nA-1,Ring,14K,Diamond,"+c.note, "confirm=all", "column:notes="+meaning)
 			if len(rows) != 1 {
 				t.Fatalf("%q as %s: got %d rows", c.note, meaning, len(rows))
@@ -51,7 +55,7 @@ func TestPassedOverColumnAsksAboutLooseStones(t *testing.T) {
 		t.Fatalf("got %d rows, and the questions %+v", len(rows), q)
 	}
 	_, rows = readRows(t, list, "column:notes=note", "note:lab grown=laboratory-grown")
-	if len(rows) != 2 || rows[0].Register.Nature != labGrown || rows[1].Register.Nature != natural {
+	if len(rows) != 2 || rows[0].Register.Nature != terms.LabGrown || rows[1].Register.Nature != terms.Natural {
 		t.Errorf("got %v", rows)
 	}
 }
@@ -72,7 +76,7 @@ func TestImitationsAreNoNaturalStones(t *testing.T) {
 		}
 	}
 	_, rows := readRows(t, "14K gold moissanite ring, 2 ct diamond equivalent", "confirm=all")
-	if slices.ContainsFunc(rows[0].Register.Bill, func(l *custodyv1.BillLine) bool { return l.Material == diamond }) {
+	if slices.ContainsFunc(rows[0].Register.Bill, func(l *custodyv1.BillLine) bool { return l.Material == terms.Diamond }) {
 		t.Errorf("got a diamond: %q", rows[0].Materials.Text)
 	}
 }
@@ -106,7 +110,7 @@ func TestRemarkThatGoodsAreGoneIsAskedAbout(t *testing.T) {
 		for _, goods := range []string{"Name,Notes\nA-1,14K gold band,", "Carat,Color,Notes\nA-1,1.01,G,"} {
 			for _, answers := range [][]string{{"confirm=all"}, {"confirm=all", "column:notes=note"}} {
 				l, _ := readRows(t, "SKU,"+goods+note, answers...)
-				if slices.ContainsFunc(l.Preview.Questions, func(q *Question) bool { return q.Key == "owner:"+note }) != asks {
+				if slices.ContainsFunc(l.Preview.Questions, func(q *dialog.Question) bool { return q.Key == "owner:"+note }) != asks {
 					t.Errorf("%q, %q: got %+v", goods+note, answers, l.Preview.Questions)
 				}
 			}

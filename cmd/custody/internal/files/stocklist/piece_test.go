@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -223,7 +224,7 @@ func TestPurchases(t *testing.T) {
 
 // On older rules, only a row with something unknown is refused.
 func TestOlderRules(t *testing.T) {
-	answers := Answers{KeyNature: "natural"}
+	answers := dialog.Answers{dialog.KeyNature: "natural"}
 	file, err := Open("list.csv", []byte("SKU,Metal,Gross Wt (g),Dia Wt,Dia Pcs\nR-1,14K,3,1,1\nR-2,14K,3,,1"), answers)
 	if err != nil {
 		t.Fatal(err)

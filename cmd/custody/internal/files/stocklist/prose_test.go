@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
 
@@ -16,7 +18,7 @@ func TestProse(t *testing.T) {
 	const described = "Name,Description\n"
 	for _, c := range []struct {
 		list, want string
-		doubt      DoubtCode
+		doubt      readout.DoubtCode
 	}{
 		{"14K gold diamond ring", "gold 585; diamond", ""},
 		{"Simulated black and white diamond band in 14K gold", "gold 585; imitation diamond", ""},
@@ -24,47 +26,47 @@ func TestProse(t *testing.T) {
 		{"14K gold diamond ring, Italy", "gold 585; diamond", ""},
 		{"Ring, 18ct gold, with a 1.2 ct Ceylon sapphire and 12 diamonds 0.3 ct", "gold 750; sapphire 1.2 ct, from Sri Lanka; 12 diamond 0.3 ct", ""},
 		{"Diamond ring in 14K gold (1 1/2 ct. t.w.)", "gold 585; diamond 1.5 ct", ""},
-		{"White gold diamond watch with silver dial", "gold; diamond", UnnamedParts},
-		{"Silver stainless steel hoop earrings", "base metal", MayBeColor},
-		{"Sterling silver pendant with garnet or citrine", "silver 925", Hedged},
-		{"Ring in silver or rose gold", "", Hedged},
-		{"Stud earrings, 18K gold, each set with a diamond of 0.10 carats", "gold 750; diamond", UnclearAmount},
-		{"14K diamond and ruby ring 1.5 ctw", "gold 585; diamond; ruby", UnclearAmount},
-		{"9ct diamond ring", "diamond", UnclearAmount},
-		{"14K gold semi-mount for a 1 ct diamond", "gold 585", Hedged},
-		{"14KY TZ PENDANT", "gold 585", UnknownWords},
-		{"Gold bangle studded with jewels", "gold", UnnamedParts},
-		{"14K ruby halo ring", "gold 585; ruby", UnnamedParts},
-		{"Necklace with a 14K gold clasp", "gold 585", UnnamedParts},
-		{"Gold plated brass diamond ring", "base metal; gold plating; diamond, nature unknown", UnclearNature},
-		{described + "14K ruby ring,All are grown in a laboratory.", "gold 585; ruby, nature unknown", UnclearNature},
-		{described + "14K diamond ring,Set with CZ.", "gold 585; cubic zirconia", Hedged},
-		{described + "14K ring,Made of 18K gold.", "gold", Competing},
-		{described + "14K ring,Style it with a silver watch.", "gold 585", Hedged},
-		{described + "14K 1 ct diamond ring,A diamond of 0.7 ct.", "gold 585; diamond", UnclearAmount},
+		{"White gold diamond watch with silver dial", "gold; diamond", readout.UnnamedParts},
+		{"Silver stainless steel hoop earrings", "base metal", readout.MayBeColor},
+		{"Sterling silver pendant with garnet or citrine", "silver 925", readout.Hedged},
+		{"Ring in silver or rose gold", "", readout.Hedged},
+		{"Stud earrings, 18K gold, each set with a diamond of 0.10 carats", "gold 750; diamond", readout.UnclearAmount},
+		{"14K diamond and ruby ring 1.5 ctw", "gold 585; diamond; ruby", readout.UnclearAmount},
+		{"9ct diamond ring", "diamond", readout.UnclearAmount},
+		{"14K gold semi-mount for a 1 ct diamond", "gold 585", readout.Hedged},
+		{"14KY TZ PENDANT", "gold 585", readout.UnknownWords},
+		{"Gold bangle studded with jewels", "gold", readout.UnnamedParts},
+		{"14K ruby halo ring", "gold 585; ruby", readout.UnnamedParts},
+		{"Necklace with a 14K gold clasp", "gold 585", readout.UnnamedParts},
+		{"Gold plated brass diamond ring", "base metal; gold plating; diamond, nature unknown", readout.UnclearNature},
+		{described + "14K ruby ring,All are grown in a laboratory.", "gold 585; ruby, nature unknown", readout.UnclearNature},
+		{described + "14K diamond ring,Set with CZ.", "gold 585; cubic zirconia", readout.Hedged},
+		{described + "14K ring,Made of 18K gold.", "gold", readout.Competing},
+		{described + "14K ring,Style it with a silver watch.", "gold 585", readout.Hedged},
+		{described + "14K 1 ct diamond ring,A diamond of 0.7 ct.", "gold 585; diamond", readout.UnclearAmount},
 		{described + "Ring," + strings.Repeat("A classic design. ", 6) + "18K gold set with 6 diamonds totaling 0.46 carat.", "gold 750; 6 diamond 0.46 ct", ""},
 		{"Name,Metal,Stone\nAurora ring,14K,Ruby", "gold 585; ruby", ""},
-		{"Name,Metal,Stone\nHauyne and ruby ring,14K,Ruby", "gold 585; ruby", UnknownWords},
-		{"Name,Metal,Dia Wt\nHauyne ring,14K,1", "gold 585; diamond 1 ct", UnknownWords},
-		{"Name,Metal,Stone\nRing,14K,Garnet or citrine", "gold 585", Hedged},
-		{"Name,Tags\n14K natural diamond ring,lab-created", "gold 585; laboratory-grown diamond", Competing},
-		{"Name,Tags\n14K natural diamond ring,new sale simulated", "gold 585; diamond, nature unknown", UnclearNature},
-		{"Simualted diamond ring in 14K", "gold 585; diamond, nature unknown", UnclearNature},
-		{"14K princess cut ring", "gold 585", UnnamedParts},
+		{"Name,Metal,Stone\nHauyne and ruby ring,14K,Ruby", "gold 585; ruby", readout.UnknownWords},
+		{"Name,Metal,Dia Wt\nHauyne ring,14K,1", "gold 585; diamond 1 ct", readout.UnknownWords},
+		{"Name,Metal,Stone\nRing,14K,Garnet or citrine", "gold 585", readout.Hedged},
+		{"Name,Tags\n14K natural diamond ring,lab-created", "gold 585; laboratory-grown diamond", readout.Competing},
+		{"Name,Tags\n14K natural diamond ring,new sale simulated", "gold 585; diamond, nature unknown", readout.UnclearNature},
+		{"Simualted diamond ring in 14K", "gold 585; diamond, nature unknown", readout.UnclearNature},
+		{"14K princess cut ring", "gold 585", readout.UnnamedParts},
 		{"14K diamond simulant ring", "gold 585; imitation diamond", ""},
-		{described + "The Ruby Hoops,Plain 14k gold.", "gold 585", Hedged},
-		{described + "14K Ruby Hoops,Named for our founder's grandma Ruby.", "gold 585", Hedged},
-		{described + "14K Jade ring,No stones.", "gold 585", Hedged},
-		{"Name,Metal,Stone\nRuby hoops,14K,None", "gold 585", Hedged},
+		{described + "The Ruby Hoops,Plain 14k gold.", "gold 585", readout.Hedged},
+		{described + "14K Ruby Hoops,Named for our founder's grandma Ruby.", "gold 585", readout.Hedged},
+		{described + "14K Jade ring,No stones.", "gold 585", readout.Hedged},
+		{"Name,Metal,Stone\nRuby hoops,14K,None", "gold 585", readout.Hedged},
 		{described + "Ruby ring,Plain 14k gold band.", "gold 585; ruby", ""},
-		{"Collier de perles", "", UnnamedParts},
+		{"Collier de perles", "", readout.UnnamedParts},
 		{described + "14K ruby ring,Keep away from heat. Italy.", "gold 585; ruby", ""},
-		{described + "14K ring,One oval diamond. Two diamonds on the shoulders.", "gold 585; diamond", UnclearAmount},
-		{described + "Opal ring,Geologists trace outback seams beneath abandoned copper pits.", "opal", Hedged},
+		{described + "14K ring,One oval diamond. Two diamonds on the shoulders.", "gold 585; diamond", readout.UnclearAmount},
+		{described + "Opal ring,Geologists trace outback seams beneath abandoned copper pits.", "opal", readout.Hedged},
 		{"Name,Metal,Stone\n2.1 ct sapphire ring,14K,Sapphire", "gold 585; sapphire 2.1 ct", ""},
 		{"Name,Metal,Stone\nBand,14K,No stones", "gold 585", ""},
-		{"Ref,Name,Glass\nW-1,Steel dive watch,Sapphire", "base metal; glass", UnnamedParts},
-		{"Handle,Title,Body (HTML),Option1 Name,Option1 Value,Variant SKU\nwave,Wave cuff,Cast in 18K gold or brass.,Metal,Brass,V-1", "base metal", Hedged},
+		{"Ref,Name,Glass\nW-1,Steel dive watch,Sapphire", "base metal; glass", readout.UnnamedParts},
+		{"Handle,Title,Body (HTML),Option1 Name,Option1 Value,Variant SKU\nwave,Wave cuff,Cast in 18K gold or brass.,Metal,Brass,V-1", "base metal", readout.Hedged},
 	} {
 		if !strings.Contains(c.list, "\n") {
 			c.list = "SKU,Name\nA-1,\"" + c.list + `"`
@@ -80,7 +82,7 @@ func TestProse(t *testing.T) {
 		}
 		m := rows[0].Materials
 		got := strings.TrimRight(strings.TrimSuffix(m.Text, parse.MoreParts), "; ")
-		hasDoubt := slices.ContainsFunc(m.Doubts, func(d MaterialDoubt) bool { return d.Code == c.doubt })
+		hasDoubt := slices.ContainsFunc(m.Doubts, func(d readout.MaterialDoubt) bool { return d.Code == c.doubt })
 		if got != c.want || hasDoubt != (c.doubt != "") || m.Sure() == hasDoubt || rows[0].Register.BillIncomplete != hasDoubt {
 			t.Errorf("%q: got %q, %v; want %q, %s", c.list, m.Text, m.Doubts, c.want, c.doubt)
 		}
@@ -89,7 +91,7 @@ func TestProse(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, typed := readRows(t, c.list, RowPrefix+reviewed.Entries[0].ID+"="+m.Text)
+		_, typed := readRows(t, c.list, dialog.RowPrefix+reviewed.Entries[0].ID+"="+m.Text)
 		if len(typed) != 1 || !proto.Equal(typed[0].Register, rows[0].Register) {
 			t.Errorf("%q is read back as %v", m.Text, typed)
 		}
@@ -130,7 +132,7 @@ func TestCompetingColumns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		asks := slices.ContainsFunc(l.Preview.Questions, func(q *Question) bool { return q.Key == c.asks })
+		asks := slices.ContainsFunc(l.Preview.Questions, func(q *dialog.Question) bool { return q.Key == c.asks })
 		if got := goodsOf(l); got != c.goods || asks != (c.asks != "") {
 			t.Errorf("%q: got %q, asked %t; want %q, %q", c.list, got, asks, c.goods, c.asks)
 		}

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 )
 
 // originsOf writes the countries of each row that would be signed, and the line of each bad row.
@@ -88,14 +91,14 @@ func TestRivalOriginsAreReviewed(t *testing.T) {
 			t.Fatal(err)
 		}
 		row := l.Entries[0]
-		if row.Line != 2 || row.Problem == "" || !row.Materials.has(Competing) {
+		if row.Line != 2 || row.Problem == "" || !row.Materials.Has(readout.Competing) {
 			t.Errorf("the first row is not doubtful: %+v", row)
 		}
-		isAsked := slices.ContainsFunc(l.Preview.Causes, func(c *Cause) bool { return strings.HasPrefix(c.Key, "origin:") })
+		isAsked := slices.ContainsFunc(l.Preview.Causes, func(c *readout.Cause) bool { return strings.HasPrefix(c.Key, "origin:") })
 		if !isAsked {
 			t.Errorf("nobody is asked which column is right in %q", list)
 		}
-		if confirmed := row.With(Confirmed); confirmed.Problem == "" {
+		if confirmed := row.With(dialog.Confirmed); confirmed.Problem == "" {
 			t.Errorf("a plain yes chooses a country: %s", confirmed.Bill)
 		}
 		if edited := row.With(typed); edited.Problem != "" {

@@ -12,6 +12,8 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -21,7 +23,7 @@ import (
 
 // read reads a list of natural goods in dollars. Further answers are KEY=VALUE; KEY= takes one back.
 func read(content string, said ...string) (*List, error) {
-	answers := Answers{KeyNature: "natural", KeyCurrency: "USD"}
+	answers := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyCurrency: "USD"}
 	for _, text := range said {
 		key, value, _ := strings.Cut(text, "=")
 		if answers[key] = value; value == "" {
@@ -249,12 +251,12 @@ func TestWords(t *testing.T) {
 
 func TestUncountedParcelIsNotOneStone(t *testing.T) {
 	for list, want := range map[string]custodyv1.Form{
-		"ct,Name\n4.2,Melee parcel":                      bulk,
-		"ct,shape\n1.40tcw,round":                        bulk,
-		"ct,Name,pieces\n4.2,Melee parcel,80":            parcel,
-		"ct,Name,pieces\n1,Matched pair,1":               single,
-		"ct,Name,lab,report\n1,Of a pair,GIA,2300000017": single,
-		"ct,Name\n1,Round brilliant":                     single,
+		"ct,Name\n4.2,Melee parcel":                      terms.Bulk,
+		"ct,shape\n1.40tcw,round":                        terms.Bulk,
+		"ct,Name,pieces\n4.2,Melee parcel,80":            terms.Parcel,
+		"ct,Name,pieces\n1,Matched pair,1":               terms.Single,
+		"ct,Name,lab,report\n1,Of a pair,GIA,2300000017": terms.Single,
+		"ct,Name\n1,Round brilliant":                     terms.Single,
 	} {
 		l, err := read(list)
 		if err != nil {

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 )
 
 // All lists in this file are made up.
@@ -84,7 +87,7 @@ func TestTreatedStonesStayDoubtfulUntilTheTreatmentIsNamed(t *testing.T) {
 		"Stone,Carat,Treatment\nRuby,1,", "Stone,Carat,Treatment\nDiamond,1,", "Name,Treatment\nRuby 1 ct,", "Name,Metal,Stone,Treatment\nRing,14K,Ruby,",
 	} {
 		for _, cell := range []string{"Treated", "Yes"} {
-			for answer, wantDoubtful := range map[string]int{"": 1, unknownAnswer: 1, "heated": 0} {
+			for answer, wantDoubtful := range map[string]int{"": 1, dialog.UnknownAnswer: 1, "heated": 0} {
 				l := readVersion4(t, list+cell, "treatment:"+cell+"="+answer)
 				if l.Tally.Doubtful != wantDoubtful {
 					t.Errorf("%q with the answer %q: got %s", list+cell, answer, factsOf(l))
@@ -118,7 +121,7 @@ func TestCountOfCenterStoneIsAnAssumption(t *testing.T) {
 		"Name,Qty,Metal,Center Stone,Center Stone Count\nRing,1,14K,Ruby,1": false,
 	} {
 		assumed := readVersion4(t, list).Preview.Assumptions
-		if got := slices.ContainsFunc(assumed, func(a Assumption) bool { return a.About == "pieces" }); got != want {
+		if got := slices.ContainsFunc(assumed, func(a readout.Assumption) bool { return a.About == "pieces" }); got != want {
 			t.Errorf("%q: got %+v", list, assumed)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -144,7 +145,7 @@ func (t *Export) Write(w io.Writer) error {
 			t.rows[i] = append(t.rows[i], t.details[i][header])
 		}
 		if stocklist.IsHeader(header) { // or an import would take it for the column of that name
-			header += stocklist.AsListed
+			header += dialog.AsListed
 		}
 		columns = append(columns, sheet.Column{Header: header})
 	}

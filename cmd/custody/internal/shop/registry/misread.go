@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
@@ -75,7 +75,7 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 		switch {
 		case request.Right:
 			x.keep(l, found, true)
-		case request.Items == nil && slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return m.Unsure }):
+		case request.Items == nil && slices.ContainsFunc(found, func(m recheck.Misreading) bool { return m.Unsure }):
 			x.warn(OriginUnsure, l, found, "You may have given that country yourself, so it was not changed; check this item by itself.")
 			x.unsure = append(x.unsure, l.Label)
 		case len(x.amended) == amendmentsMax:
@@ -104,7 +104,7 @@ type misreadPlan struct {
 	left                  int
 }
 
-func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []stocklist.Misreading) error {
+func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []recheck.Misreading) error {
 	obstacle, err := x.obstacle(ctx, l, found)
 	var plans []*planning.Plan
 	if err == nil && obstacle == "" {
@@ -144,9 +144,9 @@ func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []stockl
 }
 
 // obstacle says how to remove a passing obstacle, if nothing else prevents the amendment.
-func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []stocklist.Misreading) (text string, _ error) {
+func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []recheck.Misreading) (text string, _ error) {
 	switch {
-	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Raw().Copy, m.Change) }):
+	case slices.ContainsFunc(found, func(m recheck.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Raw().Copy, m.Change) }):
 		return "", nil
 	case l.State == stock.Sent:
 		text = "withdraw your offer to " + x.core.PartyName(l.With)
@@ -165,7 +165,7 @@ func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []stock
 }
 
 // noteListed notes the countries that a correction takes off, and that screening will still see.
-func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
+func (x *misreadPlan) noteListed(found []recheck.Misreading) {
 	for _, m := range found {
 		for _, code := range without(strings.Fields(m.Was), strings.Fields(m.Now)) {
 			named := mentions{countries: []string{code}}
@@ -179,7 +179,7 @@ func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
 }
 
 // amend returns nil if the ledger does not let the business change the item.
-func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklist.Misreading) ([]*planning.Plan, error) {
+func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.Misreading) ([]*planning.Plan, error) {
 	isAtHand := l.State == stock.InStock || len(l.Raw().View.GetWithin()) > 0
 	if !x.revises && (!isAtHand || !x.core.Owns(l.Raw().View)) {
 		return nil, nil
@@ -223,7 +223,7 @@ func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklis
 	return plans, err
 }
 
-func (x *misreadPlan) keep(l *stock.Item, found []stocklist.Misreading, isRight bool) {
+func (x *misreadPlan) keep(l *stock.Item, found []recheck.Misreading, isRight bool) {
 	for _, m := range found {
 		if isRight {
 			m.Now = m.Was
@@ -233,7 +233,7 @@ func (x *misreadPlan) keep(l *stock.Item, found []stocklist.Misreading, isRight 
 	x.kept = append(x.kept, l.Label)
 }
 
-func (x *misreadPlan) warn(code fault.Code, l *stock.Item, found []stocklist.Misreading, outcome string) {
+func (x *misreadPlan) warn(code fault.Code, l *stock.Item, found []recheck.Misreading, outcome string) {
 	text := l.Label + ":"
 	for _, m := range found {
 		source := "and your book has no text that says so"

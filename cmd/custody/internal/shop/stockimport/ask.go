@@ -6,7 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -14,12 +15,12 @@ import (
 
 // interview is the state of an import's questions.
 type interview struct {
-	queue  []*stocklist.Question          // left in this round
-	rounds [][]*stocklist.Question        // that follow unless an answer changes the reading
-	causes []*stocklist.Cause             // of one of the rounds
-	asked  map[string]*stocklist.Question // by key
-	passed map[string]bool                // keys of questions left unanswered
-	stale  bool                           // the answers have changed since the list was read
+	queue  []*dialog.Question          // left in this round
+	rounds [][]*dialog.Question        // that follow unless an answer changes the reading
+	causes []*readout.Cause            // of one of the rounds
+	asked  map[string]*dialog.Question // by key
+	passed map[string]bool             // keys of questions left unanswered
+	stale  bool                        // the answers have changed since the list was read
 
 	listQuestions []ListQuestion
 	expired       []string // keys of the answers that held only for the last list with these headers
@@ -30,10 +31,10 @@ type interview struct {
 
 // ImportQuestion is something that a list leaves open.
 type ImportQuestion struct {
-	*stocklist.Question
+	*dialog.Question
 	Rejected string // the last answer, if it was not understood
 	// Causes is set if the question is that of the first of them. The others come next, unless they are answered with it.
-	Causes []*stocklist.Cause
+	Causes []*readout.Cause
 }
 
 // causesAtOnce is the most causes in one round.
@@ -42,9 +43,9 @@ const causesAtOnce = 8
 // startRounds orders the questions of a reading: what columns mean, then the causes of doubts, then the rest.
 func (i *Import) startRounds() {
 	p := i.List.Preview
-	i.causes = slices.DeleteFunc(slices.Clone(p.Causes), func(c *stocklist.Cause) bool { return i.passed[c.Key] || i.causesEnded })
+	i.causes = slices.DeleteFunc(slices.Clone(p.Causes), func(c *readout.Cause) bool { return i.passed[c.Key] || i.causesEnded })
 	i.causes = i.causes[:min(len(i.causes), causesAtOnce)]
-	var causes []*stocklist.Question
+	var causes []*dialog.Question
 	for _, c := range i.causes {
 		causes = append(causes, c.Question)
 	}
@@ -52,7 +53,7 @@ func (i *Import) startRounds() {
 	for columns < len(p.Questions) && p.Questions[columns].Header != "" {
 		columns++
 	}
-	i.queue, i.rounds = p.Questions[:columns], [][]*stocklist.Question{causes, p.Questions[columns:]}
+	i.queue, i.rounds = p.Questions[:columns], [][]*dialog.Question{causes, p.Questions[columns:]}
 }
 
 // Question returns the next question, or nil once List reflects all answers. The list is read again
@@ -89,7 +90,7 @@ func (i *Import) nextInRound() *ImportQuestion {
 		if i.passed[q.Key] {
 			continue
 		}
-		if at := slices.IndexFunc(i.causes, func(c *stocklist.Cause) bool { return c.Question == q.Question }); at >= 0 {
+		if at := slices.IndexFunc(i.causes, func(c *readout.Cause) bool { return c.Question == q.Question }); at >= 0 {
 			q.Causes = i.causes[at:]
 			return q
 		}
@@ -106,7 +107,7 @@ func (i *Import) nextInRound() *ImportQuestion {
 
 // queueAssumptions asks about what the list gives no evidence for, if it has anything to register.
 func (i *Import) queueAssumptions() error {
-	var questions []*stocklist.Question
+	var questions []*dialog.Question
 	for _, a := range i.List.Preview.Assumptions {
 		if a.Question != nil && !i.passed[a.Question.Key] {
 			questions = append(questions, a.Question)
@@ -121,14 +122,14 @@ func (i *Import) queueAssumptions() error {
 		first = plan.IsFirst()
 	}
 	if first && !i.List.HasPurchases() { // a member's first list is the stock that it joined with
-		questions = slices.DeleteFunc(questions, func(q *stocklist.Question) bool { return q.Key == stocklist.KeyAcquired })
+		questions = slices.DeleteFunc(questions, func(q *dialog.Question) bool { return q.Key == dialog.KeyAcquired })
 	}
 	i.queue = questions
 	return nil
 }
 
 // Answer records a choice, its label or, for an open question, other text. Empty text passes.
-func (i *Import) Answer(q *stocklist.Question, text string) error {
+func (i *Import) Answer(q *dialog.Question, text string) error {
 	if text == "" {
 		i.noteCause(q, "", "")
 		i.passed[q.Key] = true
@@ -142,18 +143,18 @@ func (i *Import) Answer(q *stocklist.Question, text string) error {
 		text = q.Choices[at]
 	} else if _, err := strconv.Atoi(text); err == nil || !q.Open {
 		return fault.New(fault.Invalid, "answer", "%.40q is not one of the choices", text)
-	} else if all := stocklist.WordsOf(key); len(all) > 1 {
+	} else if all := dialog.WordsOf(key); len(all) > 1 {
 		if key, text = withoutWords(all, text), parse.NoMaterial; key == "" {
 			return fault.New(fault.Invalid, "answer", "expected some of the listed words, with commas between")
 		}
-	} else if err := (stocklist.Answers{key: text}).Validate(); err != nil {
+	} else if err := (dialog.Answers{key: text}).Validate(); err != nil {
 		return fault.At("answer", err)
 	}
 	i.noteCause(q, key, typed)
 	i.Answers[key] = text
 	i.stale = true
-	i.queue = slices.DeleteFunc(slices.Clone(i.queue), func(other *stocklist.Question) bool { return other == q })
-	if q.Header != "" || q.Key == stocklist.KeySpecies || q.Key == stocklist.KeyWeighs { // the remaining questions may no longer apply
+	i.queue = slices.DeleteFunc(slices.Clone(i.queue), func(other *dialog.Question) bool { return other == q })
+	if q.Header != "" || q.Key == dialog.KeySpecies || q.Key == dialog.KeyWeighs { // the remaining questions may no longer apply
 		i.queue = nil
 	}
 	return nil
@@ -166,30 +167,30 @@ func withoutWords(all []string, text string) string {
 	if len(named) == 0 || len(rest) == 0 || slices.ContainsFunc(named, func(word string) bool { return !slices.Contains(all, word) }) {
 		return ""
 	}
-	return stocklist.WordKey(rest...)
+	return dialog.WordKey(rest...)
 }
 
 // AnsweredCause is a cause with what was last said to it. Text is "" if it was passed.
 type AnsweredCause struct {
-	*stocklist.Cause
+	*readout.Cause
 	Text string
 
 	key string // of the answer
 }
 
 // noteCause takes back the earlier answer to a question that is a cause, and notes the new one.
-func (i *Import) noteCause(q *stocklist.Question, key, text string) {
+func (i *Import) noteCause(q *dialog.Question, key, text string) {
 	if at := slices.IndexFunc(i.answered, func(c AnsweredCause) bool { return c.Question == q }); at >= 0 {
 		delete(i.Answers, i.answered[at].key)
 		i.answered[at].key, i.answered[at].Text = key, text
 		i.stale = true
-	} else if at := slices.IndexFunc(i.List.Preview.Causes, func(c *stocklist.Cause) bool { return c.Question == q }); at >= 0 {
+	} else if at := slices.IndexFunc(i.List.Preview.Causes, func(c *readout.Cause) bool { return c.Question == q }); at >= 0 {
 		i.answered = append(i.answered, AnsweredCause{i.List.Preview.Causes[at], text, key})
 	}
 }
 
 // Apply reads the list again with the answer that a problem or warning suggests.
-func (i *Import) Apply(remedy stocklist.Remedy) error {
+func (i *Import) Apply(remedy readout.Remedy) error {
 	i.Answers[remedy.Key] = remedy.Value
 	return i.read()
 }

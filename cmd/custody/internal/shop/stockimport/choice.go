@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -214,7 +214,7 @@ func (p *Plan) offerDelivery(c *Change, stock []*known) (repeated bool) {
 }
 
 // delivered returns the row of the new pieces.
-func (c *Change) delivered(row *stocklist.Row) (_ *stocklist.Row, err error) {
+func (c *Change) delivered(row *readout.Row) (_ *readout.Row, err error) {
 	if row.AcquisitionAssumed { // a further delivery is not the stock that the shop joined with
 		row.Register.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 	}

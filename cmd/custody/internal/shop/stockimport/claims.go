@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,7 +31,7 @@ type NumberCheck struct {
 
 // CheckThefts looks up the numbers of a plan's new rows, if they are few, while a person can still say no.
 func (s *Service) CheckThefts(ctx context.Context, i *Import) (check NumberCheck) {
-	var rows []*stocklist.Row
+	var rows []*readout.Row
 	count := 0
 	for row := range i.Plan.NewRows {
 		if count += len(row.Register.OutsideIds); count > numbersAskedMax {

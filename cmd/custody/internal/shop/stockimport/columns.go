@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -15,7 +17,7 @@ import (
 // ListQuestion is a question about the whole list or one of its columns. It stays listed once it is answered, so that
 // the person can change the answer.
 type ListQuestion struct {
-	*stocklist.Question
+	*dialog.Question
 	Answer string // empty while it is open
 
 	ofProposal bool // the list is read with a proposed answer meanwhile, and so does not raise the question again
@@ -34,7 +36,7 @@ func (i *Import) ProposeMapping() (isNew bool, err error) {
 			for _, q := range added {
 				i.listQuestions = append(i.listQuestions, ListQuestion{Question: q, ofProposal: true})
 			}
-			i.Remembered = slices.DeleteFunc(i.Remembered, stocklist.IsColumnKey) // their positions have changed
+			i.Remembered = slices.DeleteFunc(i.Remembered, dialog.IsColumnKey) // their positions have changed
 			return i.WasUndone || added != nil, i.read()
 		}
 		return i.WasUndone || i.List.HasNewColumns && !i.List.IsKnownExport(), nil
@@ -55,7 +57,7 @@ func (i *Import) ListQuestions() []ListQuestion {
 	raised := i.List.ListQuestions()
 	var all []ListQuestion
 	for _, q := range i.listQuestions {
-		if at := slices.IndexFunc(raised, func(open *stocklist.Question) bool { return open.Key == q.Key }); at >= 0 {
+		if at := slices.IndexFunc(raised, func(open *dialog.Question) bool { return open.Key == q.Key }); at >= 0 {
 			if q.Question = raised[at]; !q.Optional {
 				q.Answer = "" // it did not settle the question
 			}
@@ -75,12 +77,12 @@ func (i *Import) ListQuestions() []ListQuestion {
 // NeedsAnswers reports whether a question is due, or the last such list had a fact that holds for one list only.
 func (i *Import) NeedsAnswers() bool {
 	return slices.ContainsFunc(i.ListQuestions(), ListQuestion.IsDue) ||
-		slices.ContainsFunc(i.List.FactsOfList(), func(q *stocklist.Question) bool { return slices.Contains(i.expired, q.Key) })
+		slices.ContainsFunc(i.List.FactsOfList(), func(q *dialog.Question) bool { return slices.Contains(i.expired, q.Key) })
 }
 
 // Change reads the list with other answers about itself and its columns. An empty value takes an answer back. After an
 // error, nothing has changed.
-func (i *Import) Change(changes stocklist.Answers) error {
+func (i *Import) Change(changes dialog.Answers) error {
 	if len(changes) == 0 {
 		return nil
 	}
@@ -88,12 +90,12 @@ func (i *Import) Change(changes stocklist.Answers) error {
 	isChanged := func(key string) bool { _, ok := changes[key]; return ok }
 	i.Answers = i.List.Change(before, changes)
 	i.Remembered = slices.DeleteFunc(slices.Clone(remembered), func(key string) bool { return isChanged(key) || i.Answers[key] == "" })
-	hasOtherHeaders := isChanged(stocklist.KeySheet) || isChanged(stocklist.KeyEncoding)
+	hasOtherHeaders := isChanged(dialog.KeySheet) || isChanged(dialog.KeyEncoding)
 	if hasOtherHeaders {
 		i.Answers = i.Answers.WithoutMapping()
 	}
 	reviewed := i.File.Saved.Rows
-	if slices.ContainsFunc(slices.Collect(maps.Keys(changes)), stocklist.IsMappingKey) {
+	if slices.ContainsFunc(slices.Collect(maps.Keys(changes)), dialog.IsMappingKey) {
 		i.reopenRows()
 	}
 	if err := i.read(); err != nil {
@@ -119,7 +121,7 @@ const UndoneNotice = "The last import with these columns was undone. Its answers
 // reopenRows forgets, for this import, which rows were accepted as they were read then. Edits stay.
 func (i *Import) reopenRows() {
 	i.File.Saved.Rows = maps.Clone(i.File.Saved.Rows)
-	maps.DeleteFunc(i.File.Saved.Rows, func(_, answer string) bool { return answer == stocklist.Confirmed })
+	maps.DeleteFunc(i.File.Saved.Rows, func(_, answer string) bool { return answer == dialog.Confirmed })
 }
 
 // RowQuestions returns the open questions that settle the doubts of some rows, and then those that were answered.
@@ -135,7 +137,7 @@ func (i *Import) RowQuestions() (all []AnsweredCause) {
 // NeedsReview reports whether a row is bad, or is doubtful and has not been reviewed as it is now read.
 func (i *Import) NeedsReview() bool {
 	return slices.ContainsFunc(i.List.Entries, func(e stocklist.Entry) bool { return sectionOf(e) == NeedsLook }) ||
-		slices.ContainsFunc(i.List.Preview.Causes, func(c *stocklist.Cause) bool { return slices.Contains(i.expired, c.Key) })
+		slices.ContainsFunc(i.List.Preview.Causes, func(c *readout.Cause) bool { return slices.Contains(i.expired, c.Key) })
 }
 
 // Reread makes List reflect all answers and edits.
@@ -147,10 +149,10 @@ func (i *Import) Reread() error {
 }
 
 // AcquisitionQuestion returns the question how the new goods of a planned list came to the shop, or nil.
-func (i *Import) AcquisitionQuestion() *stocklist.Question {
+func (i *Import) AcquisitionQuestion() *dialog.Question {
 	isOpeningStock := i.Plan.IsFirst() && !i.List.HasPurchases()
 	for _, a := range i.List.Preview.Assumptions {
-		if a.About == stocklist.KeyAcquired && i.Plan.New > 0 && !isOpeningStock {
+		if a.About == dialog.KeyAcquired && i.Plan.New > 0 && !isOpeningStock {
 			return a.Question
 		}
 	}
@@ -171,7 +173,7 @@ const (
 // with new headers, most of which an earlier list with a mapping had.
 func (i *Import) nearestLayout() (string, error) {
 	own, err := i.book.Answers(i.File.Layout + mappingSuffix)
-	if err != nil || len(own) > 0 || !i.Attended || i.Answers[stocklist.KeyHeaders] != "" {
+	if err != nil || len(own) > 0 || !i.Attended || i.Answers[dialog.KeyHeaders] != "" {
 		return i.File.Layout, err
 	}
 	layouts, err := i.book.Answers(mappedLayouts)
@@ -208,7 +210,7 @@ func (i *Import) rememberHeaders() error {
 }
 
 // recallMapping returns the remembered mapping and, if a person imports the very same file again, its other answers.
-func (i *Import) recallMapping() (stocklist.Answers, error) {
+func (i *Import) recallMapping() (dialog.Answers, error) {
 	mapping, err := i.book.Answers(i.recalled + mappingSuffix)
 	if err != nil {
 		return nil, err
@@ -217,8 +219,8 @@ func (i *Import) recallMapping() (stocklist.Answers, error) {
 	if err != nil {
 		return nil, err
 	}
-	recalled := stocklist.Answers{}
-	if i.Answers[stocklist.KeyHeaders] == "" { // a saved mapping is whole
+	recalled := dialog.Answers{}
+	if i.Answers[dialog.KeyHeaders] == "" { // a saved mapping is whole
 		maps.Copy(recalled, mapping)
 	}
 	maps.DeleteFunc(recalled, i.Answers.Outranks)
@@ -229,22 +231,22 @@ func (i *Import) recallMapping() (stocklist.Answers, error) {
 	} else {
 		i.expired = slices.Collect(maps.Keys(ofOneList))
 	}
-	maps.DeleteFunc(recalled, func(key, answer string) bool { return stocklist.Answers{key: answer}.Validate() != nil }) // of a later release
+	maps.DeleteFunc(recalled, func(key, answer string) bool { return dialog.Answers{key: answer}.Validate() != nil }) // of a later release
 	return recalled, nil
 }
 
 // rememberAnswers sorts the answers that are about no particular rows into the book's three records.
 func (i *Import) rememberAnswers() error {
-	general, mapping := stocklist.Answers{}, stocklist.Answers{}
-	ofOneList := stocklist.Answers{fileKey: hex.EncodeToString(i.File.SHA256[:])}
+	general, mapping := dialog.Answers{}, dialog.Answers{}
+	ofOneList := dialog.Answers{fileKey: hex.EncodeToString(i.File.SHA256[:])}
 	for key, answer := range i.generalAnswers() {
-		switch defined := stocklist.WordsOf(key); {
-		case key == stocklist.KeyConfirm, defined != nil && i.kept[defined[0]] != "":
-		case stocklist.HoldsForOneList(key):
+		switch defined := dialog.WordsOf(key); {
+		case key == dialog.KeyConfirm, defined != nil && i.kept[defined[0]] != "":
+		case dialog.HoldsForOneList(key):
 			ofOneList[key] = answer
-		case key == stocklist.KeyAcquired: // a person is asked for each new file, and a script is not
+		case key == dialog.KeyAcquired: // a person is asked for each new file, and a script is not
 			general[key], ofOneList[key] = answer, answer
-		case stocklist.IsKnownToOlderReleases(key, answer):
+		case dialog.IsKnownToOlderReleases(key, answer):
 			general[key] = answer
 		default:
 			mapping[key] = answer
@@ -270,19 +272,19 @@ func (i *Import) rememberAnswers() error {
 // forgetMapping drops a remembered mapping, because the layout is the same and the columns are not.
 func (i *Import) forgetMapping() {
 	for _, key := range i.Remembered {
-		if stocklist.IsMappingKey(key) {
+		if dialog.IsMappingKey(key) {
 			delete(i.Answers, key)
 		}
 	}
-	i.Remembered = slices.DeleteFunc(i.Remembered, stocklist.IsMappingKey)
+	i.Remembered = slices.DeleteFunc(i.Remembered, dialog.IsMappingKey)
 }
 
 // RememberedTexts words the recalled answers. The columns of a mapping count as one answer.
 func (i *Import) RememberedTexts() (texts []string) {
 	for _, key := range i.Remembered {
-		if key == stocklist.KeyHeaders {
+		if key == dialog.KeyHeaders {
 			texts = append(texts, "what the columns mean")
-		} else if !stocklist.IsColumnKey(key) {
+		} else if !dialog.IsColumnKey(key) {
 			texts = append(texts, words.OneLine(key+" = "+i.Answers[key]))
 		}
 	}
@@ -292,8 +294,8 @@ func (i *Import) RememberedTexts() (texts []string) {
 // TrialRow is a row as it would be registered, beside its cells.
 type TrialRow struct {
 	ImportRow
-	Kind  stocklist.RowKind
-	Cells []stocklist.SourceCell
+	Kind  dialog.RowKind
+	Cells []readout.SourceCell
 }
 
 // Parts returns what would be signed, one material or group of facts at a time.
@@ -312,9 +314,9 @@ func (r TrialRow) Parts() []string {
 
 // Trials returns the first row of each kind, and some more.
 func (i *Import) Trials() (first, more []TrialRow) {
-	for _, kind := range stocklist.RowKinds {
+	for _, kind := range dialog.RowKinds {
 		for n, trial := range i.List.Tally.Trials[kind] {
-			shown := importRows(slices.Values([]*stocklist.Row{&trial.Row}), 1)[0]
+			shown := importRows(slices.Values([]*readout.Row{&trial.Row}), 1)[0]
 			row := TrialRow{ImportRow: shown, Kind: kind, Cells: trial.Cells}
 			if n == 0 {
 				first = append(first, row)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -27,7 +27,7 @@ type ImportOptions struct {
 	// OnWait is called before waiting for another import.
 	OnWait func()
 	// OnRow is called for each row that is an item on the ledger, in no particular order.
-	OnRow func(*stocklist.Row, ledger.ItemID)
+	OnRow func(*readout.Row, ledger.ItemID)
 }
 
 // ImportResult is what became of a list.
@@ -146,7 +146,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	_, run.Action = s.core.Planner.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
-	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
+	run.Done = func(row *readout.Row, item ledger.ItemID, isNew bool) {
 		step.Add(1)
 		s.core.NoteWrites(1)
 		if o.OnRow != nil {

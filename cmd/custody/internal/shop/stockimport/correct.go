@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -26,7 +26,7 @@ type Corrections struct {
 	Warnings   []business.Warning // each names all goods that it is about
 	Impossible []Uncorrected
 
-	planned map[stocklist.Place]correction
+	planned map[readout.Place]correction
 }
 
 type correction struct {
@@ -36,7 +36,7 @@ type correction struct {
 
 // PlanCorrections plans the chosen corrections as fixes. CommitImport signs them, which accepts their warnings.
 func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections, error) {
-	all := &Corrections{planned: map[stocklist.Place]correction{}}
+	all := &Corrections{planned: map[readout.Place]correction{}}
 	i.corrections = all
 	warnings := itemWarnings{labels: map[itemWarning][]string{}, at: map[itemWarning]int{}}
 	for _, c := range i.Plan.Choosable() {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -41,7 +41,7 @@ type Difference struct {
 
 	ofPart bool // it is in a line of a bill
 	named  bool // it follows from the words for the parts alone
-	claims stocklist.Claims
+	claims readout.Claims
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -50,7 +50,7 @@ var updateOf = map[string]Update{
 	"height": Correct, "depth %": Correct, "table %": Correct, "lab": Correct, "report": Correct, "inscription": Correct,
 }
 
-func differencesFrom(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
+func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	for _, fact := range format.Facts {
 		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], claims: claimsOf(fact.Name)}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
@@ -82,7 +82,7 @@ func differencesFrom(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister
 }
 
 // materialDifferences compares jewelry or metal. What only the ledger knows, perhaps from later evidence, is no difference.
-func materialDifferences(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
+func materialDifferences(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	if was, now := weightOfOne(goods), weightOfOne(row.Register); now != 0 && was != now {
 		d := Difference{Field: fieldWeight, Now: vocabulary.Format(now, custodyv1.Unit_UNIT_GRAM)}
 		if was != 0 {
@@ -110,7 +110,7 @@ func materialDifferences(row *stocklist.Row, k *known, goods *custodyv1.ItemRegi
 }
 
 // priceFor returns a row's price for another number of equal pieces.
-func priceFor(text string, row *stocklist.Row, count uint32) string {
+func priceFor(text string, row *readout.Row, count uint32) string {
 	listed := max(row.Register.Count, 1)
 	if count == listed || !format.IsJewelryOrMetal(row.Register) {
 		return text
@@ -134,7 +134,7 @@ type Shortfall struct {
 }
 
 // shortfall returns nil unless the row is the known parcel with fewer stones and less weight.
-func shortfall(row *stocklist.Row, k *known, found []Difference) *Shortfall {
+func shortfall(row *readout.Row, k *known, found []Difference) *Shortfall {
 	was := k.goods()
 	count := max(row.Register.Count, 1)
 	mass := row.Register.Mass.GetMicrograms()

@@ -3,7 +3,7 @@ package stockimport
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -70,7 +70,7 @@ func (x *index) addEarlierParcels(b *book.Book) error {
 }
 
 // differences compares a row with its item. What the item had until a fix is marked, so that no import brings it back.
-func differences(row *stocklist.Row, k *known) []Difference {
+func differences(row *readout.Row, k *known) []Difference {
 	found := differencesFrom(row, k, k.goods())
 	outdated := slices.Clone(k.wrong)
 	for _, parcel := range k.earlierParcels {
@@ -97,7 +97,7 @@ func differences(row *stocklist.Row, k *known) []Difference {
 }
 
 // wasFixedFrom reports whether any delivery was registered as a row has it, and fixed since.
-func (l *lot) wasFixedFrom(row *stocklist.Row) bool {
+func (l *lot) wasFixedFrom(row *readout.Row) bool {
 	return slices.ContainsFunc(l.items, func(k *known) bool {
 		return k.wrong != nil && slices.ContainsFunc(differences(row, k), func(d Difference) bool { return d.Fixed })
 	})

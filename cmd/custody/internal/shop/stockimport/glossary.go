@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -48,14 +48,14 @@ func (g Glossary) Set(changes ...Word) error {
 	}
 	meanings := map[string]string{}
 	for _, w := range changes {
-		word, meaning := stocklist.OwnWord(w.Word), words.OneLine(w.Meaning)
+		word, meaning := dialog.OwnWord(w.Word), words.OneLine(w.Meaning)
 		switch {
 		case meaning == "" && before[word] == "":
 			return fault.New(fault.Invalid, "word", "%.40q is not one of your words; to add it, say what it stands for", w.Word)
 		case meaning != "" && parse.MayDefine(word) && !parse.IsUnknown(word):
 			return fault.New(fault.Invalid, "word", "what %q implies differs from list to list, so each import asks", word)
 		case meaning != "" && meaning != before[word]:
-			if err := stocklist.CheckWord(word, meaning); err != nil {
+			if err := dialog.CheckWord(word, meaning); err != nil {
 				return fault.New(fault.Invalid, "word", "%v", err)
 			}
 		}
@@ -68,7 +68,7 @@ func (g Glossary) Set(changes ...Word) error {
 // recallWords gives the file the shop's words, less any that a later release has come to understand.
 func (i *Import) recallWords() error {
 	meanings, err := i.book.Words()
-	maps.DeleteFunc(meanings, func(word, meaning string) bool { return stocklist.CheckWord(word, meaning) != nil })
+	maps.DeleteFunc(meanings, func(word, meaning string) bool { return dialog.CheckWord(word, meaning) != nil })
 	i.File.Saved.Words = meanings
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -64,11 +65,11 @@ func (r GridRow) shownSection() GridSection {
 }
 
 // Edited reports whether the shop has changed the materials.
-func (r GridRow) Edited() bool { return r.Answer != "" && r.Answer != stocklist.Confirmed }
+func (r GridRow) Edited() bool { return r.Answer != "" && r.Answer != dialog.Confirmed }
 
 // Text returns the materials in the shop's own words, if it has typed any.
 func (r GridRow) Text() string {
-	if stocklist.IsTyped(r.Answer) {
+	if dialog.IsTyped(r.Answer) {
 		return r.Answer
 	}
 	return r.Materials.Text
@@ -219,12 +220,12 @@ func (r GridRow) with(edit Edit) GridRow {
 	unedited := r.With("")
 	typed := answer
 	if asRead, _ := EditOf(unedited.Materials.Text).answer(); answer == asRead {
-		answer = stocklist.Confirmed
+		answer = dialog.Confirmed
 	}
 	entry := r.With(answer)
 	// The answer names the kind only where the materials alone give another, so that older releases can read most answers.
-	if edit.Kind != "" && entry.Kind != edit.Kind && stocklist.IsTyped(typed) {
-		entry = r.With(stocklist.WithKind(edit.Kind, typed))
+	if edit.Kind != "" && entry.Kind != edit.Kind && dialog.IsTyped(typed) {
+		entry = r.With(dialog.WithKind(edit.Kind, typed))
 	}
 	// A row may have a fault that no materials cure, such as its price.
 	if r.Rejection = ""; entry.Problem != "" && entry.Problem != unedited.Problem {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 )
 
 func must[T any](value T, err error) T {
@@ -21,8 +22,8 @@ func must[T any](value T, err error) T {
 // madeUp has two sure rows, and then a doubtful one.
 const madeUp = "SKU,Name,Qty\n007,14K gold diamond ring,1\n=A2,14K gold diamond ring,1\nA-3,14KY ZORP PENDANT,1\n"
 
-func read(list string, more stocklist.Answers) *stocklist.List {
-	answers := stocklist.Answers{"nature": "natural", "confirm": "all"}
+func read(list string, more dialog.Answers) *stocklist.List {
+	answers := dialog.Answers{"nature": "natural", "confirm": "all"}
 	maps.Copy(answers, more)
 	f := must(stocklist.Open("list.csv", []byte(list), nil))
 	f.Reviewed = true
@@ -67,8 +68,8 @@ func TestEditKeepsItsAmountsAndGrades(t *testing.T) {
 	var saved map[string]string
 	g := NewGrid(read(madeUp, nil), func(answers map[string]string) error { saved = answers; return nil })
 	row := g.Page("007", 1).Rows[0]
-	edit := Edit{Parts: []EditPart{{Material: "14K gold"}, {"diamond, color G", "0.50 ct", "Canada"}}, Kind: stocklist.Pieces}
-	edit.Amounts = stocklist.Amounts{GrossWeight: "3 g", Quantity: "2"}
+	edit := Edit{Parts: []EditPart{{Material: "14K gold"}, {"diamond, color G", "0.50 ct", "Canada"}}, Kind: dialog.Pieces}
+	edit.Amounts = dialog.Amounts{GrossWeight: "3 g", Quantity: "2"}
 	must(0, g.Apply(map[string]Edit{row.ID: edit}))
 
 	// The form shows the edit again, and saving that form changes nothing.
@@ -81,7 +82,7 @@ func TestEditKeepsItsAmountsAndGrades(t *testing.T) {
 	// The quantity holds until the list has another one.
 	for listed, want := range map[string]uint32{"1": 2, "5": 5} {
 		list := strings.Replace(madeUp, "ring,1", "ring,"+listed, 1)
-		rows := slices.Collect(read(list, stocklist.Answers{stocklist.RowPrefix + row.ID: answer, "quantity": "each"}).Rows())
+		rows := slices.Collect(read(list, dialog.Answers{dialog.RowPrefix + row.ID: answer, "quantity": "each"}).Rows())
 		got := rows[0].Register
 		if got.Count != want || got.Mass.GetMicrograms() != uint64(want)*3e6 || got.Bill[1].Description.GetColour() != "G" {
 			t.Errorf("%q with %s in the list: got %v", answer, listed, got)

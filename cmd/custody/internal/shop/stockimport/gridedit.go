@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -16,11 +16,11 @@ import (
 // Edit is a row's materials as a form has them.
 type Edit struct {
 	Parts []EditPart
-	stocklist.Amounts
+	dialog.Amounts
 	Open  bool // there may be other parts
 	Skip  bool
-	Kind  stocklist.RowKind // Pieces, Stones or Parcels; if it is empty, the materials decide
-	Reset bool              // back to what the list says
+	Kind  dialog.RowKind // Pieces, Stones or Parcels; if it is empty, the materials decide
+	Reset bool           // back to what the list says
 }
 
 // EditPart is one material.
@@ -33,8 +33,8 @@ var (
 
 // EditOf splits materials as stocklist writes them.
 func EditOf(text string) (e Edit) {
-	e.Kind, text = stocklist.CutKind(text)
-	e.Amounts, text = stocklist.CutAmounts(text)
+	e.Kind, text = dialog.CutKind(text)
+	e.Amounts, text = dialog.CutAmounts(text)
 	for part := range strings.SplitSeq(text, ";") {
 		p := EditPart{Material: words.OneLine(part)}
 		if m := originInPart.FindStringSubmatch(p.Material); m != nil {
@@ -62,7 +62,7 @@ func (r GridRow) Form() Edit {
 		return r.Draft
 	}
 	e := EditOf(r.Text())
-	e.Skip = r.Answer == stocklist.Skip
+	e.Skip = r.Answer == dialog.Skip
 	if slices.Contains(EditKinds, r.Kind) {
 		e.Kind = r.Kind
 	}
@@ -70,7 +70,7 @@ func (r GridRow) Form() Edit {
 }
 
 // EditKinds are what an edit can make of a row.
-var EditKinds = []stocklist.RowKind{stocklist.Pieces, stocklist.Stones, stocklist.Parcels}
+var EditKinds = []dialog.RowKind{dialog.Pieces, dialog.Stones, dialog.Parcels}
 
 // Digest differs between different edits.
 func (e Edit) Digest() string { return digest(fmt.Sprintf("%#v", e)) }
@@ -83,7 +83,7 @@ func (e Edit) answer() (string, error) {
 	case e.Reset:
 		return "", nil
 	case e.Skip:
-		return stocklist.Skip, nil
+		return dialog.Skip, nil
 	}
 	var parts []string
 	for _, p := range e.Parts {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -62,7 +63,7 @@ func WriteWorkbook(w io.Writer, l *stocklist.List) error {
 		if r.Edited() {
 			state = "edited"
 		}
-		if r.Answer == stocklist.Skip || r.Answer == loose {
+		if r.Answer == dialog.Skip || r.Answer == loose {
 			text = r.Answer
 		}
 		why := r.Problem
@@ -82,14 +83,14 @@ func columnOf(headers []string, header string) int {
 func IsWorkbook(headers []string) bool { return columnOf(headers, codeHeader) >= 0 }
 
 // ReadWorkbook returns the answers in a workbook, which may have been saved as text. An untouched row is confirmed.
-func ReadWorkbook(content []byte) (stocklist.Answers, error) {
+func ReadWorkbook(content []byte) (dialog.Answers, error) {
 	needed := []string{sourceHeader, materialsHeader, codeHeader}
 	known := func(header string) bool { return columnOf(needed, header) >= 0 }
 	sheets, err := sheet.Read(content, sheet.Format{}, known)
 	if err != nil {
 		return nil, err
 	}
-	answers := stocklist.Answers{}
+	answers := dialog.Answers{}
 	found := false
 	for _, s := range sheets {
 		header, _ := s.Header(known)
@@ -107,7 +108,7 @@ func ReadWorkbook(content []byte) (stocklist.Answers, error) {
 	return answers, nil
 }
 
-func readSheet(s *sheet.Sheet, header sheet.Row, answers stocklist.Answers) error {
+func readSheet(s *sheet.Sheet, header sheet.Row, answers dialog.Answers) error {
 	source := columnOf(header.Cells, sourceHeader)
 	materials := columnOf(header.Cells, materialsHeader)
 	code := columnOf(header.Cells, codeHeader)
@@ -125,11 +126,11 @@ func readSheet(s *sheet.Sheet, header sheet.Row, answers stocklist.Answers) erro
 		case text == "" || len(text) > textBytesMax:
 			return fmt.Errorf(`line %d: expected materials, %q or "skip"`, row.Line, parse.MoreParts)
 		case m[3] == digest(text):
-			text = stocklist.Confirmed
-		case !stocklist.IsTyped(strings.ToLower(text)):
+			text = dialog.Confirmed
+		case !dialog.IsTyped(strings.ToLower(text)):
 			text = strings.ToLower(text)
 		}
-		key := stocklist.RowPrefix + m[1]
+		key := dialog.RowPrefix + m[1]
 		if other := answers[key]; other != "" && other != text {
 			return fmt.Errorf("line %d repeats a row with other materials; delete one of the two", row.Line)
 		}

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -38,10 +40,10 @@ const (
 // ImportRequest is a stock list with what is known about it.
 type ImportRequest struct {
 	File         *stocklist.File
-	Answers      stocklist.Answers
+	Answers      dialog.Answers
 	SkipBadLines bool
 	// Purchase is what the caller will note for all rows. It serves only to recognize goods.
-	Purchase stocklist.Purchase
+	Purchase readout.Purchase
 	// Recall uses the answers for the last list with these headers. Set it only if somebody sees or has
 	// approved them: natural and laboratory-grown stock often come with the same headers.
 	Recall bool
@@ -50,7 +52,7 @@ type ImportRequest struct {
 	// IgnoreEdits reads the list without the saved answers for rows. Those do not need Recall.
 	IgnoreEdits bool
 	// Mapped are those of Answers that come from a saved file. Its corrections of groups hold for one list.
-	Mapped stocklist.Answers
+	Mapped dialog.Answers
 }
 
 // Import is a stock list on its way to the ledger. It is not safe for concurrent use.
@@ -108,9 +110,9 @@ func ReadImport(b *book.Book, r ImportRequest) (*Import, error) {
 		return nil, fault.New(fault.Invalid, "", "%s has the edits for a stock list; import that list by command, with this file as its edits", r.File.Name)
 	}
 	i := &Import{ImportRequest: r, book: b}
-	i.Answers = stocklist.Answers{}
+	i.Answers = dialog.Answers{}
 	maps.Copy(i.Answers, r.Answers)
-	i.asked = map[string]*stocklist.Question{}
+	i.asked = map[string]*dialog.Question{}
 	i.passed = map[string]bool{}
 	if err := i.recall(); err != nil {
 		return nil, err
@@ -136,10 +138,10 @@ func (i *Import) recall() error {
 		if last, err = i.book.Answers(i.recalled); err != nil {
 			return err
 		}
-		maps.DeleteFunc(last, func(key, _ string) bool { return stocklist.IsRowKey(key) || stocklist.NamesHeader(key) })
+		maps.DeleteFunc(last, func(key, _ string) bool { return dialog.IsRowKey(key) || stocklist.NamesHeader(key) })
 	}
 	if i.Attended {
-		delete(last, stocklist.KeyAcquired) // it changes from list to list
+		delete(last, dialog.KeyAcquired) // it changes from list to list
 	}
 	if i.Attended && i.Recall {
 		if i.WasUndone, err = i.book.IsLastImportUndone(i.recalled); err != nil {
@@ -155,12 +157,12 @@ func (i *Import) recall() error {
 	}
 	maps.Copy(recalled, last)
 	last = recalled
-	if i.Answers[stocklist.KeyMaterial]+i.Answers[stocklist.KeySpecies] != "" {
-		delete(last, stocklist.KeyMaterial)
-		delete(last, stocklist.KeySpecies)
+	if i.Answers[dialog.KeyMaterial]+i.Answers[dialog.KeySpecies] != "" {
+		delete(last, dialog.KeyMaterial)
+		delete(last, dialog.KeySpecies)
 	}
 	for _, key := range slices.Sorted(maps.Keys(last)) {
-		if _, stated := i.Answers[key]; stated || key == stocklist.KeySeparator {
+		if _, stated := i.Answers[key]; stated || key == dialog.KeySeparator {
 			continue
 		}
 		i.HasMemory = true
@@ -199,7 +201,7 @@ func (i *Import) remember() error {
 // read reads the list without those recalled answers that would overrule words they were not given for.
 func (i *Import) read() error {
 	list, err := i.File.Read(i.Answers)
-	if errors.Is(err, stocklist.ErrOtherHeaders) && slices.Contains(i.Remembered, stocklist.KeyHeaders) {
+	if errors.Is(err, dialog.ErrOtherHeaders) && slices.Contains(i.Remembered, dialog.KeyHeaders) {
 		i.forgetMapping()
 		return i.read()
 	}
@@ -207,7 +209,7 @@ func (i *Import) read() error {
 		return err
 	}
 	for key := range i.Answers {
-		if list.HasFollowed && stocklist.IsColumnKey(key) && i.Mapped[key] == "" && i.Mapped[stocklist.KeyHeaders] != "" {
+		if list.HasFollowed && dialog.IsColumnKey(key) && i.Mapped[key] == "" && i.Mapped[dialog.KeyHeaders] != "" {
 			return fault.New(fault.Invalid, "", "%s names a position, but the columns of %s have moved since its mapping was saved; "+
 				"name the column by its header instead", key, i.File.Name)
 		}
@@ -259,7 +261,7 @@ func (i *Import) Compare() (err error) {
 
 // ImportRow is a row as it would be registered.
 type ImportRow struct {
-	stocklist.Place
+	readout.Place
 	Stock string            `json:"stock,omitempty"`
 	Price string            `json:"price,omitempty"`
 	Goods map[string]string `json:"goods"`
@@ -279,7 +281,7 @@ type ImportRow struct {
 
 // RowDoubt is one reason why a row is doubtful, as a code and as a person reads it.
 type RowDoubt struct {
-	stocklist.MaterialDoubt
+	readout.MaterialDoubt
 	Text string `json:"text"`
 }
 
@@ -303,7 +305,7 @@ func firstOrigin(g *custodyv1.ItemRegister) *custodyv1.OriginComponent {
 // Rows returns the first good rows, up to limit.
 func (i *Import) Rows(limit int) []ImportRow { return importRows(i.List.Rows(), limit) }
 
-func importRows(all iter.Seq[*stocklist.Row], limit int) (rows []ImportRow) {
+func importRows(all iter.Seq[*readout.Row], limit int) (rows []ImportRow) {
 	for row := range all {
 		named := row.GemNames.Goods(row.Register)
 		shown := ImportRow{

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +28,7 @@ type Importer struct {
 	// OpeningsFile, if set, gets a copy of the openings.
 	OpeningsFile string
 	// Done, if set, is called for each row that is an item on the ledger, in no particular order.
-	Done func(row *stocklist.Row, item ledger.ItemID, isNew bool)
+	Done func(row *readout.Row, item ledger.ItemID, isNew bool)
 }
 
 // Result is what became of the rows.
@@ -48,7 +48,7 @@ type Result struct {
 
 // Uncorrected is a row whose correction is not possible.
 type Uncorrected struct {
-	stocklist.Place
+	readout.Place
 	Stock   string     `json:"stock,omitempty"`
 	Code    fault.Code `json:"code"`
 	Message string     `json:"message"`
@@ -56,7 +56,7 @@ type Uncorrected struct {
 
 // Refusal is a row that the ledger refused.
 type Refusal struct {
-	stocklist.Place
+	readout.Place
 	Stock    string        `json:"stock,omitempty"`
 	Reason   ledger.Reason `json:"reason"`
 	Sentence string        `json:"sentence"`
@@ -85,13 +85,13 @@ type batch struct {
 }
 
 type knownRow struct {
-	*stocklist.Row
+	*readout.Row
 	*match
 }
 
 // outgoing is a new row with its registration.
 type outgoing struct {
-	*stocklist.Row
+	*readout.Row
 	batch  *batch
 	event  ledger.SignedEvent
 	values []ledger.Opening // until the batch has them

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -68,7 +69,7 @@ func (s *shop) newBook() {
 
 func (s *shop) plan(content string) *Plan {
 	s.t.Helper()
-	answers := stocklist.Answers{stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD", stocklist.KeyConfirm: "all"}
+	answers := dialog.Answers{dialog.KeyNature: "natural", dialog.KeyCurrency: "USD", dialog.KeyConfirm: "all"}
 	file, err := stocklist.Open("made-up.csv", []byte(content), answers)
 	s.must(err)
 	list, err := file.Read(answers)

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -210,7 +211,7 @@ func (k *known) entry() Entry {
 
 // identity is what a row's reference is made of. It does not depend on the file, so the ledger
 // refuses the same stone from a second computer, or from a run that was killed a moment ago.
-func identity(row *stocklist.Row) string {
+func identity(row *readout.Row) string {
 	if row.Stock != "" {
 		return "stock\n" + row.Stock
 	}
@@ -234,7 +235,7 @@ func (x *index) reference(identity string, n uint32) ledger.Reference {
 }
 
 // numbered gives the items that have, or were registered under, a row's stock number.
-func (x *index) numbered(row *stocklist.Row, list *stocklist.List) (exact, similar []*known) {
+func (x *index) numbered(row *readout.Row, list *stocklist.List) (exact, similar []*known) {
 	if row.Stock == "" { // earlier versions knew such a row by file and line
 		line := binary.BigEndian.AppendUint64(append([]byte("row\n"), list.SHA256[:]...), uint64(row.Line))
 		if k := x.referenced(x.reference(string(line), 0)); k != nil {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -13,7 +13,7 @@ import (
 // invoice identifies a purchase by its number or, without one, by its supplier and day. It is zero if there is neither.
 type invoice struct{ number, supplier string }
 
-func invoiceOf(p stocklist.Purchase) invoice {
+func invoiceOf(p readout.Purchase) invoice {
 	in := invoice{parse.Key(p.Invoice), parse.Key(p.Supplier)}
 	if in.number != "" {
 		return in
@@ -34,12 +34,12 @@ func (k *known) invoice() invoice {
 	if k.purchase == nil {
 		return invoice{}
 	}
-	return invoiceOf(stocklist.Purchase{Supplier: k.purchase.Name, Invoice: k.purchase.Invoice, Day: k.purchase.At})
+	return invoiceOf(readout.Purchase{Supplier: k.purchase.Name, Invoice: k.purchase.Invoice, Day: k.purchase.At})
 }
 
 // invoiceOf returns that of a row. What was stated for the whole list comes first.
-func (p *Plan) invoiceOf(row *stocklist.Row) invoice {
-	return invoiceOf(stocklist.Purchase{
+func (p *Plan) invoiceOf(row *readout.Row) invoice {
+	return invoiceOf(readout.Purchase{
 		Supplier: cmp.Or(p.stated.Supplier, row.Purchase.Supplier), Invoice: cmp.Or(p.stated.Invoice, row.Purchase.Invoice),
 		Day: cmp.Or(p.stated.Day, row.Purchase.Day),
 	})

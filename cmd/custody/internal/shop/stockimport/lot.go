@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -22,7 +22,7 @@ import (
 // listing is what the book keeps of a row of jewelry or metal. It is noted on the item that the row made or matched,
 // and so ends when that item's registration is undone.
 type listing struct {
-	stocklist.Wording
+	readout.Wording
 	Purchase string `json:"purchase"` // a hash
 	Count    uint32 `json:"count"`
 	Source   string `json:"source"`
@@ -34,7 +34,7 @@ type listing struct {
 	delivery *known
 }
 
-func (p *Plan) listingOf(row *stocklist.Row) listing {
+func (p *Plan) listingOf(row *readout.Row) listing {
 	if !format.IsJewelryOrMetal(row.Register) {
 		return listing{}
 	}
@@ -110,7 +110,7 @@ func (l *lot) agreed(fits func(listing) bool) bool {
 	return l != nil && slices.ContainsFunc(l.listings, func(one listing) bool { return !one.Differs && fits(one) })
 }
 
-func (l *lot) hadWords(row *stocklist.Row) bool {
+func (l *lot) hadWords(row *readout.Row) bool {
 	return l.agreed(func(one listing) bool { return row.Wording.SameMaterials(one.Wording) })
 }
 
@@ -118,25 +118,25 @@ func (l *lot) hadWords(row *stocklist.Row) bool {
 const keptBytesMax = 200
 
 // isReworded reports whether a row has new words for its parts.
-func (l *lot) isReworded(row *stocklist.Row) bool {
+func (l *lot) isReworded(row *readout.Row) bool {
 	return l != nil && !l.hadWords(row) && (row.Wording.Edit != "" || !l.hadCells(row))
 }
 
 // isReanswered reports whether the same cells were ever listed with other answers.
-func (l *lot) isReanswered(row *stocklist.Row) bool {
+func (l *lot) isReanswered(row *readout.Row) bool {
 	return l != nil && slices.ContainsFunc(l.listings, func(one listing) bool {
 		return one.Goods == row.Wording.Goods && (one.Reanswered || !row.Wording.SameAnswers(one.Wording))
 	})
 }
 
 // hadCells is like hadWords, but ignores edits. Earlier versions kept no listings, only the cells.
-func (l *lot) hadCells(row *stocklist.Row) bool {
+func (l *lot) hadCells(row *readout.Row) bool {
 	if l.agreed(func(listing) bool { return true }) {
 		return l.agreed(func(one listing) bool { return one.Materials == row.Wording.Materials })
 	}
 	return slices.ContainsFunc(l.items, func(k *known) bool {
 		cells := k.cells()
-		return !slices.ContainsFunc(row.Materials.Source, func(c stocklist.SourceCell) bool {
+		return !slices.ContainsFunc(row.Materials.Source, func(c readout.SourceCell) bool {
 			return len(c.Text) < keptBytesMax && !slices.Contains(cells, c.Text)
 		})
 	})
@@ -155,7 +155,7 @@ func (k *known) cells() []string {
 
 // gather gives a matched row all items of its product that no other row has, and the one to compare it with:
 // the latest delivery in stock, unless the row fits an earlier one better.
-func gather(row *stocklist.Row, m *match) (stock []*known) {
+func gather(row *readout.Row, m *match) (stock []*known) {
 	first := m.item
 	if first.lot == nil {
 		return nil
@@ -190,7 +190,7 @@ func gather(row *stocklist.Row, m *match) (stock []*known) {
 	return stock
 }
 
-func purchaseDifferences(row *stocklist.Row, k *known) (found []Difference) {
+func purchaseDifferences(row *readout.Row, k *known) (found []Difference) {
 	if k.purchase == nil || k.purchase.WithMember() {
 		return nil
 	}
@@ -205,7 +205,7 @@ func purchaseDifferences(row *stocklist.Row, k *known) (found []Difference) {
 }
 
 // costDifferences compares the cost of all pieces that were bought, if the row's cell has changed.
-func costDifferences(row *stocklist.Row, k *known) []Difference {
+func costDifferences(row *readout.Row, k *known) []Difference {
 	if row.Purchase.Cost == "" || k.purchase == nil || k.purchase.WithMember() || k.State != book.InStock {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -38,7 +39,7 @@ type openRow struct {
 	price               string
 	count               uint32
 	invoice             invoice
-	piece               *stocklist.Row // only for jewelry or metal without a stock number
+	piece               *readout.Row // only for jewelry or metal without a stock number
 	hasStock, hasReport bool
 	// Items with its stock number, with another spelling of it, and with its report.
 	exact, similar, reported []*known

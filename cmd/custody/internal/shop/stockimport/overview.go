@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -16,7 +16,7 @@ func (i *Import) NewRows(limit int) []ImportRow {
 	if i.Plan.ToRegister() == 0 {
 		return nil
 	}
-	return importRows(func(yield func(*stocklist.Row) bool) {
+	return importRows(func(yield func(*readout.Row) bool) {
 		for row, m := range i.Plan.rows {
 			if m.change.delivers() {
 				whole := *row
@@ -54,7 +54,7 @@ func ChangedFields(changes []*Change) string {
 }
 
 // SplitAssumptions returns the assumptions that an answer would settle, and one line that names all others.
-func SplitAssumptions(p *stocklist.Preview) (open []stocklist.Assumption, others string) {
+func SplitAssumptions(p *readout.Preview) (open []readout.Assumption, others string) {
 	var values []string
 	for _, a := range p.Assumptions {
 		switch {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -31,7 +31,7 @@ var comparedValues = slices.Concat([]string{"material", "nature", "weight", "cou
 
 // comparison holds a row against a record, part by part.
 type comparison struct {
-	row      *stocklist.Row
+	row      *readout.Row
 	was, now typedgoods.Values
 	// reworded means that the row names its parts in other words than before, so that an omission counts.
 	reworded bool
@@ -42,7 +42,7 @@ type comparison struct {
 	fix   typedgoods.Values // turns the record into the row
 }
 
-func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, l *lot) *comparison {
+func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, l *lot) *comparison {
 	listed := row.Register
 	c := &comparison{
 		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
@@ -150,7 +150,7 @@ func (c *comparison) line(noun, own, listed string) {
 	for _, name := range comparedValues {
 		was, now := c.was[own+name], c.now[listed+name]
 		omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
-		isWithdrawn := c.reanswered && claimsOf(name) != stocklist.Claims{}
+		isWithdrawn := c.reanswered && claimsOf(name) != readout.Claims{}
 		isLeftOut := now == "" && !isWithdrawn && !c.doubts(name)
 		if was == now || isLeftOut || omitsOnlyFineness {
 			continue
@@ -166,7 +166,7 @@ func (c *comparison) line(noun, own, listed string) {
 
 // doubts reports whether new words cast doubt on a value that the row leaves unknown.
 func (c *comparison) doubts(name string) bool {
-	return c.reworded && slices.ContainsFunc(c.row.Materials.Doubts, func(d stocklist.MaterialDoubt) bool {
-		return d.Code == stocklist.UnclearNature && name == "nature" || d.Code == stocklist.UnclearAmount && (name == "count" || name == "weight")
+	return c.reworded && slices.ContainsFunc(c.row.Materials.Doubts, func(d readout.MaterialDoubt) bool {
+		return d.Code == readout.UnclearNature && name == "nature" || d.Code == readout.UnclearAmount && (name == "count" || name == "weight")
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -38,9 +39,9 @@ type Plan struct {
 
 	list    *stocklist.List
 	index   *index
-	stated  stocklist.Purchase // for all rows
-	invoice invoice            // that all rows are from, if the book knows any goods
-	matches []match            // by row; nil if nothing is known
+	stated  readout.Purchase // for all rows
+	invoice invoice          // that all rows are from, if the book knows any goods
+	matches []match          // by row; nil if nothing is known
 	kept    keptClaims
 }
 
@@ -53,7 +54,7 @@ type Entry struct {
 
 // Change is a row beside the item that it is, or may be.
 type Change struct {
-	stocklist.Place
+	readout.Place
 	Entry
 	Differences []Difference `json:"differences"`
 	// Doubt says why the row may be another stone. Nothing is done with it without a Decision.
@@ -75,7 +76,7 @@ type Change struct {
 	usual []Choice // those that a choice for all rows applies to
 	onTop []Choice // those that would be usual but for the invoice
 	fix   typedgoods.Values
-	row   *stocklist.Row
+	row   *readout.Row
 	match *match
 }
 
@@ -130,7 +131,7 @@ func (p *Plan) ToRegister() int {
 }
 
 // NewRows yields the rows that ToRegister counts.
-func (p *Plan) NewRows(yield func(*stocklist.Row) bool) {
+func (p *Plan) NewRows(yield func(*readout.Row) bool) {
 	for row, m := range p.rows {
 		if (m.item == nil || m.change.registers()) && !yield(row) {
 			return
@@ -168,10 +169,10 @@ func (p *Plan) applies(c *Change, update Update) bool {
 // first. The key's reference secret finds stock numbers that another computer registered;
 // without it the plan is good for a look only.
 func Compare(list *stocklist.List, b *book.Book, secret []byte) (*Plan, error) {
-	return compareStated(list, b, secret, stocklist.Purchase{})
+	return compareStated(list, b, secret, readout.Purchase{})
 }
 
-func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated stocklist.Purchase) (*Plan, error) {
+func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated readout.Purchase) (*Plan, error) {
 	x, err := newIndex(b, secret)
 	if err != nil {
 		return nil, err
@@ -235,7 +236,7 @@ func (p *Plan) findGone(layouts map[string]bool) {
 	}
 }
 
-func (p *Plan) rows(yield func(*stocklist.Row, *match) bool) {
+func (p *Plan) rows(yield func(*readout.Row, *match) bool) {
 	n := 0
 	for row := range p.list.Rows() {
 		m := &match{}
@@ -248,7 +249,7 @@ func (p *Plan) rows(yield func(*stocklist.Row, *match) bool) {
 	}
 }
 
-func (p *Plan) compare(row *stocklist.Row, m *match) {
+func (p *Plan) compare(row *readout.Row, m *match) {
 	var stock []*known
 	if m.by != byTakenReport {
 		stock = gather(row, m)
@@ -316,7 +317,7 @@ func (p *Plan) countUnchanged(k *known) {
 }
 
 // differencesSince omits the differences of cells that have not changed, and reports whether the record contradicts those.
-func (p *Plan) differencesSince(row *stocklist.Row, k *known) (found []Difference, contradicted bool) {
+func (p *Plan) differencesSince(row *readout.Row, k *known) (found []Difference, contradicted bool) {
 	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
 	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
 	// Release 0.6.0 did not note the answers about cells, so the same cells may have been read otherwise.

@@ -3,7 +3,7 @@ package stockimport
 import (
 	"maps"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
@@ -12,18 +12,18 @@ const appliedSuffix = " applied"
 
 // recallRows gives the file the saved answers for rows, and takes those for groups out of last.
 func (i *Import) recallRows(last map[string]string) error {
-	saved := stocklist.Saved{Groups: stocklist.Answers{}, Imported: map[[2]string]bool{}}
+	saved := dialog.Saved{Groups: dialog.Answers{}, Imported: map[[2]string]bool{}}
 	applied, err := i.book.Answers(i.File.Layout + appliedSuffix)
 	if err != nil {
 		return err
 	}
 	for key, answer := range i.Mapped {
-		if stocklist.IsRowKey(key) && stocklist.IsTyped(answer) && (last[key] == answer || applied[key] == answer) {
+		if dialog.IsRowKey(key) && dialog.IsTyped(answer) && (last[key] == answer || applied[key] == answer) {
 			delete(i.Answers, key) // it has its rows
 		}
 	}
 	for key, answer := range last {
-		if stocklist.IsRowKey(key) {
+		if dialog.IsRowKey(key) {
 			saved.Groups[key] = answer
 			delete(last, key)
 		}
@@ -56,7 +56,7 @@ func (i *Import) rememberRows() error {
 	corrections := map[string]string{}
 	for _, answers := range []map[string]string{applied, l.Saved.Groups, i.Answers} {
 		for key, answer := range answers {
-			if stocklist.IsRowKey(key) && stocklist.IsTyped(answer) {
+			if dialog.IsRowKey(key) && dialog.IsTyped(answer) {
 				corrections[key] = answer
 			}
 		}
@@ -66,7 +66,7 @@ func (i *Import) rememberRows() error {
 	}
 	rows := maps.Clone(l.RowAnswers)
 	for _, id := range l.Accepted {
-		rows[id] = stocklist.Confirmed
+		rows[id] = dialog.Confirmed
 	}
 	maps.DeleteFunc(rows, func(id, answer string) bool { return l.Saved.Rows[id] == answer })
 	if err != nil {
@@ -76,20 +76,20 @@ func (i *Import) rememberRows() error {
 }
 
 // generalAnswers returns the answers that are about no particular rows.
-func (i *Import) generalAnswers() stocklist.Answers {
+func (i *Import) generalAnswers() dialog.Answers {
 	answers := maps.Clone(i.Answers)
-	maps.DeleteFunc(answers, func(key, _ string) bool { return stocklist.IsRowKey(key) })
+	maps.DeleteFunc(answers, func(key, _ string) bool { return dialog.IsRowKey(key) })
 	return answers
 }
 
 // Mapping returns the answers for later use, with those about materials tied to their rows.
-func (i *Import) Mapping() stocklist.Answers {
+func (i *Import) Mapping() dialog.Answers {
 	if i.List.Preview.Blocked { // no row has been answered
 		return i.Answers
 	}
 	answers := i.generalAnswers()
 	for id, answer := range i.List.RowAnswers {
-		answers[stocklist.RowPrefix+id] = answer
+		answers[dialog.RowPrefix+id] = answer
 	}
 	return answers
 }

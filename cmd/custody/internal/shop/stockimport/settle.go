@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -60,7 +60,7 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 	return cmp.Or(err, noteErr)
 }
 
-func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {
+func notePurchase(t *book.Tx, item ledger.ItemID, p readout.Purchase) {
 	if p.Supplier+p.Invoice+p.Cost != "" || !p.Day.IsZero() {
 		t.AddPurchase(book.Trade{Item: item, Name: p.Supplier, Invoice: p.Invoice, Price: money.Stored(p.Cost), At: p.Day})
 	}
@@ -69,7 +69,7 @@ func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {
 	}
 }
 
-func (r *run) done(row *stocklist.Row, item ledger.ItemID, isNew bool) {
+func (r *run) done(row *readout.Row, item ledger.ItemID, isNew bool) {
 	if r.Done != nil {
 		r.Done(row, item, isNew)
 	}
@@ -77,7 +77,7 @@ func (r *run) done(row *stocklist.Row, item ledger.ItemID, isNew bool) {
 
 // refuse notes a refusal. It gives it back if it is about the key, the party, the ledger or
 // the clock, so that every other row would be refused too.
-func (r *run) refuse(row *stocklist.Row, refused *client.Refused) error {
+func (r *run) refuse(row *readout.Row, refused *client.Refused) error {
 	sentence := cmp.Or(words.Sentence(refused.Reason), "The ledger refused the event.")
 	r.result.Refused = append(r.result.Refused, Refusal{row.Place, row.Stock, refused.Reason, sentence, refused.Message})
 	switch refused.Reason {

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -106,7 +106,7 @@ func (r *run) signRow(out *outgoing) (err error) {
 }
 
 // freeReference gives the first reference of a row's identity that no item has.
-func (r *run) freeReference(row *stocklist.Row) ledger.Reference {
+func (r *run) freeReference(row *readout.Row) ledger.Reference {
 	id := identity(row)
 	first := r.index.reference(id, 0)
 	reference, n := first, r.equalCount[first]
@@ -124,7 +124,7 @@ func (r *run) freeReference(row *stocklist.Row) ledger.Reference {
 	return reference
 }
 
-func (p *Plan) private(row *stocklist.Row) book.Private {
+func (p *Plan) private(row *readout.Row) book.Private {
 	cells := row.Details
 	if names := row.GemNames.String(); names != "" {
 		cells = map[string]string{}

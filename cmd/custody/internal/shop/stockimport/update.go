@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -44,7 +44,7 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 		if l, isNews := r.newListing(row, differs); isNews {
 			listings[row.item.ID] = l
 		}
-		if row.Purchase != (stocklist.Purchase{}) && row.open == 0 && row.item.purchase == nil {
+		if row.Purchase != (readout.Purchase{}) && row.open == 0 && row.item.purchase == nil {
 			bought = append(bought, row)
 			edited = append(edited, cmp.Or(row.item.delivery, row.item).ID)
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -25,7 +25,7 @@ func (s *Service) WarnOfListed(i *Import) error {
 // those that may be goods which left with bad news. Each check reads the list again, so it runs only if it can apply.
 func (s *Service) warnOfBadNews(i *Import, watch stock.Watch) error {
 	p := i.List.Preview
-	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool {
+	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *readout.Warning) bool {
 		return w.Code == stock.GoodsListed || w.Code == transfer.MayHaveComeBack
 	})
 	if err := s.warnOfLookalikes(i); err != nil {
@@ -34,7 +34,7 @@ func (s *Service) warnOfBadNews(i *Import, watch stock.Watch) error {
 	if !watch.Mentions(i.List.Stated) {
 		return nil
 	}
-	return i.warnOfNewRows(stock.GoodsListed, func(row *stocklist.Row) (string, error) { return watch.Registration(row.Register) })
+	return i.warnOfNewRows(stock.GoodsListed, func(row *readout.Row) (string, error) { return watch.Registration(row.Register) })
 }
 
 func (s *Service) warnOfLookalikes(i *Import) error {
@@ -46,15 +46,15 @@ func (s *Service) warnOfLookalikes(i *Import) error {
 	if err != nil || !mayApply {
 		return err
 	}
-	return i.warnOfNewRows(transfer.MayHaveComeBack, func(row *stocklist.Row) (string, error) {
+	return i.warnOfNewRows(transfer.MayHaveComeBack, func(row *readout.Row) (string, error) {
 		return lookalikes.Warning(cmp.Or(i.Purchase.Supplier, row.Purchase.Supplier), row.Register)
 	})
 }
 
 // warnOfNewRows puts one warning before the others for each text that check returns for a new row.
-func (i *Import) warnOfNewRows(code fault.Code, check func(*stocklist.Row) (string, error)) error {
+func (i *Import) warnOfNewRows(code fault.Code, check func(*readout.Row) (string, error)) error {
 	const examplesMax = 5
-	var found []*stocklist.Warning
+	var found []*readout.Warning
 	for row := range i.Plan.NewRows {
 		text, err := check(row)
 		if err != nil {
@@ -63,12 +63,12 @@ func (i *Import) warnOfNewRows(code fault.Code, check func(*stocklist.Row) (stri
 		if text = strings.TrimSuffix(text, "."); text == "" {
 			continue
 		}
-		at := slices.IndexFunc(found, func(w *stocklist.Warning) bool { return w.Text == text })
+		at := slices.IndexFunc(found, func(w *readout.Warning) bool { return w.Text == text })
 		if at < 0 {
-			at, found = len(found), append(found, &stocklist.Warning{Code: code, Text: text})
+			at, found = len(found), append(found, &readout.Warning{Code: code, Text: text})
 		}
 		if found[at].Count++; found[at].Count <= examplesMax {
-			found[at].Examples = append(found[at].Examples, stocklist.Example{Place: row.Place, Found: row.Stock})
+			found[at].Examples = append(found[at].Examples, readout.Example{Place: row.Place, Found: row.Stock})
 		}
 	}
 	i.List.Preview.Warnings = slices.Insert(i.List.Preview.Warnings, 0, found...)
@@ -89,8 +89,8 @@ func (s *Service) warnOfVoided(i *Import) error {
 			continue
 		}
 		i.Voided = append(i.Voided, text)
-		if !slices.ContainsFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Text == text }) {
-			p.Warnings = append(p.Warnings, &stocklist.Warning{Text: text, Count: 1})
+		if !slices.ContainsFunc(p.Warnings, func(w *readout.Warning) bool { return w.Text == text }) {
+			p.Warnings = append(p.Warnings, &readout.Warning{Text: text, Count: 1})
 		}
 	}
 	return err

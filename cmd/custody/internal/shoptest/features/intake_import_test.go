@@ -8,6 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -57,7 +59,7 @@ func TestImportCountsItsProgress(t *testing.T) {
 	var m meter.Meter
 	var counts []int
 	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
-	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, stockimport.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, stockimport.ImportOptions{OnRow: func(*readout.Row, ledger.ItemID) {
 		counts = append(counts, m.Read().Done, m.Read().Total)
 	}}))
 	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {
@@ -82,7 +84,7 @@ func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
 	if !Must(first.ProposeMapping()) {
 		t.Error("the columns need no confirmation")
 	}
-	Must(0, first.Change(stocklist.Answers{stocklist.UnitKey(4): "pt", stocklist.MeaningKey(5): "origin"}))
+	Must(0, first.Change(dialog.Answers{dialog.UnitKey(4): "pt", dialog.MeaningKey(5): "origin"}))
 	Must(0, s.Intake.PlanImport(t.Context(), first, stockimport.ImportOptions{}))
 	Must(s.Intake.CommitImport(t.Context(), first, stockimport.ImportOptions{}))
 	if kept := Must(s.Book.Answers(layout)); !maps.Equal(kept, older) {

@@ -21,6 +21,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -58,8 +60,8 @@ func newStore(t *testing.T, rules func(*ledger.Genesis)) store {
 
 func (s store) plan(list string) *stockimport.Import { return s.planWith(list, nil) }
 
-func (s store) planWith(list string, further stocklist.Answers) *stockimport.Import {
-	answers := stocklist.Answers{stocklist.KeyConfirm: "all", stocklist.KeyQuantity: "each", stocklist.KeyNature: "natural"}
+func (s store) planWith(list string, further dialog.Answers) *stockimport.Import {
+	answers := dialog.Answers{dialog.KeyConfirm: "all", dialog.KeyQuantity: "each", dialog.KeyNature: "natural"}
 	maps.Copy(answers, further)
 	file := Must(stocklist.Open("made-up.csv", []byte(list), answers))
 	i := Must(stockimport.ReadImport(s.Fresh().Book, stockimport.ImportRequest{File: file, Answers: answers, Attended: true}))
@@ -270,7 +272,7 @@ func TestOnlyANewEditIsADifference(t *testing.T) {
 	const list = "SKU,Name,Qty\nP-1,Sterling silver ring,1\n"
 	edited := func(materials string) *stockimport.Import {
 		i := s.plan(list)
-		Must(0, i.Apply(stocklist.Remedy{Key: "confirm:P-1", Value: materials}))
+		Must(0, i.Apply(readout.Remedy{Key: "confirm:P-1", Value: materials}))
 		return Must(i, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
 	}
 	Must(s.Intake.CommitImport(t.Context(), edited("gold 750"), stockimport.ImportOptions{}))
@@ -283,27 +285,27 @@ func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
 	const list = "SKU,Name,Metal,Stone,Carat,Origin\nO-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
 	answered := func(key, value string) *stockimport.Import {
 		i := s.plan(list)
-		Must(0, i.Apply(stocklist.Remedy{Key: key, Value: value}))
+		Must(0, i.Apply(readout.Remedy{Key: key, Value: value}))
 		return Must(i, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
 	}
 	s.imports(list)
 	WantEqual(t, "the same answers", s.differences(list), "")
-	WantEqual(t, "a treatment for the new rows of a list", len(answered(stocklist.KeyListTreatment, "heated").Plan.Changed), 0)
+	WantEqual(t, "a treatment for the new rows of a list", len(answered(dialog.KeyListTreatment, "heated").Plan.Changed), 0)
 	WantEqual(t, "an answer about a cell that the row lacks", len(answered("origin:Ceylon", "Sri Lanka").Plan.Changed), 0)
-	changed := answered(stocklist.KeyOrigin, "mined").Plan.Changed
+	changed := answered(dialog.KeyOrigin, "mined").Plan.Changed
 	WantEqual(t, "changed rows", len(changed), 1)
 	WantEqual(t, "a correction is offered", slices.Contains(changed[0].Choices, stockimport.Correction), true)
 }
 
 func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None,20\n"
-	for value, withdrawal := range map[string]stocklist.Remedy{
-		"2.origin":     {Key: stocklist.KeyOrigin, Value: "made-in"},
+	for value, withdrawal := range map[string]readout.Remedy{
+		"2.origin":     {Key: dialog.KeyOrigin, Value: "made-in"},
 		"2.treatments": {Key: "treatment:None", Value: "unknown"},
 	} {
 		t.Run(value, func(t *testing.T) {
 			s := newStore(t, ledgertest.OnVersion5)
-			imports := func(remedies []stocklist.Remedy, choices ...stockimport.Choice) (changed int) {
+			imports := func(remedies []readout.Remedy, choices ...stockimport.Choice) (changed int) {
 				i := s.plan(list)
 				for _, remedy := range remedies {
 					Must(0, i.Apply(remedy))
@@ -316,7 +318,7 @@ func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
 				return len(i.Plan.Changed)
 			}
 			recorded := func() string { return typedgoods.ValuesOf(s.item("C-1").Raw().Goods)[value] }
-			claims := []stocklist.Remedy{{Key: stocklist.KeyOrigin, Value: "mined"}, {Key: "treatment:None", Value: "untreated"}}
+			claims := []readout.Remedy{{Key: dialog.KeyOrigin, Value: "mined"}, {Key: "treatment:None", Value: "untreated"}}
 			imports(claims)
 			WantEqual(t, "the claim is recorded", recorded() != "", true)
 			s.order(1, 3)
@@ -339,7 +341,7 @@ func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
 }
 
 // importsWith imports a list with some answers, takes every usual correction, and returns the plan's import.
-func (s store) importsWith(list string, answers stocklist.Answers) *stockimport.Import {
+func (s store) importsWith(list string, answers dialog.Answers) *stockimport.Import {
 	i := s.planWith(list, answers)
 	i.Plan.ChooseForAll(stockimport.Correction)
 	Must(s.Intake.PlanCorrections(s.t.Context(), i))
@@ -374,13 +376,13 @@ func TestImportNamesTheClaimsThatItKeeps(t *testing.T) {
 		stones = "SKU,Stone,Carat,Origin,Treatment\nC-1,Natural ruby,1.0,SL,None\nC-2,Natural ruby,1.5,Kenya,Heated\n"
 		rings  = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None\nC-2,Band,14K gold,,,,\n"
 	)
-	claims := stocklist.Answers{"origin:SL": "Sri Lanka", stocklist.KeyOrigin: "mined", "treatment:None": "untreated"}
+	claims := dialog.Answers{"origin:SL": "Sri Lanka", dialog.KeyOrigin: "mined", "treatment:None": "untreated"}
 	for name, c := range map[string]struct{ list, key, answer, want string }{
 		"a stone's origin":          {stones, "origin:SL", "unknown", "C-1"},
 		"a stone's treatment":       {stones, "treatment:None", "unknown", "C-1"},
 		"a column that is a note":   {stones, "column:origin", "note", "C-1C-2"},
-		"an ignored column":         {stones, "column:treatment", stocklist.LeftOut, "C-1C-2"},
-		"an older ring's origin":    {rings, stocklist.KeyOrigin, "made-in", "C-1"},
+		"an ignored column":         {stones, "column:treatment", dialog.LeftOut, "C-1C-2"},
+		"an older ring's origin":    {rings, dialog.KeyOrigin, "made-in", "C-1"},
 		"an older ring's treatment": {rings, "treatment:None", "unknown", "C-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -420,10 +422,10 @@ func TestLaterAnswerChangesARowOfTheLastRelease(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStore(t, ledgertest.OnVersion5)
-			s.importsWith(list, stocklist.Answers{stocklist.KeyOrigin: c.first})
+			s.importsWith(list, dialog.Answers{dialog.KeyOrigin: c.first})
 			s.forgetAnswers()
 			for _, answer := range c.later {
-				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, stocklist.Answers{stocklist.KeyOrigin: answer})), "")
+				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{dialog.KeyOrigin: answer})), "")
 			}
 			WantEqual(t, "the origin", typedgoods.ValuesOf(s.item("C-1").Raw().Goods)["2.origin"], c.want)
 		})

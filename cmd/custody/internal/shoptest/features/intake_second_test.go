@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
@@ -175,7 +175,7 @@ func TestInvoiceIsRecognized(t *testing.T) {
 	s := boughtStock(t)
 	for number, want := range map[string]int{"b 2": 0, "B-3": 1} {
 		i := s.plan("SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Chain,Sterling,6.0,25\n")
-		i.Purchase = stocklist.Purchase{Invoice: number}
+		i.Purchase = readout.Purchase{Invoice: number}
 		Must(0, i.Compare())
 		WantEqual(t, "keeps its purchase beside "+number, i.Plan.Changed[0].MayBeOtherPieces(), want == 1)
 		i.Plan.ChooseForAll(stockimport.Addition)

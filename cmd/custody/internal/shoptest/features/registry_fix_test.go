@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -290,7 +291,7 @@ func TestImportAfterAFix(t *testing.T) {
 		list := "SKU,Description,Qty,Metal\n" + c.number + ",Plain band,5,"
 		var item stock.Target
 		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), stockimport.ImportOptions{
-			OnRow: func(_ *stocklist.Row, id ledger.ItemID) { item.Item = id },
+			OnRow: func(_ *readout.Row, id ledger.ItemID) { item.Item = id },
 		}))
 		if c.sold {
 			s.Do(s.Fresh().Retail.PlanSale(t.Context(), item, retail.Sale{Count: 1}))

@@ -11,6 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
@@ -135,9 +137,9 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 
 // readList also compares the list with the book, for a dry run.
 func (c *call) readList(a *account.Account, in ImportRequest) (*stockimport.Import, error) {
-	answers := stocklist.Answers{}
+	answers := dialog.Answers{}
 	if maps.Copy(answers, in.Answers); in.ConfirmMaterials || c.shop.DryRun {
-		answers[stocklist.KeyConfirm] = "all"
+		answers[dialog.KeyConfirm] = "all"
 	}
 	if err := answers.Validate(); err != nil {
 		return nil, invalid("answers", err)
@@ -162,7 +164,7 @@ func (c *call) readList(a *account.Account, in ImportRequest) (*stockimport.Impo
 
 func (c *call) importWarnings(i *stockimport.Import) (all []business.Warning) {
 	for _, w := range i.List.Preview.Warnings {
-		places := mapped(w.Examples, func(e stocklist.Example) string { return e.Place.String() })
+		places := mapped(w.Examples, func(e readout.Example) string { return e.Place.String() })
 		all = append(all, business.Warning{Code: cmp.Or(w.Code, ListRemark), Routine: true, Message: w.Text + words.After("; see ", strings.Join(places, ", "))})
 	}
 	for _, text := range i.Voided {
@@ -177,18 +179,18 @@ func (c *call) importWarnings(i *stockimport.Import) (all []business.Warning) {
 func previewOf(i *stockimport.Import) ImportResult {
 	p := i.List.Preview
 	r := ImportResult{Lines: p.Lines, Skipped: p.Skipped, Complete: !p.Blocked}
-	questions := slices.Concat(p.Questions, mapped(p.Causes, func(c *stocklist.Cause) *stocklist.Question { return c.Question }))
-	r.Questions = mapped(slices.DeleteFunc(questions, (*stocklist.Question).IsProposal), func(q *stocklist.Question) Question {
+	questions := slices.Concat(p.Questions, mapped(p.Causes, func(c *readout.Cause) *dialog.Question { return c.Question }))
+	r.Questions = mapped(slices.DeleteFunc(questions, (*dialog.Question).IsProposal), func(q *dialog.Question) Question {
 		return Question{q.Key, q.Text, append([]string{}, q.Choices...), q.Open, q.Optional}
 	})
-	r.Proposals = mapped(p.Proposals, func(p *stocklist.Proposal) Proposal {
-		return Proposal{p.Key, p.Materials, p.Lines, mapped(p.Examples, func(e stocklist.Example) string { return e.Found })}
+	r.Proposals = mapped(p.Proposals, func(p *readout.Proposal) Proposal {
+		return Proposal{p.Key, p.Materials, p.Lines, mapped(p.Examples, func(e readout.Example) string { return e.Found })}
 	})
-	r.Assumptions = mapped(p.Assumptions, func(a stocklist.Assumption) string {
+	r.Assumptions = mapped(p.Assumptions, func(a readout.Assumption) string {
 		return fmt.Sprintf("%s: %s, for %s (%s)", a.About, a.Value, telling.Count(a.Lines, "line"), a.Why)
 	})
 	for _, bad := range p.Bad {
-		r.leaveOut(stocklist.Place{Sheet: bad.Sheet, Line: bad.Line}, "bad-line", bad.Error())
+		r.leaveOut(readout.Place{Sheet: bad.Sheet, Line: bad.Line}, "bad-line", bad.Error())
 	}
 	if i.Plan == nil {
 		return r
@@ -208,7 +210,7 @@ func previewOf(i *stockimport.Import) ImportResult {
 	return r
 }
 
-func (r *ImportResult) leaveOut(at stocklist.Place, why, text string) {
+func (r *ImportResult) leaveOut(at readout.Place, why, text string) {
 	if r.Complete = false; len(r.LeftOut) < leftOutMax {
 		r.LeftOut = append(r.LeftOut, LeftOut{at.Sheet, at.Line, why, text})
 	}

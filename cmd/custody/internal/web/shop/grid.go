@@ -8,7 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -21,7 +22,7 @@ import (
 // edit from an older tab is saved too.
 type gridPrompt struct {
 	*stockimport.Grid
-	*stocklist.Preview
+	*readout.Preview
 	File  string
 	Error string
 
@@ -107,7 +108,7 @@ type gridEntry struct {
 }
 
 // Kinds returns what the row can be made.
-func (gridEntry) Kinds() []stocklist.RowKind { return stockimport.EditKinds }
+func (gridEntry) Kinds() []dialog.RowKind { return stockimport.EditKinds }
 
 // markedCell is a source cell, split at its doubtful words.
 type markedCell struct {
@@ -126,7 +127,7 @@ const longCellBytes = 400
 
 var wordOrGap = lazyregexp.New(`[\pL\pN]+|[^\pL\pN]+`)
 
-func markDoubts(m stocklist.Materials) (cells []markedCell) {
+func markDoubts(m readout.Materials) (cells []markedCell) {
 	var doubtful []string
 	for _, d := range m.Doubts {
 		doubtful = append(doubtful, parse.Words(strings.Join(d.Words, " "))...)
@@ -169,8 +170,8 @@ func (v *visit) showGrid(job string, g *gridPrompt) error {
 func gridEdits(form url.Values) map[string]stockimport.Edit {
 	edits := map[string]stockimport.Edit{}
 	for _, id := range form["row"][:min(len(form["row"]), stockimport.GridPageRows)] {
-		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Kind: stocklist.RowKind(form.Get("kind-" + id))}
-		e.Amounts = stocklist.Amounts{GrossWeight: words.OneLine(form.Get("gross-" + id)), Quantity: words.OneLine(form.Get("quantity-" + id))}
+		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Kind: dialog.RowKind(form.Get("kind-" + id))}
+		e.Amounts = dialog.Amounts{GrossWeight: words.OneLine(form.Get("gross-" + id)), Quantity: words.OneLine(form.Get("quantity-" + id))}
 		for fields := range slices.Chunk(form["part-"+id], 3) {
 			fields = append(fields, "", "")
 			p := stockimport.EditPart{Material: words.OneLine(fields[0]), Weight: words.OneLine(fields[1]), Origin: words.OneLine(fields[2])}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -57,9 +58,9 @@ func importList(t *task) error {
 }
 
 func (t *task) readList() (*stockimport.Import, error) {
-	answers := stocklist.Answers{stocklist.KeyConfirm: "all"} // the grid shows the proposals
+	answers := dialog.Answers{dialog.KeyConfirm: "all"} // the grid shows the proposals
 	if how := t.Values["acquired"]; how != "" {
-		answers[stocklist.KeyAcquired] = how
+		answers[dialog.KeyAcquired] = how
 	}
 	file, err := stocklist.Open(t.Values["list"], t.Upload, answers)
 	if err != nil {
@@ -162,7 +163,7 @@ func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
 // planWithAcquisition adds the answer that came with the signature, and reports whether the plan is still the one shown.
 func (t *task) planWithAcquisition(i *stockimport.Import, how string) (isSame bool, err error) {
 	shown := i.Plan
-	if err := i.Change(stocklist.Answers{stocklist.KeyAcquired: how}); err != nil || how == "" || i.Refusal() != nil {
+	if err := i.Change(dialog.Answers{dialog.KeyAcquired: how}); err != nil || how == "" || i.Refusal() != nil {
 		return false, err
 	}
 	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil || !i.Plan.Adopt(shown) {

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -15,7 +16,7 @@ import (
 
 // askedCause is a question that stands above the rows that its answer settles.
 type askedCause struct {
-	*stocklist.Cause
+	*readout.Cause
 	OfSeveralWords bool
 	Chosen, Typed  string // the last answer
 	Error          string // why that was not understood
@@ -30,7 +31,7 @@ func (g *gridPrompt) addQuestions(i *stockimport.Import, rejected map[string]ask
 		}
 	}
 	for _, c := range i.RowQuestions() {
-		asked := askedCause{Cause: c.Cause, OfSeveralWords: len(stocklist.WordsOf(c.Key)) > 1, Typed: c.Text}
+		asked := askedCause{Cause: c.Cause, OfSeveralWords: len(dialog.WordsOf(c.Key)) > 1, Typed: c.Text}
 		if slices.Contains(c.Choices, c.Text) {
 			asked.Chosen, asked.Typed = c.Text, ""
 		}

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -18,14 +20,14 @@ import (
 
 // columnsPrompt is the first screen of an import: what the rows are, and what each column means.
 type columnsPrompt struct {
-	*stocklist.Preview
+	*readout.Preview
 	File   string
 	Error  string
 	Notice string
 	Known  bool // the list is an export of known software, whose columns are folded away
 
 	Kinds     []kindChoice
-	Rows      stocklist.RowKind
+	Rows      dialog.RowKind
 	Questions []askedField  // about no single column
 	Undecided []shownColumn // with questions
 	Bands     []columnBand
@@ -36,17 +38,17 @@ type columnsPrompt struct {
 
 	Trials, MoreTrials []stockimport.TrialRow
 	Outcome            string
-	Problems           site.Excerpt[*stocklist.Problem]
+	Problems           site.Excerpt[*readout.Problem]
 }
 
 type kindChoice struct {
-	Kind          stocklist.RowKind
+	Kind          dialog.RowKind
 	Title, Detail string
 }
 
 // askedField is a question with the answer that the form shows.
 type askedField struct {
-	*stocklist.Question
+	*dialog.Question
 	Answer string
 }
 
@@ -62,13 +64,13 @@ type columnBand struct {
 
 type shownColumn struct {
 	stocklist.MappedColumn
-	Menu      []stocklist.Section
+	Menu      []dialog.Section
 	Questions []askedField
 }
 
-var kindTitles = map[stocklist.RowKind]string{
-	stocklist.Pieces: "All finished pieces", stocklist.Stones: "All single stones", stocklist.Parcels: "All parcels",
-	stocklist.Metal: "All metal", stocklist.Mixed: "Mixed",
+var kindTitles = map[dialog.RowKind]string{
+	dialog.Pieces: "All finished pieces", dialog.Stones: "All single stones", dialog.Parcels: "All parcels",
+	dialog.Metal: "All metal", dialog.Mixed: "Mixed",
 }
 
 // confirmColumns shows the first screen until the person goes on, and no question is due.
@@ -80,12 +82,12 @@ func (t *task) confirmColumns(i *stockimport.Import) error {
 		if err != nil {
 			return err
 		}
-		shownHeaders := i.Answers[stocklist.KeyHeaders]
+		shownHeaders := i.Answers[dialog.KeyHeaders]
 		changes, invalid := changedAnswers(form)
 		switch err := errors.Join(invalid, i.Change(changes)); {
 		case err != nil:
 			problem = site.Sentence(err.Error())
-		case !form.Has("continue"), i.Answers[stocklist.KeyHeaders] != shownHeaders: // the columns of another sheet are unseen
+		case !form.Has("continue"), i.Answers[dialog.KeyHeaders] != shownHeaders: // the columns of another sheet are unseen
 		case slices.ContainsFunc(i.ListQuestions(), stockimport.ListQuestion.IsDue):
 			problem = "Answer the open questions under “Needs your decision” first."
 		default:
@@ -96,8 +98,8 @@ func (t *task) confirmColumns(i *stockimport.Import) error {
 
 // changedAnswers returns the valid fields of a form that differ from what it showed. A field is named by a prefix and
 // the key of its answer. Where several fields give one answer, a later prefix outranks an earlier one.
-func changedAnswers(form url.Values) (changes stocklist.Answers, invalid error) {
-	changes = stocklist.Answers{}
+func changedAnswers(form url.Values) (changes dialog.Answers, invalid error) {
+	changes = dialog.Answers{}
 	for _, prefix := range []string{"use-", "set-", "choice-", "typed-"} {
 		for _, name := range slices.Sorted(maps.Keys(form)) {
 			key, ok := strings.CutPrefix(name, prefix)
@@ -109,8 +111,8 @@ func changedAnswers(form url.Values) (changes stocklist.Answers, invalid error) 
 			if prefix == "use-" {
 				number, _ := strconv.Atoi(key)
 				meaning, group, _ := strings.Cut(value, "/")
-				changes[stocklist.MeaningKey(number)], changes[stocklist.GroupKey(number)] = meaning, group
-			} else if err := (stocklist.Answers{key: value}).Validate(); err != nil && value != "" {
+				changes[dialog.MeaningKey(number)], changes[dialog.GroupKey(number)] = meaning, group
+			} else if err := (dialog.Answers{key: value}).Validate(); err != nil && value != "" {
 				invalid = errors.Join(invalid, err)
 			} else {
 				changes[key] = value
@@ -140,7 +142,7 @@ func newColumnsPrompt(i *stockimport.Import) *columnsPrompt {
 	if l.Mapping == nil {
 		return p
 	}
-	fieldsOf := func(facts []*stocklist.Question) (fields []askedField) {
+	fieldsOf := func(facts []*dialog.Question) (fields []askedField) {
 		for _, q := range facts {
 			if !isAsked[q.Key] {
 				fields = append(fields, askedField{q, i.Answers[q.Key]})
@@ -158,9 +160,9 @@ func newColumnsPrompt(i *stockimport.Import) *columnsPrompt {
 
 func (p *columnsPrompt) addKinds(l *stocklist.List) {
 	p.Rows = l.Mapping.Rows
-	for _, kind := range stocklist.RowKinds {
+	for _, kind := range dialog.RowKinds {
 		detail := "Fits " + telling.Count(l.Tally.Looks[kind], "row")
-		if kind == stocklist.Mixed {
+		if kind == dialog.Mixed {
 			detail = "Decided row by row"
 		}
 		p.Kinds = append(p.Kinds, kindChoice{Kind: kind, Title: kindTitles[kind], Detail: detail})
@@ -171,14 +173,14 @@ func (p *columnsPrompt) addKinds(l *stocklist.List) {
 const menuGroupsMax = 24
 
 // addColumns sorts the columns by their section of the menu. Those with a question or without cells stand apart.
-func (p *columnsPrompt) addColumns(l *stocklist.List, questions map[int][]askedField, fieldsOf func([]*stocklist.Question) []askedField) {
+func (p *columnsPrompt) addColumns(l *stocklist.List, questions map[int][]askedField, fieldsOf func([]*dialog.Question) []askedField) {
 	menu := l.Mapping.Menu()
 
 	bands := make([]columnBand, len(menu))
 	counts := map[string]int{}
 	for _, c := range l.MappedColumns() {
 		shown := shownColumn{MappedColumn: c, Questions: questions[c.Number]}
-		own := slices.IndexFunc(menu, func(s stocklist.Section) bool { return s.Has(c.ColumnUse) })
+		own := slices.IndexFunc(menu, func(s dialog.Section) bool { return s.Has(c.ColumnUse) })
 		for at, s := range menu {
 			if s.Group == "" || max(at-own, own-at) <= menuGroupsMax/2 || len(menu) <= menuGroupsMax {
 				shown.Menu = append(shown.Menu, s)
@@ -196,12 +198,12 @@ func (p *columnsPrompt) addColumns(l *stocklist.List, questions map[int][]askedF
 		counts[c.Meaning]++
 		counts[""]++
 	}
-	notes, ignored := counts["note"], counts[stocklist.LeftOut]
+	notes, ignored := counts["note"], counts[dialog.LeftOut]
 	p.Counts = fmt.Sprintf("%s: %d read, %d kept as notes, %d ignored", telling.Count(counts[""], "column"), counts[""]-notes-ignored, notes, ignored)
 
 	for at, band := range bands {
 		if band.Title = menu[at].Title; menu[at].Group != "" {
-			band.Facts = fieldsOf(stocklist.FactsOfGroup(menu[at].Group))
+			band.Facts = fieldsOf(dialog.FactsOfGroup(menu[at].Group))
 		}
 		if band.Columns != nil {
 			p.Bands = append(p.Bands, band)

@@ -5,6 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -20,15 +22,15 @@ const (
 
 // importPreview is what a person reads before a list is signed. It does not change once it is shown.
 type importPreview struct {
-	*stocklist.Preview
+	*readout.Preview
 	File                string
 	Good                int
 	Rows, MoreRows      []stockimport.ImportRow // the new ones or, without a plan, any
 	AllRows             []stockimport.ImportRow // the first ones, unless all are new
 	Private             []string                // headers of the columns that stay off the ledger
 	Remembered, Dropped []string
-	Problems            site.Excerpt[*stocklist.Problem]
-	Remedies            []stocklist.Remedy
+	Problems            site.Excerpt[*readout.Problem]
+	Remedies            []readout.Remedy
 
 	Refusal     string // if set, there is no plan
 	MaySkip     bool
@@ -36,7 +38,7 @@ type importPreview struct {
 	HasMapping  bool
 	Kinds       string // such as "8 finished pieces, 6 single stones"
 	Doubtful    int
-	Acquisition *stocklist.Question // is answered with the signature
+	Acquisition *dialog.Question // is answered with the signature
 
 	ToRegister, Unchanged int
 	BookOnly              bool
@@ -47,7 +49,7 @@ type importPreview struct {
 	ChangeCount           int
 	ChangedFields         string
 	Corrections           *stockimport.Corrections
-	OpenAssumptions       []stocklist.Assumption
+	OpenAssumptions       []readout.Assumption
 	OtherAssumptions      string
 	Gone, Left            site.Excerpt[stockimport.Entry]
 	Updates               map[stockimport.Update]string // the question for each that is offered
@@ -101,7 +103,7 @@ func (p *importPreview) ToCorrect() int {
 // FoldsAnswers reports whether the remembered answers are too many for a line.
 func (p *importPreview) FoldsAnswers() bool { return len(p.Remembered) > answersUnfolded }
 
-func (p *importPreview) offer(r *stocklist.Remedy) {
+func (p *importPreview) offer(r *readout.Remedy) {
 	if r != nil && len(p.Remedies) < remediesMax && !slices.Contains(p.Remedies, *r) {
 		p.Remedies = append(p.Remedies, *r)
 	}
@@ -117,9 +119,9 @@ func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.Partial = i.Plan.Partial
 	p.OpenAssumptions, p.OtherAssumptions = stockimport.SplitAssumptions(p.Preview)
 	if p.Acquisition = i.AcquisitionQuestion(); p.Acquisition != nil {
-		p.Remedies = slices.DeleteFunc(p.Remedies, func(r stocklist.Remedy) bool { return r.Key == stocklist.KeyAcquired })
+		p.Remedies = slices.DeleteFunc(p.Remedies, func(r readout.Remedy) bool { return r.Key == dialog.KeyAcquired })
 	}
-	p.OpenAssumptions = slices.DeleteFunc(p.OpenAssumptions, func(a stocklist.Assumption) bool { return a.Question == p.Acquisition })
+	p.OpenAssumptions = slices.DeleteFunc(p.OpenAssumptions, func(a readout.Assumption) bool { return a.Question == p.Acquisition })
 	changed := slices.DeleteFunc(slices.Concat(i.Plan.Changes(), i.Plan.Outdated), func(c *stockimport.Change) bool {
 		return c.Decision == stockimport.Another
 	})

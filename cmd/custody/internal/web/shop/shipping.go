@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -144,7 +144,7 @@ func (row *shippingRow) read(kind shipping.ShipmentKind, currency string, locale
 // onlyCurrency returns that of the rows' asking prices, or "" unless they have exactly one.
 func onlyCurrency(rows []shippingRow) (currency string) {
 	for _, row := range rows {
-		own := money.Stored(strings.TrimSuffix(row.Price.String(), stocklist.AsListed)).Currency()
+		own := money.Stored(strings.TrimSuffix(row.Price.String(), dialog.AsListed)).Currency()
 		if own == "" {
 			continue
 		}

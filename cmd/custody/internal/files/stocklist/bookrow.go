@@ -1,0 +1,207 @@
+package stocklist
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/assemble"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// bookRow prepares a good row for the private book.
+type bookRow struct {
+	*draft.Reading
+	of *List
+}
+
+// withDetails gives the row with the cells that only the private book keeps.
+func (r bookRow) withDetails() *readout.Row {
+	_, acquired := r.Cell("acquired")
+	r.AcquisitionAssumed = acquired == "" && r.List.Answers[dialog.KeyAcquired] == ""
+	row := r.Row
+	row.Speaks = r.claimsInCells()
+	r.addListing(&row)
+	if item := r.ExportedCell("ledgeritem"); item != "" {
+		row.Item, _ = ledger.ParseItemID(item)
+	}
+	row.Details = map[string]string{}
+	for _, c := range r.Columns {
+		text := r.Cells.Cell(c.Index)
+		isLeftOut := text == "" || c.Ignored || r.Goods && len(text) > detailBytesMax
+		if isLeftOut {
+			continue
+		}
+		isKept := c.Plays(table.SourceMeanings...) || r.Goods && !r.IsExported() && !c.Means("stock", "customer") && !c.Means(dialog.PriceFields...) && text != row.Name
+		isMissingFromRecord := isKept || r.saysMoreThanRecord(c) || c.Field == nil || c.Means("status", "available", "sold", "owner", "note", "discount", "price-per-carat") ||
+			slices.Contains(r.Partly, c) || r.IsUnread(c) || c.Means("stones-per-carat", "quantity-unit")
+		if isMissingFromRecord {
+			key := strings.TrimSuffix(c.Text, dialog.AsListed)
+			if key == "" || row.Details[key] != "" {
+				key = strings.TrimSpace(fmt.Sprintf("%s column %d", key, c.Index+1))
+			}
+			row.Details[key] = text
+		}
+	}
+	if r.Goods {
+		r.of.misread.VouchFor(&row)
+		r.keepPlatings(&row)
+	}
+	return &row
+}
+
+// claimsInCells includes the cells that an answer has set aside, or whose column is now a note.
+func (r bookRow) claimsInCells() (found readout.Claims) {
+	for _, c := range r.Columns {
+		text := r.Cells.Cell(c.Index)
+		if text == "" {
+			continue
+		}
+		meanings := []string{c.Use.Meaning, c.OwnMeaning}
+		for _, answer := range r.of.cellAnswers {
+			if answer.concerns(c, text) {
+				meanings = append(meanings, answer.meaning)
+			}
+		}
+		found.Origin = found.Origin || terms.HasAnyOf(meanings, []string{"origin", "metal-origin", "cultivated", "made-in"})
+		found.Treatment = found.Treatment || slices.Contains(meanings, dialog.KeyTreatment)
+	}
+	return found
+}
+
+// cellAnswer is an answer that says how to read an origin or a treatment.
+type cellAnswer struct {
+	meaning string
+	subject string   // a cell's text, "MARK under HEADER" or "HEADER or HEADER", in lower case
+	headers []string // the subject, split at " or "
+	text    string   // the key and the answer
+}
+
+// aboutCells returns the answers about origins and treatments in cells. It leaves out an origin or treatment that was
+// stated for the whole list, since that is meant only for the list's new rows.
+func aboutCells(a dialog.Answers) []cellAnswer {
+	var found []cellAnswer
+	for key, answer := range a {
+		meaning, subject, isOfCell := strings.Cut(key, ":")
+		if isOfCell && slices.Contains([]string{"origin", "metal-origin", dialog.KeyTreatment}, meaning) {
+			subject = strings.ToLower(subject)
+			found = append(found, cellAnswer{meaning: meaning, subject: subject, headers: strings.Split(subject, " or "), text: key + "=" + answer})
+		}
+	}
+	return found
+}
+
+// concerns reports whether the answer may be about a filled cell.
+func (a cellAnswer) concerns(c *table.Column, text string) bool {
+	header := strings.ToLower(c.Name())
+	return strings.EqualFold(a.subject, text) || strings.HasSuffix(a.subject, " under "+header) || slices.Contains(a.headers, header)
+}
+
+// addListing gives a row of jewelry or metal its Wording, and names it by its description instead of its category.
+func (r bookRow) addListing(row *readout.Row) {
+	if !r.Goods {
+		return
+	}
+	row.Category = row.Name
+	row.Name = shownName(r.Reading)
+	var materials []string
+	goods := []string{r.List.Answers[dialog.KeyNature]}
+	answers := []string{r.List.Answers[dialog.KeyGemNature]}
+	if r.HasCell("origin") {
+		answers = append(answers, r.List.Answers[dialog.KeyOrigin])
+	}
+	columns := r.Columns
+	if !r.IsConfirmed {
+		columns = r.of.guesses[r.Table].Columns // the hashes in a book were made from these meanings
+	}
+	for _, c := range columns {
+		saysNothingOfGoods := c.Ignored || c.IsCharge || c.Field == nil && c.Plays("") || c.Means(dialog.PriceFields...) ||
+			c.Plays("stock", "quantity", "supplier", "supplier-stock", "invoice", "purchased", "cost") ||
+			c.Means("stock", "in-stock", "customer", "status", "available", "sold", "discount")
+		if saysNothingOfGoods {
+			continue
+		}
+		for _, cells := range append([]sheet.Row{r.Cells}, r.More...) {
+			text := cells.Cell(c.Index)
+			if text == "" {
+				continue
+			}
+			goods = append(goods, c.Role.Meaning+" "+text)
+			for _, answer := range r.of.cellAnswers {
+				if answer.concerns(c, text) {
+					answers = append(answers, answer.text)
+				}
+			}
+			if c.Plays("name", "kind", "description", "materials", "metal", "fineness", "stones", "nature") || c.Means("nature") {
+				materials = append(materials, text)
+			}
+		}
+	}
+	row.Wording = readout.Wording{Materials: readout.HashOfSet(materials), Goods: readout.HashOfSet(goods), Answers: readout.HashOfSet(answers)}
+	if dialog.IsTyped(r.Answer) {
+		row.Wording.Edit = readout.HashOfSet([]string{r.Answer})
+	} else if r.Spelled != nil {
+		row.Wording.Edit = readout.HashOfSet(r.Spelled)
+	}
+}
+
+// shownName returns what papers call the goods.
+func shownName(r *draft.Reading) string {
+	if !r.Goods || len(r.Labels("name")) > 0 {
+		return r.Name
+	}
+	if texts := r.Labels("description"); len(texts) > 0 && len(assemble.FirstLine(texts[0])) < terms.NameBytesMax {
+		return words.OneLine(assemble.FirstLine(texts[0]))
+	}
+	return r.Name
+}
+
+// saysMoreThanRecord reports whether a cell about the kind or treatment of loose stones has words that the record lacks.
+func (r bookRow) saysMoreThanRecord(c *table.Column) bool {
+	if !c.Means("species", "material", "kind", "treatment") {
+		return false
+	}
+	g := r.Register
+	recorded := words.Join(" ", words.InFull(g.Nature), words.Of(g.Material), g.Description.GetSpecies())
+	for _, code := range g.Treatments.GetCodes() {
+		recorded += " " + parse.TreatmentWords(code)
+	}
+	return slices.ContainsFunc(parse.Words(r.Cells.Cell(c.Index)), func(word string) bool { return !strings.Contains(recorded, word) })
+}
+
+// detailBytesMax keeps a web shop's sales talk out of the book.
+const detailBytesMax = 500
+
+// keepPlatings adds a detail with the platings that papers could not read from the row's name and other details.
+// Those come from an answer, from the shop's own abbreviation, or from a cell that is too long to keep.
+func (r bookRow) keepPlatings(row *readout.Row) {
+	platings := parse.Platings(format.PlatingKey, row.Plating)
+	for _, c := range r.Columns {
+		if r.SaysRhodium(c) { // any other plating has a line in the bill
+			platings = append(platings, custodyv1.Metal_METAL_RHODIUM)
+			break
+		}
+	}
+	if platings == nil {
+		return
+	}
+	readable := parse.Platings("", row.Name)
+	for header, text := range row.Details {
+		readable = append(readable, parse.Platings(header, text)...)
+	}
+	for _, metal := range platings {
+		if !slices.Contains(readable, metal) {
+			row.Details[format.PlatingKey] = words.Join(" and ", row.Details[format.PlatingKey], words.Of(metal))
+		}
+	}
+}

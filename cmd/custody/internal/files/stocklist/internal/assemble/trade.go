@@ -1,0 +1,158 @@
+package assemble
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// tradeReader reads what any goods cost, where they were bought and whose they are.
+type tradeReader struct{ *draft.Reading }
+
+// readPrice takes the total if the row has one. A price per carat is kept as one, not multiplied.
+func (r tradeReader) readPrice() {
+	for _, name := range dialog.PriceFields {
+		c, text := r.Cell(name)
+		if text == "" {
+			continue
+		}
+		cell, err := parse.Price(text, c.Style)
+		if !r.Accept(c, err) || cell.Cents == 0 {
+			continue
+		}
+		r.Price = money.New(cell.Cents, r.currency(c, cell.Sign)).String()
+		perCarat := float64(cell.Cents) / 100
+		switch {
+		case cell.PerCarat || name == "price-per-carat":
+			r.Price += string(money.PerCarat)
+		case r.PriceUnsure, r.PricedByUnit:
+			r.Price += dialog.AsListed
+		case r.Each:
+			r.Price += string(money.Each)
+		default:
+			perCarat *= parse.MicrogramsPerCarat / float64(max(r.Register.Mass.GetMicrograms(), 1))
+		}
+		if perCarat < diamondPriceMin && r.Register.Material == terms.Diamond {
+			r.Warn("a very low price for a diamond", fmt.Sprintf("%.2f per carat", perCarat))
+		}
+		return
+	}
+}
+
+// diamondPriceMin is the price per carat, in any currency, below which a decimal mark is likely misplaced.
+const diamondPriceMin = 20
+
+var askCurrency = &dialog.Question{Key: dialog.KeyCurrency, Text: "The list has prices without a currency. Which is it?", Choices: []string{"USD", "EUR", "INR", "HKD"}, Open: true}
+
+// currency gives the one that cell, row and header agree on, or else the dealer's answer.
+func (r tradeReader) currency(c *table.Column, sign string) string {
+	own, text := r.Cell("currency")
+	if text != "" && parse.Currencies(text) == nil {
+		r.Fail(own, "a currency such as USD")
+		return ""
+	}
+	var possible []string
+	for _, said := range []string{sign, text, c.Currency} {
+		codes := parse.Currencies(said)
+		if codes == nil {
+			continue
+		}
+		if possible == nil {
+			possible = codes
+		}
+		if possible = slices.DeleteFunc(possible, func(code string) bool { return !slices.Contains(codes, code) }); len(possible) == 0 {
+			r.Fail(c, "a price in "+strings.ToUpper(said)+", as the list says elsewhere")
+			return ""
+		}
+	}
+	answer := strings.ToUpper(r.List.Answers[dialog.KeyCurrency])
+	isOwnDollar := func() bool {
+		return answer == "" && slices.Contains(possible, "USD") && r.List.InDollars != nil && r.List.InDollars()
+	}
+	switch {
+	case len(possible) == 1:
+		if answer != "" && answer != possible[0] {
+			r.Warn("the list names another currency than "+answer+", and that one is kept", possible[0])
+		}
+		return possible[0]
+	case isOwnDollar():
+		return "USD"
+	case answer == "":
+		r.Blocking = append(r.Blocking, askCurrency)
+	case possible != nil && !slices.Contains(possible, answer):
+		r.Fail(c, "a price in "+answer+", or the three letters of its own currency")
+	default:
+		return answer
+	}
+	return ""
+}
+
+// checkOwnerHints asks about a cell that may say that the goods are sold or somebody else's.
+func (r tradeReader) checkOwnerHints() {
+	if r.IsExported() {
+		return
+	}
+	for _, c := range r.Columns {
+		text := r.Text(c)
+		isMereNumber := terms.IsPlainNumber(text) && (c.Field != nil || !c.Topics.Has(parse.Ownership))
+		needsNoCheck := text == "" || isMereNumber || len(text) >= terms.NameBytesMax || c.Ignored || c.Means("note", "status", "available", "sold", "owner", "stock")
+		if needsNoCheck {
+			continue
+		}
+		topics := r.CellTopics(c, text)
+		headerSaysNotOwned := func() bool {
+			return c.Field == nil && c.Role.Meaning == "" && c.Topics.Has(parse.Ownership) && r.HeaderTopics(c, text).Has(parse.Ownership)
+		}
+		switch {
+		case headerSaysNotOwned():
+			r.AskColumn(c, dialog.NotOwned)
+		case topics.Has(parse.Ownership), len(text) > 3 && saysNotStock(c, text):
+			r.Captions = append(r.Captions, table.Caption{Source: c.Name(), Text: words.OneLine(text), Topics: parse.Ownership})
+		}
+	}
+}
+
+func (r tradeReader) readPurchase() {
+	r.Purchase = readout.Purchase{Supplier: r.Label("supplier"), Invoice: r.Label("invoice"), SupplierStock: r.Label("supplier-stock")}
+	if c, text := r.RoleCell("purchased"); text != "" {
+		day, err := parse.Day(text, c.DayOrder)
+		if r.Purchase.Day = day; err != nil {
+			r.KeepPrivately(c, "not read as the day of purchase, which needs the form 2026-03-02")
+		}
+	}
+	// The cost of loose stones may be per carat.
+	if c, text := r.RoleCell("cost"); text != "" && r.Goods && !r.PricedByUnit {
+		cell, err := parse.Price(text, parse.Style{
+			Decimal: c.Decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.Decimal, parse.Point),
+		})
+		if err != nil || cell.PerCarat || cell.Cents == 0 {
+			return
+		}
+		cost := money.New(cell.Cents, r.currency(c, cell.Sign))
+		if r.Each {
+			cost = cost.Per(money.Each).Times(r.Register.Count)
+		}
+		r.Purchase.Cost, r.Purchase.CostColumn = cost.String(), strings.TrimSuffix(c.Text, dialog.AsListed)
+	}
+}
+
+// isName reports whether the ledger takes a text as the name of a mine or producer.
+func isName(text string) bool {
+	_, rejection := typedgoods.FormRejection(&custodyv1.ItemRegister{
+		Form: terms.Single, Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED,
+		Origin: []*custodyv1.OriginComponent{{Micrograms: 1, Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Mine: text}},
+	})
+	return text == "" || rejection == nil
+}

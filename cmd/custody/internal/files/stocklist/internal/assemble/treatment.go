@@ -1,0 +1,125 @@
+package assemble
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
+
+func (r looseReader) readTreatments() {
+	all := r.TreatmentsInAnswers()
+	for _, c := range r.ByField["treatment"] {
+		codes := r.treatmentsIn(c)
+		if r.Register.Nature == terms.LabGrown && (slices.Contains(codes, "HP") || slices.Contains(codes, "N")) {
+			r.KeepPrivately(c, "of a laboratory-grown stone, this may say how it was grown")
+			continue
+		}
+		all = append(all, codes...)
+	}
+	if r.Register.Material != terms.Diamond && r.Register.Nature != terms.LabGrown {
+		all = append(all, markedTreatments(r.Reading)...)
+	}
+	stated := all != nil
+	for _, c := range r.Captions {
+		if !stated && c.Topics.Has(parse.Treatment) && r.Register.Nature != terms.LabGrown {
+			key := c.Key(dialog.KeyTreatment)
+			answer := cmp.Or(r.List.Answers[key], r.List.Answers[dialog.KeyTreatment])
+			all = append(all, answeredTreatments(r.Reading, answer, key, "with "+c.String())...)
+		}
+	}
+	if len(all) > 0 {
+		slices.Sort(all)
+		r.Register.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(all, r.List.RulesVersion)}
+	}
+}
+
+// treatmentsIn reads a cell that names treatments, or that says yes to the one in its header.
+func (r looseReader) treatmentsIn(c *table.Column) []string {
+	text, _ := r.Raw(c)
+	yes, isFlag := parse.YesNo(text)
+	switch {
+	case !isFlag:
+		codes := r.wordIn(c, parse.Treatments)
+		isUnnamedTreatment := codes == "" && r.Register.Material == terms.Diamond && r.Register.Nature == terms.Natural && slices.Contains(r.Partly, c) &&
+			(terms.IsEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment))
+		if isUnnamedTreatment {
+			r.AskCell(c, "the treatment itself, such as filled or laser drilled", treatmentChoices...)
+		}
+		return strings.Fields(codes)
+	case yes == c.Topics.Has(parse.Affirms):
+		return nil
+	}
+	answer := c.Replaced[strings.ToLower(c.Name())]
+	if codes, err := parse.Treatments(strings.TrimSuffix(c.Text, "?")); err == nil && yes {
+		answer = cmp.Or(answer, codes)
+	}
+	r.Partly = append(r.Partly, c)
+	return answeredTreatments(r.Reading, answer, "treatment:"+c.Name(), fmt.Sprintf("with %s %s", c.Name(), terms.Quoted(text)))
+}
+
+// answeredTreatments returns the codes of an answer, and asks if there is none that can be read.
+func answeredTreatments(r *draft.Reading, answer, key, which string) []string {
+	if answer != "" && parse.Empty(answer) {
+		r.Warn("no treatment is recorded for the stones "+which, "")
+		if answer != "none" && !dialog.IsTyped(r.Answer) { // the ledger cannot say that stones are treated without saying how
+			r.Mark(readout.UnclearTreatment, "the stones "+which)
+		}
+		return nil
+	}
+	codes, err := parse.Treatments(answer)
+	if err != nil || codes == "" {
+		r.Blocking = append(r.Blocking, &dialog.Question{
+			Key:     key,
+			Text:    "What was done to the stones " + which + "?",
+			Choices: treatmentChoices,
+			Open:    true,
+		})
+	}
+	return strings.Fields(codes)
+}
+
+// treatmentMark captures one or two capitals that stand alone in a note, such as the H of "H, windowed".
+var treatmentMark = lazyregexp.New(`(?:^|[,;/(]) *([A-Z]{1,2}) *(?:$|[,;/)])`)
+
+// markedTreatments returns the codes that marks in the row's notes stand for. The row is doubtful until the shop has
+// said once what such a mark means. Call it only for stones whose grades have no letters.
+func markedTreatments(r *draft.Reading) (all []string) {
+	for _, c := range r.Columns {
+		if !c.IsRemark() && (c.Use.Meaning != "note" || !c.Topics.Has(parse.Treatment)) {
+			continue
+		}
+		for _, match := range treatmentMark.FindAllStringSubmatch(r.Cells.Cell(c.Index), -1) {
+			usual, err := parse.Treatments(match[1])
+			if err != nil || usual == "" {
+				continue
+			}
+			key := dialog.KeyTreatment + ":" + match[1] + " under " + strings.ToLower(c.Name())
+			answer := r.List.Answers[key]
+			codes, err := parse.Treatments(answer)
+			isAnswered := err == nil && codes != "" || answer != "" && parse.Empty(answer)
+			if isAnswered {
+				all = append(all, strings.Fields(codes)...)
+				continue
+			}
+			r.DoubtCell(readout.UnclearTreatment, c)
+			r.Questions = append(r.Questions, &dialog.Question{
+				Key: key, Text: fmt.Sprintf("What does %s mean in %s?", terms.Quoted(match[1]), c.Name()), Open: true, Optional: true,
+				Choices: []string{parse.TreatmentWords(usual), "none"}, Labels: map[string]string{"none": "it is no treatment"},
+			})
+		}
+	}
+	return all
+}

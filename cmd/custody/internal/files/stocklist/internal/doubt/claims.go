@@ -1,0 +1,138 @@
+package doubt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+)
+
+// checkClaims raises a doubt for every word that the finished bill does not account for.
+func (b billChecker) checkClaims() {
+	allWeighed := len(b.Stones) > 0 && !b.HasStone(func(s *draft.StoneLine) bool { return s.Micrograms == 0 && s.Material != terms.OtherMaterial })
+	mayBeNatural := b.HasStone(func(s *draft.StoneLine) bool { return s.Nature == 0 })
+	settled := b.IsSettledByColumns()
+	raise := func(code readout.DoubtCode, concerned []string, applies bool) {
+		if applies && len(concerned) > 0 {
+			b.Doubt(code, concerned...)
+		}
+	}
+	for _, k := range b.Claims {
+		if k.Rank == table.InAside {
+			b.checkAside(k)
+			continue
+		}
+		for _, word := range k.Unknown {
+			switch {
+			case k.Column.Plays("metal") && len(b.Metals) > 0 && len(b.Problems) == 0: // readMetals has understood it
+			case k.Rank == table.InColumn, b.Form == terms.Finished && slices.Contains(k.Suspect, word), mayBeNatural && slices.Contains(k.Brands, word):
+				b.Doubt(readout.UnknownWords, word)
+				b.Suspects = append(b.Suspects, word)
+			case b.MeantLoose && !terms.IsAbbreviation(word): // a loose stone has no further parts that the word could name
+			case !settled && !b.Prose.Boilerplate[k.Statement] && !b.isMakersName(word):
+				b.doubtWord(word)
+			}
+		}
+		raise(readout.Hedged, k.Hedged, k.Rank < table.InDescription || slices.ContainsFunc(k.Hedged, b.lacks))
+		raise(readout.UnnamedParts, b.ImpliedParts(k), true)
+		raise(readout.UnclearAmount, k.Amounts, k.Rank > table.InColumn && !allWeighed && slices.ContainsFunc(k.Amounts, b.isNoKarat))
+	}
+	raise(readout.UnnamedParts, []string{"watch"}, b.IsWatch())
+	raise(readout.MayBeColor, []string{"plating"}, !slices.ContainsFunc(b.Metals, func(m *draft.MetalLine) bool { return m.Plating }) &&
+		b.AnyClaim(func(k draft.Claim) bool {
+			return k.Rank < table.InAside && slices.Contains(k.Metals, parse.Alloy{Plating: true}) && len(k.Metals) < 3
+		}))
+	hasBody := b.AnyClaim(func(k draft.Claim) bool { return k.Rank < table.InAside && k.Metals != nil && !k.FittingOnly })
+	raise(readout.UnnamedParts, []string{"all but the clasp, hook or post"}, b.Form == terms.Finished && !hasBody && !settled &&
+		b.AnyClaim(func(k draft.Claim) bool { return k.FittingOnly && k.Rank < table.InAside }))
+	b.CheckNatures()
+}
+
+// doubtWord notes an unknown word. A ledger before rules version 3 has no open bills, so there the row is only marked.
+func (b billChecker) doubtWord(word string) {
+	if b.List.NeedVersion3 != nil && b.List.NeedVersion3() != nil {
+		b.Mark(readout.UnknownWords, word)
+	} else {
+		b.Doubt(readout.UnknownWords, word)
+	}
+}
+
+// isMakersName reports whether the row gives a word as its brand, collection or supplier too.
+func (b billChecker) isMakersName(word string) bool {
+	return slices.ContainsFunc(b.Columns, func(c *table.Column) bool {
+		return slices.Contains([]string{"brand", "vendor", "supplier", "designer", "maker", "collection"}, c.Key) &&
+			slices.Contains(parse.Words(b.Text(c)), word)
+	})
+}
+
+func (b billChecker) isNoKarat(amount string) bool {
+	fineness := parse.Karat(strings.TrimSuffix(amount, " ct"))
+	return fineness == 0 || !b.HasMetal(parse.Alloy{Metal: terms.Gold, Fineness: fineness})
+}
+
+// lacks reports whether a word is anything but a material of the bill.
+func (b billChecker) lacks(word string) bool {
+	if alloys := parse.MergeMetals(parse.Metals(word)); len(alloys) > 0 {
+		return !b.HasMetal(alloys[0])
+	}
+	if parse.Karat(word) != 0 || word == "ct" { // of "14ct gold"
+		return len(b.Metals) == 0
+	}
+	parts := parse.Stones(word)
+	return parts == nil || b.LinesOf(parts[0]) == nil
+}
+
+// checkAside holds tags, remarks and the like against the bill.
+func (b billChecker) checkAside(k draft.Claim) {
+	if slices.Contains(b.Prose.Dismissed, k.Column) {
+		return
+	}
+	isLook := terms.OfLooks.MatchString(k.Column.Key)
+	for _, a := range parse.MergeMetals(k.Metals) {
+		isRivalMetal := !b.HasMetal(a) && b.Form == terms.Finished && (!isLook || k.Column.Plays("color") && len(b.Metals) > 0 && b.Metals[0].Proposed)
+		if isRivalMetal {
+			b.Doubt(readout.Competing, terms.AlloyName(a))
+			b.NoteRival(k.Column)
+		}
+	}
+	for _, part := range k.Parts {
+		if !isLook && b.LinesOf(part) == nil {
+			b.Doubt(readout.Competing, terms.PartName(part))
+			b.NoteRival(k.Column)
+		}
+	}
+}
+
+// checkStyleNames marks a material that only the name of the piece has, and only as the first word of a style such as
+// "Amber Sunset" or "wooden texture".
+func (b billChecker) checkStyleNames() {
+	for _, k := range b.Claims {
+		isNoName := k.Parts == nil || k.Rank != table.InName && (k.Rank != table.InDescription || b.ByRole["name"] != nil)
+		if isNoName {
+			continue
+		}
+		text := b.Text(k.Column)
+		ownWords := slices.Concat(k.Unknown, k.Column.Gloss(text).Words, []string{"texture"})
+		all := parse.Words(text)
+		for i := 1; i < len(all); i++ {
+			meaning := cmp.Or(b.List.Glossary[all[i]], parse.NoMaterial)
+			isStyle := slices.Contains(ownWords, all[i]) && meaning == parse.NoMaterial && len(all[i]) > 3 && b.List.Suggestions(all[i]) == nil
+			isWord := len(all[i-1]) > 3 // no style is named with shorthand such as DIA or CZ
+			if isStyle && isWord && slices.ContainsFunc(parse.Stones(all[i-1]), func(p parse.Part) bool { return b.isOnlyNamedIn(k.Column, p) }) {
+				b.Mark(readout.StyleName, all[i-1]+" "+all[i])
+			}
+		}
+	}
+}
+
+// isOnlyNamedIn reports whether the bill has some stones, and no other cell names, weighs or counts them.
+func (b billChecker) isOnlyNamedIn(c *table.Column, part parse.Part) bool {
+	isBare := func(s *draft.StoneLine) bool { return s.Proposed && !s.ByName && !terms.HasAmount(s.Part) }
+	return slices.ContainsFunc(b.LinesOf(part), isBare) &&
+		!b.AnyClaim(func(k draft.Claim) bool { return k.Column != c && slices.ContainsFunc(k.Parts, part.SameKind) })
+}
