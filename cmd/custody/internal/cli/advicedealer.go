@@ -41,7 +41,7 @@ var dealerAdvice = advice{
 	shipping.NothingToWithdraw: "If the goods never left: custody undo $shipment",
 	stock.SoldAlready:          "If that sale is off: custody shipment cancel-sale $item",
 
-	business.OfferEnded:     "Ask the sender to send it again.",
+	business.OfferEnded:     "If the goods are not in your stock, ask the sender to send them again.",
 	business.NamedTwice:     "Name each item once.",
 	business.NotAMemo:       "Leave out --may-memo-on.",
 	business.NotOnMemo:      "Wait until the memo is received, or sell with --mode sale.",

@@ -37,7 +37,7 @@ func (s *Service) Explain(ctx context.Context, id ledger.ItemID, err error) erro
 		wasRestored, _ := s.WasRestored()
 		if item != nil && (!wasRestored || !s.Holds(item.row.View) && !s.Owns(item.row.View) && !s.IsMe(item.row.View.GetRegisteredBy())) {
 			return business.NewRefusal(refused, business.OfferEnded,
-				item.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
+				item.Title()+" is no longer offered to you: the offer was accepted, declined or withdrawn, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {

@@ -123,6 +123,9 @@ func readSample(t *table.Table, c *table.Column, text string) string {
 	case "nature":
 		return cmp.Or(natureIn(text), notUnderstood)
 	case "origin", "metal-origin":
+		if meant := parse.TradeCode(text); meant != "" { // the row's stone decides, or the shop is asked
+			return "may be " + telling.Country(strings.ToUpper(text)) + " or " + telling.Country(meant)
+		}
 		if countries, err := parse.Countries(text); err == nil {
 			return typedgoods.CountryNames(countries)
 		}
