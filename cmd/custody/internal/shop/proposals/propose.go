@@ -192,6 +192,11 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 			return nil, err
 		}
 		b = cmp.Or(own, b)
+		if own == nil && f.Sold {
+			if b.Warnings, err = s.registry.WarnOfCustomersPieces(t.Item, x.goods, f.Values); err != nil {
+				return nil, err
+			}
+		}
 	}
 
 	changes, err := s.changesOf(x, f.Values)

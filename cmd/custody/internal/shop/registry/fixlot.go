@@ -103,6 +103,29 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 	return fixed, append(warnings, buyers...), err
 }
 
+// WarnOfCustomersPieces names the sold pieces of a lot that differ from an item in the typed values. It is for an item
+// whose own record is right already, so that no fix of it can be repeated for them.
+func (s *Service) WarnOfCustomersPieces(item ledger.ItemID, right *custodyv1.ItemRegister, typed typedgoods.Values) ([]business.Warning, error) {
+	lot, err := s.LotOf(item)
+	if err != nil {
+		return nil, err
+	}
+	var warnings []business.Warning
+	wanted := typedgoods.ValuesOf(right)
+	for _, piece := range lot.WithCustomers {
+		if piece.Raw().Goods == nil {
+			continue
+		}
+		own := typedgoods.ValuesOf(piece.Goods.ItemRegister)
+		differs := func(name string) bool { return name != "count" && own[name] != wanted[name] }
+		if slices.ContainsFunc(slices.Collect(maps.Keys(typed)), differs) {
+			text := piece.Label + " is of the same lot, and is not fixed: its record has other values, so make the same fix on it."
+			warnings = append(warnings, business.Warning{Code: LotNotFixed, Routine: true, Message: text})
+		}
+	}
+	return warnings, nil
+}
+
 // tellBuyers names the buyers whose goods lack the right values, and says whether their records can be corrected.
 func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (warnings []business.Warning, _ error) {
 	wanted, err := r.edit(r.goods, f.Values)
