@@ -30,7 +30,7 @@ func (r bookRow) withDetails() *readout.Row {
 	_, acquired := r.Cell("acquired")
 	r.AcquisitionAssumed = acquired == "" && r.List.Answers[dialog.KeyAcquired] == ""
 	row := r.Row
-	row.Speaks = r.claimsInCells()
+	row.Speaks = r.decidedClaims()
 	r.addListing(&row)
 	if item := r.ExportedCell("ledgeritem"); item != "" {
 		row.Item, _ = ledger.ParseItemID(item)
@@ -60,51 +60,33 @@ func (r bookRow) withDetails() *readout.Row {
 	return &row
 }
 
-// claimsInCells includes the cells that an answer has set aside, or whose column is now a note.
-func (r bookRow) claimsInCells() (found readout.Claims) {
+// decidedClaims includes the claims of cells that an answer has set aside, or whose column is now a note.
+func (r bookRow) decidedClaims() (found []readout.Claim) {
+	if r.IsExported() {
+		return nil
+	}
+	if r.List.Answers[dialog.KeyGemNature] != "" || r.List.Answers[dialog.KeyNature] == dialog.UnknownAnswer {
+		found = append(found, readout.Nature)
+	}
 	for _, c := range r.Columns {
-		text := r.Cells.Cell(c.Index)
-		if text == "" {
+		text, isAnswered := r.Raw(c)
+		if r.IsUnread(c) {
+			text = r.Cells.Cell(c.Index)
+		}
+		// "None" may be an answer to "treated?", and "unknown" is no empty cell.
+		isBlank := !isAnswered && c.IsEmpty(text) && !strings.EqualFold(text, "none") && !strings.EqualFold(text, dialog.UnknownAnswer)
+		if isBlank {
 			continue
 		}
 		meanings := []string{c.Use.Meaning, c.OwnMeaning}
-		for _, answer := range r.of.cellAnswers {
-			if answer.concerns(c, text) {
-				meanings = append(meanings, answer.meaning)
-			}
+		if terms.HasAnyOf(meanings, []string{"origin", "metal-origin", "cultivated", "made-in"}) {
+			found = append(found, readout.Origin, readout.MadeIn)
 		}
-		found.Origin = found.Origin || terms.HasAnyOf(meanings, []string{"origin", "metal-origin", "cultivated", "made-in"})
-		found.Treatment = found.Treatment || slices.Contains(meanings, dialog.KeyTreatment)
-	}
-	return found
-}
-
-// cellAnswer is an answer that says how to read an origin or a treatment.
-type cellAnswer struct {
-	meaning string
-	subject string   // a cell's text, "MARK under HEADER" or "HEADER or HEADER", in lower case
-	headers []string // the subject, split at " or "
-	text    string   // the key and the answer
-}
-
-// aboutCells returns the answers about origins and treatments in cells. It leaves out an origin or treatment that was
-// stated for the whole list, since that is meant only for the list's new rows.
-func aboutCells(a dialog.Answers) []cellAnswer {
-	var found []cellAnswer
-	for key, answer := range a {
-		meaning, subject, isOfCell := strings.Cut(key, ":")
-		if isOfCell && slices.Contains([]string{"origin", "metal-origin", dialog.KeyTreatment}, meaning) {
-			subject = strings.ToLower(subject)
-			found = append(found, cellAnswer{meaning: meaning, subject: subject, headers: strings.Split(subject, " or "), text: key + "=" + answer})
+		if slices.Contains(meanings, dialog.KeyTreatment) || c.IsRemark() && assemble.HasTreatmentMark(text) {
+			found = append(found, readout.Treatments)
 		}
 	}
 	return found
-}
-
-// concerns reports whether the answer may be about a filled cell.
-func (a cellAnswer) concerns(c *table.Column, text string) bool {
-	header := strings.ToLower(c.Name())
-	return strings.EqualFold(a.subject, text) || strings.HasSuffix(a.subject, " under "+header) || slices.Contains(a.headers, header)
 }
 
 // addListing gives a row of jewelry or metal its Wording, and names it by its description instead of its category.
@@ -114,12 +96,7 @@ func (r bookRow) addListing(row *readout.Row) {
 	}
 	row.Category = row.Name
 	row.Name = shownName(r.Reading)
-	var materials []string
-	goods := []string{r.List.Answers[dialog.KeyNature]}
-	answers := []string{r.List.Answers[dialog.KeyGemNature]}
-	if r.HasCell("origin") {
-		answers = append(answers, r.List.Answers[dialog.KeyOrigin])
-	}
+	var materials, goods []string
 	columns := r.Columns
 	if !r.IsConfirmed {
 		columns = r.of.guesses[r.Table].Columns // the hashes in a book were made from these meanings
@@ -137,17 +114,13 @@ func (r bookRow) addListing(row *readout.Row) {
 				continue
 			}
 			goods = append(goods, c.Role.Meaning+" "+text)
-			for _, answer := range r.of.cellAnswers {
-				if answer.concerns(c, text) {
-					answers = append(answers, answer.text)
-				}
-			}
 			if c.Plays("name", "kind", "description", "materials", "metal", "fineness", "stones", "nature") || c.Means("nature") {
 				materials = append(materials, text)
 			}
 		}
 	}
-	row.Wording = readout.Wording{Materials: readout.HashOfSet(materials), Goods: readout.HashOfSet(goods), Answers: readout.HashOfSet(answers)}
+	row.Wording = readout.Wording{Materials: readout.HashOfSet(materials), Cells: readout.HashOfSet(goods)}
+	row.Wording.Goods = readout.HashOfSet(append(goods, r.List.Answers[dialog.KeyNature]))
 	if dialog.IsTyped(r.Answer) {
 		row.Wording.Edit = readout.HashOfSet([]string{r.Answer})
 	} else if r.Spelled != nil {

@@ -100,13 +100,12 @@ type List struct {
 	HasFollowed bool
 	Tally       Tally
 
-	assumed     []readout.Assumption // also while the preview is blocked
-	common      *table.Common
-	answers     dialog.Answers
-	cellAnswers []cellAnswer
-	tables      []*table.Table
-	guesses     map[*table.Table]*propose.Guess // nil if the answers give every column its meaning
-	added       []*table.Column                 // that the followed Mapping lacks
+	assumed []readout.Assumption // also while the preview is blocked
+	common  *table.Common
+	answers dialog.Answers
+	tables  []*table.Table
+	guesses map[*table.Table]*propose.Guess // nil if the answers give every column its meaning
+	added   []*table.Column                 // that the followed Mapping lacks
 	// proposed has the use that each column suggests. It is nil if the answers give every column its meaning.
 	proposed   map[int]dialog.ColumnUse
 	isHeldBack bool // the list was read without a proposed use, which needs a person
@@ -126,7 +125,7 @@ func (f *File) Read(answers dialog.Answers) (*List, error) {
 	shared := table.NewCommon(&f.Setting, answers)
 	l := &List{
 		File: f, Preview: shared.Preview, RowAnswers: map[string]string{}, Suppliers: map[string]bool{},
-		common: shared, answers: shared.Answers, cellAnswers: aboutCells(answers),
+		common: shared, answers: shared.Answers,
 		notGoods: map[readout.Place]bool{}, entryIndex: map[string]int{}, proposals: map[string]*readout.Proposal{}, causes: map[cause]*readout.Cause{},
 	}
 	l.chooseTables()

@@ -74,6 +74,9 @@ func (p *Plan) ChooseForAll(choices ...Choice) {
 func (c *Change) Label(choice Choice) string {
 	switch choice {
 	case Correction:
+		if c.fix["count"] == "" && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Quantity }) {
+			return "correct the record, but not its quantity"
+		}
 		return "correct the record"
 	case Delivery:
 		return "a delivery of " + telling.Count(int(c.Surplus), "piece")

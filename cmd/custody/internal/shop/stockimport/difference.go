@@ -39,9 +39,9 @@ type Difference struct {
 	// Fixed means that the row still has a value that was put right on the ledger.
 	Fixed bool `json:"fixed,omitempty"`
 
-	ofPart bool // it is in a line of a bill
-	named  bool // it follows from the words for the parts alone
-	claims readout.Claims
+	ofPart bool          // it is in a line of a bill
+	named  bool          // it follows from the words for the parts alone
+	claim  readout.Claim // empty for other values
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -52,7 +52,7 @@ var updateOf = map[string]Update{
 
 func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	for _, fact := range format.Facts {
-		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], claims: claimsOf(fact.Name)}
+		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], claim: claimNamed(fact.Name)}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}

@@ -81,7 +81,7 @@ func differences(row *readout.Row, k *known) []Difference {
 	for _, wrong := range outdated {
 		before := differencesFrom(row, k, wrong)
 		for i, d := range found {
-			if !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field }) {
+			if !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field }) && !k.hasOtherReading(row, d.claim) {
 				found[i].Fixed = true
 				found[i].Update = ""
 			}

@@ -33,7 +33,7 @@ const (
 	// Incomplete means that some rows were held back, and the others are recorded.
 	Incomplete fault.Code = "import-incomplete"
 
-	// ClaimKept is the warning that a record keeps an origin or treatment which its row does not give.
+	// ClaimKept is the warning that a record keeps a claim, such as an origin, which its row does not give.
 	ClaimKept fault.Code = "claim-kept"
 )
 

@@ -28,8 +28,8 @@ type listing struct {
 	Source   string `json:"source"`
 	Open     uint32 `json:"open,omitzero"`    // pieces beyond the stock that were not recorded
 	Differs  bool   `json:"differs,omitzero"` // from the record, which was left as it was
-	// Reanswered means that the same cells were listed with other answers before.
-	Reanswered bool `json:"reanswered,omitzero"`
+	// Read is what the row's cells were taken to claim. Release 0.6.0 did not keep that.
+	Read claimed `json:"read,omitzero"`
 
 	delivery *known
 }
@@ -40,7 +40,7 @@ func (p *Plan) listingOf(row *readout.Row) listing {
 	}
 	b := row.Purchase
 	return listing{
-		Wording: row.Wording, Count: max(row.Register.Count, 1), Source: sourceOf(p.list),
+		Wording: row.Wording, Count: max(row.Register.Count, 1), Source: sourceOf(p.list), Read: claimedBy(row.Register),
 		Purchase: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q %s", parse.Key(b.Supplier), b.Invoice, format.ISODay(b.Day)))),
 	}
 }
@@ -52,7 +52,7 @@ func (l listing) repeats(other listing) bool {
 
 func (l listing) write(t *book.Tx, item ledger.ItemID) {
 	if l.Goods != "" {
-		listingNote.Put(t, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), l)
+		listingNote.Put(t, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count, l.Read.hash()), l)
 	}
 }
 
@@ -120,13 +120,6 @@ const keptBytesMax = 200
 // isReworded reports whether a row has new words for its parts.
 func (l *lot) isReworded(row *readout.Row) bool {
 	return l != nil && !l.hadWords(row) && (row.Wording.Edit != "" || !l.hadCells(row))
-}
-
-// isReanswered reports whether the same cells were ever listed with other answers.
-func (l *lot) isReanswered(row *readout.Row) bool {
-	return l != nil && slices.ContainsFunc(l.listings, func(one listing) bool {
-		return one.Goods == row.Wording.Goods && (one.Reanswered || !row.Wording.SameAnswers(one.Wording))
-	})
 }
 
 // hadCells is like hadWords, but ignores edits. Earlier versions kept no listings, only the cells.

@@ -35,8 +35,8 @@ type comparison struct {
 	was, now typedgoods.Values
 	// reworded means that the row names its parts in other words than before, so that an omission counts.
 	reworded bool
-	// reanswered means that the same cells are read by other answers, so that an origin or treatment can be withdrawn.
-	reanswered bool
+	// withdrawable has the claims that the record has from a list, and that the row decides. Their omission counts.
+	withdrawable []readout.Claim
 
 	found []Difference
 	fix   typedgoods.Values // turns the record into the row
@@ -46,7 +46,7 @@ func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, l *lot) *comp
 	listed := row.Register
 	c := &comparison{
 		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
-		reworded: l.isReworded(row), reanswered: l.isReanswered(row), fix: typedgoods.Values{},
+		reworded: l.isReworded(row), withdrawable: l.withdrawable(row, goods), fix: typedgoods.Values{},
 	}
 	const piece = custodyv1.Form_FORM_PIECE
 	switch {
@@ -66,6 +66,9 @@ func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, l *lot) *comp
 				c.fix[name] = c.now[name]
 			}
 		}
+	}
+	if format.IsJewelryOrMetal(goods) {
+		c.value("", "", "", string(readout.MadeIn))
 	}
 	return c
 }
@@ -145,23 +148,27 @@ func (c *comparison) hideDerivedWeight(bill []*custodyv1.BillLine) {
 	}
 }
 
-// line compares one part, given the prefixes of its values. An empty cell differs from nothing.
+// line compares one part, given the prefixes of its values.
 func (c *comparison) line(noun, own, listed string) {
 	for _, name := range comparedValues {
-		was, now := c.was[own+name], c.now[listed+name]
-		omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
-		isWithdrawn := c.reanswered && claimsOf(name) != readout.Claims{}
-		isLeftOut := now == "" && !isWithdrawn && !c.doubts(name)
-		if was == now || isLeftOut || omitsOnlyFineness {
-			continue
-		}
-		c.fix[own+name] = now
-		d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material", claims: claimsOf(name)}
-		if name == "material" && noun != "" {
-			d.Field = "fineness"
-		}
-		c.found = append(c.found, d)
+		c.value(noun, own, listed, name)
 	}
+}
+
+// value compares one value of a part. An empty cell differs from nothing.
+func (c *comparison) value(noun, own, listed, name string) {
+	was, now := c.was[own+name], c.now[listed+name]
+	omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
+	isLeftOut := now == "" && !slices.Contains(c.withdrawable, claimNamed(name)) && !c.doubts(name)
+	if was == now || isLeftOut || omitsOnlyFineness {
+		return
+	}
+	c.fix[own+name] = now
+	d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material", claim: claimNamed(name)}
+	if name == "material" && noun != "" {
+		d.Field = "fineness"
+	}
+	c.found = append(c.found, d)
 }
 
 // doubts reports whether new words cast doubt on a value that the row leaves unknown.

@@ -177,7 +177,7 @@ func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated rea
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Changed: []*Change{}, list: list, index: x, stated: stated}
+	p := &Plan{Changed: []*Change{}, list: list, index: x, stated: stated, kept: keptClaims{}}
 	if len(x.items) == 0 {
 		p.New = list.Preview.Lines - list.Preview.BadCount
 		return p, nil
@@ -320,11 +320,8 @@ func (p *Plan) countUnchanged(k *known) {
 func (p *Plan) differencesSince(row *readout.Row, k *known) (found []Difference, contradicted bool) {
 	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
 	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
-	// Release 0.6.0 did not note the answers about cells, so the same cells may have been read otherwise.
-	knowsAnswers := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && l.Answers == row.Wording.Answers })
 	for _, d := range differences(row, k) {
-		mayBeReanswered := !knowsAnswers && d.claims.Within(row.Speaks)
-		explained := (sameGoods && d.isOfGoods() && !mayBeReanswered || sameWords && d.named) && !k.isRestored()
+		explained := (sameGoods && d.isOfGoods() && !k.isReadAnew(row, d.claim) || sameWords && d.named) && !k.isRestored()
 		if d.Fixed || explained && d.Was != "" && d.Update != Reweigh {
 			contradicted = true
 		}

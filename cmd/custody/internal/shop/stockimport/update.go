@@ -122,10 +122,9 @@ func (r *run) newListing(row knownRow, differs bool) (listing, bool) {
 	l := r.listingOf(row.Row)
 	l.Open = row.open
 	l.Differs = differs
-	l.Reanswered = row.item.lot.isReanswered(row.Row)
 	return l, row.item.lot != nil && !slices.ContainsFunc(row.item.lot.listings, func(old listing) bool {
-		lacksAnswers := old.Answers == "" && !differs // it is from release 0.6.0
-		return old.repeats(l) && l.SameGoods(old.Wording) && !lacksAnswers && old.Open <= l.Open && (!old.Differs || differs)
+		isSameRow := old.repeats(l) && l.SameGoods(old.Wording) && old.Read.hash() == l.Read.hash()
+		return isSameRow && old.Open <= l.Open && (!old.Differs || differs)
 	})
 }
 

@@ -354,7 +354,7 @@ func (s store) importsWith(list string, answers dialog.Answers) *stockimport.Imp
 func (s store) forgetAnswers() {
 	listings := book.Bind[map[string]any](book.ListedRow)
 	for key, listing := range Must(listings.All(s.Book)) {
-		delete(listing, "answers")
+		delete(listing, "read")
 		Must(0, listings.Set(s.Book, key, listing))
 	}
 }
@@ -397,7 +397,10 @@ func TestImportNamesTheClaimsThatItKeeps(t *testing.T) {
 			for range 2 {
 				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(c.list, later)), c.want)
 			}
-			WantEqual(t, "the record is as it was", maps.Equal(typedgoods.ValuesOf(s.item("C-1").Raw().Goods), registered), true)
+			recorded := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
+			for _, name := range []string{"origin", "treatments", "2.origin", "2.treatments"} {
+				WantEqual(t, name, recorded[name], registered[name])
+			}
 		})
 	}
 }
@@ -409,26 +412,79 @@ func TestEmptyCellKeepsAClaimWithoutWarning(t *testing.T) {
 	WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(fmt.Sprintf(list, ""), nil)), "")
 }
 
-func TestLaterAnswerChangesARowOfTheLastRelease(t *testing.T) {
+func TestRecordFollowsTheLatestAnswer(t *testing.T) {
 	const list = "SKU,Name,Metal,Stone,Carat,Origin\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
-	for name, c := range map[string]struct {
-		first string
-		later []string
-		want  string
-	}{
-		"an origin is added": {"unknown", []string{"mined"}, "Mozambique"},
-		// One import without a difference notes the answers, so that a later one can withdraw the claim.
-		"an origin is withdrawn": {"mined", []string{"mined", "made-in"}, ""},
+	want := map[string][2]string{"mined": {"Mozambique", ""}, "made-in": {"", "Mozambique"}, "unknown": {}}
+	for _, answers := range []string{
+		"mined made-in mined", "made-in mined made-in unknown", "made-in unknown made-in", "mined mined unknown unknown mined",
+		// Release 0.6.0 made the first import of these. A claim of its own can go once a later import has seen that claim.
+		"0.6.0 unknown mined unknown", "0.6.0 mined mined made-in", "0.6.0 made-in made-in mined made-in",
+	} {
+		t.Run(answers, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			answers, isOld := strings.CutPrefix(answers, "0.6.0 ")
+			for n, answer := range strings.Fields(answers) {
+				i := s.importsWith(list, dialog.Answers{dialog.KeyOrigin: answer})
+				if n == 0 && isOld {
+					s.forgetAnswers()
+				}
+				values := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
+				WantEqual(t, fmt.Sprint("mined and made in, after import ", n+1), [2]string{values["2.origin"], values["customs-origin"]}, want[answer])
+				WantEqual(t, "warned of", rowsThatKeepAClaim(i), "")
+			}
+		})
+	}
+}
+
+func TestAnswersDoNotUndoAFixByHand(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Name,Metal,Stone,Carat,Origin\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
+	s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "mined"})
+	s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "unknown"})
+	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: typedgoods.Values{"2.origin": "Kenya"}}))
+	for _, answer := range []string{"unknown", "mined"} {
+		s.importsWith(list, dialog.Answers{dialog.KeyOrigin: answer})
+		WantEqual(t, "the origin after the answer "+answer, typedgoods.ValuesOf(s.item("C-1").Raw().Goods)["2.origin"], "Kenya")
+	}
+}
+
+func TestFixOfSoldPiecesAfterAnImportsCorrection(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,20\n"
+	s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "mined"})
+	s.order(1, 3)
+	buyer := s.m.Trader("North Gems")
+	line := shipping.LineRequest{Item: s.item("C-1").ID, Part: &custodyv1.Portion{Count: 2}, Price: money.Stored("9 USD")}
+	accepted := shipping.ShipmentAnswer{Shipment: s.Ship(shipping.SaleShipment, buyer, line), Accept: []ledger.ItemID{line.Item}}
+	buyer.CarryOut(buyer.Fresh().Receiving.PlanAnswer(t.Context(), accepted))
+	s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "unknown"})
+
+	withdrawal := registry.Fix{Values: typedgoods.Values{"2.origin": ""}, Sold: true}
+	batch := Must(s.Proposals.PlanFix(t.Context(), stock.Target{Item: s.item("C-1").ID}, withdrawal))
+	isOfPiece := func(w business.Warning) bool { return w.Code == registry.LotNotFixed }
+	WantEqual(t, "the customer's piece is named", slices.ContainsFunc(batch.Warnings, isOfPiece), true)
+}
+
+func TestImportNamesSoldGoodsThatKeepAClaim(t *testing.T) {
+	for name, list := range map[string]string{
+		"a stone": "SKU,Stone,Carat,Treatment\nC-1,Natural ruby,1.0,None\nC-2,Natural ruby,1.5,Heated\n",
+		"a ring":  "SKU,Name,Metal,Stone,Carat,Treatment\nC-1,Ruby ring,14K gold,Natural ruby,1.0,None\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStore(t, ledgertest.OnVersion5)
-			s.importsWith(list, dialog.Answers{dialog.KeyOrigin: c.first})
-			s.forgetAnswers()
-			for _, answer := range c.later {
-				WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{dialog.KeyOrigin: answer})), "")
-			}
-			WantEqual(t, "the origin", typedgoods.ValuesOf(s.item("C-1").Raw().Goods)["2.origin"], c.want)
+			s.importsWith(list, dialog.Answers{"treatment:None": "untreated"})
+			s.order(1, 1)
+			WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{"treatment:None": "unknown"})), "C-1")
 		})
+	}
+}
+
+func TestLaterAnswerWithdrawsANature(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Name,Metal,Stone,Carat\nC-1,Ruby ring,14K gold,Ruby,1.0\n"
+	for _, nature := range []string{"natural", "unknown", "natural"} {
+		s.importsWith(list, dialog.Answers{dialog.KeyNature: nature})
+		WantEqual(t, "the nature", cmp.Or(typedgoods.ValuesOf(s.item("C-1").Raw().Goods)["2.nature"], "unknown"), nature)
 	}
 }
 

@@ -30,34 +30,32 @@ type Row struct {
 	// Category is the name of jewelry or metal if its description is ignored.
 	Category string
 	Wording  Wording
-	Speaks   Claims // what its cells speak of, whether or not the registration has it
+	// Speaks has the claims that the row's cells or the answers decide, also if they leave them unknown.
+	Speaks []Claim
 	// AcquisitionAssumed is set if neither the list nor an answer says how the goods came.
 	AcquisitionAssumed bool
 	// Details has the cells that the ledger does not get in full, by header.
 	Details map[string]string
 }
 
+// Claim is a fact that the shop can state or take back by its answers, while the row's cells stay the same.
+type Claim string
+
+// The claims, by their names in typedgoods.Values.
+const (
+	Origin     Claim = "origin"
+	Treatments Claim = "treatments"
+	Nature     Claim = "nature"
+	MadeIn     Claim = "customs-origin"
+)
+
 // Wording has hashes of a row's cells, which tell a changed row from a changed reading of it.
 // They ignore the order and headers of columns, and are empty for loose stones.
 type Wording struct {
-	Materials string `json:"materials"`     // the cells that name the parts
-	Goods     string `json:"goods"`         // all that describe the goods, and the answers that complete them
-	Edit      string `json:"edit,omitzero"` // the materials that the shop typed instead, if any
-	// Answers is the hash of the answers that say how the row's origins, treatments and natures are read. Release 0.6.0 kept none.
-	Answers string `json:"answers,omitzero"`
-}
-
-// SameAnswers reports whether a row's cells are read as an earlier row's were, as far as the book knows.
-func (w Wording) SameAnswers(earlier Wording) bool {
-	return earlier.Answers == "" || w.Answers == earlier.Answers
-}
-
-// Claims says which of the facts that a shop can withdraw are meant.
-type Claims struct{ Origin, Treatment bool }
-
-// Within reports whether c has one of the other claims.
-func (c Claims) Within(other Claims) bool {
-	return c.Origin && other.Origin || c.Treatment && other.Treatment
+	Materials string `json:"materials"`      // the cells that name the parts
+	Goods     string `json:"goods"`          // all that describe the goods, and the answers that complete them
+	Edit      string `json:"edit,omitzero"`  // the materials that the shop typed instead, if any
+	Cells     string `json:"cells,omitzero"` // Goods without the answers; release 0.6.0 kept none
 }
 
 // SameMaterials reports whether a row names its parts as an earlier one did, and has no new edit.
@@ -67,7 +65,7 @@ func (w Wording) SameMaterials(earlier Wording) bool {
 
 // SameGoods is like SameMaterials for all that describes the goods.
 func (w Wording) SameGoods(earlier Wording) bool {
-	return w.Goods == earlier.Goods && w.SameMaterials(earlier) && w.SameAnswers(earlier)
+	return w.Goods == earlier.Goods && w.SameMaterials(earlier)
 }
 
 // HashOfSet returns a hash for a Wording that does not depend on the order of the texts. It sorts them.

@@ -94,6 +94,9 @@ func answeredTreatments(r *draft.Reading, answer, key, which string) []string {
 // treatmentMark captures one or two capitals that stand alone in a note, such as the H of "H, windowed".
 var treatmentMark = lazyregexp.New(`(?:^|[,;/(]) *([A-Z]{1,2}) *(?:$|[,;/)])`)
 
+// HasTreatmentMark reports whether a note has capitals that may stand for a treatment.
+func HasTreatmentMark(note string) bool { return treatmentMark.MatchString(note) }
+
 // markedTreatments returns the codes that marks in the row's notes stand for. The row is doubtful until the shop has
 // said once what such a mark means. Call it only for stones whose grades have no letters.
 func markedTreatments(r *draft.Reading) (all []string) {
