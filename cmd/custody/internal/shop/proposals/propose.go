@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -187,6 +188,11 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 	}
 	b := newBatch("", "")
 	if !x.isSold {
+		if f.Sold && len(f.Values) == 0 { // the page sends only changed values
+			if f.Values, err = s.valuesOfLastFix(x); err != nil {
+				return nil, err
+			}
+		}
 		own, err := s.registry.PlanFix(ctx, t, f)
 		if err != nil && fault.CodeOf(err) != registry.NothingToFix {
 			return nil, err
@@ -207,6 +213,10 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 	if err != nil {
 		return nil, err
 	}
+	if len(drafts) == 0 && b.Action.Text == "" && b.Warnings != nil {
+		return nil, fault.New(registry.NothingToFix, "", "the record of %s says that already. %s", s.core.ItemName(x.item),
+			strings.TrimSuffix(b.Warnings[0].Message, "."))
+	}
 	if len(drafts) == 0 && b.Action.Text == "" {
 		return nil, fault.New(registry.NothingToFix, "",
 			"the record of %s, or your proposal to its buyer, says that already; change what is wrong, or withdraw the proposal",
@@ -221,6 +231,21 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 		}
 	}
 	return b, s.addDrafts(b, drafts)
+}
+
+// valuesOfLastFix returns what the latest fix of a lot has changed in each of its pieces.
+func (s *Service) valuesOfLastFix(x *subject) (typedgoods.Values, error) {
+	earlier, err := s.book.WrongGoods()
+	versions := earlier[x.item]
+	if err != nil || versions == nil {
+		return nil, err
+	}
+	changed := typedgoods.ValuesOf(x.goods).Against(typedgoods.ValuesOf(versions[len(versions)-1]))
+	delete(changed, "count")
+	if x.goods.Form != custodyv1.Form_FORM_PIECE { // the weight is that of all together
+		delete(changed, "weight")
+	}
+	return changed, nil
 }
 
 // changesOf compares typed values with the record or, if the business has fixed that already, with an earlier record.
