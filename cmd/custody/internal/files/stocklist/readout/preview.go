@@ -137,6 +137,8 @@ type Proposal struct {
 	Answer   string    `json:"answer,omitempty"`
 	// Shown is Materials for a person.
 	Shown string `json:"-"`
+	// NeedsKind says that the rows are loose stones whose kind is only proposed, and so cannot stay unknown.
+	NeedsKind bool `json:"-"`
 }
 
 const UnknownSetting = "a setting of unknown metal"
@@ -153,6 +155,9 @@ func (p *Preview) AskProposals() {
 			examples = append(examples, fmt.Sprintf("%q", e.Found))
 		}
 		choices := []string{dialog.Confirmed, dialog.ConfirmPart, dialog.ConfirmNone, dialog.Skip}
+		if group.NeedsKind {
+			choices = slices.DeleteFunc(choices, func(choice string) bool { return choice == dialog.ConfirmNone })
+		}
 		if strings.HasPrefix(group.Materials, UnknownSetting+",") {
 			choices = append(choices, dialog.ConfirmLoose)
 		}

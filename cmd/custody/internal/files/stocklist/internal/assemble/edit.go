@@ -105,8 +105,13 @@ func (b billEditor) confirmGroup(key string) {
 		answer = ""
 		b.Answer = ""
 	}
-	b.Proposal = &readout.Proposal{Key: key, Materials: materials, Shown: shown, Answer: answer}
+	b.Proposal = &readout.Proposal{Key: key, Materials: materials, Shown: shown, Answer: answer, NeedsKind: b.needsKind()}
 }
+
+func isOnlyProposed(s *draft.StoneLine) bool { return s.Proposed && s.Slot == "" && !s.ByName }
+
+// needsKind reports whether the row is loose stones that would have no kind without their proposal.
+func (b billEditor) needsKind() bool { return b.Loose && isOnlyProposed(b.Stones[0]) }
 
 // choose applies an answer that names no materials.
 func (b billEditor) choose(answer string) {
@@ -120,8 +125,7 @@ func (b billEditor) choose(answer string) {
 	case dialog.Skip:
 		b.Skip = "left out, as you said"
 	case dialog.ConfirmNone:
-		isOnlyProposed := func(s *draft.StoneLine) bool { return s.Proposed && s.Slot == "" && !s.ByName }
-		if b.Loose && isOnlyProposed(b.Stones[0]) {
+		if b.needsKind() {
 			b.Fail(nil, "the kind of stone, since these are loose: only a piece can be of unknown materials")
 			return
 		}
