@@ -316,7 +316,11 @@ func changeText(c *stockimport.Change) string {
 			parts = append(parts, fmt.Sprintf("%s %s (you have fixed that; correct the list)", d.Field, d.Now))
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
+		was := cmp.Or(d.Was, "not given")
+		if d.ReplacesFix {
+			was += " since your fix"
+		}
+		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, was))
 		if d.Update == "" && d.Field != stockimport.Quantity && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {
 			advice = "\n    an import cannot change that; if the registration is wrong, see 'custody correct " + c.Item + " --values'"
 		}

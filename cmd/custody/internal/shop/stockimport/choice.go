@@ -142,11 +142,15 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	switch {
 	case k.State != book.InStock:
 	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
-		c.fix = compareParts(row, k.goods(), k.lot).fix
+		c.fix = compareParts(row, k.goods(), k).fix
 		if k.sealed {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool {
 				return slices.Contains(typedgoods.GradeNames, name) || slices.Contains(typedgoods.NumberNames, name)
 			})
+		}
+		if names := c.rereadValues(); names != nil {
+			maps.DeleteFunc(c.fix, func(name, _ string) bool { return !slices.Contains(names, name) })
+			usual = !ofOthers
 		}
 		if len(c.fix) > 0 {
 			c.offer(Correction, usual)

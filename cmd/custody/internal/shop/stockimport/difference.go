@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -38,10 +39,14 @@ type Difference struct {
 	Update Update `json:"update,omitempty"`
 	// Fixed means that the row still has a value that was put right on the ledger.
 	Fixed bool `json:"fixed,omitempty"`
+	// ReplacesFix means that Was comes from a fix of loose stones, which may have been a person's.
+	ReplacesFix bool `json:"replaces_fix,omitempty"`
 
-	ofPart bool          // it is in a line of a bill
-	named  bool          // it follows from the words for the parts alone
-	claim  readout.Claim // empty for other values
+	ofPart   bool // it is in a line of a bill
+	named    bool // it follows from the words for the parts alone
+	isForced bool // the value cannot stay with the row's nature, whoever gave it
+	subject  subject
+	value    string // its name in a fix, if it is a part's
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -51,8 +56,9 @@ var updateOf = map[string]Update{
 }
 
 func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
+	line := typedgoods.AsLine(goods)
 	for _, fact := range format.Facts {
-		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], claim: claimNamed(fact.Name)}
+		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], subject: subjectOf(fact.Name, line)}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}
@@ -96,7 +102,7 @@ func materialDifferences(row *readout.Row, k *known, goods *custodyv1.ItemRegist
 	if row.Item == k.ID && len(row.Register.Bill) > len(goods.Bill) { // an export also lists the items set in a piece
 		return found
 	}
-	parts := compareParts(row, goods, k.lot).found
+	parts := compareParts(row, goods, k).found
 	was, now := format.Materials(goods), format.Materials(row.Register)
 	if slices.ContainsFunc(now, func(name string) bool { return !slices.Contains(was, name) }) {
 		found = append(found, Difference{Field: fieldMaterials, Was: strings.Join(was, ", "), Now: strings.Join(now, ", "), named: true})

@@ -81,10 +81,19 @@ func differences(row *readout.Row, k *known) []Difference {
 	for _, wrong := range outdated {
 		before := differencesFrom(row, k, wrong)
 		for i, d := range found {
-			if !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field }) && !k.hasOtherReading(row, d.claim) {
+			wasListedSo := !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field })
+			if wasListedSo && !d.isForced && !k.hasOtherReading(row, d.subject) {
 				found[i].Fixed = true
 				found[i].Update = ""
 			}
+		}
+	}
+	for i, d := range found {
+		if !d.isForced && k.wasSetByHand(row, d.subject) {
+			found[i].Fixed = true
+		}
+		if k.lot == nil && !found[i].Fixed { // no listing tells a person's fix from an import's
+			found[i].ReplacesFix = d.Was != "" && !k.isAsRegistered(d.subject)
 		}
 	}
 	// A correction restates all grades of the row, the wrong ones too.
@@ -106,4 +115,21 @@ func (l *lot) wasFixedFrom(row *readout.Row) bool {
 // isRestored reports whether the latest fix was undone.
 func (k *known) isRestored() bool {
 	return k.wrong != nil && len(summary.Compare(k.wrong[len(k.wrong)-1], k.goods())) == 0
+}
+
+// warnOfReplacedFixes names the rows that would replace a fix, since a choice for all rows may hide them among many.
+func (p *Plan) warnOfReplacedFixes() {
+	preview := p.list.Preview
+	preview.Warnings = slices.DeleteFunc(preview.Warnings, func(w *readout.Warning) bool { return w.Code == ReplacesFix })
+	w := &readout.Warning{
+		Code: ReplacesFix, Text: "a correction of these rows replaces an origin, treatment or nature that you fixed earlier; record nothing for a row whose fix is right",
+	}
+	for _, c := range p.Changed {
+		if slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.ReplacesFix }) {
+			w.Examples = append(w.Examples, readout.Example{Place: c.Place, Found: c.Stock})
+		}
+	}
+	if w.Count = len(w.Examples); w.Count > 0 {
+		preview.Warnings = slices.Insert(preview.Warnings, 0, w)
+	}
 }

@@ -35,6 +35,8 @@ const (
 
 	// ClaimKept is the warning that a record keeps a claim, such as an origin, which its row does not give.
 	ClaimKept fault.Code = "claim-kept"
+	// ReplacesFix is the warning that correcting loose stones by their row would undo an earlier fix.
+	ReplacesFix fault.Code = "replaces-fix"
 )
 
 // ImportRequest is a stock list with what is known about it.

@@ -49,6 +49,7 @@ type known struct {
 	count                       uint32
 	purchase                    *book.Trade
 	sent                        uint64 // micrograms that members took, while the rest kept its id
+	wasSplit                    bool
 	details                     string // only of jewelry, metal and goods with a purchase
 
 	// These are set for jewelry and metal.

@@ -14,6 +14,7 @@ type keptClaims map[keptClaim]*readout.Warning
 type keptClaim struct {
 	claim   readout.Claim
 	hasLeft bool
+	isOfLot bool // the goods have the claim from the lot that they were split off
 }
 
 // claimNouns has every claim, in the order of their warnings.
@@ -30,25 +31,28 @@ var claimNouns = []struct {
 // keptExamplesMax is how many rows such a warning names. Each of them needs a fix of its own.
 const keptExamplesMax = 1_000
 
-// check notes a row, unless the differences that the plan offers to correct cover its claims.
+// check notes a row for the claims that its item keeps, or another item that came from the same cells: a further
+// delivery, or a part that was sold.
 func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 	if row.Speaks == nil || k.archived {
 		return
 	}
-	recorded, listed := claimedBy(k.goods()), claimedBy(row.Register)
-	registered := recorded
-	if k.wrong != nil { // what a fix has added did not come from the first list
-		registered = claimedBy(k.wrong[0])
+	kept := k.keptClaims(row, shown)
+	if k.lot != nil {
+		for _, other := range k.lot.items {
+			livesOnInParts := other.wasSplit && other.State != book.InStock
+			if other != k && !livesOnInParts && len(other.readings(row)) > 0 && (other.delivery != k.delivery || other.State != book.InStock) {
+				kept = append(kept, other.keptClaims(row, nil)...)
+			}
+		}
 	}
-	hasLeft := k.State != book.InStock
-	for claim, entries := range recorded {
-		isShown := slices.ContainsFunc(shown, func(d Difference) bool { return d.claim == claim })
-		isOmitted := min(len(entries), len(registered[claim])) > len(listed[claim])
-		isKept := isOmitted && !isShown || hasLeft && isShown && len(entries) > len(listed[claim])
-		if !isKept || !slices.Contains(row.Speaks, claim) {
+	if k.inheritsOtherMadeIn(row) {
+		kept = append(kept, keptClaim{claim: readout.MadeIn, isOfLot: true})
+	}
+	for n, key := range kept {
+		if slices.Contains(kept[:n], key) {
 			continue
 		}
-		key := keptClaim{claim, hasLeft}
 		if all[key] == nil {
 			all[key] = &readout.Warning{Code: ClaimKept}
 		}
@@ -58,20 +62,51 @@ func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 	}
 }
 
+// keptClaims leaves out what a person has set, and the shown differences that can be corrected.
+func (k *known) keptClaims(row *readout.Row, shown []Difference) (kept []keptClaim) {
+	recorded, listed := claimedBy(k.goods()), claimedBy(row.Register)
+	hasLeft := k.State != book.InStock
+	for s, values := range recorded {
+		isCorrectable := !hasLeft && slices.ContainsFunc(shown, func(d Difference) bool { return d.subject == s })
+		if len(values) <= len(listed[s]) || !s.isDecidedBy(row) || isCorrectable || k.wasSetByHand(row, s) {
+			continue
+		}
+		if k.isAsRegistered(s) || k.hasOtherReading(row, s) {
+			kept = append(kept, keptClaim{claim: s.claim(), hasLeft: hasLeft})
+		}
+	}
+	return kept
+}
+
+// inheritsOtherMadeIn reports whether the item is a part of a lot to which a list gave another country of manufacture.
+func (k *known) inheritsOtherMadeIn(row *readout.Row) bool {
+	const madeIn = subject(readout.MadeIn)
+	if k.lot == nil || k.isWholeDelivery() || !madeIn.isDecidedBy(row) {
+		return false
+	}
+	country := k.delivery.goods().CustomsOrigin
+	return country != "" && country != row.Register.CustomsOrigin && !k.delivery.wasSetByHand(row, madeIn)
+}
+
 // addTo puts the warnings first in a preview, in place of those from an earlier comparison.
 func (all keptClaims) addTo(p *readout.Preview) {
 	var found []*readout.Warning
 	for _, named := range claimNouns {
-		if w := all[keptClaim{named.claim, false}]; w != nil {
+		if w := all[keptClaim{claim: named.claim}]; w != nil {
 			w.Text = "your record has " + named.noun + " that the row does not give, and papers still show it; this import does not " +
-				"withdraw it, so if it is wrong, fix each item, or undo the import that added the items and import the list again"
+				"withdraw it, so if it is wrong, fix each item, or undo the import that added the items, which also drops your own fixes, and import again"
 			found = append(found, w)
 		}
-		if w := all[keptClaim{named.claim, true}]; w != nil {
-			w.Text = "goods that have left your stock have " + named.noun + " that the row does not give, and their buyers' papers " +
-				"show it; no import corrects such goods, so if it is wrong, fix each item and tell its buyer"
+		if w := all[keptClaim{claim: named.claim, hasLeft: true}]; w != nil {
+			w.Text = "goods that have left your stock were recorded with " + named.noun + " that the row does not give; no import " +
+				"corrects such goods, so if it is wrong and you have not done so yet, fix each sold item and tell its buyer"
 			found = append(found, w)
 		}
+	}
+	if w := all[keptClaim{claim: readout.MadeIn, isOfLot: true}]; w != nil {
+		w.Text = "your record has a country of manufacture that the row does not give, and papers still show it; " +
+			"it cannot be withdrawn once a lot has been split, so if it is wrong, tell your buyers"
+		found = append(found, w)
 	}
 	p.Warnings = append(found, slices.DeleteFunc(p.Warnings, func(w *readout.Warning) bool { return w.Code == ClaimKept })...)
 }

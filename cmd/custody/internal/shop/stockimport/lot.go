@@ -74,6 +74,7 @@ func (x *index) addLots(b *book.Book) error {
 	for _, split := range splits {
 		for _, k := range x.byID.find(string(split.From[:])) {
 			k.sent += split.Sent
+			k.wasSplit = true
 		}
 	}
 	lots := map[ledger.ItemID]*lot{}
@@ -135,6 +136,9 @@ func (l *lot) hadCells(row *readout.Row) bool {
 	})
 }
 
+// isWholeDelivery reports whether the item is jewelry or metal as it arrived, and no part that was split off.
+func (k *known) isWholeDelivery() bool { return k.lot != nil && k.delivery == k }
+
 // cells returns what an item's notes have of its row.
 func (k *known) cells() []string {
 	var details map[string]string
@@ -146,8 +150,19 @@ func (k *known) cells() []string {
 	return cells
 }
 
+// ownRowBonus outweighs all differences.
+const ownRowBonus = 1_000_000
+
+// arrivedAs reports whether an item's delivery has the row's invoice, and was listed with the row's cells.
+func (k *known) arrivedAs(row *readout.Row) bool {
+	hasSameCells := func(l listing) bool {
+		return l.delivery == k.delivery && (l.Goods == row.Wording.Goods || l.Cells == row.Wording.Cells)
+	}
+	return k.invoice().is(invoiceOf(row.Purchase)) && slices.ContainsFunc(k.lot.listings, hasSameCells)
+}
+
 // gather gives a matched row all items of its product that no other row has, and the one to compare it with:
-// the latest delivery in stock, unless the row fits an earlier one better.
+// the delivery that came with this row, or else the latest in stock, unless the row fits an earlier one better.
 func gather(row *readout.Row, m *match) (stock []*known) {
 	first := m.item
 	if first.lot == nil {
@@ -174,6 +189,9 @@ func gather(row *readout.Row, m *match) (stock []*known) {
 		distance := 2 * len(slices.DeleteFunc(found, func(d Difference) bool { return d.Update == Reprice }))
 		if k.Stock != first.Stock {
 			distance++
+		}
+		if k.arrivedAs(row) {
+			distance -= ownRowBonus
 		}
 		if distance <= least {
 			least = distance

@@ -35,15 +35,15 @@ type comparison struct {
 	was, now typedgoods.Values
 	// reworded means that the row names its parts in other words than before, so that an omission counts.
 	reworded bool
-	// withdrawable has the claims that the record has from a list, and that the row decides. Their omission counts.
-	withdrawable []readout.Claim
+	// withdrawable has the subjects that the record has from a list, and that the row decides. Their omission counts.
+	withdrawable []subject
 
 	found []Difference
 	fix   typedgoods.Values // turns the record into the row
 }
 
-func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, l *lot) *comparison {
-	listed := row.Register
+func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, k *known) *comparison {
+	listed, l := row.Register, k.lot
 	c := &comparison{
 		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
 		reworded: l.isReworded(row), withdrawable: l.withdrawable(row, goods), fix: typedgoods.Values{},
@@ -60,15 +60,15 @@ func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, l *lot) *comp
 				c.fix["weight"] = vocabulary.Decimal(each*uint64(max(goods.Count, 1)), custodyv1.Unit_UNIT_GRAM) + " g"
 			}
 		}
-		c.line("", "", "")
+		c.line(pairedPart{line: typedgoods.AsLine(goods)})
 		for _, name := range slices.Concat(typedgoods.GradeNames, typedgoods.NumberNames) {
 			if c.now[name] != "" && c.now[name] != c.was[name] {
 				c.fix[name] = c.now[name]
 			}
 		}
 	}
-	if format.IsJewelryOrMetal(goods) {
-		c.value("", "", "", string(readout.MadeIn))
+	if k.isWholeDelivery() { // a part has the country through its lot, and not in its own record
+		c.value(pairedPart{}, string(readout.MadeIn))
 	}
 	return c
 }
@@ -118,7 +118,7 @@ func (c *comparison) bill(was, now []*custodyv1.BillLine) {
 	for i, j := range pairs {
 		own := typedgoods.LinePrefix(i + 1)
 		if j >= 0 {
-			c.line(nounOf(was[i]), own, typedgoods.LinePrefix(j+1))
+			c.line(pairedPart{line: was[i], noun: nounOf(was[i]), own: own, listed: typedgoods.LinePrefix(j + 1)})
 		} else if c.reworded || next > len(was) && !c.row.Register.BillIncomplete {
 			c.found = append(c.found, Difference{Field: fieldPart, Was: c.was[own+"material"], Now: noPart, named: true})
 			c.fix[own+"material"] = ""
@@ -148,26 +148,37 @@ func (c *comparison) hideDerivedWeight(bill []*custodyv1.BillLine) {
 	}
 }
 
-// line compares one part, given the prefixes of its values.
-func (c *comparison) line(noun, own, listed string) {
+// pairedPart is a recorded line, with the prefixes of its values in the record and in the row.
+type pairedPart struct {
+	line              *custodyv1.BillLine
+	noun, own, listed string
+}
+
+func (c *comparison) line(p pairedPart) {
 	for _, name := range comparedValues {
-		c.value(noun, own, listed, name)
+		c.value(p, name)
 	}
 }
 
 // value compares one value of a part. An empty cell differs from nothing.
-func (c *comparison) value(noun, own, listed, name string) {
-	was, now := c.was[own+name], c.now[listed+name]
-	omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
-	isLeftOut := now == "" && !slices.Contains(c.withdrawable, claimNamed(name)) && !c.doubts(name)
-	if was == now || isLeftOut || omitsOnlyFineness {
+func (c *comparison) value(p pairedPart, name string) {
+	was, now := c.was[p.own+name], c.now[p.listed+name]
+	if was == now {
 		return
 	}
-	c.fix[own+name] = now
-	d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material", claim: claimNamed(name)}
-	if name == "material" && noun != "" {
+	d := Difference{Field: words.Join(" ", p.noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material"}
+	d.subject, d.value = subjectOf(name, p.line), p.own+name
+	becomesGrown := c.now[p.listed+"nature"] == words.InFull(custodyv1.Nature_NATURE_LAB_GROWN) && p.line.GetNature() != custodyv1.Nature_NATURE_LAB_GROWN
+	d.isForced = name == "origin" && becomesGrown
+	omitsOnlyFineness := name == "material" && strings.HasPrefix(was, now+" ") && !c.reworded
+	isLeftOut := now == "" && !d.isForced && !slices.Contains(c.withdrawable, d.subject) && !c.doubts(name)
+	if isLeftOut || omitsOnlyFineness {
+		return
+	}
+	if name == "material" && p.noun != "" {
 		d.Field = "fineness"
 	}
+	c.fix[d.value] = now
 	c.found = append(c.found, d)
 }
 

@@ -206,6 +206,7 @@ func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated rea
 	}
 	p.findGone(layouts)
 	p.kept.addTo(list.Preview)
+	p.warnOfReplacedFixes()
 	return p, nil
 }
 
@@ -321,7 +322,7 @@ func (p *Plan) differencesSince(row *readout.Row, k *known) (found []Difference,
 	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
 	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
 	for _, d := range differences(row, k) {
-		explained := (sameGoods && d.isOfGoods() && !k.isReadAnew(row, d.claim) || sameWords && d.named) && !k.isRestored()
+		explained := (sameGoods && d.isOfGoods() && !k.isReadAnew(row, d.subject) || sameWords && d.named) && !k.isRestored()
 		if d.Fixed || explained && d.Was != "" && d.Update != Reweigh {
 			contradicted = true
 		}
