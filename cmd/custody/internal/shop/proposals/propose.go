@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -188,18 +187,14 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 	}
 	b := newBatch("", "")
 	if !x.isSold {
-		if f.Sold && len(f.Values) == 0 { // the page sends only changed values
-			if f.Values, err = s.valuesOfLastFix(x); err != nil {
-				return nil, err
-			}
-		}
 		own, err := s.registry.PlanFix(ctx, t, f)
 		if err != nil && fault.CodeOf(err) != registry.NothingToFix {
 			return nil, err
 		}
 		b = cmp.Or(own, b)
-		if own == nil && f.Sold {
-			if b.Warnings, err = s.registry.WarnOfCustomersPieces(t.Item, x.goods, f.Values); err != nil {
+		// The page sends only changed values. Without any, the buyers are told of the earlier fixes.
+		if len(f.Values) == 0 && (own == nil || f.Sold) {
+			if f.Values, err = s.registry.FixedValues(t.Item, x.goods); err != nil {
 				return nil, err
 			}
 		}
@@ -212,10 +207,6 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 	drafts, err := s.draft(x, sales, changes, b)
 	if err != nil {
 		return nil, err
-	}
-	if len(drafts) == 0 && b.Action.Text == "" && b.Warnings != nil {
-		return nil, fault.New(registry.NothingToFix, "", "the record of %s says that already. %s", s.core.ItemName(x.item),
-			strings.TrimSuffix(b.Warnings[0].Message, "."))
 	}
 	if len(drafts) == 0 && b.Action.Text == "" {
 		return nil, fault.New(registry.NothingToFix, "",
@@ -231,21 +222,6 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 		}
 	}
 	return b, s.addDrafts(b, drafts)
-}
-
-// valuesOfLastFix returns what the latest fix of a lot has changed in each of its pieces.
-func (s *Service) valuesOfLastFix(x *subject) (typedgoods.Values, error) {
-	earlier, err := s.book.WrongGoods()
-	versions := earlier[x.item]
-	if err != nil || versions == nil {
-		return nil, err
-	}
-	changed := typedgoods.ValuesOf(x.goods).Against(typedgoods.ValuesOf(versions[len(versions)-1]))
-	delete(changed, "count")
-	if x.goods.Form != custodyv1.Form_FORM_PIECE { // the weight is that of all together
-		delete(changed, "weight")
-	}
-	return changed, nil
 }
 
 // changesOf compares typed values with the record or, if the business has fixed that already, with an earlier record.

@@ -57,12 +57,49 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 	}, cmp.Or(linesErr, err)
 }
 
+// FixedValues returns the values of a lot's pieces that earlier fixes have changed, as they are now.
+func (s *Service) FixedValues(item ledger.ItemID, goods *custodyv1.ItemRegister) (typedgoods.Values, error) {
+	earlier, err := s.book.WrongGoods()
+	changed := typedgoods.Values{}
+	for _, wrong := range earlier[item] {
+		maps.Copy(changed, typedgoods.ValuesOf(goods).Against(typedgoods.ValuesOf(wrong)))
+	}
+	maps.DeleteFunc(changed, func(name, _ string) bool { return isOfOneItem(name, goods) })
+	return changed, err
+}
+
+// isOfOneItem reports whether the other items of a lot have a value of their own under a name.
+func isOfOneItem(name string, goods *custodyv1.ItemRegister) bool {
+	return name == "count" || name == "weight" && goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(typedgoods.NumberNames, name)
+}
+
+// fixSoldPieces plans a fix for the customers' pieces of a lot whose own record is right already. Without values, it
+// repeats the lot's earlier fixes. It returns nil if no piece needs the fix.
+func (s *Service) fixSoldPieces(ctx context.Context, r *record, f Fix, lot *Lot) (_ *planning.Batch, err error) {
+	if len(f.Values) == 0 {
+		if f.Values, err = s.FixedValues(r.Item, r.goods); err != nil {
+			return nil, err
+		}
+	}
+	f.Values = maps.Clone(f.Values)
+	maps.DeleteFunc(f.Values, func(name, _ string) bool { return isOfOneItem(name, r.goods) })
+	right := typedgoods.ValuesOf(r.goods)
+	for _, piece := range lot.WithCustomers {
+		if piece.Raw().Goods == nil {
+			continue
+		}
+		own := typedgoods.ValuesOf(piece.Goods.ItemRegister)
+		if slices.ContainsFunc(slices.Collect(maps.Keys(f.Values)), func(name string) bool { return own[name] != right[name] }) {
+			return s.PlanFix(ctx, stock.Target{Item: piece.ID}, f) // which goes on to the other pieces
+		}
+	}
+	return nil, nil
+}
+
 // fixLot plans the same fix for the other unsold items, and names the goods that keep the wrong values.
 func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []business.Warning, err error) {
 	f.Values = f.Values.Against(typedgoods.ValuesOf(r.told()))
-	maps.DeleteFunc(f.Values, func(name, _ string) bool { // these are of one item
-		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(typedgoods.NumberNames, name)
-	})
+	maps.DeleteFunc(f.Values, func(name, _ string) bool { return isOfOneItem(name, r.goods) })
 	if len(f.Values) == 0 {
 		return nil, nil, nil
 	}
@@ -101,29 +138,6 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 	}
 	buyers, err := s.tellBuyers(ctx, r, f, lot)
 	return fixed, append(warnings, buyers...), err
-}
-
-// WarnOfCustomersPieces names the sold pieces of a lot that differ from an item in the typed values. It is for an item
-// whose own record is right already, so that no fix of it can be repeated for them.
-func (s *Service) WarnOfCustomersPieces(item ledger.ItemID, right *custodyv1.ItemRegister, typed typedgoods.Values) ([]business.Warning, error) {
-	lot, err := s.LotOf(item)
-	if err != nil {
-		return nil, err
-	}
-	var warnings []business.Warning
-	wanted := typedgoods.ValuesOf(right)
-	for _, piece := range lot.WithCustomers {
-		if piece.Raw().Goods == nil {
-			continue
-		}
-		own := typedgoods.ValuesOf(piece.Goods.ItemRegister)
-		differs := func(name string) bool { return name != "count" && own[name] != wanted[name] }
-		if slices.ContainsFunc(slices.Collect(maps.Keys(typed)), differs) {
-			text := piece.Label + " is of the same lot, and is not fixed: its record has other values, so make the same fix on it."
-			warnings = append(warnings, business.Warning{Code: LotNotFixed, Routine: true, Message: text})
-		}
-	}
-	return warnings, nil
 }
 
 // tellBuyers names the buyers whose goods lack the right values, and says whether their records can be corrected.
