@@ -152,6 +152,11 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool { return !slices.Contains(names, name) })
 			usual = !ofOthers
 		}
+		if has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) { // otherwise the choice is meant to undo the fix
+			maps.DeleteFunc(c.fix, func(name, _ string) bool {
+				return has(func(d Difference) bool { return d.Fixed && d.subject != "" && d.value == name })
+			})
+		}
 		if len(c.fix) > 0 {
 			c.offer(Correction, usual)
 		}

@@ -1,8 +1,8 @@
 package stockimport
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
@@ -19,7 +19,7 @@ func subjectOf(name string, line *custodyv1.BillLine) subject {
 	case "treatment":
 		return subjectOf(string(readout.Treatments), line)
 	case readout.Origin, readout.Treatments, readout.Nature:
-		return subject(fmt.Sprintf("%s %d%s", claim, line.Material, line.Description.GetSpecies()))
+		return subject(name + " " + strconv.Itoa(int(line.Material)) + line.Description.GetSpecies())
 	case readout.MadeIn:
 		return subject(claim)
 	}
@@ -53,7 +53,7 @@ func claimedBy(goods *custodyv1.ItemRegister) claimed {
 			slices.Sort(found[s])
 		}
 		if line.Nature != 0 {
-			add(readout.Nature, fmt.Sprint(int(line.Nature)))
+			add(readout.Nature, strconv.Itoa(int(line.Nature)))
 		}
 		if line.Treatments != nil {
 			add(readout.Treatments, strings.Join(line.Treatments.Codes, " "))
@@ -67,12 +67,12 @@ func claimedBy(goods *custodyv1.ItemRegister) claimed {
 	return found
 }
 
-// hash returns "" for a listing of release 0.6.0, which has no claims.
 func (c claimed) hash() string {
-	if c == nil {
-		return ""
+	var entries []string
+	for s, values := range c {
+		entries = append(entries, string(s)+"="+strings.Join(values, ","))
 	}
-	return readout.HashOfSet([]string{fmt.Sprint(c)}) // fmt sorts the keys
+	return readout.HashOfSet(entries)
 }
 
 // gave reports whether the listing's row is known to have claimed the same as some goods.

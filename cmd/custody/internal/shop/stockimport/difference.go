@@ -46,7 +46,7 @@ type Difference struct {
 	named    bool // it follows from the words for the parts alone
 	isForced bool // the value cannot stay with the row's nature, whoever gave it
 	subject  subject
-	value    string // its name in a fix, if it is a part's
+	value    string // its name in a fix, if it is a part's or a claim
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -57,8 +57,13 @@ var updateOf = map[string]Update{
 
 func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	line := typedgoods.AsLine(goods)
+	becomesGrown := row.Register.Nature == custodyv1.Nature_NATURE_LAB_GROWN && goods.Nature != row.Register.Nature
 	for _, fact := range format.Facts {
 		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], subject: subjectOf(fact.Name, line)}
+		d.value = string(d.subject.claim())
+		if fact.Name == "origin" && d.Was != "" && becomesGrown {
+			d.Now, d.isForced = cmp.Or(d.Now, "unknown"), true
+		}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}

@@ -49,7 +49,8 @@ type known struct {
 	count                       uint32
 	purchase                    *book.Trade
 	sent                        uint64 // micrograms that members took, while the rest kept its id
-	wasSplit                    bool
+	wasSplit                    bool   // a part was taken off it, or it was replaced by its parts
+	registeredCount             uint32 // see addRegisteredCounts
 	details                     string // only of jewelry, metal and goods with a purchase
 
 	// These are set for jewelry and metal.

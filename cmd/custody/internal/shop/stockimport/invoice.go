@@ -3,11 +3,14 @@ package stockimport
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // invoice identifies a purchase by its number or, without one, by its supplier and day. It is zero if there is neither.
@@ -56,11 +59,43 @@ func (p *Plan) soleInvoice() (sole invoice) {
 	return sole
 }
 
+// piecesDelivered adds to an item's count the pieces that members took, while the rest kept its id.
+func (k *known) piecesDelivered() uint32 {
+	if each := k.traits.micrograms / uint64(k.count); each > 0 {
+		return k.count + uint32(k.sent/each)
+	}
+	return max(k.count, k.registeredCount)
+}
+
+// addRegisteredCounts reads the first count of each invoiced delivery that has lost a part, and has no weight to show
+// how large the part was.
+func (x *index) addRegisteredCounts(b *book.Book) error {
+	var ids []ledger.ItemID
+	for _, k := range x.items {
+		if k.wasSplit && k.isWholeDelivery() && k.purchase != nil && k.traits.micrograms == 0 {
+			ids = append(ids, k.ID)
+		}
+	}
+	if ids == nil {
+		return nil
+	}
+	rows, err := b.Rows(book.WithID(ids...))
+	for _, row := range rows {
+		for _, k := range x.byID.find(string(row.ID[:])) {
+			k.registeredCount = row.View.GetRegistration().GetCount()
+			if corrected, err := strconv.ParseUint(book.Private{Details: k.details}.PiecesInvoiced(), 10, 32); err == nil {
+				k.registeredCount = uint32(corrected)
+			}
+		}
+	}
+	return err
+}
+
 // invoiced counts the pieces that arrived with an invoice, sold ones included.
 func (l *lot) invoiced(in invoice) (count uint32) {
 	for _, k := range l.items {
 		if k == k.delivery && k.invoice().is(in) {
-			count += k.count
+			count += k.piecesDelivered()
 		}
 	}
 	return count

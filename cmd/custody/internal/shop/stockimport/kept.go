@@ -34,10 +34,13 @@ const keptExamplesMax = 1_000
 // check notes a row for the claims that its item keeps, or another item that came from the same cells: a further
 // delivery, or a part that was sold.
 func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
-	if row.Speaks == nil || k.archived {
+	if row.Speaks == nil && k.lot == nil || k.archived {
 		return
 	}
-	kept := k.keptClaims(row, shown)
+	var kept []keptClaim
+	if row.Speaks != nil || shown != nil {
+		kept = k.keptClaims(row, shown)
+	}
 	if k.lot != nil {
 		for _, other := range k.lot.items {
 			livesOnInParts := other.wasSplit && other.State != book.InStock
@@ -66,13 +69,20 @@ func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 func (k *known) keptClaims(row *readout.Row, shown []Difference) (kept []keptClaim) {
 	recorded, listed := claimedBy(k.goods()), claimedBy(row.Register)
 	hasLeft := k.State != book.InStock
+	changesNature := slices.ContainsFunc(shown, func(d Difference) bool { return d.subject.claim() == readout.Nature })
 	for s, values := range recorded {
-		isCorrectable := !hasLeft && slices.ContainsFunc(shown, func(d Difference) bool { return d.subject == s })
-		if len(values) <= len(listed[s]) || !s.isDecidedBy(row) || isCorrectable || k.wasSetByHand(row, s) {
+		if slices.Equal(values, listed[s]) || k.wasSetByHand(row, s) {
 			continue
 		}
-		if k.isAsRegistered(s) || k.hasOtherReading(row, s) {
-			kept = append(kept, keptClaim{claim: s.claim(), hasLeft: hasLeft})
+		isReread := k.hasOtherReading(row, s)
+		isOmitted := len(values) > len(listed[s]) && s.isDecidedBy(row) && (isReread || k.isAsRegistered(s))
+		// A correction of the nature also settles what only natural stones can have.
+		isCorrectable := changesNature || slices.ContainsFunc(shown, func(d Difference) bool { return d.subject == s })
+		switch {
+		case !hasLeft && isOmitted && !isCorrectable:
+			kept = append(kept, keptClaim{claim: s.claim()})
+		case hasLeft && (isOmitted || isReread), k.wasSplit && isReread: // members have parts of it
+			kept = append(kept, keptClaim{claim: s.claim(), hasLeft: true})
 		}
 	}
 	return kept

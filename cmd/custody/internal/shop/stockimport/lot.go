@@ -103,7 +103,7 @@ func (x *index) addLots(b *book.Book) error {
 			found[0].lot.listings = append(found[0].lot.listings, l)
 		}
 	}
-	return nil
+	return x.addRegisteredCounts(b)
 }
 
 // agreed reports whether a row that fits was registered, or found to be as recorded.
@@ -223,10 +223,7 @@ func costDifferences(row *readout.Row, k *known) []Difference {
 	bought := cmp.Or(k.delivery, k)
 	count, err := strconv.ParseUint(book.Private{Details: bought.details}.PiecesInvoiced(), 10, 32)
 	if err != nil {
-		count = uint64(bought.count)
-		if each := bought.traits.micrograms / count; each > 0 {
-			count += bought.sent / each
-		}
+		count = uint64(bought.piecesDelivered())
 	}
 	was, now := k.purchase.Price.String(), money.Stored(row.Purchase.Cost).Share(count, uint64(max(row.Register.Count, 1))).String()
 	if now == "" || samePrice(was, now) {

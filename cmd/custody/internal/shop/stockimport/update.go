@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -123,7 +124,7 @@ func (r *run) newListing(row knownRow, differs bool) (listing, bool) {
 	l.Open = row.open
 	l.Differs = differs
 	return l, row.item.lot != nil && !slices.ContainsFunc(row.item.lot.listings, func(old listing) bool {
-		isSameRow := old.repeats(l) && l.SameGoods(old.Wording) && old.Read.hash() == l.Read.hash()
+		isSameRow := old.repeats(l) && l.SameGoods(old.Wording) && old.Read != nil && maps.EqualFunc(old.Read, l.Read, slices.Equal)
 		return isSameRow && old.Open <= l.Open && (!old.Differs || differs)
 	})
 }

@@ -9,7 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
@@ -18,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -250,24 +252,98 @@ func TestLaterAnswerFindsTheDeliveryOfItsRow(t *testing.T) {
 	}
 }
 
-func TestFixOfSoldPiecesAfterAnImportsCorrection(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion5)
-	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,20\n"
-	s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "mined"})
-	s.order(1, 3)
+// sellsToMember sells some pieces of C-1 to a new member, who accepts them.
+func (s store) sellsToMember(count uint32) {
 	buyer := s.m.Trader("North Gems")
-	line := shipping.LineRequest{Item: s.item("C-1").ID, Part: &custodyv1.Portion{Count: 2}, Price: money.Stored("9 USD")}
+	line := shipping.LineRequest{Item: s.item("C-1").ID, Part: &custodyv1.Portion{Count: count}, Price: money.Stored("9 USD")}
 	accepted := shipping.ShipmentAnswer{Shipment: s.Ship(shipping.SaleShipment, buyer, line), Accept: []ledger.ItemID{line.Item}}
-	buyer.CarryOut(buyer.Fresh().Receiving.PlanAnswer(t.Context(), accepted))
-	for range 2 {
-		WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "unknown"})), "C-1")
-	}
+	buyer.CarryOut(buyer.Fresh().Receiving.PlanAnswer(s.t.Context(), accepted))
+}
 
-	// The command repeats the fix, and the page sends no values. Either plans the member's proposal.
-	for _, values := range []typedgoods.Values{{"2.origin": ""}, {}} {
-		batch := Must(s.Proposals.PlanFix(t.Context(), stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: values, Sold: true}))
-		isOfPiece := func(w business.Warning) bool { return w.Code == registry.LotNotFixed }
-		WantEqual(t, "the customer's piece is named", slices.ContainsFunc(batch.Warnings, isOfPiece), true)
+func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
+	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,20\n"
+	// The command repeats the values. The page sends none, and has no box for the sold pieces if only members have some.
+	for name, c := range map[string]struct {
+		customers int
+		hasMember bool
+		fix       registry.Fix
+	}{
+		"command, both":      {2, true, registry.Fix{Values: typedgoods.Values{"2.origin": ""}, Sold: true}},
+		"command, customers": {2, false, registry.Fix{Values: typedgoods.Values{"2.origin": ""}, Sold: true}},
+		"page, both":         {1, true, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
+		"page, customer":     {1, false, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
+		"page, member":       {0, true, registry.Fix{Values: typedgoods.Values{}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "mined"})
+			for n := range c.customers {
+				s.order(n+1, 3)
+			}
+			if c.hasMember {
+				s.sellsToMember(2)
+			}
+			WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{dialog.KeyOrigin: "unknown"})), "C-1")
+
+			lot := stock.Target{Item: s.item("C-1").ID}
+			Must(s.Outbox.Execute(t.Context(), outbox.Operation{
+				Plan: func() (*planning.Batch, error) { return s.Proposals.PlanFix(t.Context(), lot, c.fix) }, Decide: outbox.AcceptAll,
+			}))
+			pieces := Must(s.Fresh().Registry.LotOf(lot.Item)).WithCustomers
+			WantEqual(t, "the customers' pieces", len(pieces), 3*c.customers)
+			for _, piece := range pieces {
+				WantEqual(t, piece.Label, typedgoods.ValuesOf(piece.Raw().Goods)["2.origin"], "")
+			}
+			WantEqual(t, "proposals", len(Must(s.Unrecorded.ProposalsBySale())) > 0, c.hasMember)
+			_, err := s.Proposals.PlanFix(t.Context(), lot, c.fix)
+			WantEqual(t, "the same fix again", fault.CodeOf(err), registry.NothingToFix)
+		})
+	}
+}
+
+func TestImportNamesSoldPiecesOfAnotherNature(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Name,Metal,Stone,Carat,Qty\nC-1,Ring,14K gold,Diamond,1.0,20\n"
+	s.importsWith(list, nil)
+	s.order(1, 3)
+	for range 2 {
+		WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list, dialog.Answers{dialog.KeyNature: "laboratory-grown"})), "C-1")
+	}
+}
+
+func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
+	for name, weights := range map[string]string{"weighed": "3,1.0", "only the stone": ",1.0", "not weighed": ","} {
+		t.Run(name, func(t *testing.T) {
+			s := newStore(t, ledgertest.OnVersion5)
+			list := "SKU,Name,Metal,Stone,Gross Wt (g),Carat,Supplier,Invoice,Qty\nC-1,Ring,14K gold,Natural ruby," + weights + ",North,77,"
+			s.importsWith(list+"250", nil)
+			s.sellsToMember(30)
+			corrected := s.plan(list + "260").Plan.Changed[0]
+			WantEqual(t, "invoiced and further pieces", [2]uint32{corrected.Invoiced, corrected.Surplus}, [2]uint32{250, 10})
+		})
+	}
+}
+
+func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Stone,Carat,Origin,Treatment\nC-1,Ruby,1.0,SL,None\nC-2,Ruby,1.5,Kenya,Heated\n"
+	answers := dialog.Answers{"origin:SL": "Sri Lanka", "treatment:None": "untreated"}
+	s.importsWith(list, answers)
+	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: typedgoods.Values{"treatments": "heated"}}))
+	answers["origin:SL"] = "Sierra Leone"
+	i := s.planWith(list, answers)
+	i.Plan.Changed[0].Choose(stockimport.Correction)
+	Must(s.Intake.PlanCorrections(t.Context(), i))
+	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+	values := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
+	WantEqual(t, "origin and treatment", values["origin"]+", "+values["treatments"], "Sierra Leone, heated")
+
+	answers[dialog.KeyNature] = "laboratory-grown"
+	i = s.planWith(list, answers)
+	WantEqual(t, "said to keep a claim", rowsThatKeepAClaim(i), "")
+	losesOrigin := func(d stockimport.Difference) bool { return d.Field == "origin" && d.Now == "unknown" }
+	for _, c := range i.Plan.Changes() {
+		WantEqual(t, c.Stock+" shows that its origin goes", slices.ContainsFunc(c.Differences, losesOrigin), true)
 	}
 }
 
