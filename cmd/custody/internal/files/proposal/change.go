@@ -278,7 +278,7 @@ func (c Change) Subject(name string) string {
 	if name == "material" {
 		return cmp.Or(inKarats(c.Material), "list of parts")
 	}
-	label := strings.NewReplacer("colour", "color", "-", " ").Replace(name)
+	label := strings.NewReplacer("colour", "color", "treatments", "treatment", "-", " ").Replace(name)
 	return label + words.After(" of the ", Kind(c.Material))
 }
 

@@ -193,8 +193,8 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 		}
 		b = cmp.Or(own, b)
 		// The page sends only changed values. Without any, the buyers are told of the earlier fixes.
-		if len(f.Values) == 0 && (own == nil || f.Sold) {
-			if f.Values, err = s.registry.FixedValues(t.Item, x.goods); err != nil {
+		if len(f.Values) == 0 {
+			if f.Values, err = registry.FixedValues(s.book, t.Item, x.goods); err != nil {
 				return nil, err
 			}
 		}

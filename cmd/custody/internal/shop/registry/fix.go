@@ -85,7 +85,8 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning
 		return nil, err
 	}
 	r.plans, err = s.fixItem(ctx, r, f, lot)
-	if fault.CodeOf(err) == NothingToFix && f.Sold && !s.core.IsCustomers(r.Goods.Raw().View) {
+	meansSoldPieces := f.Sold || len(f.Values) == 0 && r.revises // a fix that changes nothing has no other purpose
+	if fault.CodeOf(err) == NothingToFix && meansSoldPieces && !s.core.IsCustomers(r.Goods.Raw().View) {
 		if b, err := s.fixSoldPieces(ctx, r, f, lot); b != nil || err != nil {
 			return b, err
 		}

@@ -58,8 +58,8 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 }
 
 // FixedValues returns the values of a lot's pieces that earlier fixes have changed, as they are now.
-func (s *Service) FixedValues(item ledger.ItemID, goods *custodyv1.ItemRegister) (typedgoods.Values, error) {
-	earlier, err := s.book.WrongGoods()
+func FixedValues(b *book.Book, item ledger.ItemID, goods *custodyv1.ItemRegister) (typedgoods.Values, error) {
+	earlier, err := b.WrongGoods()
 	changed := typedgoods.Values{}
 	for _, wrong := range earlier[item] {
 		maps.Copy(changed, typedgoods.ValuesOf(goods).Against(typedgoods.ValuesOf(wrong)))
@@ -77,11 +77,11 @@ func isOfOneItem(name string, goods *custodyv1.ItemRegister) bool {
 // repeats the lot's earlier fixes. It returns nil if no piece needs the fix.
 func (s *Service) fixSoldPieces(ctx context.Context, r *record, f Fix, lot *Lot) (_ *planning.Batch, err error) {
 	if len(f.Values) == 0 {
-		if f.Values, err = s.FixedValues(r.Item, r.goods); err != nil {
+		if f.Values, err = FixedValues(s.book, r.Item, r.goods); err != nil {
 			return nil, err
 		}
 	}
-	f.Values = maps.Clone(f.Values)
+	f.Values, f.Sold = maps.Clone(f.Values), true
 	maps.DeleteFunc(f.Values, func(name, _ string) bool { return isOfOneItem(name, r.goods) })
 	right := typedgoods.ValuesOf(r.goods)
 	for _, piece := range lot.WithCustomers {
