@@ -318,7 +318,7 @@ func changeText(c *stockimport.Change) string {
 		}
 		was := cmp.Or(d.Was, "not given")
 		if d.ReplacesFix {
-			was += " since your fix"
+			was += " since a fix"
 		}
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, was))
 		if d.Update == "" && d.Field != stockimport.Quantity && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {

@@ -90,6 +90,9 @@ func (b *Book) UnansweredOffers(kind Kind) ([]*Offer, error) {
 	return b.offers(`outcome = '' AND shipment IN (SELECT subject FROM notes WHERE kind = ?)`, string(kind))
 }
 
+// OpenOffers returns the offers that the book knows no outcome of.
+func (b *Book) OpenOffers() ([]*Offer, error) { return b.offers(`outcome = ''`) }
+
 // UnfilledOffers returns the accepted offers that have a manifest, and no call of SetFilled.
 func (b *Book) UnfilledOffers() ([]*Offer, error) {
 	return b.offers(`NOT filled AND received != '' AND shipment IN (SELECT subject FROM notes WHERE kind = ?)`, string(Manifest))

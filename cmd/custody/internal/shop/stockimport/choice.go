@@ -153,9 +153,7 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 			usual = !ofOthers
 		}
 		if has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) { // otherwise the choice is meant to undo the fix
-			maps.DeleteFunc(c.fix, func(name, _ string) bool {
-				return has(func(d Difference) bool { return d.Fixed && d.subject != "" && d.value == name })
-			})
+			c.keepFixedValues()
 		}
 		if len(c.fix) > 0 {
 			c.offer(Correction, usual)

@@ -86,6 +86,9 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 	if err := s.core.Syncer.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
+	if err := s.syncOpenOffers(ctx); err != nil {
+		return err
+	}
 	fresh, err := Refresh(ctx, s.core.Client, s.book, i.List)
 	if err != nil {
 		return err
@@ -106,6 +109,18 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 		return err
 	}
 	return s.warnOfBadNews(i, watch)
+}
+
+// syncOpenOffers learns of the parts that members have just accepted. Refresh would only see that their lots are smaller.
+func (s *Service) syncOpenOffers(ctx context.Context) error {
+	open, err := s.book.OpenOffers()
+	if err != nil || len(open) == 0 {
+		return err
+	}
+	if err := s.core.Sync(ctx); !wire.RefusedFor(err, client.ReasonReadsClosed) {
+		return err
+	}
+	return nil
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.

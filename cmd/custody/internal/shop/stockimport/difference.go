@@ -39,14 +39,14 @@ type Difference struct {
 	Update Update `json:"update,omitempty"`
 	// Fixed means that the row still has a value that was put right on the ledger.
 	Fixed bool `json:"fixed,omitempty"`
-	// ReplacesFix means that Was comes from a fix of loose stones, which may have been a person's.
+	// ReplacesFix means that a correction by the row would undo a fix, which may have been a person's.
 	ReplacesFix bool `json:"replaces_fix,omitempty"`
 
 	ofPart   bool // it is in a line of a bill
 	named    bool // it follows from the words for the parts alone
 	isForced bool // the value cannot stay with the row's nature, whoever gave it
 	subject  subject
-	value    string // its name in a fix, if it is a part's or a claim
+	value    string // its name in a fix; empty if it is about whole parts
 }
 
 // updateOf says how each fact is changed. An import changes no others.
@@ -55,12 +55,17 @@ var updateOf = map[string]Update{
 	"height": Correct, "depth %": Correct, "table %": Correct, "lab": Correct, "report": Correct, "inscription": Correct,
 }
 
+// valueOfFact has the facts that a fix calls by another name.
+var valueOfFact = map[string]string{
+	"species": "material", "carat": "weight", "pieces": "count", "depth %": "depth", "table %": "table", "lab": "report", "treatment": "treatments",
+}
+
 func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	line := typedgoods.AsLine(goods)
 	becomesGrown := row.Register.Nature == custodyv1.Nature_NATURE_LAB_GROWN && goods.Nature != row.Register.Nature
 	for _, fact := range format.Facts {
 		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name], subject: subjectOf(fact.Name, line)}
-		d.value = string(d.subject.claim())
+		d.value = cmp.Or(valueOfFact[fact.Name], fact.Name)
 		if fact.Name == "origin" && d.Was != "" && becomesGrown {
 			d.Now, d.isForced = cmp.Or(d.Now, "unknown"), true
 		}
@@ -81,7 +86,7 @@ func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) 
 	}
 	// Polished may be only the default, so the reverse is no difference.
 	if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH && goods.Stage == custodyv1.Stage_STAGE_POLISHED {
-		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough"})
+		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough", value: "stage"})
 	}
 	if price := priceFor(row.Price, row, k.count); price != "" && k.Price != "" && !samePrice(k.Price, price) && !samePrice(k.Price, row.Price) {
 		found = append(found, Difference{Field: "price", Was: k.Price, Now: price, Update: Reprice})
@@ -95,7 +100,7 @@ func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) 
 // materialDifferences compares jewelry or metal. What only the ledger knows, perhaps from later evidence, is no difference.
 func materialDifferences(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	if was, now := weightOfOne(goods), weightOfOne(row.Register); now != 0 && was != now {
-		d := Difference{Field: fieldWeight, Now: vocabulary.Format(now, custodyv1.Unit_UNIT_GRAM)}
+		d := Difference{Field: fieldWeight, value: "weight", Now: vocabulary.Format(now, custodyv1.Unit_UNIT_GRAM)}
 		if was != 0 {
 			d.Was = vocabulary.Format(was, custodyv1.Unit_UNIT_GRAM)
 		}

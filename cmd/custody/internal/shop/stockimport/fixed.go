@@ -1,7 +1,9 @@
 package stockimport
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -105,6 +107,27 @@ func differences(row *readout.Row, k *known) []Difference {
 	return found
 }
 
+// keepFixedValues takes out of a correction the values that were fixed since the row was written. A part that was added
+// or removed cannot be taken out, so its difference is marked instead.
+func (c *Change) keepFixedValues() {
+	for i, d := range c.Differences {
+		switch {
+		case !d.Fixed || !d.isOfGoods():
+		case d.value == "":
+			c.Differences[i].ReplacesFix = slices.ContainsFunc(slices.Collect(maps.Keys(c.fix)), func(name string) bool {
+				return strings.HasSuffix(name, ".material")
+			})
+		case strings.HasSuffix(d.value, "weight"): // the weights of a piece and of its metal follow from each other
+			maps.DeleteFunc(c.fix, func(name, _ string) bool {
+				isNews := func(other Difference) bool { return other.value == name && !other.Fixed }
+				return strings.HasSuffix(name, "weight") && !slices.ContainsFunc(c.Differences, isNews)
+			})
+		default:
+			delete(c.fix, d.value)
+		}
+	}
+}
+
 // wasFixedFrom reports whether any delivery was registered as a row has it, and fixed since.
 func (l *lot) wasFixedFrom(row *readout.Row) bool {
 	return slices.ContainsFunc(l.items, func(k *known) bool {
@@ -122,7 +145,7 @@ func (p *Plan) warnOfReplacedFixes() {
 	preview := p.list.Preview
 	preview.Warnings = slices.DeleteFunc(preview.Warnings, func(w *readout.Warning) bool { return w.Code == ReplacesFix })
 	w := &readout.Warning{
-		Code: ReplacesFix, Text: "a correction of these rows replaces an origin, treatment or nature that you fixed earlier; record nothing for a row whose fix is right",
+		Code: ReplacesFix, Text: "a correction of these rows replaces a value that you or an import fixed earlier; record nothing for a row whose fix is right",
 	}
 	for _, c := range p.Changed {
 		if slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.ReplacesFix }) {

@@ -35,7 +35,7 @@ const (
 
 	// ClaimKept is the warning that a record keeps a claim, such as an origin, which its row does not give.
 	ClaimKept fault.Code = "claim-kept"
-	// ReplacesFix is the warning that correcting loose stones by their row would undo an earlier fix.
+	// ReplacesFix is the warning that correcting goods by their row would undo an earlier fix.
 	ReplacesFix fault.Code = "replaces-fix"
 )
 

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -262,7 +263,7 @@ func (s store) sellsToMember(count uint32) {
 
 func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,20\n"
-	// The command repeats the values. The page sends none, and has no box for the sold pieces if only members have some.
+	// The command repeats the values. The page sends none, and its box for the sold pieces may be empty or missing.
 	for name, c := range map[string]struct {
 		customers int
 		hasMember bool
@@ -272,6 +273,7 @@ func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
 		"command, customers": {2, false, registry.Fix{Values: typedgoods.Values{"2.origin": ""}, Sold: true}},
 		"page, both":         {1, true, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
 		"page, customer":     {1, false, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
+		"page, both, no box": {1, true, registry.Fix{Values: typedgoods.Values{}}},
 		"page, member":       {0, true, registry.Fix{Values: typedgoods.Values{}}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -301,6 +303,24 @@ func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
 	}
 }
 
+func TestCorrectionOfAPieceKeepsAFixedWeight(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion5)
+	const list = "SKU,Name,Metal,Gross Wt (g),Stone,Carat,Origin\nC-1,Ring,14K gold,3,Natural ruby,1.0,%s\n"
+	answers := dialog.Answers{dialog.KeyOrigin: "mined"}
+	s.importsWith(fmt.Sprintf(list, "Kenya"), answers)
+	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: typedgoods.Values{"2.weight": "0.5 ct"}}))
+	want := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
+	want["2.origin"] = "Zambia"
+
+	i := s.planWith(fmt.Sprintf(list, "Zambia"), answers)
+	i.Plan.Changed[0].Choose(stockimport.Correction)
+	Must(s.Intake.PlanCorrections(t.Context(), i))
+	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+	for name, got := range typedgoods.ValuesOf(s.item("C-1").Raw().Goods) {
+		WantEqual(t, name, got, want[name])
+	}
+}
+
 func TestImportNamesSoldPiecesOfAnotherNature(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion5)
 	const list = "SKU,Name,Metal,Stone,Carat,Qty\nC-1,Ring,14K gold,Diamond,1.0,20\n"
@@ -318,7 +338,12 @@ func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
 			list := "SKU,Name,Metal,Stone,Gross Wt (g),Carat,Supplier,Invoice,Qty\nC-1,Ring,14K gold,Natural ruby," + weights + ",North,77,"
 			s.importsWith(list+"250", nil)
 			s.sellsToMember(30)
-			corrected := s.plan(list + "260").Plan.Changed[0]
+			// Nothing has synced the book since the member accepted.
+			file := Must(stocklist.Open("made-up.csv", []byte(list+"260"), nil))
+			answers := dialog.Answers{dialog.KeyConfirm: "all", dialog.KeyQuantity: "each", dialog.KeyNature: "natural"}
+			i := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Answers: answers, Attended: true}))
+			Must(0, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
+			corrected := i.Plan.Changed[0]
 			WantEqual(t, "invoiced and further pieces", [2]uint32{corrected.Invoiced, corrected.Surplus}, [2]uint32{250, 10})
 		})
 	}
@@ -326,17 +351,21 @@ func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
 
 func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion5)
-	const list = "SKU,Stone,Carat,Origin,Treatment\nC-1,Ruby,1.0,SL,None\nC-2,Ruby,1.5,Kenya,Heated\n"
+	const list = "SKU,Stone,Carat,Shape,Origin,Treatment\nC-1,Ruby,1.0,Pear,SL,None\nC-2,Ruby,1.5,Oval,Kenya,Heated\n"
 	answers := dialog.Answers{"origin:SL": "Sri Lanka", "treatment:None": "untreated"}
 	s.importsWith(list, answers)
-	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: typedgoods.Values{"treatments": "heated"}}))
+	byHand := typedgoods.Values{"treatments": "heated", "weight": "0.96 ct", "shape": "oval"}
+	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: byHand}))
 	answers["origin:SL"] = "Sierra Leone"
 	i := s.planWith(list, answers)
 	i.Plan.Changed[0].Choose(stockimport.Correction)
 	Must(s.Intake.PlanCorrections(t.Context(), i))
 	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
 	values := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
-	WantEqual(t, "origin and treatment", values["origin"]+", "+values["treatments"], "Sierra Leone, heated")
+	WantEqual(t, "origin", values["origin"], "Sierra Leone")
+	for name, want := range byHand {
+		WantEqual(t, name, values[name], want)
+	}
 
 	answers[dialog.KeyNature] = "laboratory-grown"
 	i = s.planWith(list, answers)
