@@ -74,6 +74,9 @@ func (p *Plan) ChooseForAll(choices ...Choice) {
 func (c *Change) Label(choice Choice) string {
 	switch choice {
 	case Correction:
+		if slices.ContainsFunc(c.Differences, func(d Difference) bool { _, changes := c.fix[d.value]; return d.Fixed && changes }) {
+			return "correct the record, which undoes your fix"
+		}
 		if c.fix["count"] == "" && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Quantity }) {
 			return "correct the record, but not its quantity"
 		}
@@ -152,7 +155,8 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool { return !slices.Contains(names, name) })
 			usual = !ofOthers
 		}
-		if has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) { // otherwise the choice is meant to undo the fix
+		// Only a row that is an earlier record in full can undo a fix. Any other would do so when an import is repeated.
+		if has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) || !k.wasRecordedAs(row) {
 			c.keepFixedValues()
 		}
 		if len(c.fix) > 0 {
@@ -207,7 +211,8 @@ func (p *Plan) offerDelivery(c *Change, stock []*known) (repeated bool) {
 		delivered = delivered || item == item.delivery && item.count == now.Count && purchaseDifferences(c.row, item) == nil &&
 			!slices.ContainsFunc(k.lot.listings, func(l listing) bool { return l.delivery == item && l.Source == item.Source })
 	}
-	if sameFile || delivered || c.row.Item == k.ID { // delivered: by hand, or by a version without listings
+	isCorrectedAlready := invoiced == now.Count && k.delivery.correctedCount() == now.Count
+	if sameFile || delivered || isCorrectedAlready || c.row.Item == k.ID { // delivered: by hand, or by a version without listings
 		open = 0
 		repeated = true
 	}

@@ -107,6 +107,13 @@ func differences(row *readout.Row, k *known) []Difference {
 	return found
 }
 
+// wasRecordedAs reports whether the item had all values of a row before one of its fixes.
+func (k *known) wasRecordedAs(row *readout.Row) bool {
+	return slices.ContainsFunc(k.wrong, func(wrong *custodyv1.ItemRegister) bool {
+		return !slices.ContainsFunc(differencesFrom(row, k, wrong), Difference.isOfGoods)
+	})
+}
+
 // keepFixedValues takes out of a correction the values that were fixed since the row was written. A part that was added
 // or removed cannot be taken out, so its difference is marked instead.
 func (c *Change) keepFixedValues() {

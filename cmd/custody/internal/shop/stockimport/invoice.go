@@ -61,10 +61,19 @@ func (p *Plan) soleInvoice() (sole invoice) {
 
 // piecesDelivered adds to an item's count the pieces that members took, while the rest kept its id.
 func (k *known) piecesDelivered() uint32 {
+	if corrected := k.correctedCount(); corrected > 0 {
+		return corrected
+	}
 	if each := k.traits.micrograms / uint64(k.count); each > 0 {
 		return k.count + uint32(k.sent/each)
 	}
 	return max(k.count, k.registeredCount)
+}
+
+// correctedCount returns the pieces of a delivery by its corrected invoice, or 0 if no invoice has corrected them.
+func (k *known) correctedCount() uint32 {
+	count, _ := strconv.ParseUint(book.Private{Details: k.details}.PiecesInvoiced(), 10, 32) // 0 if there is none
+	return uint32(count)
 }
 
 // addRegisteredCounts reads the first count of each invoiced delivery that has lost a part, and has no weight to show
@@ -83,9 +92,6 @@ func (x *index) addRegisteredCounts(b *book.Book) error {
 	for _, row := range rows {
 		for _, k := range x.byID.find(string(row.ID[:])) {
 			k.registeredCount = row.View.GetRegistration().GetCount()
-			if corrected, err := strconv.ParseUint(book.Private{Details: k.details}.PiecesInvoiced(), 10, 32); err == nil {
-				k.registeredCount = uint32(corrected)
-			}
 		}
 	}
 	return err

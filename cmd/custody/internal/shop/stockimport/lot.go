@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
@@ -220,11 +219,7 @@ func costDifferences(row *readout.Row, k *known) []Difference {
 	if row.Purchase.Cost == "" || k.purchase == nil || k.purchase.WithMember() || k.State != book.InStock {
 		return nil
 	}
-	bought := cmp.Or(k.delivery, k)
-	count, err := strconv.ParseUint(book.Private{Details: bought.details}.PiecesInvoiced(), 10, 32)
-	if err != nil {
-		count = uint64(bought.piecesDelivered())
-	}
+	count := uint64(cmp.Or(k.delivery, k).piecesDelivered())
 	was, now := k.purchase.Price.String(), money.Stored(row.Purchase.Cost).Share(count, uint64(max(row.Register.Count, 1))).String()
 	if now == "" || samePrice(was, now) {
 		return nil

@@ -100,6 +100,16 @@ func (s store) importsWith(list string, answers dialog.Answers) *stockimport.Imp
 	return i
 }
 
+// correctsEachRow takes every correction that is offered, as naming each row does.
+func (s store) correctsEachRow(list string, answers dialog.Answers) {
+	i := s.planWith(list, answers)
+	for _, c := range i.Plan.Choosable() {
+		c.Choose(stockimport.Correction)
+	}
+	Must(s.Intake.PlanCorrections(s.t.Context(), i))
+	Must(s.Intake.CommitImport(s.t.Context(), i, stockimport.ImportOptions{}))
+}
+
 // forgetAnswers makes the book's listings what release 0.6.0 wrote.
 func (s store) forgetAnswers() {
 	listings := book.Bind[map[string]any](book.ListedRow)
@@ -312,10 +322,9 @@ func TestCorrectionOfAPieceKeepsAFixedWeight(t *testing.T) {
 	want := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
 	want["2.origin"] = "Zambia"
 
-	i := s.planWith(fmt.Sprintf(list, "Zambia"), answers)
-	i.Plan.Changed[0].Choose(stockimport.Correction)
-	Must(s.Intake.PlanCorrections(t.Context(), i))
-	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+	for range 3 {
+		s.correctsEachRow(fmt.Sprintf(list, "Zambia"), answers)
+	}
 	for name, got := range typedgoods.ValuesOf(s.item("C-1").Raw().Goods) {
 		WantEqual(t, name, got, want[name])
 	}
@@ -349,6 +358,34 @@ func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
 	}
 }
 
+func TestCorrectedInvoiceCountsOnce(t *testing.T) {
+	for _, weight := range []string{"3", ""} {
+		for _, buyer := range []string{"nobody", "a customer", "a member"} {
+			for _, corrected := range []uint32{25, 18} {
+				t.Run(fmt.Sprintf("%q g, %s, %d", weight, buyer, corrected), func(t *testing.T) {
+					s := newStore(t, ledgertest.OnVersion5)
+					list := "SKU,Name,Metal,Gross Wt (g),Supplier,Invoice,Qty\nC-1,Ring,14K gold," + weight + ",North,77,"
+					s.importsWith(list+"20", nil)
+					left := corrected - 4
+					switch buyer {
+					case "a customer":
+						s.order(1, 4)
+					case "a member":
+						s.sellsToMember(4)
+					default:
+						left = corrected
+					}
+					for n := range 4 {
+						s.correctsEachRow(fmt.Sprint(list, corrected), nil)
+						WantEqual(t, fmt.Sprint("in stock after import ", n+1), s.item("C-1").Raw().Goods.Count, left)
+					}
+					WantEqual(t, "delivered afterward", s.imports(fmt.Sprint(list, corrected), stockimport.Delivery).Registered, 0)
+				})
+			}
+		}
+	}
+}
+
 func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion5)
 	const list = "SKU,Stone,Carat,Shape,Origin,Treatment\nC-1,Ruby,1.0,Pear,SL,None\nC-2,Ruby,1.5,Oval,Kenya,Heated\n"
@@ -357,10 +394,9 @@ func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
 	byHand := typedgoods.Values{"treatments": "heated", "weight": "0.96 ct", "shape": "oval"}
 	Must(fix(s.Shop, stock.Target{Item: s.item("C-1").ID}, registry.Fix{Values: byHand}))
 	answers["origin:SL"] = "Sierra Leone"
-	i := s.planWith(list, answers)
-	i.Plan.Changed[0].Choose(stockimport.Correction)
-	Must(s.Intake.PlanCorrections(t.Context(), i))
-	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+	for range 3 {
+		s.correctsEachRow(list, answers)
+	}
 	values := typedgoods.ValuesOf(s.item("C-1").Raw().Goods)
 	WantEqual(t, "origin", values["origin"], "Sierra Leone")
 	for name, want := range byHand {
@@ -368,7 +404,7 @@ func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
 	}
 
 	answers[dialog.KeyNature] = "laboratory-grown"
-	i = s.planWith(list, answers)
+	i := s.planWith(list, answers)
 	WantEqual(t, "said to keep a claim", rowsThatKeepAClaim(i), "")
 	losesOrigin := func(d stockimport.Difference) bool { return d.Field == "origin" && d.Now == "unknown" }
 	for _, c := range i.Plan.Changes() {
