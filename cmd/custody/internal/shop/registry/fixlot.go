@@ -158,7 +158,7 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		switch {
 		case slices.Contains(f.Proposed, sale.Event):
 			continue
-		case sale.Part > 0:
+		case sale.Part > 0, sale.Item == r.Item && sale.WithMember() && s.core.Owns(r.Goods.Raw().View): // a part has no weight if its lot has none
 			what = "a part of " + what
 		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
 		case hasValues(sold.Goods.ItemRegister, right, f.Values):

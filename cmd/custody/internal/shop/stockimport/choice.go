@@ -141,6 +141,10 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 		k.lot.agreed(func(l listing) bool {
 			return l.delivery != k.delivery && l.repeats(p.listingOf(row)) && row.Wording.SameGoods(l.Wording)
 		})
+	// The same invoice and cells that a delivery came with are about its pieces, whatever else they cover.
+	if k.lot != nil && k.arrivedAs(row) && has(func(d Difference) bool { return k.hasOtherReading(row, d.subject) }) {
+		ofOthers = false
+	}
 	usual := !ofOthers && !c.match.outdated
 	switch {
 	case k.State != book.InStock:
@@ -212,7 +216,8 @@ func (p *Plan) offerDelivery(c *Change, stock []*known) (repeated bool) {
 			!slices.ContainsFunc(k.lot.listings, func(l listing) bool { return l.delivery == item && l.Source == item.Source })
 	}
 	isCorrectedAlready := invoiced == now.Count && k.delivery.correctedCount() == now.Count
-	if sameFile || delivered || isCorrectedAlready || c.row.Item == k.ID { // delivered: by hand, or by a version without listings
+	sameFile = sameFile || isCorrectedAlready
+	if sameFile || delivered || c.row.Item == k.ID { // delivered: by hand, or by a version without listings
 		open = 0
 		repeated = true
 	}

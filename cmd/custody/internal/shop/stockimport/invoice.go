@@ -76,6 +76,23 @@ func (k *known) correctedCount() uint32 {
 	return uint32(count)
 }
 
+// listedCount returns the most pieces that a row agreed with, if the item is the only delivery of its invoice.
+// Unlike the node's copy of the registration, it outlasts a restatement.
+func (k *known) listedCount() (count uint32) {
+	sharesInvoice := func(other *known) bool {
+		return other != k && other.isWholeDelivery() && other.invoice().is(k.invoice())
+	}
+	if slices.ContainsFunc(k.lot.items, sharesInvoice) {
+		return 0
+	}
+	for _, l := range k.lot.listings {
+		if l.delivery == k && !l.Differs && l.Open == 0 {
+			count = max(count, l.Count)
+		}
+	}
+	return count
+}
+
 // addRegisteredCounts reads the first count of each invoiced delivery that has lost a part, and has no weight to show
 // how large the part was.
 func (x *index) addRegisteredCounts(b *book.Book) error {
@@ -91,7 +108,7 @@ func (x *index) addRegisteredCounts(b *book.Book) error {
 	rows, err := b.Rows(book.WithID(ids...))
 	for _, row := range rows {
 		for _, k := range x.byID.find(string(row.ID[:])) {
-			k.registeredCount = row.View.GetRegistration().GetCount()
+			k.registeredCount = max(row.View.GetRegistration().GetCount(), k.listedCount())
 		}
 	}
 	return err

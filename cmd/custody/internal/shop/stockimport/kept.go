@@ -12,9 +12,10 @@ import (
 type keptClaims map[keptClaim]*readout.Warning
 
 type keptClaim struct {
-	claim   readout.Claim
-	hasLeft bool
-	isOfLot bool // the goods have the claim from the lot that they were split off
+	claim             readout.Claim
+	hasLeft           bool
+	isOfOtherDelivery bool // than the one that the row is compared with
+	isOfLot           bool // the goods have the claim from the lot that they were split off
 }
 
 // claimNouns has every claim, in the order of their warnings.
@@ -45,7 +46,10 @@ func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 		for _, other := range k.lot.items {
 			livesOnInParts := other.wasSplit && other.State != book.InStock
 			if other != k && !livesOnInParts && len(other.readings(row)) > 0 && (other.delivery != k.delivery || other.State != book.InStock) {
-				kept = append(kept, other.keptClaims(row, nil)...)
+				for _, key := range other.keptClaims(row, nil) {
+					key.isOfOtherDelivery = !key.hasLeft
+					kept = append(kept, key)
+				}
 			}
 		}
 	}
@@ -78,10 +82,11 @@ func (k *known) keptClaims(row *readout.Row, shown []Difference) (kept []keptCla
 		isOmitted := len(values) > len(listed[s]) && s.isDecidedBy(row) && (isReread || k.isAsRegistered(s))
 		// A correction of the nature also settles what only natural stones can have.
 		isCorrectable := changesNature || slices.ContainsFunc(shown, func(d Difference) bool { return d.subject == s })
-		switch {
-		case !hasLeft && isOmitted && !isCorrectable:
+		if !hasLeft && !isCorrectable && (isOmitted || isReread) {
 			kept = append(kept, keptClaim{claim: s.claim()})
-		case hasLeft && (isOmitted || isReread), k.wasSplit && isReread: // members have parts of it
+		}
+		membersHaveParts := k.wasSplit && isReread
+		if hasLeft && (isOmitted || isReread) || membersHaveParts {
 			kept = append(kept, keptClaim{claim: s.claim(), hasLeft: true})
 		}
 	}
@@ -105,6 +110,11 @@ func (all keptClaims) addTo(p *readout.Preview) {
 		if w := all[keptClaim{claim: named.claim}]; w != nil {
 			w.Text = "your record has " + named.noun + " that the row does not give, and papers still show it; this import does not " +
 				"withdraw it, so if it is wrong, fix each item, or undo the import that added the items, which also drops your own fixes, and import again"
+			found = append(found, w)
+		}
+		if w := all[keptClaim{claim: named.claim, isOfOtherDelivery: true}]; w != nil {
+			w.Text = "another delivery under the same number has " + named.noun + " that the row does not give; a row corrects one " +
+				"delivery at a time, so if it is wrong, import the list with that delivery's invoice once more, or fix the item"
 			found = append(found, w)
 		}
 		if w := all[keptClaim{claim: named.claim, hasLeft: true}]; w != nil {

@@ -379,11 +379,46 @@ func TestCorrectedInvoiceCountsOnce(t *testing.T) {
 						s.correctsEachRow(fmt.Sprint(list, corrected), nil)
 						WantEqual(t, fmt.Sprint("in stock after import ", n+1), s.item("C-1").Raw().Goods.Count, left)
 					}
+					for _, c := range s.plan(fmt.Sprint(list, corrected)).Plan.Choosable() {
+						WantEqual(t, "a delivery is offered", slices.Contains(c.Choices, stockimport.Delivery), false)
+					}
 					WantEqual(t, "delivered afterward", s.imports(fmt.Sprint(list, corrected), stockimport.Delivery).Registered, 0)
 				})
 			}
 		}
 	}
+}
+
+func TestInvoiceAndAnswerCorrectedTogether(t *testing.T) {
+	const list = "SKU,Name,Metal,Stone,Carat,Origin,Supplier,Invoice,Qty\nC-1,Ring,14K gold,Natural ruby,0.2,SL,North,77,"
+	first := dialog.Answers{dialog.KeyOrigin: "mined", "origin:SL": "Sierra Leone"}
+	later := dialog.Answers{dialog.KeyOrigin: "mined", "origin:SL": "Sri Lanka"}
+	inStock := func(s store) (text string) {
+		for _, item := range Must(s.Fresh().Stock.Items(book.In(book.Shelf))) {
+			text += fmt.Sprint(item.Raw().Goods.Count, " ", typedgoods.ValuesOf(item.Raw().Goods)["2.origin"], ";")
+		}
+		return text
+	}
+	t.Run("fewer pieces", func(t *testing.T) {
+		s := newStore(t, ledgertest.OnVersion5)
+		s.importsWith(list+"300", first)
+		s.sellsToMember(10)
+		for range 4 {
+			s.correctsEachRow(list+"296", later)
+		}
+		WantEqual(t, "in stock", inStock(s), "286 Sri Lanka;")
+	})
+	t.Run("a further delivery", func(t *testing.T) {
+		s := newStore(t, ledgertest.OnVersion5)
+		s.importsWith(list+"300", first)
+		i := s.planWith(list+"305", first)
+		i.Plan.Changed[0].Choose(stockimport.Delivery)
+		Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+		for _, want := range []string{"C-1", "", ""} {
+			WantEqual(t, "warned of", rowsThatKeepAClaim(s.importsWith(list+"305", later)), want)
+		}
+		WantEqual(t, "deliveries from Sri Lanka", strings.Count(inStock(s), "Sri Lanka"), 2)
+	})
 }
 
 func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
