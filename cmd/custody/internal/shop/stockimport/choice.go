@@ -78,6 +78,9 @@ func (c *Change) Label(choice Choice) string {
 			return "correct the record, which undoes your fix"
 		}
 		if c.fix["count"] == "" && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Quantity }) {
+			if c.Invoiced > 0 {
+				return "correct the record, but not its quantity, which takes another import"
+			}
 			return "correct the record, but not its quantity"
 		}
 		return "correct the record"

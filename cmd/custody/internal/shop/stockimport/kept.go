@@ -118,7 +118,7 @@ func (all keptClaims) addTo(p *readout.Preview) {
 			found = append(found, w)
 		}
 		if w := all[keptClaim{claim: named.claim, hasLeft: true}]; w != nil {
-			w.Text = "goods that have left your stock were recorded with " + named.noun + " that the row does not give; no import " +
+			w.Text = "goods that have left your stock may have been recorded with " + named.noun + " that the row does not give; no import " +
 				"corrects such goods, so if it is wrong and you have not done so yet, fix each sold item and tell its buyer"
 			found = append(found, w)
 		}
