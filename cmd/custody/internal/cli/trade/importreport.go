@@ -257,7 +257,7 @@ func (r *importReport) writeColumns(w io.Writer) {
 		fmt.Fprintf(w, "Left off the ledger, kept in your private book: %s\n", strings.Join(private, ", "))
 	}
 	if ignored != nil {
-		fmt.Fprintf(w, "Left out, or with only empty cells, 0 or \"none\": %s\n", strings.Join(ignored, ", "))
+		fmt.Fprintf(w, "Empty, only 0 or \"none\", or left out: %s\n", strings.Join(ignored, ", "))
 	}
 	fmt.Fprintln(w)
 }
