@@ -30,10 +30,20 @@ func (s *Shipments) refreshNumbers(ctx context.Context) {
 
 // sentNumbers returns the numbers of all shipments that the business has sent or is sending, oldest first.
 func (s *Shipments) sentNumbers() ([]book.ShipmentNumber, error) {
+	recorded, recordedErr := s.recordedNumbers()
+	pending, err := s.pendingNumbers()
+	return append(recorded, pending...), cmp.Or(recordedErr, err)
+}
+
+func (s *Shipments) recordedNumbers() ([]book.ShipmentNumber, error) {
 	numbers, numbersErr := s.book.ShipmentNumbers()
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
 	heads, headsErr := s.book.OutgoingHeads()
-	numbers = append(outgoingNumbers(heads), numbers...)
+	return append(outgoingNumbers(heads), numbers...), cmp.Or(numbersErr, headsErr)
+}
+
+// pendingNumbers returns the numbers of the shipments in the outbox.
+func (s *Shipments) pendingNumbers() (numbers []book.ShipmentNumber, _ error) {
 	requests, err := s.core.Outbox.PendingRequests()
 	for _, r := range requests {
 		numbers = append(numbers, outgoingNumbers(r.Outgoing)...)
@@ -45,7 +55,7 @@ func (s *Shipments) sentNumbers() ([]book.ShipmentNumber, error) {
 			numbers = append(numbers, book.ShipmentNumber{Shipment: m.Shipment, Number: m.Number, Own: true})
 		}
 	}
-	return numbers, cmp.Or(numbersErr, headsErr, err)
+	return numbers, err
 }
 
 // NextShipmentNumber continues the business's series for a kind of shipment. It never returns a number that was sent.
@@ -121,9 +131,18 @@ func (s *Shipments) shipmentNumber(kind ShipmentKind, typed string) (chosenNumbe
 	if slices.ContainsFunc(slices.Concat(old.Shipments, old.Invoices), func(n string) bool { return words.Lower(n) == words.Lower(number) }) {
 		chosen.warnings = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records. Choose another number, unless this is the same shipment."}}
 	}
-	numbers, err := s.sentNumbers()
+	// A shipment in the outbox is not lost, although the book does not show it yet. It may move there at any moment.
+	hasNumber := func(n book.ShipmentNumber) bool { return words.Lower(n.Number) == words.Lower(number) }
+	pending, err := s.pendingNumbers()
+	if err != nil {
+		return chosenNumber{}, err
+	}
+	if slices.ContainsFunc(pending, hasNumber) {
+		return chosenNumber{}, fault.New(fault.Invalid, "number", "%q is the number of a shipment that is being sent; choose another one", number)
+	}
+	numbers, err := s.recordedNumbers()
 	for _, n := range numbers {
-		if words.Lower(n.Number) != words.Lower(number) {
+		if !hasNumber(n) {
 			continue
 		}
 		chosen.earlier = append(chosen.earlier, n.Shipment)
