@@ -155,10 +155,12 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		if err != nil {
 			return nil, err
 		}
+		// A part of an unweighed lot has no weight to show that it is a part, but the business still owns the rest.
+		keepsTheRest := sale.Item == r.Item && sale.WithMember() && s.core.Owns(r.Goods.Raw().View)
 		switch {
 		case slices.Contains(f.Proposed, sale.Event):
 			continue
-		case sale.Part > 0, sale.Item == r.Item && sale.WithMember() && s.core.Owns(r.Goods.Raw().View): // a part has no weight if its lot has none
+		case sale.Part > 0, keepsTheRest:
 			what = "a part of " + what
 		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
 		case hasValues(sold.Goods.ItemRegister, right, f.Values):

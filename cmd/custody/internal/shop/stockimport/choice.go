@@ -145,7 +145,7 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 			return l.delivery != k.delivery && l.repeats(p.listingOf(row)) && row.Wording.SameGoods(l.Wording)
 		})
 	// The same invoice and cells that a delivery came with are about its pieces, whatever else they cover.
-	if k.lot != nil && k.arrivedAs(row) && has(func(d Difference) bool { return k.hasOtherReading(row, d.subject) }) {
+	if k.lot != nil && k.arrivedAs(row) && k.hasAnyOtherReading(row, c.Differences) {
 		ofOthers = false
 	}
 	usual := !ofOthers && !c.match.outdated

@@ -115,6 +115,11 @@ func (k *known) hasOtherReading(row *readout.Row, s subject) bool {
 	return slices.ContainsFunc(k.readings(row), func(l listing) bool { return l.gave(s, recorded) })
 }
 
+// hasAnyOtherReading is hasOtherReading for any of a row's differences.
+func (k *known) hasAnyOtherReading(row *readout.Row, found []Difference) bool {
+	return slices.ContainsFunc(found, func(d Difference) bool { return k.hasOtherReading(row, d.subject) })
+}
+
 // isAsRegistered reports whether no fix has changed a subject's value.
 func (k *known) isAsRegistered(s subject) bool {
 	return k.wrong == nil || slices.Equal(claimedBy(k.wrong[0])[s], claimedBy(k.goods())[s])
@@ -132,9 +137,14 @@ func (k *known) wasSetByHand(row *readout.Row, s subject) bool {
 
 // isReadAnew reports whether what a row says of a subject is news, although its cells were listed before.
 func (k *known) isReadAnew(row *readout.Row, s subject) bool {
+	if k.hasOtherReading(row, s) {
+		return true
+	}
+	if !s.isDecidedBy(row) {
+		return false
+	}
 	listed := claimedBy(row.Register)
-	wasAgreed := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && l.gave(s, listed) })
-	return k.hasOtherReading(row, s) || !wasAgreed && s.isDecidedBy(row)
+	return !k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && l.gave(s, listed) })
 }
 
 // rereadValues returns what a correction changes if a row was only read otherwise, and some of its values were fixed by

@@ -149,8 +149,6 @@ func (k *known) isRestored() bool {
 
 // warnOfReplacedFixes names the rows that would replace a fix, since a choice for all rows may hide them among many.
 func (p *Plan) warnOfReplacedFixes() {
-	preview := p.list.Preview
-	preview.Warnings = slices.DeleteFunc(preview.Warnings, func(w *readout.Warning) bool { return w.Code == ReplacesFix })
 	w := &readout.Warning{
 		Code: ReplacesFix, Text: "a correction of these rows replaces a value that you or an import fixed earlier; record nothing for a row whose fix is right",
 	}
@@ -159,7 +157,9 @@ func (p *Plan) warnOfReplacedFixes() {
 			w.Examples = append(w.Examples, readout.Example{Place: c.Place, Found: c.Stock})
 		}
 	}
+	var found []*readout.Warning
 	if w.Count = len(w.Examples); w.Count > 0 {
-		preview.Warnings = slices.Insert(preview.Warnings, 0, w)
+		found = append(found, w)
 	}
+	p.list.Preview.PutFirst(ReplacesFix, found...)
 }

@@ -98,7 +98,8 @@ func (k *known) listedCount() (count uint32) {
 func (x *index) addRegisteredCounts(b *book.Book) error {
 	var ids []ledger.ItemID
 	for _, k := range x.items {
-		if k.wasSplit && k.isWholeDelivery() && k.purchase != nil && k.traits.micrograms == 0 {
+		isUnweighedPurchase := k.purchase != nil && k.traits.micrograms == 0
+		if isUnweighedPurchase && k.wasSplit && k.isWholeDelivery() {
 			ids = append(ids, k.ID)
 		}
 	}
@@ -117,7 +118,7 @@ func (x *index) addRegisteredCounts(b *book.Book) error {
 // invoiced counts the pieces that arrived with an invoice, sold ones included.
 func (l *lot) invoiced(in invoice) (count uint32) {
 	for _, k := range l.items {
-		if k == k.delivery && k.invoice().is(in) {
+		if k.isWholeDelivery() && k.invoice().is(in) {
 			count += k.piecesDelivered()
 		}
 	}

@@ -12,11 +12,19 @@ import (
 type keptClaims map[keptClaim]*readout.Warning
 
 type keptClaim struct {
-	claim             readout.Claim
-	hasLeft           bool
-	isOfOtherDelivery bool // than the one that the row is compared with
-	isOfLot           bool // the goods have the claim from the lot that they were split off
+	claim readout.Claim
+	by    keeper
 }
+
+// keeper says which goods keep a claim. The advice depends on that.
+type keeper int
+
+const (
+	rowsItem      keeper = iota // the item in stock that the row is compared with
+	otherDelivery               // another item in stock under the same number
+	soldGoods
+	splitLot // the lot that the row's item was split off
+)
 
 // claimNouns has every claim, in the order of their warnings.
 var claimNouns = []struct {
@@ -42,19 +50,16 @@ func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 	if row.Speaks != nil || shown != nil {
 		kept = k.keptClaims(row, shown)
 	}
-	if k.lot != nil {
-		for _, other := range k.lot.items {
-			livesOnInParts := other.wasSplit && other.State != book.InStock
-			if other != k && !livesOnInParts && len(other.readings(row)) > 0 && (other.delivery != k.delivery || other.State != book.InStock) {
-				for _, key := range other.keptClaims(row, nil) {
-					key.isOfOtherDelivery = !key.hasLeft
-					kept = append(kept, key)
-				}
+	for _, other := range k.othersFromCellsOf(row) {
+		for _, key := range other.keptClaims(row, nil) {
+			if key.by == rowsItem {
+				key.by = otherDelivery
 			}
+			kept = append(kept, key)
 		}
 	}
 	if k.inheritsOtherMadeIn(row) {
-		kept = append(kept, keptClaim{claim: readout.MadeIn, isOfLot: true})
+		kept = append(kept, keptClaim{readout.MadeIn, splitLot})
 	}
 	for n, key := range kept {
 		if slices.Contains(kept[:n], key) {
@@ -67,6 +72,21 @@ func (all keptClaims) check(row *readout.Row, k *known, shown []Difference) {
 			all[key].Examples = append(all[key].Examples, readout.Example{Place: row.Place, Found: row.Stock})
 		}
 	}
+}
+
+// othersFromCellsOf returns the further deliveries and the sold parts that were listed with a row's cells.
+func (k *known) othersFromCellsOf(row *readout.Row) (others []*known) {
+	if k.lot == nil {
+		return nil
+	}
+	for _, other := range k.lot.items {
+		livesOnInParts := other.wasSplit && other.State != book.InStock
+		isCorrectedWithItem := other == k || other.delivery == k.delivery && other.State == book.InStock
+		if !isCorrectedWithItem && !livesOnInParts && len(other.readings(row)) > 0 {
+			others = append(others, other)
+		}
+	}
+	return others
 }
 
 // keptClaims leaves out what a person has set, and the shown differences that can be corrected.
@@ -82,12 +102,13 @@ func (k *known) keptClaims(row *readout.Row, shown []Difference) (kept []keptCla
 		isOmitted := len(values) > len(listed[s]) && s.isDecidedBy(row) && (isReread || k.isAsRegistered(s))
 		// A correction of the nature also settles what only natural stones can have.
 		isCorrectable := changesNature || slices.ContainsFunc(shown, func(d Difference) bool { return d.subject == s })
-		if !hasLeft && !isCorrectable && (isOmitted || isReread) {
-			kept = append(kept, keptClaim{claim: s.claim()})
+		isOutdated := isOmitted || isReread
+		if isOutdated && !hasLeft && !isCorrectable {
+			kept = append(kept, keptClaim{s.claim(), rowsItem})
 		}
 		membersHaveParts := k.wasSplit && isReread
-		if hasLeft && (isOmitted || isReread) || membersHaveParts {
-			kept = append(kept, keptClaim{claim: s.claim(), hasLeft: true})
+		if isOutdated && hasLeft || membersHaveParts {
+			kept = append(kept, keptClaim{s.claim(), soldGoods})
 		}
 	}
 	return kept
@@ -107,26 +128,26 @@ func (k *known) inheritsOtherMadeIn(row *readout.Row) bool {
 func (all keptClaims) addTo(p *readout.Preview) {
 	var found []*readout.Warning
 	for _, named := range claimNouns {
-		if w := all[keptClaim{claim: named.claim}]; w != nil {
+		if w := all[keptClaim{named.claim, rowsItem}]; w != nil {
 			w.Text = "your record has " + named.noun + " that the row does not give, and papers still show it; this import does not " +
 				"withdraw it, so if it is wrong, fix each item, or undo the import that added the items, which also drops your own fixes, and import again"
 			found = append(found, w)
 		}
-		if w := all[keptClaim{claim: named.claim, isOfOtherDelivery: true}]; w != nil {
+		if w := all[keptClaim{named.claim, otherDelivery}]; w != nil {
 			w.Text = "another delivery under the same number has " + named.noun + " that the row does not give; a row corrects one " +
 				"delivery at a time, so if it is wrong, import the list with that delivery's invoice once more, or fix the item"
 			found = append(found, w)
 		}
-		if w := all[keptClaim{claim: named.claim, hasLeft: true}]; w != nil {
+		if w := all[keptClaim{named.claim, soldGoods}]; w != nil {
 			w.Text = "goods that have left your stock may have been recorded with " + named.noun + " that the row does not give; no import " +
 				"corrects such goods, so if it is wrong and you have not done so yet, fix each sold item and tell its buyer"
 			found = append(found, w)
 		}
 	}
-	if w := all[keptClaim{claim: readout.MadeIn, isOfLot: true}]; w != nil {
+	if w := all[keptClaim{readout.MadeIn, splitLot}]; w != nil {
 		w.Text = "your record has a country of manufacture that the row does not give, and papers still show it; " +
 			"it cannot be withdrawn once a lot has been split, so if it is wrong, tell your buyers"
 		found = append(found, w)
 	}
-	p.Warnings = append(found, slices.DeleteFunc(p.Warnings, func(w *readout.Warning) bool { return w.Code == ClaimKept })...)
+	p.PutFirst(ClaimKept, found...)
 }

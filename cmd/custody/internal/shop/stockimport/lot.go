@@ -192,7 +192,7 @@ func gather(row *readout.Row, m *match) (stock []*known) {
 		if k.arrivedAs(row) {
 			distance -= ownRowBonus
 			// Of an invoice's deliveries, each import takes one that still has an earlier reading.
-			if slices.ContainsFunc(found, func(d Difference) bool { return k.hasOtherReading(row, d.subject) }) {
+			if k.hasAnyOtherReading(row, found) {
 				distance -= ownRowBonus
 			}
 		}

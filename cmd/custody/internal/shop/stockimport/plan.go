@@ -322,7 +322,8 @@ func (p *Plan) differencesSince(row *readout.Row, k *known) (found []Difference,
 	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
 	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
 	for _, d := range differences(row, k) {
-		explained := (sameGoods && d.isOfGoods() && !k.isReadAnew(row, d.subject) || sameWords && d.named) && !k.isRestored()
+		isOfSameCells := sameGoods && d.isOfGoods() && !k.isReadAnew(row, d.subject)
+		explained := (isOfSameCells || sameWords && d.named) && !k.isRestored()
 		if d.Fixed || explained && d.Was != "" && d.Update != Reweigh {
 			contradicted = true
 		}

@@ -71,7 +71,7 @@ func (i *Import) warnOfNewRows(code fault.Code, check func(*readout.Row) (string
 			found[at].Examples = append(found[at].Examples, readout.Example{Place: row.Place, Found: row.Stock})
 		}
 	}
-	i.List.Preview.Warnings = slices.Insert(i.List.Preview.Warnings, 0, found...)
+	i.List.Preview.PutFirst(code, found...)
 	return nil
 }
 

@@ -85,6 +85,12 @@ func (p *Preview) Warn(place Place, text, found string) *Warning {
 	return w
 }
 
+// PutFirst puts warnings before all others, in place of the earlier warnings with a code.
+func (p *Preview) PutFirst(code fault.Code, warnings ...*Warning) {
+	others := slices.DeleteFunc(p.Warnings, func(w *Warning) bool { return w.Code == code })
+	p.Warnings = slices.Insert(others, 0, warnings...)
+}
+
 // Ask adds a question, or its findings to the open question with the same key.
 func (p *Preview) Ask(q *dialog.Question) {
 	if q.Header != "" {
