@@ -15,11 +15,6 @@ genesis: /etc/custodyd/genesis.json
 # The other nodes connect here. Both ends are held to the keys on the ledger.
 peer_listen: 0.0.0.0:7401
 
-# A starting node neither votes nor signs until every other node has answered, in case
-# its disk is an old image. A restart therefore needs every peer. Before you turn this
-# off, read "A node that waits for a peer" in docs/association/runbook.md.
-wait_for_all_peers: true
-
 # Dealers connect here, over TLS with this node's key. To read they show a login
 # certificate, which the ledger confirms, and see their own trade. To write they
 # need none: an event's own signature is the permission.

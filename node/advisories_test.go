@@ -82,8 +82,7 @@ func TestOnlyTheTrueAdvisoriesGetAQuorum(t *testing.T) {
 		c.stop(m)
 	}
 	must(t, os.RemoveAll(filepath.Join(c.members[2].config.DataDir, datadir.AdvisoriesFolder)))
-	c.start(c.members[1])
-	c.start(c.members[2])
+	c.startWithoutWaiting(c.members[1:]...)
 	c.awaitReady(c.members[1:]...)
 	ask(c.members[1])
 	follower := c.addFollower(c.members[2], "copy")

@@ -28,7 +28,7 @@ func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
 	_, err := identity.AddNodeKeys(others[1].config.IdentityDir, rand.Reader)
 	must(t, err)
 	c.stop(others[1])
-	c.start(others[1])
+	c.startWithoutWaiting(others[1])
 	c.changeNodeKeys(others[1], leader) // which it misses too
 	const pointers = 2 * 1024
 	var load sync.WaitGroup

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -113,18 +114,41 @@ func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 func serve(tb testing.TB) *cluster {
 	tb.Helper()
 	c := found(tb)
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	return c
 }
 
-func (c *cluster) start(m *member) {
+// start starts nodes together, because each waits for all its peers.
+func (c *cluster) start(members ...*member) {
 	c.tb.Helper()
-	n, err := Start(m.config, Options{Logger: testLogger(c.tb), RecallPatience: 100 * time.Millisecond, LogFileBytes: 2 << 20})
-	must(c.tb, err)
-	m.running = n
+	c.startWith(func(*member, *Options) {}, members...)
+}
+
+// startWith is start with other options for some nodes.
+func (c *cluster) startWith(change func(*member, *Options), members ...*member) {
+	c.tb.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	errs := make([]error, len(members))
+	var starting sync.WaitGroup
+	for i, m := range members {
+		options := Options{Logger: testLogger(c.tb), RecallPatience: 100 * time.Millisecond, LogFileBytes: 2 << 20}
+		change(m, &options)
+		starting.Go(func() { m.running, errs[i] = StartUntil(ctx, m.config, options) })
+	}
+	starting.Wait()
+	must(c.tb, errors.Join(errs...))
+}
+
+// startWithoutWaiting starts nodes beside a peer that is down, with wait_for_all_peers off for this start.
+func (c *cluster) startWithoutWaiting(members ...*member) {
+	c.tb.Helper()
+	for _, m := range members {
+		m.config.WaitForAllPeers = false
+		c.start(m)
+		m.config.WaitForAllPeers = true
+	}
 }
 
 func (c *cluster) stop(m *member) {

@@ -21,8 +21,8 @@ func TestRevokedKeyIsCutOffEverywhere(t *testing.T) {
 	c := found(t)
 	for _, m := range c.members {
 		m.config.OpenReads, m.config.LocalReads = false, false
-		c.start(m)
 	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

@@ -24,8 +24,7 @@ func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
 	c.stop(behind)
 	_, _, _ = leader.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer))) // reaches only the newcomer
 	c.stop(leader)
-	c.start(behind)
-	c.start(away)
+	c.startWithoutWaiting(behind, away)
 	c.stone(away, dealer)
 }
 
@@ -44,6 +43,6 @@ func TestMembersFileLetsAStaleNodeVote(t *testing.T) {
 	c.stop(b)
 	away.config.Members = filepath.Join(t.TempDir(), "members")
 	must(t, os.WriteFile(away.config.Members, datadir.MembersProof(d.config, c.genesis), 0o600))
-	c.start(away)
+	c.startWithoutWaiting(away)
 	c.stone(away, dealer)
 }

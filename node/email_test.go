@@ -26,9 +26,7 @@ func TestNoticesOfMailAndWarningsOutlastARestart(t *testing.T) {
 	c, server := found(t), emailtest.Start(t)
 	home, other := c.members[0], c.members[1]
 	home.config.SMTP = config.SMTP{Server: server.Address, Security: "none", From: "ledger@guild-a.example.org"}
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	callMail := func(dealer trade.Dealer, call func(context.Context, custodyv1.MailServiceClient) error) {
 		shown, err := login.New(c.id, dealer.Party(), dealer.Key, time.Now().Add(time.Hour), rand.Reader)

@@ -45,7 +45,7 @@ func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder da
 		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
 		Endorse: new(access.Cache).Endorse, SignEndorsement: n.calls.SignEndorsement,
 		Rejoining:       folder.Origin == datadir.OriginRejoined && !folder.Joined,
-		WaitForAllPeers: n.config.WaitForAllPeers && !n.isLedgerEmpty(),
+		WaitForAllPeers: n.config.WaitForAllPeers,
 		Witnesses:       witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.Keep, Stop: n.stopProcess, NoteFork: n.rememberStop,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,
 	})

@@ -279,9 +279,7 @@ func TestAChangeOfKeysAndQuorum(t *testing.T) {
 	m := c.members[0]
 	part, err := identity.AddNodeKeys(m.config.IdentityDir, rand.Reader)
 	must(t, err)
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	dealer := c.dealer(m, "Dealer")
 	size, _ := c.awaitEqual()

@@ -106,9 +106,7 @@ func activated(t *testing.T) *cluster {
 func foundedOnVersion3(t *testing.T) *cluster {
 	t.Parallel()
 	c := foundOn(t, ledger.RulesVersion3)
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	return c
 }
@@ -429,8 +427,7 @@ func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
 	a, b := c.members[0], c.members[1]
 	_, err := identity.AddNodeKeys(b.config.IdentityDir, rand.Reader)
 	must(t, err)
-	c.start(a)
-	c.start(b)
+	c.startWithoutWaiting(a, b)
 	c.changeNodeKeys(b, a)
 	c.awaitSettled(3, a, b)
 	final, _ := a.running.store.Final()

@@ -49,8 +49,8 @@ type Options struct {
 	// ProcessMetrics adds the figures of the process, and those of raft, which
 	// are kept in one global place. For main to set: one node a process.
 	ProcessMetrics bool
-	// RecallPatience is how long the start waits for enough of the other nodes
-	// to say what this one has signed; default RecallPatienceDefault. Without it
+	// RecallPatience is how long a start without Config.WaitForAllPeers waits for enough of the
+	// other nodes to say what this one has signed; default RecallPatienceDefault. After that
 	// the node runs and votes, and signs no heads until they have.
 	RecallPatience time.Duration
 	// ForkNotice is how long a node that has seen a fork still answers its peers; default ForkNoticeDefault.
@@ -178,7 +178,8 @@ type Node struct {
 type Addresses struct{ Peer, Client, HTTP, Metrics, Public, Pprof string }
 
 // Start starts a node on its data folder. It returns when the node listens,
-// before a leader is known, and with Config.WaitForAllPeers only after every peer has answered.
+// before a leader is known, but by default only after every peer has answered. A program
+// that runs several nodes of one ledger must therefore start them concurrently.
 // The errors say what to do. After one that wraps
 // ErrFatal the process must end: something may still hang in it.
 //

@@ -268,9 +268,7 @@ func TestRestartOfAllNodes(t *testing.T) {
 	for _, m := range c.members {
 		c.stop(m)
 	}
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	if s, r := c.awaitEqual(); s != size || r != root {
 		t.Errorf("after the restart %d %v, before %d %v", s, r, size, root)
@@ -415,15 +413,14 @@ func TestFoundingContinuesAfterACrash(t *testing.T) {
 	// As if the process had died between the marker and the last rename.
 	must(t, os.Rename(config.DataDir, config.DataDir+".founding"))
 	must(t, datadir.Found(config))
-	c.start(c.members[0])
 	// As if it had died before the marker: what is there is thrown away.
 	config = c.members[1].config
 	must(t, os.Remove(filepath.Join(config.IdentityDir, identity.FoundedFile)))
 	must(t, os.RemoveAll(config.DataDir))
 	must(t, os.MkdirAll(filepath.Join(config.DataDir+".founding", datadir.LedgerFolder), 0o700))
 	must(t, datadir.Found(config))
-	c.start(c.members[1])
-	c.awaitReady(c.members[0], c.members[1])
+	c.start(c.members...)
+	c.awaitReady(c.members...)
 }
 
 func TestHTTPOfANode(t *testing.T) {
@@ -465,11 +462,7 @@ func TestHTTPOfANode(t *testing.T) {
 func TestProcessMetrics(t *testing.T) {
 	t.Parallel()
 	c := found(t)
-	for i, m := range c.members {
-		n, err := Start(m.config, Options{ProcessMetrics: i == 0})
-		must(t, err)
-		m.running = n
-	}
+	c.startWith(func(m *member, options *Options) { options.ProcessMetrics = m == c.members[0] }, c.members...)
 	c.awaitReady(c.members...)
 	families, err := c.members[0].running.Metrics().Gather()
 	must(t, err)
@@ -490,7 +483,8 @@ func TestProcessMetrics(t *testing.T) {
 func TestRunEndsWithItsContext(t *testing.T) {
 	t.Parallel()
 	c := found(t)
-	for _, m := range c.members {
+	for i, m := range c.members {
+		m.config.WaitForAllPeers = i == 0 // the first node ends while it waits, and the others once they run
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- Run(ctx, m.config, Options{}) }()

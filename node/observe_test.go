@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/metadata"
@@ -39,9 +38,7 @@ func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
 	c := found(t)
 	traced := c.members[0]
 	traced.config.Tracing.Endpoint = collector.URL
-	for _, m := range c.members {
-		c.start(m)
-	}
+	c.start(c.members...)
 	c.awaitReady(c.members...)
 	anna := c.dealer(traced, "anna")
 	at, _ := c.dealerAt(traced.config.ClientListen, anna, false)
@@ -123,10 +120,7 @@ func TestLogsNameNobody(t *testing.T) {
 	defer file.Close()
 	logger := slog.New(slog.NewTextHandler(file, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	c := found(t)
-	for _, m := range c.members {
-		m.running, err = Start(m.config, Options{Logger: logger, RecallPatience: 100 * time.Millisecond})
-		must(t, err)
-	}
+	c.startWith(func(_ *member, options *Options) { options.Logger = logger }, c.members...)
 	c.awaitReady(c.members...)
 	_, followers := c.leader()
 	seller, buyer := c.dealer(followers[0], "seller.example.org"), c.dealer(followers[0], "buyer.example.org")

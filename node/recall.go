@@ -56,12 +56,6 @@ func (n *Node) recall(stop context.Context, options Options) error {
 	return nil
 }
 
-// isLedgerEmpty reports whether the node has neither entries after the genesis nor a part in a cluster to forget.
-func (n *Node) isLedgerEmpty() bool {
-	size, _ := n.store.Head()
-	return size <= 1 && n.store.Position().IsZero()
-}
-
 // waitsFor returns the peers that the start is waiting for.
 func (n *Node) waitsFor() []string {
 	if cosigner := n.recalling.Load(); cosigner != nil {
@@ -71,7 +65,8 @@ func (n *Node) waitsFor() []string {
 }
 
 func waitingReason(missing []string) string {
-	return "waiting for " + strings.Join(missing, ", ") + " to say what this node has signed (wait_for_all_peers)"
+	return "waiting for " + strings.Join(missing, ", ") + " to say what this node has signed; " +
+		"if a peer stays away, `custodyd stop-waiting` ends the wait"
 }
 
 // stopWaiting ends the start's wait for one peer, and reports whether the start was waiting for that peer.
@@ -89,7 +84,7 @@ func (n *Node) stopWaiting(peer string) bool {
 // An error means that the node cannot start.
 func (n *Node) attendWait(ctx context.Context, clock func() time.Time) error {
 	gauge := prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Namespace: "custody", Name: "waiting_for_peer", Help: "1 for each peer that a starting node waits for, because of wait_for_all_peers.",
+		Namespace: "custody", Name: "waiting_for_peer", Help: "1 for each peer that a starting node waits for.",
 	}, []string{"peer"})
 	n.registry.MustRegister(gauge)
 	defer gauge.Reset()
@@ -114,8 +109,8 @@ func (n *Node) attendWait(ctx context.Context, clock func() time.Time) error {
 			for _, peer := range missing {
 				gauge.WithLabelValues(peer).Set(1)
 			}
-			n.logger.Warn("waiting for peers before voting or signing; start them, or see \"A node that waits for a peer\" in docs/association/runbook.md",
-				"peers", missing)
+			n.logger.Warn("waiting for peers before voting or signing; start them, or end the wait with `custodyd stop-waiting PEER` "+
+				"after reading \"A node that waits for a peer\" in docs/association/runbook.md", "peers", missing)
 		}
 		admitted = n.findPeers(ctx, admitted, clock())
 		if n.roster.State().Revision().Cluster > n.cluster {

@@ -89,7 +89,7 @@ func loseFinalEntry(t *testing.T) lostFinalEntry {
 	c.stop(l.restored)
 	restore := c.takeImage(l.restored)
 	c.stop(l.laggard)
-	c.start(l.restored)
+	c.startWithoutWaiting(l.restored)
 	c.stone(l.signer, l.dealer)
 	c.awaitFinal(size+1, l.restored, l.signer)
 	final, _ := l.signer.running.store.Final()
@@ -104,7 +104,7 @@ func TestARestoredNodeWaitsForThePeerThatKnows(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	l := loseFinalEntry(t)
-	l.restored.config.WaitForAllPeers, l.restored.config.HTTPListen = true, freeAddress(t)
+	l.restored.config.HTTPListen = freeAddress(t)
 
 	// A signal ends the wait, and leaves the node able to start again.
 	ctx, signal := context.WithCancel(t.Context())
@@ -116,9 +116,9 @@ func TestARestoredNodeWaitsForThePeerThatKnows(t *testing.T) {
 	}
 
 	started = l.startLater(t.Context(), l.restored)
-	l.start(l.laggard)
+	l.startWithoutWaiting(l.laggard)
 	l.awaitWaiting(l.restored, "node-1")
-	l.start(l.signer)
+	l.startWithoutWaiting(l.signer) // the restored node may be gone before it answers
 	if err := started(); !errors.Is(err, cosign.ErrRolledBack) {
 		t.Fatalf("once the signer is back: %v", err)
 	}
@@ -139,7 +139,6 @@ func TestAnEndedWaitIsNoAnswer(t *testing.T) {
 	for _, m := range c.members {
 		c.stop(m)
 	}
-	alone.config.WaitForAllPeers = true
 	alone.config.ClientSocket = filepath.Join(shortTempDir(t), "client.sock")
 	started := c.startLater(t.Context(), alone)
 	c.awaitWaiting(alone, "node-1", "node-2")
@@ -176,33 +175,76 @@ func shortTempDir(t *testing.T) string {
 	return dir
 }
 
-func TestNodesThatAllWaitStartTogether(t *testing.T) {
-	suitetest.NeedLongOrRace(t)
+func TestFoundersWaitForALateFounder(t *testing.T) {
 	t.Parallel()
 	c := found(t)
-	for _, m := range c.members {
-		m.config.WaitForAllPeers = true
+	early, late := c.members[:2], c.members[2]
+	var starts []func() error
+	for _, m := range early {
+		m.config.ClientSocket = filepath.Join(shortTempDir(t), "client.sock")
+		starts = append(starts, c.startLater(t.Context(), m))
 	}
-	// With empty ledgers nobody waits, so two of three can begin.
-	c.start(c.members[0])
-	c.start(c.members[1])
-	dealer := c.dealer(c.members[0], "Dealer")
-	c.start(c.members[2])
-	c.awaitFinal(2, c.members...)
+	for _, m := range early {
+		c.awaitWaiting(m, "node-2")
+	}
+	for i, m := range early {
+		_, err := offline.StopWaiting(t.Context(), m.config, "node-2")
+		must(t, errors.Join(err, starts[i]()))
+	}
+	dealer := c.dealer(early[0], "Dealer")
+	c.awaitFinal(2, early...)
+	c.start(late)
+	c.awaitCosigned(late, dealer)
 
 	for _, m := range c.members {
 		c.stop(m)
 	}
-	var starts []func() error
-	for _, m := range c.members {
-		starts = append(starts, c.startLater(t.Context(), m))
-	}
-	for _, started := range starts {
-		must(t, started())
-	}
+	c.start(c.members...)
 	for _, m := range c.members {
 		c.awaitCosigned(m, dealer)
 	}
+}
+
+// The image was taken after the installation, so the restored node looks like a founder that has never run.
+func TestAnImageFromBeforeTheFirstStartWaitsToo(t *testing.T) {
+	t.Parallel()
+	c := found(t)
+	restored, signer, laggard := c.members[0], c.members[1], c.members[2]
+	restore := c.takeImage(restored)
+	c.start(c.members...)
+	c.stop(laggard)
+	c.dealer(signer, "Dealer")
+	c.awaitFinal(2, restored, signer)
+	c.stop(signer)
+	c.stop(restored)
+	restore()
+
+	c.startWithoutWaiting(laggard)
+	started := c.startLater(t.Context(), restored)
+	c.awaitWaiting(restored, "node-1")
+	c.startWithoutWaiting(signer)
+	if err := started(); !errors.Is(err, cosign.ErrRolledBack) {
+		t.Fatalf("once the signer is back: %v", err)
+	}
+}
+
+// The dead node stays in force until the handover, which needs its replacement.
+func TestAReplacementDoesNotWaitForTheDeadNode(t *testing.T) {
+	c := foundedOnVersion3(t)
+	a, b, dead := c.members[0], c.members[1], c.members[2]
+	c.awaitSettled(3, c.members...)
+	c.stop(dead)
+	next := c.newMachine("node-2b", "guild-2.example.org", dead.key)
+	c.bringIn(next, &custodyv1.MembersPropose{RemoveNode: "node-2"}, nil, dead, a)
+	c.awaitSettled(3, a, b, next)
+
+	// Once it is in force, the replacement waits like any other node.
+	c.stop(next)
+	c.stop(b)
+	started := c.startLater(t.Context(), next)
+	c.awaitWaiting(next, "node-1")
+	c.start(b)
+	must(t, started())
 }
 
 // A node must not wait forever for a peer that left while it was away, nor for peers that have voted it out.
@@ -220,7 +262,6 @@ func TestWaitingFollowsChangesOfMembers(t *testing.T) {
 	c.awaitSettled(4, staying, fourth, fifth)
 	c.stop(leaving)
 
-	away.config.WaitForAllPeers = true
 	c.start(away)
 	c.awaitSettled(4, away, staying, fourth, fifth)
 
@@ -235,9 +276,7 @@ func TestReportOfALossRaisesAnAlarmAndStopsNobody(t *testing.T) {
 	t.Parallel()
 	l := loseFinalEntry(t)
 	running := []*member{l.restored, l.laggard}
-	for _, m := range running {
-		l.start(m)
-	}
+	l.startWithoutWaiting(running...)
 	l.awaitReady(running...)
 	reporter, err := client.New(client.Config{Genesis: l.genesis, Addresses: []string{l.restored.config.ClientListen, l.laggard.config.ClientListen}})
 	must(t, err)
@@ -274,7 +313,7 @@ func TestReportOfALossRaisesAnAlarmAndStopsNobody(t *testing.T) {
 
 	// The alarm outlasts a restart, and ends with its file.
 	l.stop(l.laggard)
-	l.start(l.laggard)
+	l.startWithoutWaiting(l.laggard)
 	awaitAlarm := func(want bool) {
 		eventually(t, func() error {
 			if hasAlarm(l.laggard, alarmEntriesLost) != want {

@@ -19,14 +19,14 @@ import (
 func TestMostNodesLost(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, func([]*member) {}) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, nil) })
 	}
 }
 
 func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
 	suitetest.NeedLong(t) // the race detector sees the same code in TestMostNodesLost
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, func([]*member) {}) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, nil) })
 	}
 }
 
@@ -43,7 +43,7 @@ func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 	})
 }
 
-// mostNodesLost calls beforeLast when two nodes of the recovered cluster have been started.
+// mostNodesLost calls beforeLast, unless it is nil, when two nodes of the recovered cluster have been started.
 func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(running []*member)) {
 	dir := t.TempDir()
 	dealer := c.dealer(c.members[0], "dealer")
@@ -62,8 +62,7 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 		wantSize++
 	}
 	if found != "an uncommitted tail" {
-		c.start(lost[0])
-		c.start(lost[1])
+		c.startWithoutWaiting(lost...)
 		c.stone(lost[0], dealer)
 		c.awaitSettled(3, lost...)
 		if path := filepath.Join(dir, "found"); found == "a backup" {
@@ -102,14 +101,17 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 		}
 	}
 	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, lost...).File(), 0o600))
-	for i, m := range next {
-		if i == len(next)-1 {
-			beforeLast(next[:i])
-		}
+	for _, m := range next {
 		for range 2 {
 			must(t, offline.BeginRecovery(m.config, record, rand.Reader))
 		}
-		c.start(m)
+	}
+	if beforeLast == nil {
+		c.start(next...)
+	} else {
+		c.startWithoutWaiting(next[:2]...)
+		beforeLast(next[:2])
+		c.start(next[2])
 	}
 	c.stone(survivor, dealer)
 	c.awaitSettled(3, next...)
@@ -132,7 +134,7 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 		}
 	}
 
-	c.start(lost[0]) // its disk was not lost after all
+	c.startWithoutWaiting(lost[0]) // its disk was not lost after all
 	select {
 	case err = <-lost[0].running.Fatal():
 	case <-time.After(patience):

@@ -34,7 +34,7 @@ func forkByImage(t *testing.T, chosenLength, otherLength int) twoHistories {
 	c.stop(restored)
 	putBack := c.takeImage(restored)
 	write := func(with *member, length int) store.Final {
-		c.start(restored)
+		c.startWithoutWaiting(restored)
 		for i := range length {
 			c.dealer(with, fmt.Sprint(with.id(), " dealer ", i))
 			c.awaitFinal(with.running.Replica().Size(), with)
@@ -46,7 +46,7 @@ func forkByImage(t *testing.T, chosenLength, otherLength int) twoHistories {
 	}
 	f.chosenFinal = write(f.chosen, chosenLength)
 	putBack()
-	c.start(f.other)
+	c.startWithoutWaiting(f.other)
 	f.otherFinal = write(f.other, otherLength)
 	return f
 }

@@ -38,8 +38,8 @@ func TestDataFolderIsAMountPoint(t *testing.T) {
 		c.mountEmptyDisk(m)
 		must(t, os.Remove(filepath.Join(m.config.IdentityDir, identity.FoundedFile)))
 		must(t, datadir.Found(m.config))
-		c.start(m)
 	}
+	c.start(c.members...)
 	first := c.members[0]
 	eventually(t, func() error {
 		if rejection := c.resolve(first, version2, false, c.members...); rejection != nil {
@@ -71,8 +71,8 @@ func TestDataFolderIsAMountPoint(t *testing.T) {
 	must(t, os.WriteFile(record, c.vote(plan.Resolution, false, c.members...).File(), 0o600))
 	for _, m := range c.members {
 		must(t, offline.BeginRecovery(m.config, record, rand.Reader))
-		c.start(m)
 	}
+	c.start(c.members...)
 	c.stone(first, dealer)
 	c.awaitSettled(3, c.members...)
 	if beside, _ := filepath.Glob(first.config.DataDir + ".*"); len(beside) > 0 {

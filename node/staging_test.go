@@ -23,7 +23,7 @@ func TestStartCompletesAnInterruptedInstall(t *testing.T) {
 		if _, err := offline.Rejoin(m.config, false, rand.Reader); err == nil || !strings.Contains(err.Error(), "custodyd run") {
 			t.Fatalf("rejoin after %d moves: %v", moved, err)
 		}
-		c.start(m)
+		c.startWithoutWaiting(m)
 		c.stop(m)
 	}
 }

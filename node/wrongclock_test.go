@@ -38,8 +38,7 @@ func TestStartWithWrongClockDeletesNothing(t *testing.T) {
 	_, err := offline.Backup(t.Context(), m.config, yesterdays, nil)
 	must(t, err)
 
-	c.start(c.members[0])
-	c.start(c.members[1])
+	c.startWithoutWaiting(c.members[:2]...)
 	c.awaitReady(c.members[:2]...)
 	inTwoYears := func() time.Time { return time.Now().AddDate(2, 0, 0) }
 	m.running, err = Start(m.config, Options{Logger: testLogger(t), Clock: inTwoYears, LogFileBytes: 2 << 20})
@@ -65,7 +64,8 @@ func TestFollowerOfAnIneligibleLeaderIsNotReady(t *testing.T) {
 	t.Parallel()
 	c := found(t)
 	right, wrong := c.members[0], c.members[1]
-	c.start(right)
+	c.startWithoutWaiting(right)
+	wrong.config.WaitForAllPeers = false // the third node stays down
 	var err error
 	inTwoYears := func() time.Time { return time.Now().AddDate(2, 0, 0) }
 	wrong.running, err = Start(wrong.config, Options{Logger: testLogger(t), Clock: inTwoYears, LogFileBytes: 2 << 20})

@@ -24,6 +24,7 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 	ctx := t.Context()
 	n := sure(localnet.Found(ctx, localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), RulesVersion: ledger.RulesVersionNewest,
+		Settings: "wait_for_all_peers: false\n", // so that one image makes a fork
 	}))
 	t.Cleanup(n.Close)
 	l := &busyLedger{t: t}

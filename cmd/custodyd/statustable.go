@@ -27,7 +27,7 @@ func printTable(w io.Writer, cluster health.Cluster, answers []answer) error {
 		notes = append(notes, a.notes()...)
 	}
 	if cluster.Finality != "" {
-		notes = append(notes, cluster.FinalityText(), cluster.SettingText())
+		notes = append(notes, cluster.FinalityText())
 	}
 	for _, a := range answers {
 		if a.Report.Files != nil { // the node on this machine

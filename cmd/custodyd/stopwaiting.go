@@ -15,12 +15,14 @@ func stopWaitingCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "stop-waiting PEER",
 		Short: "End the wait of a starting node for one peer, for this start only",
-		Long: `With wait_for_all_peers, a starting node waits until every peer has answered. This ends
-the wait for one peer. It changes no configuration, so the next start waits again.
+		Long: `A starting node waits until every peer has answered. This ends the wait for one peer, such
+as a node that is down or a founder who is late. It changes no configuration, so the next
+start waits again.
 
 Use it only if nobody has put the node's disk, data folder or machine back from an image,
 snapshot or copy since the node last served clients. Otherwise the node may sign a second
-history, in which goods can be sold twice. On a terminal, the command asks.`,
+history, in which goods can be sold twice. A node that has never run is safe. On a
+terminal, the command asks.`,
 		Example: "  custodyd stop-waiting n3 --config custodyd.yaml",
 		Args:    cobra.ExactArgs(1),
 	}

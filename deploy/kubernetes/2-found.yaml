@@ -12,7 +12,6 @@ data:
     peer_listen: 0.0.0.0:7401
     client_listen: 0.0.0.0:7402
     http_listen: 0.0.0.0:7403
-    wait_for_all_peers: true
     local_reads: false
     old_metric_names: false
     log: {format: json}

@@ -68,7 +68,7 @@ type Config struct {
 	PeerAddresses map[string]string `yaml:"peer_addresses"`
 	// WaitForAllPeers keeps a starting node from voting and signing until every other node has said what it holds
 	// of this node's signatures. Without it, a node that was restored from an image while a peer is down can make a
-	// second history final. With it, a restart needs every peer. Default: false.
+	// second history final. With it, every start needs every peer. Default: true.
 	WaitForAllPeers bool `yaml:"wait_for_all_peers"`
 
 	// Witnesses are cosigners outside the ledger (C2SP tlog-witness) that this node
@@ -172,6 +172,8 @@ type Limits struct {
 // Default gives a configuration with everything that has a default.
 func Default() Config {
 	return Config{
+		WaitForAllPeers: true,
+
 		HTTPListen:     "127.0.0.1:7403",
 		LocalReads:     true,
 		OldMetricNames: true,

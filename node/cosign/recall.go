@@ -77,8 +77,8 @@ func (r *recall) missing() []string {
 
 // Recall asks the other nodes, before raft starts, what this one has signed.
 //
-// With Config.WaitForAllPeers, it returns only when all have answered. Otherwise it also returns a moment after
-// enough of them have, or when patience is over and all have been asked once.
+// With Config.WaitForAllPeers, it returns only when WaitsFor is empty. Otherwise it returns a moment after
+// enough nodes have answered, or when patience is over and all have been asked once.
 //
 // The error is that of ctx, or wraps ErrRolledBack or ErrForked: the node must not run.
 func (s *Cosigner) Recall(ctx context.Context, patience time.Duration) error {

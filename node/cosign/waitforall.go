@@ -41,11 +41,31 @@ func (s *Cosigner) WaitsFor() []string {
 	if !s.recall.waiting {
 		return nil
 	}
+	members := s.members()
 	// A node that has been voted out has neither a vote nor a key in force, and its former peers do not answer it.
-	if _, isMember := (ledger.Policy{Nodes: s.members().Nodes()}).Node(s.node); !isMember {
+	if _, isMember := (ledger.Policy{Nodes: members.Nodes()}).Node(s.node); !isMember {
+		return nil
+	}
+	// A newcomer needs only a majority, because a dead node that it replaces stays in force until the newcomer has
+	// signed the handover. A node that has forgotten a signature may have forgotten its handover too.
+	_, isInForce := members.InForce.Node(s.node)
+	isNewcomer := !isInForce && !s.hasForgottenSignature()
+	if isNewcomer && s.recall.enough() {
 		return nil
 	}
 	return slices.DeleteFunc(s.recall.missing(), func(node string) bool { return slices.Contains(s.recall.excused, node) })
+}
+
+// hasForgottenSignature reports whether a peer holds this node's signature of more entries than its ledger has.
+// The caller holds recall.mu.
+func (s *Cosigner) hasForgottenSignature() bool {
+	size, _ := s.ledger.Head()
+	for _, head := range s.recall.heads {
+		if head.Size > size {
+			return true
+		}
+	}
+	return false
 }
 
 // StopWaiting ends Recall's wait for one peer, and reports whether Recall was waiting for that peer. The peer does not

@@ -107,11 +107,12 @@ func TestAlerts(t *testing.T) {
 
 	// With the third node down neither history becomes final, so the node keeps running.
 	n.fork(node)
-	n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), node.Restart(n.ctx)))
+	n.must(n.Nodes()[2].Stop(n.ctx))
+	n.restartWithout(n.Nodes()[2], node)
 	n.writeUntilEvidence(node)
 	expect("CustodyEvidence", "CustodyAlarm")
 
-	n.must(errors.Join(node.Stop(n.ctx), node.Configure("wait_for_all_peers: true\n"), node.Start()))
+	n.must(errors.Join(node.Stop(n.ctx), node.Start()))
 	expect("CustodyNodeWaitsForPeer")
 
 	if len(untested) > 0 {
@@ -141,6 +142,7 @@ func TestForkIsNoticedWhoeverLeads(t *testing.T) {
 			n := start(t, nil)
 			forked := n.Nodes()[0]
 			n.fork(forked)
+			n.neverWait(n.Nodes()...)
 			n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), forked.Restart(n.ctx)))
 			for leader := n.leader(); (leader == forked) != leads; leader = n.leader() {
 				n.must(errors.Join(leader.Stop(n.ctx), leader.Restart(n.ctx)))

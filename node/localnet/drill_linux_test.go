@@ -180,7 +180,7 @@ func beginLife(ctx context.Context, t *testing.T, p plan, counts *tally) *life {
 	l.began = time.Now()
 	l.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
 		return localnet.Found(ctx, localnet.Options{
-			Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest, Settings: "wait_for_all_peers: true\n",
+			Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest,
 		})
 	}, func(net *localnet.Net) {
 		l.network = &network{Net: net, t: t, ctx: ctx}

@@ -143,6 +143,7 @@ func TestDamagedJournalWhileANodeIsDown(t *testing.T) {
 	}
 	_, err = damaged.Custodyd(n.ctx, "rejoin", "--keep-ledger", "--config", damaged.ConfigPath())
 	n.must(err)
+	n.neverWait(damaged)
 	n.must(damaged.Start())
 	n.waitForLog(damaged, "bring back any that are down")
 	n.must(n.Start(n.ctx))
@@ -213,6 +214,7 @@ func TestFailedRestoreEndsTheProcess(t *testing.T) {
 	for _, other := range n.Nodes()[1:] {
 		n.must(other.Stop(n.ctx))
 	}
+	n.neverWait(node) // the fault is injected before the peers return
 	n.must(node.Wipe())
 	_, err := node.Custodyd(n.ctx, "rejoin", "--config", node.ConfigPath())
 	n.must(errors.Join(err, os.Remove(node.LogPath()), node.Start()))

@@ -94,14 +94,14 @@ func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 	image := filepath.Join(t.TempDir(), "image")
 	n.must(errors.Join(laggard.Stop(n.ctx), restored.Stop(n.ctx)))
 	n.shell(fmt.Sprintf("cp -a %s %s", restored.Dir(), image))
-	n.must(restored.Restart(n.ctx))
+	n.restartWithout(laggard, restored)
 	first := n.finalStones(firstStones)
 	firstHead, err := n.client.TreeHead(n.ctx, 0, client.Linearizable)
 	n.must(err)
 	n.await("the signer lacks the last final checkpoint", func() bool { return n.status(signer).GetFinalSize() == firstHead.Size })
 	n.must(errors.Join(signer.Stop(n.ctx), restored.Stop(n.ctx)))
 	n.shell(fmt.Sprintf("rm -r %[1]s && cp -a %[2]s %[1]s", restored.Dir(), image))
-	n.must(errors.Join(restored.Start(), laggard.Restart(n.ctx)))
+	n.restartWithout(signer, restored, laggard) // against the runbook's advice
 	n.client = n.clientAt(laggard, false)
 	second := n.finalStones(secondStones)
 	// If the first history ended in a later term, the returning node can win an election and overwrite this log.
@@ -162,7 +162,7 @@ func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 	}
 	for _, node := range n.Nodes() {
 		n.shell(fmt.Sprintf("custodyd recover begin %s --config %s", record, node.ConfigPath()))
-		n.must(errors.Join(node.Configure("wait_for_all_peers: true\n"), node.Start()))
+		n.must(node.Start())
 	}
 	for _, node := range n.Nodes() {
 		n.must(node.WaitReady(n.ctx))

@@ -140,6 +140,31 @@ func (n *network) must(err error) {
 	}
 }
 
+// neverWait lets nodes start beside a peer that is down, from their next start on.
+func (n *network) neverWait(nodes ...*localnet.Node) {
+	n.t.Helper()
+	for _, node := range nodes {
+		n.must(node.Configure("wait_for_all_peers: false\n"))
+	}
+}
+
+// restartWithout starts nodes beside a peer that is down, and ends the wait for that peer as an operator would.
+func (n *network) restartWithout(absent *localnet.Node, nodes ...*localnet.Node) {
+	n.t.Helper()
+	for _, node := range nodes {
+		n.must(node.Start())
+	}
+	for _, node := range nodes {
+		n.await("the node does not wait for its peer", func() bool {
+			_, err := node.Custodyd(n.ctx, "stop-waiting", absent.Member.Node, "--config", node.ConfigPath())
+			return err == nil
+		})
+	}
+	for _, node := range nodes {
+		n.must(node.WaitReady(n.ctx))
+	}
+}
+
 // admit admits five dealers, sponsored by one association after the other.
 func (n *network) admit() {
 	n.t.Helper()

@@ -175,6 +175,7 @@ func TestWitnessAgainstADishonestLeader(t *testing.T) {
 	n, w := witnessed(t, 1)
 	n.verify()
 	n.must(n.Stop(n.ctx))
+	n.neverWait(n.Nodes()...) // each half lacks one node
 	for _, honest := range n.Nodes()[1:] {
 		n.must(honest.Configure("raft: {heartbeat_timeout: 5s}\n")) // the liar is quicker to stand for election
 	}
@@ -224,6 +225,7 @@ func TestWitnessAgainstARestoredNode(t *testing.T) {
 	n, w := witnessed(t, 1)
 	restored, signer, laggard := n.Nodes()[0], n.Nodes()[1], n.Nodes()[2]
 	n.verify()
+	n.neverWait(restored, laggard)
 	image := filepath.Join(t.TempDir(), "image")
 	n.must(errors.Join(laggard.Stop(n.ctx), restored.Stop(n.ctx)))
 	n.shell(fmt.Sprintf("cp -a %s %s", restored.Dir(), image))

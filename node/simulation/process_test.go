@@ -121,7 +121,7 @@ func (p *process) startCosigner() (err error) {
 	p.cosigner, err = cosign.New(cosign.Config{
 		Node: p.name, LedgerID: p.store.LedgerID(), Genesis: p.cluster.genesis, GenesisFile: p.cluster.genesisFile,
 		Keys: p.keys, Ledger: cosignedLedger{p.store, p}, Peers: peers{p}, Snapshot: p.store.Snapshot, Members: p.roster,
-		WaitForAllPeers: p.cluster.restores.waitForAllPeers.Load() && !p.store.Position().IsZero(),
+		WaitForAllPeers: p.cluster.restores.waitForAllPeers.Load(),
 		Rejoining:       p.joining.Load(), Stop: p.fatal, Clock: p.now, Logger: p.logger(),
 		Keep: func(name string, _ []byte) (bool, error) {
 			p.violation("signed heads", fmt.Errorf("it has evidence against an honest node: %s", name))

@@ -44,13 +44,3 @@ func TestExamplesFoundOnTheNewestRules(t *testing.T) {
 		t.Errorf("found only %d examples; has their form changed?", examples)
 	}
 }
-
-// Only a node that waits for all its peers is safe from its own disk images.
-func TestConfigurationsOfAssociationsWaitForAllPeers(t *testing.T) {
-	for _, path := range []string{"deploy/association.yaml", "deploy/tuned.yaml", "deploy/kubernetes/2-found.yaml", "cmd/custodyd/internal/pilot/custodyd.yaml"} {
-		text, err := os.ReadFile(filepath.Join("..", "..", path))
-		if err != nil || !regexp.MustCompile(`(?m)^ *wait_for_all_peers: true\b`).Match(text) {
-			t.Errorf("%s does not set wait_for_all_peers: %v", path, err)
-		}
-	}
-}

@@ -59,7 +59,6 @@ func Examine(ctx context.Context, configPath string, timeout time.Duration) []Fi
 	e.checkLines(lines)
 	e.checkClock(lines)
 	if config.Follow == "" {
-		e.checkWaiting(len(lines) - 1)
 		e.checkPolicy(ctx, lines)
 		e.checkRules(lines)
 		e.checkRecoverySheet()

@@ -45,13 +45,6 @@ func (e *examination) checkReads() {
 	}
 }
 
-// checkWaiting warns of a setting that is safe only while nobody restores the node's disk.
-func (e *examination) checkWaiting(peers int) {
-	if peers > 0 && !e.config.WaitForAllPeers {
-		e.add("config", Warning, "if this node is restored from a disk image while a peer is down, it can sign a second history; set wait_for_all_peers: true")
-	}
-}
-
 func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
 		stop, _ := datadir.ReadStop(e.config.DataDir) // CheckFolder reports a marker that cannot be read

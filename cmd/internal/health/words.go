@@ -102,7 +102,7 @@ func (n Node) nextStep() string {
 	see := func(section string) string { return fmt.Sprintf("See %q in docs/association/runbook.md.", section) }
 	switch n.State {
 	case Waiting:
-		return see("A node that waits for a peer")
+		return "If a peer stays away, `custodyd stop-waiting PEER` ends the wait. " + see("A node that waits for a peer")
 	case NoLeader:
 		return "Bring back the nodes that are down. " + see("No leader")
 	case Replaced:
@@ -172,14 +172,4 @@ func (c Cluster) FinalityText() string {
 		return "A member has proven that the ledger has lost final entries. Call whoever runs your node now."
 	}
 	return ""
-}
-
-// SettingText names the members' nodes that have wait_for_all_peers off. It is empty if there are none, and for a
-// ledger's only node.
-func (c Cluster) SettingText() string {
-	off := c.members(func(n Node) bool { return n.WaitForAllPeers != nil && !*n.WaitForAllPeers })
-	if len(off) == 0 || len(c.members(func(Node) bool { return true })) < 2 {
-		return ""
-	}
-	return "The setting wait_for_all_peers is off at " + list(off) + ", so a node that is put back from an old disk image could sign a second history."
 }

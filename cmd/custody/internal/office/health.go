@@ -64,10 +64,8 @@ type HealthCheck struct {
 
 // Health is what a clerk is told about the ledger and about the association's own node.
 type Health struct {
-	Nodes  []health.Node `json:"nodes"`
-	Checks []HealthCheck `json:"checks"`
-	// Setting names the nodes that have wait_for_all_peers off, if any do.
-	Setting  string          `json:"-"`
+	Nodes    []health.Node   `json:"nodes"`
+	Checks   []HealthCheck   `json:"checks"`
 	Finality health.Finality `json:"finality"`
 }
 
@@ -79,7 +77,7 @@ func (s *Service) Health(ctx context.Context) Health {
 	status := preferredStatus(cluster, own)
 	nodes := checkNodes(cluster, cmp.Or(compareClocks(status, s.Account.Now()), loginProblem(err)))
 	checks := slices.Concat([]HealthCheck{nodes, checkFinality(cluster)}, operationChecks(operations, err), checkWitnesses(status))
-	return Health{Nodes: cluster.Nodes, Checks: checks, Setting: cluster.SettingText(), Finality: cluster.Finality}
+	return Health{Nodes: cluster.Nodes, Checks: checks, Finality: cluster.Finality}
 }
 
 // askNodes asks each member's node at every address that it may have.

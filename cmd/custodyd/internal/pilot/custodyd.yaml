@@ -6,8 +6,6 @@ readers: {{path "readers.yaml"}}
 
 # Other associations connect here, once there are any.
 peer_listen: {{quote .PeerListen}}
-# From then on, a restart waits for all their nodes, in case this disk is an old image.
-wait_for_all_peers: true
 client_listen: {{quote .ClientListen}}
 # Metrics and health, without encryption: keep them on this machine.
 http_listen: {{quote .HTTPListen}}

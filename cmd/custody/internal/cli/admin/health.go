@@ -49,9 +49,6 @@ func (r *health) Text(w io.Writer) {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", n.Name(), n.Association, n.Label(), n.RestartLabel(), n.FinalLabel())
 	}
 	table.Flush()
-	if r.Setting != "" {
-		fmt.Fprintln(w, r.Setting)
-	}
 	fmt.Fprintln(w)
 	for _, c := range r.Checks {
 		fmt.Fprintf(w, "%s: %s\n  %s\n", c.Topic, c.State.Verdict(), c.Text)
