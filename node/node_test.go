@@ -225,7 +225,7 @@ func TestSubmitWithoutAMajority(t *testing.T) {
 	must(t, err)
 	must(t, snapshot.Close())
 
-	c.start(leader)
+	c.startWithoutWaiting(leader)
 	c.awaitReady(left, leader)
 	c.record(left, submission)
 }

@@ -241,9 +241,9 @@ func TestAReplacementDoesNotWaitForTheDeadNode(t *testing.T) {
 	// Once it is in force, the replacement waits like any other node.
 	c.stop(next)
 	c.stop(b)
+	next.config.ClientSocket = filepath.Join(shortTempDir(t), "client.sock")
 	started := c.startLater(t.Context(), next)
-	c.awaitWaiting(next, "node-1")
-	c.start(b)
+	eventually(t, func() error { return second(offline.StopWaiting(t.Context(), next.config, "node-1")) })
 	must(t, started())
 }
 

@@ -24,6 +24,14 @@ func TestFalseRecall(t *testing.T) {
 	for i := range lie.Signatures[2:] {
 		lie.Signatures[2+i].Bytes[20] ^= 1 // the liar does not have the victim's keys
 	}
+	l.answers(&custodyv1.HeadsResponse{Final: lie.Encode(), Yours: lie.Encode()})
+	n.start(victim)
+	n.runs(n.others(leader)...)
+	n.goesOn(trader)
+
+	// A head that the liar claims as its own holds up a node that waits for all peers, but no other node.
+	n.stop(victim)
+	victim.config.WaitForAllPeers = false
 	l.answers(&custodyv1.HeadsResponse{Own: lie.Encode(), Final: lie.Encode(), Yours: lie.Encode()})
 	n.start(victim)
 	n.runs(n.others(leader)...)
