@@ -43,6 +43,32 @@ func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 	})
 }
 
+func TestRecoveryKeepsALargerQuorum(t *testing.T) {
+	c := foundedOnVersion3(t)
+	preparing := c.members[0]
+	c.carry(&custodyv1.MembersPropose{Quorum: 3}, nil, c.members[:2]...)
+	eventually(t, func() error { return atLeast(int(preparing.running.store.Policy().Quorum), 3) })
+	c.awaitSettled(3, c.members...)
+	for _, m := range c.members {
+		c.stop(m)
+	}
+	for _, test := range []struct {
+		keep        []string
+		asked, want uint32
+	}{
+		{keep: []string{"node-1", "node-2"}, want: 3},
+		{keep: []string{"node-1", "node-2"}, asked: 2, want: 2},
+		{keep: []string{"node-1"}, want: 2},
+	} {
+		request := offline.RecoveryRequest{Keep: test.keep, Quorum: test.asked, Now: time.Now()}
+		plan, err := offline.PrepareRecovery(t.Context(), preparing.config, request)
+		must(t, err)
+		if plan.Record.Quorum != test.want {
+			t.Errorf("%+v: the quorum is %d", test, plan.Record.Quorum)
+		}
+	}
+}
+
 // mostNodesLost calls beforeLast, unless it is nil, when two nodes of the recovered cluster have been started.
 func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(running []*member)) {
 	dir := t.TempDir()

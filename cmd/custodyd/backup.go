@@ -59,14 +59,15 @@ cluster needs a majority without this node; if there is none, see 'recover'.
 The command refuses while the node's former server still answers. To test a
 backup, run 'custody audit --data FOLDER' instead.
 
-The only node of a ledger goes on from the backup by itself. It refuses a backup
-that lacks entries which it is known to have signed, or that is newer than its
-identity folder, and names the ways out.`,
+The only node of a ledger is refused, because nothing shows that its backup has all
+entries. It comes back with 'custodyd recover prepare', which declares what was lost.
+Rules version 1 has no recovery. There, the only node goes on from the backup, unless
+the backup lacks entries which the node is known to have signed.`,
 		Args: cobra.NoArgs,
 	}
 	command.Flags().StringVar(&request.From, "from", "", "folder of the backup, or of scheduled backups (default the newest in backups.dir)")
 	command.Flags().BoolVar(&request.AcceptLoss, "accept-loss", false,
-		"for a ledger's only node: go on although signed entries are missing, which forks its history")
+		"for a ledger's only node: go on without a recovery, which forks its history if the backup lacks entries")
 	command.Flags().BoolVar(&request.Replace, "replace", false, replaceHelp)
 	command.Flags().BoolVar(&runAfter, "run", false, "run the node at once")
 	return withConfig(command, func(command *cobra.Command, config config.Config, _ []string) error {

@@ -34,6 +34,10 @@ If all that is left are backups or old copies, prepare with --from for each back
 for the other nodes, and --checkpoint for the latest receipt that anybody has. A node that
 was restored from its backup counts as a survivor. A recovery needs rules version 2.
 
+A ledger's only node comes back from its backup in this way too. It prepares with --from,
+and with --checkpoint for the newest file of each auditor, witness or dealer who has one.
+See "If the data folder is lost" in docs/association/pilot.md.
+
 After a fork, prepare with --fork at a node that has the chosen history. See "Two final
 histories" in docs/association/runbook.md.`,
 		Args: cobra.NoArgs,
@@ -75,11 +79,13 @@ func recoverPrepareCommand() *cobra.Command {
 	flags.StringArrayVar(&request.Folders, "data", nil, "copy of another survivor's data `folder`; the best raft log is taken")
 	flags.StringArrayVar(&request.Copies, "from", nil, "`folder` of an export or a backup")
 	flags.StringArrayVar(&request.Checkpoints, "checkpoint", nil, "receipt, bundle or checkpoint `file` that shows how much was final; a bundle also brings back changes of governance keys")
+	flags.BoolVar(&request.NoCheckpoint, "no-checkpoint", false, "for a ledger's only node: state that no dealer, auditor or witness has a file for --checkpoint")
 	flags.StringArrayVar(&request.Keep, "keep", nil, "`id` of another node that still has its data and keys")
 	flags.StringArrayVar(&parts, "new", nil, "part.json `file` of a node with new keys")
 	flags.BoolVar(&request.Fork, "fork", false, "of two final histories, continue this node's, up to its last final checkpoint or a later --checkpoint")
-	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority")
+	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority, or the ledger's quorum if that was larger")
 	flags.StringVarP(&out, "out", "o", "recovery.txt", "`file` for the record")
+	command.MarkFlagsMutuallyExclusive("checkpoint", "no-checkpoint")
 	return withConfig(command, func(command *cobra.Command, config config.Config, _ []string) error {
 		if _, err := os.Stat(out); err == nil {
 			return fmt.Errorf("%s is there already; delete it if nobody has signed it. Two signed records convict whoever signed both", out)
@@ -155,7 +161,11 @@ func writeNextSteps(w io.Writer, p *offline.RecoveryPlan, file, config string) {
 	if len(p.Without) > 0 {
 		fmt.Fprintf(w, "Left out: %s. Name them with --keep or --new if they go on.\n", strings.Join(p.Without, ", "))
 	}
-	fmt.Fprintf(w, "Next, %d associations sign: custody gov sign %s --key governance.key\n", p.Votes, file)
+	signers := fmt.Sprintf("%d associations sign", p.Votes)
+	if p.Votes == 1 {
+		signers = "the clerk signs"
+	}
+	fmt.Fprintf(w, "Next, %s: custody gov sign %s --key governance.key\n", signers, file)
 	fmt.Fprintf(w, "Then, at every node: custodyd recover begin %s --config %s\n", file, config)
 	fmt.Fprintln(w, "Afterwards, dealers and clerks find what was lost in their inboxes, and can record it again.")
 	fmt.Fprintln(w, revivedKeysAdvice)

@@ -94,7 +94,15 @@ func TestPilot(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(p.dir, "pilot", "data")); err != nil {
 		t.Fatal(err)
 	}
-	node = p.operatorStarts("custodyd", "restore", config, "--run")
+	refusal, err := p.try("operator", "custodyd", "restore", config)
+	named := regexp.MustCompile(`custodyd (recover prepare .*)`).FindStringSubmatch(refusal)
+	if err == nil || named == nil {
+		t.Fatalf("restore names no recovery: %v\n%s", err, refusal)
+	}
+	p.operator("custodyd", append(strings.Fields(named[1]), "--checkpoint", "piece.custody")...)
+	p.operator("custody", append(clerk, "gov", "sign", "recovery.txt", "--yes")...)
+	p.operator("custodyd", "recover", "begin", "recovery.txt", config)
+	node = p.operatorStarts("custodyd", "run", config)
 	p.await("the restored node shows no page", func() bool { status, _ := p.get(path); return status == http.StatusOK })
 	p.verifyLink(path)
 	p.has(p.run("clerk", "custody", append(clerk, "party", "requests", "--all")...), "Corner Shop", "North Gems")

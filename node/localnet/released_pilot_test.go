@@ -21,7 +21,8 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 		err := node.Configure("mailbox:\n  keep_messages: 87600h\n") // the archive's mail grows old
 		if fromBackup && err == nil {
 			if err = node.Wipe(); err == nil {
-				_, err = node.Custodyd(t.Context(), "restore", "--config", node.ConfigPath(), "--from", r.path("backup"))
+				// The backup is complete, and the steps below expect the release's ledger without a recovery.
+				_, err = node.Custodyd(t.Context(), "restore", "--config", node.ConfigPath(), "--from", r.path("backup"), "--accept-loss")
 			}
 		}
 		if err != nil {

@@ -38,8 +38,11 @@ type RecoveryRequest struct {
 	Checkpoints []string        // receipts, bundles or checkpoints, which show how much was final
 	Keep        []string        // other nodes that still have their data, and keep their keys
 	New         []identity.Part // of nodes that lost their data
-	Quorum      uint32          // 0 for a majority
+	Quorum      uint32          // 0 for a majority, or for the ledger's quorum if that was larger than a majority
 	Now         time.Time
+	// NoCheckpoint is the operator's word that no dealer, auditor or witness has a checkpoint.
+	// A ledger's only node needs that word or Checkpoints.
+	NoCheckpoint bool
 	// Fork continues the final part of this node's history, which is one of two. It excludes Folders and Copies.
 	Fork bool
 }
@@ -82,9 +85,18 @@ func PrepareRecovery(ctx context.Context, c config.Config, request RecoveryReque
 		defer survivor.Close()
 		return prepareAfterFork(ctx, c, identity.Part.Node.ID, survivor, request)
 	}
-	wasLost := !nodefile.Exists(filepath.Join(c.DataDir, datadir.LedgerFolder))
-	if err := restoreIfLost(ctx, c, identity.Part.Node.ID, request.Copies); err != nil {
+	own, err := findOwnLedger(c, identity.Part.Node.ID, request.Copies)
+	if err != nil {
 		return nil, err
+	}
+	if err := request.requireOutsideCheckpoint(own, ledger.GenesisID(file)); err != nil {
+		return nil, err
+	}
+	wasLost := own != c.DataDir
+	if wasLost {
+		if _, _, err := Restore(ctx, c, RestoreRequest{From: own, Random: rand.Reader, forRecovery: true}); err != nil {
+			return nil, err
+		}
 	}
 	var survivors []Survivor
 	for _, dir := range append([]string{c.DataDir}, request.Folders...) {
@@ -106,18 +118,44 @@ func PrepareRecovery(ctx context.Context, c config.Config, request RecoveryReque
 	return plan, err
 }
 
-// restoreIfLost gives a node without a ledger that of its own backup, if one is among the copies.
-func restoreIfLost(ctx context.Context, c config.Config, own string, copies []string) error {
-	if err := datadir.FinishInstall(c.DataDir); err != nil || nodefile.Exists(filepath.Join(c.DataDir, datadir.LedgerFolder)) {
-		return err
+// findOwnLedger returns the node's data folder if that has a ledger, and otherwise the node's backup among the copies.
+func findOwnLedger(c config.Config, own string, copies []string) (dir string, err error) {
+	if err := datadir.FinishInstall(c.DataDir); err != nil {
+		return "", err
+	}
+	if nodefile.Exists(filepath.Join(c.DataDir, datadir.LedgerFolder)) {
+		return c.DataDir, nil
 	}
 	for _, dir := range copies {
 		if m, err := backup.Read(dir); err == nil && m.Node == own {
-			_, _, err := Restore(ctx, c, RestoreRequest{From: dir, Random: rand.Reader, forRecovery: true})
-			return err
+			return dir, nil
 		}
 	}
-	return fmt.Errorf("%s holds no ledger; name a backup of node %s with --from, or prepare at a node that has one", c.DataDir, own)
+	return "", fmt.Errorf("%s holds no ledger; name a backup of node %s with --from, or prepare at a node that has one", c.DataDir, own)
+}
+
+// ErrNeedsCheckpoint is wrapped by the refusal to recover a ledger's only node from its own files alone.
+var ErrNeedsCheckpoint = errors.New("this is the ledger's only node, so only somebody else's checkpoint can show how many entries were final")
+
+// requireOutsideCheckpoint refuses to let a ledger's only node measure its loss by itself. Its files may all be
+// copies of the same night, and an auditor who has verified more than the record declares refuses the ledger for good.
+func (r RecoveryRequest) requireOutsideCheckpoint(dir string, id ledger.LedgerID) error {
+	if len(r.Checkpoints) > 0 || r.NoCheckpoint {
+		return nil
+	}
+	s, err := openSurvivor(dir, id)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	state := s.Governance()
+	if canRecover := state.Council != nil; !canRecover || len(state.InForce.Nodes) > 1 {
+		return nil
+	}
+	return fmt.Errorf("%w; nothing was changed."+
+		"\n  Ask every auditor and witness for its checkpoint file, and dealers for their newest receipt or bundle. Name each file with --checkpoint."+
+		"\n  If nobody has such a file, add --no-checkpoint. An auditor who has verified more entries than the record declares "+
+		"refuses the recovered ledger", ErrNeedsCheckpoint)
 }
 
 func (p *RecoveryPlan) make(ctx context.Context, c config.Config, own string, survivors []Survivor, request RecoveryRequest) (err error) {
@@ -249,8 +287,18 @@ func (p *RecoveryPlan) chooseNodes(old ledger.Policy, own string, request Recove
 			p.Without = append(p.Without, node.ID)
 		}
 	}
-	p.Record.Quorum = cmp.Or(request.Quorum, uint32(len(nodes)/2+1))
+	p.Record.Quorum = cmp.Or(request.Quorum, keptQuorum(old, uint32(len(nodes))))
 	return nil
+}
+
+// keptQuorum returns the quorum for a new number of nodes. As in a vote on members, a simple majority stays a simple
+// majority, and a larger quorum is kept, up to the number of nodes.
+func keptQuorum(old ledger.Policy, nodesCount uint32) uint32 {
+	majority := nodesCount/2 + 1
+	if old.Quorum <= old.Majority() {
+		return majority
+	}
+	return max(majority, min(old.Quorum, nodesCount))
 }
 
 // BeginRecovery gives a node the data folder of the cluster that a signed record begins. The

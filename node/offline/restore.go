@@ -41,8 +41,8 @@ func Backup(ctx context.Context, c config.Config, to string, progress backup.Pro
 type RestoreRequest struct {
 	From       string
 	ConfigPath string // for the commands that an error names
-	// AcceptLoss lets a ledger's only node go on from a backup that may lack entries which it has signed.
-	// It then signs a second history, which the holder of a later checkpoint can prove.
+	// AcceptLoss lets a ledger's only node go on from a backup without a recovery. If the backup lacks entries,
+	// the node then signs a second history, which the holder of a later checkpoint can prove.
 	AcceptLoss bool
 	// Replace makes the folder although the node's former server still answers.
 	Replace           bool
@@ -55,7 +55,10 @@ type RestoreRequest struct {
 // Restore makes a data folder from a backup that this node has made, with a new
 // incarnation as Rejoin does: raft's votes are not in a backup. The backup is verified
 // before anything is written, as an auditor would. The cluster takes the new server in
-// when it runs, and gives it what came after the backup. A ledger's only node votes at once.
+// when it runs, and gives it what came after the backup.
+//
+// A ledger's only node has nobody who could show that its backup is complete. From rules version 2 on,
+// Restore therefore refuses that node, which comes back through PrepareRecovery.
 func Restore(ctx context.Context, c config.Config, request RestoreRequest) (Comeback, *backup.Manifest, error) {
 	identity, genesis, file, err := identity.LoadWithGenesis(c)
 	if err != nil {
@@ -111,7 +114,6 @@ func Restore(ctx context.Context, c config.Config, request RestoreRequest) (Come
 }
 
 const aloneAdvice = "This is the only node that the backup knows, so whatever was recorded after the backup is lost. " +
-	"If the identity folder is a copy, it cannot show such a loss. " +
 	"If there was such trade, or other nodes have joined since, read Restore in docs/association/runbook.md before you start it. " +
 	"Keys that were revoked after the backup work again."
 
@@ -135,39 +137,36 @@ func (r RestoreRequest) plan(ctx context.Context, c config.Config, self *identit
 	if members.Revision().Cluster > backedUp.Revision().Cluster {
 		return members, false, fmt.Errorf("%s was made before the ledger's last recovery; name a later backup", r.From)
 	}
+	if r.AcceptLoss {
+		return members, true, nil
+	}
+	if backedUp.Council != nil {
+		return members, false, r.needsRecovery()
+	}
+	// Rules version 1 has no recovery, so the note in the identity folder is the only check.
 	signed, err := identity.LoadSigned(c.IdentityDir)
 	if err != nil {
 		return members, false, err
 	}
-	inBackup, _ := s.SignedHead()
-	// Rules version 1 has no record of a loss, and its first release wrote no note.
-	oldCopy := signed.Size < max(inBackup.Size, 1) && backedUp.Council != nil
-	switch {
-	case r.AcceptLoss:
+	if signed.Size == 0 || signed.IsIn(s) {
 		return members, true, nil
-	case oldCopy:
-		return members, false, r.lossError(s, fmt.Sprintf(
-			"%s is older than the backup, so nothing shows that the backup has all entries", c.IdentityDir))
-	case signed.Size == 0 || signed.IsIn(s):
-		return members, true, nil
-	case c.Members != "" && backedUp.Council != nil: // the way to a recovery with release 4e1d08d
-		return members, false, nil
 	}
 	size, _ := s.Head()
-	return members, false, r.lossError(s, fmt.Sprintf("the backup lacks entries that this node has signed "+
-		"(it has %d, the node signed %d), and no other node is known to have them", size, signed.Size))
+	return members, false, fmt.Errorf("the backup lacks entries that this node has signed (it has %d, the node signed %d), "+
+		"and no other node is known to have them; nothing was changed. Name a later backup if there is one."+
+		"\n  If other nodes have joined since, %s."+
+		"\n  To go on without those entries, add --accept-loss. Whoever kept a later receipt can then prove "+
+		"that this node signed two histories", size, signed.Size, identity.NameMembers)
 }
 
-func (r RestoreRequest) lossError(s *store.Store, cause string) error {
-	var recovery string
-	if s.Governance().Council != nil {
-		recovery = fmt.Sprintf("\n  To record the loss, run `custodyd recover prepare --from %s --config %s`, which prints "+
-			"the two further steps. Dealers are then told what to record again.", r.From, cmp.Or(r.ConfigPath, "FILE"))
-	}
-	return fmt.Errorf("%s; nothing was changed. Name a later backup if there is one."+
-		"\n  If other nodes have joined since, %s.%s"+
-		"\n  To go on without a record of the loss, add --accept-loss. Whoever kept a later receipt can then prove "+
-		"that this node signed two histories", cause, identity.NameMembers, recovery)
+// ErrNeedsRecovery is wrapped by the refusal to restore a ledger's only node.
+var ErrNeedsRecovery = errors.New("this is the ledger's only node, so nothing here can show that the backup has all entries")
+
+func (r RestoreRequest) needsRecovery() error {
+	return fmt.Errorf("%w; nothing was changed. Bring the ledger back with a recovery, which tells dealers and auditors what was lost:"+
+		"\n    custodyd recover prepare --from %s --config %s"+
+		"\n  That command names the further steps; see \"If the data folder is lost\" in docs/association/pilot.md."+
+		"\n  If other nodes have joined since the backup, %s", ErrNeedsRecovery, r.From, cmp.Or(r.ConfigPath, "FILE"), identity.NameMembers)
 }
 
 // copyTo returns a staging folder with the content of the backup.

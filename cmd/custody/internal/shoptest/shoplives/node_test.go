@@ -107,7 +107,7 @@ func (h *host) restore(withRecord bool) {
 }
 
 func (h *host) recordRecovery() {
-	request := offline.RecoveryRequest{Copies: []string{h.backup}, Now: time.Now()}
+	request := offline.RecoveryRequest{Copies: []string{h.backup}, NoCheckpoint: true, Now: time.Now()}
 	resolution := must(offline.PrepareRecovery(h.t.Context(), h.config, request)).Resolution
 	clerk := h.clerk()
 	defer clerk.Close()
