@@ -14,8 +14,8 @@ type Commitment struct {
 	Hash  [32]byte
 }
 
-// Opening shows what a commitment hides. It is kept beside an entry, never
-// hashed into it, and may be erased without harm to any proof.
+// Opening shows what a commitment hides. It is never hashed into an entry, and may
+// be erased without harm to any proof.
 type Opening struct {
 	Field custodyv1.PrivateField
 	Salt  [32]byte
@@ -77,7 +77,18 @@ func DecodeOpening(event *Event, m *custodyv1.Opening) (Opening, *Rejection) {
 	return opening, nil
 }
 
-// ClientOnly reports whether the openings of a field must never be sent to a node.
+// SharedOpenings returns the openings that nodes may store: those of a legal name. A node needs no other
+// private value, so clients send no other opening, and the receiving node drops any other.
+func SharedOpenings(openings []Opening) (shared []Opening) {
+	for _, o := range openings {
+		if o.Field == custodyv1.PrivateField_PRIVATE_FIELD_LEGAL_NAME {
+			shared = append(shared, o)
+		}
+	}
+	return shared
+}
+
+// ClientOnly reports whether nodes refuse the openings of a field.
 func ClientOnly(field custodyv1.PrivateField) bool {
 	return field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER || field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER
 }

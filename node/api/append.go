@@ -158,7 +158,7 @@ func (s *ledgerService) accept(requests []*custodyv1.AppendRequest) (*accepted, 
 			return nil, refusal(rejection, i)
 		}
 		w.events = append(w.events, event)
-		w.openings = append(w.openings, openings)
+		w.openings = append(w.openings, ledger.SharedOpenings(openings))
 	}
 	if at, rejection := ledger.CheckGroup(w.events); rejection != nil {
 		return nil, refusal(rejection, at)
@@ -205,6 +205,9 @@ func (s *ledgerService) submission(ctx context.Context, w *accepted, job *verifi
 	}
 	verified := job.verified
 	if f := s.signedByCaller(ctx, verified); f != nil {
+		return nil, f
+	}
+	if f := s.refuseSeconds(ctx, w.events); f != nil {
 		return nil, f
 	}
 	if f := s.limitStrangers(ctx, w.events); f != nil {

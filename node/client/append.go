@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -14,37 +13,23 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Write is a signed event to send, with the openings that the nodes are to store beside its entry. The client
-// refuses to send an opening of a field for which [ledger.ClientOnly] is true.
+// Write is a signed event to send. Of its openings, only that of a legal name is sent, which the nodes store beside
+// the entry. All other openings stay on this computer.
 type Write struct {
 	Event    ledger.SignedEvent
 	Openings []ledger.Opening
 }
 
-// checkOpenings refuses, before any node has seen them, openings that must stay with the client.
-func checkOpenings(writes ...Write) error {
-	for i, w := range writes {
-		if slices.ContainsFunc(w.Openings, func(o ledger.Opening) bool { return ledger.ClientOnly(o.Field) }) {
-			return &Refused{
-				Reason: ledger.InvalidField, Field: "openings.field", Event: i, Code: codes.InvalidArgument,
-				Message: "the issuer and number of a private document are never sent to a node; leave their openings out",
-			}
-		}
-	}
-	return nil
-}
-
 func (w Write) request() *custodyv1.AppendRequest {
 	request := &custodyv1.AppendRequest{Event: &custodyv1.SignedEvent{Event: w.Event.Event, Signatures: w.Event.Signatures}}
-	for _, o := range w.Openings {
+	for _, o := range ledger.SharedOpenings(w.Openings) {
 		request.Openings = append(request.Openings, &custodyv1.Opening{Field: o.Field, Salt: o.Salt[:], Value: o.Value})
 	}
 	return request
 }
 
 // Append sends one signed event to the ledger. If the error is nil, a majority of the nodes has the event on disk,
-// and the node that answered has applied it. Every association stores the openings unencrypted, and the other party of
-// a transfer does not get them. Leave out any opening that the associations must not learn, such as that of a price.
+// and the node that answered has applied it. Of the openings, only that of a legal name is sent: see [Write].
 //
 // One node supplies the receipt, without proof. To get a proof, use [Dealer.Record] or [Client.AppendFinal].
 //
@@ -84,9 +69,6 @@ func (c *Client) AppendGroup(ctx context.Context, writes []Write) ([]ledger.Rece
 func (c *Client) append(ctx context.Context, writes []Write, send func(context.Context, *node) ([]*custodyv1.Receipt, error)) ([]ledger.Receipt, error) {
 	if len(writes) == 0 {
 		return nil, errors.New("no event to send")
-	}
-	if err := checkOpenings(writes...); err != nil {
-		return nil, err
 	}
 	bytes := 0
 	for _, w := range writes {

@@ -99,9 +99,6 @@ func (s *Stream) Send(writes ...Write) (uint64, error) {
 	if len(writes) == 0 {
 		return 0, errors.New("no event to send")
 	}
-	if err := checkOpenings(writes...); err != nil {
-		return 0, err
-	}
 	p := &pendingWrite{request: &custodyv1.AppendStreamRequest{}, writes: writes}
 	for _, w := range writes {
 		p.request.Events = append(p.request.Events, w.request())

@@ -263,8 +263,7 @@ func (n *network) trade(stones int) *load {
 	return l
 }
 
-// privateGroup registers stones with the most and longest private values that an event may
-// have, about 400 kB in all.
+// privateGroup registers stones with the most private values that an event may have.
 func (n *network) privateGroup() []client.Write {
 	writes := make([]client.Write, 140)
 	group, err := client.NewGroup(rand.Reader, len(writes))

@@ -31,11 +31,6 @@ var mistakes = []struct {
 		mistaketest.UnboundedAppends,
 		"slow-link", `(?s)violation: node \w+ does not catch up.*i/o timeout`,
 	},
-	{
-		"private values are not counted",
-		mistaketest.OpeningsUncounted,
-		"long-absence", `(?s)violation: node \w+ does not catch up.*larger than max`,
-	},
 }
 
 // TestChaos finds each mistake. Without -mistakes it is only checked that they still fit the code.

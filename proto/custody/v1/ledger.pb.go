@@ -363,8 +363,8 @@ func (NodeState) EnumDescriptor() ([]byte, []int) {
 type AppendRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Event *SignedEvent           `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`
-	// Every association stores these values unencrypted, and the other party of a transfer does not get them. Send no
-	// price or customer's name here. Each must match a commitment in the event.
+	// Only for a member's legal name, which every association then stores unencrypted. The receiving node drops any other
+	// opening, and the other party of a transfer never gets one. Each must match a commitment in the event.
 	Openings []*Opening `protobuf:"bytes,2,rep,name=openings,proto3" json:"openings,omitempty"`
 	// What the answer waits for. This is only for Append; AppendGroupRequest has a field of its own.
 	Wait          Wait `protobuf:"varint,3,opt,name=wait,proto3,enum=custody.v1.Wait" json:"wait,omitempty"`
