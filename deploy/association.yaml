@@ -25,13 +25,14 @@ client_listen: 0.0.0.0:7402
 # /checkpoint, /tile/ and /C/ through.
 http_listen: 127.0.0.1:7403
 
-# Your own people, clerks and auditors, who see the trade of all members: one line
-# each in this file, beside this one. A line that is deleted ends access at once.
+# The auditors and your own staff, who see the trade of all members, are listed in
+# this file, beside this one. Deleting a reader ends its access at once.
 #
 #   readers:
 #     - name: Front desk
 #       key: 01c2...           # 'custody key show FILE' prints it as public key
 #       expires: 2027-06-30    # the last day
+#       role: staff            # also gets legal names; leave this out for an auditor
 readers: readers.yaml
 
 # Whoever runs the node reads everything over the socket client.sock in data_dir:

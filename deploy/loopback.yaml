@@ -9,9 +9,6 @@ peer_listen: 127.0.0.1:7401
 client_listen: 127.0.0.1:7402
 http_listen: 127.0.0.1:7403
 
-# Every caller on this machine sees everything, without a login.
-local_reads: true
-
 # Lists the services to grpcurl and the like.
 reflection: true
 

@@ -45,7 +45,7 @@ witnesses:                                 # default none
 witness_wait: 1s                           # default 200ms, at most 5s
 
 readers: readers.yaml                      # default readers.yaml beside this file
-local_reads: false                         # default true, with a warning
+local_reads: false                         # default false
 open_reads: false                          # default false
 reflection: false                          # default false
 

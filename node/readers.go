@@ -49,7 +49,7 @@ func (r *readers) Reader(key sign.KeyID) (api.Reader, bool) {
 	defer r.mu.Unlock()
 	r.refresh()
 	found, ok := r.current[key]
-	return api.Reader{Public: found.Public, Name: found.Name, Auditor: found.Auditor}, ok
+	return api.Reader{Public: found.Public, Name: found.Name, Staff: found.Staff}, ok
 }
 
 // Version implements api.Readers.

@@ -14,13 +14,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// warnOfOpenReads says who sees more than its own trade without showing a login.
+// warnOfOpenReads logs that everybody sees all trade without a login.
 func (n *Node) warnOfOpenReads() {
 	if n.config.OpenReads {
 		n.logger.Warn("open_reads: everybody who reaches this node sees the trade of all members, of the other associations too")
-	}
-	if n.config.HasLocalReadsByDefault() {
-		n.logger.Warn("every caller on this machine sees the trade of all members, and through a proxy on it everybody; set local_reads: false, and use logins or the socket, or local_reads: true if that is what you want")
 	}
 }
 

@@ -64,5 +64,5 @@ func (r keyResult) Text(w io.Writer) {
 	if r.Created {
 		fmt.Fprintf(w, "Created the key %s.\n", r.File)
 	}
-	fmt.Fprintf(w, "public key: %s\nAn association lets you in by listing this public key in its node's readers.yaml, with 'role: auditor'.\n", r.PublicKey)
+	fmt.Fprintf(w, "public key: %s\nAn association lets you in by listing this public key in its node's readers.yaml.\n", r.PublicKey)
 }

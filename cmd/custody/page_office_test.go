@@ -389,7 +389,7 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 	n := pageLedgerOnVersion3(t)
 	north := newPageDealer(t, n, 0, "North Gems")
 	key := sure(sign.GenerateKey(rand.Reader))
-	list := fmt.Sprintf("readers:\n  - name: Front desk\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
+	list := fmt.Sprintf("readers:\n  - name: Front desk\n    role: staff\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
 	sure(0, os.WriteFile(filepath.Join(n.Nodes()[0].Dir(), "readers.yaml"), []byte(list), 0o600))
 	n.Nodes()[0].Kill() // so that the list counts at once
 	sure(0, n.Nodes()[0].Restart(t.Context()))

@@ -36,7 +36,7 @@ func TestListedAuditorGetsNoOwnRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.server = m.Serve(0, m.Backend, func(c *api.Config) {
-			c.Readers = listedReader{Public: m.reader.Public(), Name: "Example Audit", Auditor: isAuditor}
+			c.Readers = listedReader{Public: m.reader.Public(), Name: "Example Audit", Staff: !isAuditor}
 			c.LocalReads, c.Association, c.Members = localReads, m.Association(0).Party, members
 			c.Joining, c.Operations = custodyv1.UnimplementedJoinServiceServer{}, struct{ api.Operations }{}
 			c.Reads = readlog.New(t.TempDir(), m.Now, slog.New(slog.DiscardHandler))

@@ -26,8 +26,8 @@ import (
 type Reader struct {
 	Public sign.PublicKey
 	Name   string
-	// Auditor is set for an outsider, who gets none of the association's own records.
-	Auditor bool
+	// Staff also get the association's own records. Any other reader is an auditor.
+	Staff bool
 }
 
 // Readers are the association's own people and its auditors. Safe for concurrent use.
@@ -221,7 +221,7 @@ func (g *guard) judgeClaim(ctx context.Context, claim *login.Claim) (caller, *fa
 		if err := claim.Verify(reader.Public); err != nil {
 			return caller{}, badLogin(err.Error())
 		}
-		return caller{kind: access.Reader, staff: !reader.Auditor}, nil
+		return caller{kind: access.Reader, staff: reader.Staff}, nil
 	}
 	found, f := g.judgeParty(ctx, claim, stale)
 	if f != nil { // the party may be new, and this node behind

@@ -156,7 +156,8 @@ func mayAsk(c caller, subject access.Subject) *fault {
 	case c.sees(subject):
 		return nil
 	case subject == access.Requests && c.kind == access.Reader:
-		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "an auditor reads the ledger, and none of the association's own records; ask the association for what you need"}
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "an auditor reads the ledger, and none of the association's own records; " +
+			"a member of its staff needs the line 'role: staff' in the node's readers.yaml"}
 	case subject == access.Requests:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only the association that runs this node invites and admits here; sign with its governance key, and ask its own node"}
 	case c.kind == access.Stranger:

@@ -84,8 +84,8 @@ type Config struct {
 	// Default: readers.yaml beside the configuration.
 	Readers string `yaml:"readers"`
 	// LocalReads shows everything to every caller on this machine, whoever it is. An
-	// address proves nothing: behind a proxy on this machine, everybody is local. It is
-	// true where a configuration does not say, so that one without this line keeps working.
+	// address proves nothing: behind a proxy on this machine, everybody is local.
+	// A follower ignores the setting.
 	LocalReads bool `yaml:"local_reads"`
 	// OpenReads shows everything, which is every member's trade, to everyone who reaches
 	// ClientListen or HTTPListen.
@@ -105,12 +105,7 @@ type Config struct {
 	Public  Public  `yaml:"public"`
 	Backups Backups `yaml:"backups"`
 	SMTP    SMTP    `yaml:"smtp"`
-
-	localReadsSaid bool // the file says local_reads
 }
-
-// HasLocalReadsByDefault reports whether LocalReads is on only because the file does not mention it.
-func (c Config) HasLocalReadsByDefault() bool { return c.LocalReads && !c.localReadsSaid }
 
 // Witness is one witness.
 type Witness struct {
@@ -175,7 +170,6 @@ func Default() Config {
 		WaitForAllPeers: true,
 
 		HTTPListen:     "127.0.0.1:7403",
-		LocalReads:     true,
 		OldMetricNames: true,
 		WitnessWait:    cosign.WitnessWaitDefault,
 		Tracing:        Tracing{SamplePercent: 100},
@@ -221,7 +215,10 @@ func Load(path string) (Config, error) {
 func Parse(path string, b []byte) (Config, error) {
 	config := Default()
 	problems := decodeYAML(b, &config)
-	_, config.localReadsSaid = problems.lines["local_reads"]
+	if config.Follow != "" {
+		// Followers' files up to release 0.8.0 have a "local_reads: true" that no operator chose.
+		config.LocalReads = false
+	}
 	config.resolvePaths(filepath.Dir(path))
 	problems.add(config.problems()...)
 	return config, problems.err(path)

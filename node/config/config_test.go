@@ -61,7 +61,7 @@ func TestConfigTakesEveryKey(t *testing.T) {
 	if want := []Witness{{"w1", "witness.example.org/w1+00a3b999+BMVt9UU2pqZ+Sl/3LdKwM1MOeNOHFP/kn04L+8vVJWXP", "https://witness.example.org/"}}; !slices.Equal(got.Witnesses, want) {
 		t.Errorf("witnesses: %+v", got.Witnesses)
 	}
-	if got.MetricsListen != "127.0.0.1:7404" || got.ClientSocket != "/run/custodyd/client.sock" || got.Readers != "/etc/custodyd/people.yaml" || got.LocalReads || !got.localReadsSaid {
+	if got.MetricsListen != "127.0.0.1:7404" || got.ClientSocket != "/run/custodyd/client.sock" || got.Readers != "/etc/custodyd/people.yaml" || got.LocalReads {
 		t.Errorf("who reads: %+v", got)
 	}
 	if got.Raft != (Raft{750 * time.Millisecond, 6 * time.Second, 30 * time.Second}) {
@@ -80,8 +80,17 @@ func TestConfigDefaults(t *testing.T) {
 	if want := Default(); got.Raft != want.Raft || got.Limits != want.Limits || got.HTTPListen != want.HTTPListen || got.OpenReads {
 		t.Errorf("got %+v", got)
 	}
-	if !got.LocalReads || got.localReadsSaid || got.Readers != "readers.yaml" || got.ClientSocket != "" {
+	if got.LocalReads || got.Readers != "readers.yaml" || got.ClientSocket != "" {
 		t.Errorf("who reads: %+v", got)
+	}
+}
+
+func TestFollowerIgnoresLocalReads(t *testing.T) {
+	const common = "data_dir: a\nidentity_dir: b\ngenesis: c\nclient_listen: :2\nlocal_reads: true\n"
+	for line, want := range map[string]bool{"peer_listen: :1": true, "follow: a.example.org:7402": false} {
+		if got, err := Parse("c.yaml", []byte(common+line)); err != nil || got.LocalReads != want {
+			t.Errorf("with %s: local reads %t, %v", line, got.LocalReads, err)
+		}
 	}
 }
 

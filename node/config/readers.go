@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -16,18 +17,18 @@ const (
 	// configuration, if that names no other place.
 	readersFile     = "readers.yaml"
 	readersBytesMax = 1 << 20
-	// auditorRole marks a reader from outside the association.
-	auditorRole = "auditor"
+	auditorRole     = "auditor"
+	staffRole       = "staff"
 )
 
-// readersList is the file of the people who read every entry. Those without a role are the association's
-// clerks, who also get its own records, such as legal names.
+// readersList is the file of the people who read every entry. A reader without a role is an auditor.
+// Staff also get the association's own records, such as legal names.
 //
 //	readers:
 //	  - name: Front desk
 //	    key: 01c2...          # 'custody key show FILE' prints it
 //	    expires: 2027-06-30   # the last day
-//	    role: auditor         # only for an outsider
+//	    role: staff           # or auditor, which is the default
 type readersList struct {
 	Readers []readerConfig `yaml:"readers"`
 }
@@ -41,10 +42,10 @@ type readerConfig struct {
 
 // Reader is one person of the readers file.
 type Reader struct {
-	Public  sign.PublicKey
-	Name    string
-	Auditor bool      // an outsider
-	Until   time.Time // the end of the last day
+	Public sign.PublicKey
+	Name   string
+	Staff  bool      // otherwise an auditor
+	Until  time.Time // the end of the last day
 }
 
 // ReadReaders reads the file; one that does not exist lists nobody.
@@ -93,9 +94,10 @@ func (c readerConfig) parse(at string) (r Reader, problems []problem) {
 	if err != nil {
 		problems = append(problems, problem{at + ".expires", fmt.Sprintf("%.40q is not a day, such as 2027-06-30: the last one on which the reader may read", c.Expires)})
 	}
-	if r.Auditor = c.Role == auditorRole; !r.Auditor && c.Role != "" {
-		problems = append(problems, problem{at + ".role", fmt.Sprintf("%.40q is not a role: expected %s, or no role for your own staff", c.Role, auditorRole)})
+	if !slices.Contains([]string{"", auditorRole, staffRole}, c.Role) {
+		problems = append(problems, problem{at + ".role", fmt.Sprintf("%.40q is not a role: expected %s or %s", c.Role, auditorRole, staffRole)})
 	}
+	r.Staff = c.Role == staffRole
 	r.Until = day.AddDate(0, 0, 1)
 	return r, problems
 }

@@ -52,3 +52,16 @@ func TestReadersProblems(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAReaderWithTheRoleIsStaff(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "readers.yaml")
+	for role, want := range map[string]bool{"": false, ", role: auditor": false, ", role: staff": true} {
+		text := "readers: [{name: A, key: '" + publicKey(t).String() + "', expires: 2027-02-28" + role + "}]"
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := ReadReaders(path); err != nil || got[0].Staff != want {
+			t.Errorf("%s: got %+v, %v", text, got, err)
+		}
+	}
+}

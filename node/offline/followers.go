@@ -38,7 +38,7 @@ identity_dir: identity
 data_dir: data
 client_listen: %q
 http_listen: %q
-local_reads: %t
+local_reads: false
 open_reads: %t
 `
 
@@ -60,7 +60,7 @@ func AddFollower(c config.Config, request FollowerRequest) (configPath string, e
 	}
 	configPath = filepath.Join(request.Dir, "custodyd.yaml")
 	settings := fmt.Appendf(nil, followerConfig, request.Name, own.ID, cmp.Or(request.Follow, c.ClientAddress, own.ClientAddress),
-		request.ClientListen, request.HTTPListen, c.LocalReads, c.OpenReads)
+		request.ClientListen, request.HTTPListen, c.OpenReads)
 	if _, err := config.Parse("the follower's configuration", settings); err != nil {
 		return "", err
 	}
