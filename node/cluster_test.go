@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -77,7 +78,7 @@ func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 		config.OpenReads = true
 		var sheet string
 		if rulesVersion > ledger.RulesVersion1 {
-			sheet = filepath.Join(config.IdentityDir, identity.RecoverySheetFile)
+			sheet = filepath.Join(config.IdentityDir, paperkey.SheetFile)
 		}
 		part, err := identity.Create(config.IdentityDir, identity.Request{
 			ID: fmt.Sprintf("node-%d", i), Association: fmt.Sprintf("guild-%d.example.org", i), Country: "BE",

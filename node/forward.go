@@ -49,9 +49,6 @@ type (
 	Survivor        = offline.Survivor
 )
 
-// RecoverySheetFile is [identity.RecoverySheetFile].
-const RecoverySheetFile = identity.RecoverySheetFile
-
 // ErrNoData is [datadir.ErrNoData].
 var ErrNoData = datadir.ErrNoData
 

@@ -4,21 +4,27 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
-// sizedOnRules4 starts a shop on its own under rules version 4, with a made-up ring R-1 that was sized.
+// sizedOnRules4 continues the shop on its own that release 0.4.0 began on rules version 4, with a made-up ring R-1 that was sized.
 func sizedOnRules4(t *testing.T, home string) *loneComputer {
+	released := t.TempDir()
+	releasedtest.Unpack(t, "350d5ede", releasedtest.Ledger, released)
+	sure(0, os.Rename(filepath.Join(released, "alone", "profiles"), filepath.Join(home, "profiles")))
 	c := &loneComputer{t, home}
-	c.write("passphrase", []byte(testPassphrase))
+	c.write("passphrase", sure(os.ReadFile(filepath.Join(released, "passphrase"))))
 	t.Cleanup(func() { stopOwnNodes(home) })
-	c.fails(fault.Invalid, "start", "--name=Corner Shop", "--country=US", "--rules=3")
-	c.run("start", "--name=Corner Shop", "--country=US", "--rules=4", "--work-factor=4")
+	c.run("start", "--today", time.Now().Format(time.DateOnly))
 	c.run("register", "--stock=R-1", "--name=Band", "--is=form=piece mass=8g", "--bill=gold 14k 8g", "--acquired=produced", "--yes")
 	c.run("transform", "size", "R-1", "--less=0.2g", "--yes")
 	return c
@@ -27,6 +33,11 @@ func sizedOnRules4(t *testing.T, home string) *loneComputer {
 func (c *loneComputer) wantRules(version uint32) {
 	c.t.Helper()
 	wantText(c.t, c.run("status", "-o", "json"), fmt.Sprintf(`"rules_version": %d`, version))
+}
+
+func TestShopStartsOnlyOnTheNewestRules(t *testing.T) {
+	c := &loneComputer{t, t.TempDir()}
+	c.fails(fault.Invalid, "start", "--name=Corner Shop", "--country=US", "--rules=4")
 }
 
 func TestMovingUpNeedsItsOwnConfirmation(t *testing.T) {

@@ -17,19 +17,6 @@ func answering(answers ...string) asker {
 	}
 }
 
-func TestOnlyATerminalFoundsOnTheNewestRules(t *testing.T) {
-	for name, c := range map[string]struct {
-		ask  asker
-		want uint32
-	}{
-		"script": {nil, 1}, "Enter": {answering(""), 5}, "joins": {answering("what", "n"), 1}, "no answer": {answering(), 0},
-	} {
-		if got, err := defaultRules(c.ask); got != c.want || (err != nil) != (c.want == 0) {
-			t.Errorf("%s: version %d, %v; want %d", name, got, err, c.want)
-		}
-	}
-}
-
 func TestErasureNeedsAYes(t *testing.T) {
 	for _, ask := range []asker{nil, answering(), answering(""), answering("no")} {
 		if confirmErasure(io.Discard, ask, &offline.Erasure{}) == nil {

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -45,21 +47,18 @@ The governance key admits the association's dealers. Its file is encrypted with
 a passphrase; move it to where the association keeps its keys. The other keys
 stay on the node. Back the folder up; never run two nodes with it.
 
-Found a new ledger on rules version 5: every founder adds --rules 5, or answers the
-question on a terminal. That also writes the association's recovery sheet: print it
-and delete the file. A node that joins a running ledger needs no --rules. Without a
-terminal the default is version 1.`,
-		Example: `  custodyd init node --rules 5 --id node-a --association guild-a.example.org --country BE \
+The command also writes the association's recovery sheet. Print the sheet and delete
+its file. If the node replaces a node of a member, that member keeps its earlier sheet.`,
+		Example: `  custodyd init node --id node-a --association guild-a.example.org --country BE \
     --peer-address a.example.org:7401 --client-address a.example.org:7402 --dir identity`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) (err error) {
-			if !command.Flags().Changed("rules") {
-				if request.RulesVersion, err = defaultRules(terminalAsker(command)); err != nil {
-					return err
-				}
+			if request.RulesVersion != ledger.RulesVersionNewest {
+				return fmt.Errorf("--rules %d: a new ledger begins on rules version %d; leave the flag out", request.RulesVersion, ledger.RulesVersionNewest)
 			}
-			if request.RecoverySheet, err = recoverySheetPath(request.RulesVersion, sheet, dir); err != nil {
-				return err
+			request.RecoverySheet = cmp.Or(sheet, filepath.Join(dir, paperkey.SheetFile))
+			if _, err := os.Lstat(sheet); err == nil {
+				return fmt.Errorf("%s exists already and may hold a key; name a new file with --sheet", sheet)
 			}
 			if governanceKey == "" {
 				if request.Passphrase, err = keyfile.NewPassphrase(passphraseFile, keyfile.TerminalPrompt); err != nil {
@@ -77,12 +76,7 @@ terminal the default is version 1.`,
 			if err != nil {
 				return err
 			}
-			if request.RecoverySheet != "" {
-				command.PrintErrln(paperkey.SheetAdvice(request.RecoverySheet))
-			}
-			if request.RulesVersion == ledger.RulesVersion1 {
-				command.PrintErrln(version1PartWarning)
-			}
+			command.PrintErrln(paperkey.SheetAdvice(request.RecoverySheet))
 			return printIdentity(command.OutOrStdout(), dir, part)
 		},
 	}
@@ -95,8 +89,8 @@ terminal the default is version 1.`,
 	flags.StringVar(&dir, "dir", "", "new folder for the keys")
 	flags.StringVar(&passphraseFile, "passphrase-file", "", "file with the passphrase of the governance key (else $"+keyfile.PassphraseFileVariable+", else asked)")
 	flags.StringVar(&governanceKey, "governance-key", "", "public governance key in hexadecimal, if the association has one already; none is made")
-	flags.Uint32Var(&request.RulesVersion, "rules", ledger.RulesVersion1, "rules `version` of the ledger to found: 5, 4, 3 or 1; a terminal asks, and offers 5")
-	flags.StringVar(&sheet, "sheet", "", "with --rules 3 or later: new `file` for the recovery sheet (default "+identity.RecoverySheetFile+" in --dir)")
+	flags.Uint32Var(&request.RulesVersion, "rules", ledger.RulesVersionNewest, "rules `version` of a new ledger, which must be the newest")
+	flags.StringVar(&sheet, "sheet", "", "new `file` for the recovery sheet (default "+paperkey.SheetFile+" in --dir)")
 	for _, name := range []string{"id", "association", "country", "peer-address", "client-address", "dir"} {
 		command.MarkFlagRequired(name)
 	}
@@ -165,7 +159,7 @@ func initGenesisCommand() *cobra.Command {
 		Long: `Puts the genesis together from the public parts of all founding members. One of
 them does it and gives the file to the others; the same parts, name, quorum and
 time give the same file, in whatever order the parts are named. The ledger begins
-on the rules version that the parts were made for with 'custodyd init node --rules'.
+on the newest rules version.
 
 ` + confidentialHelp,
 		Args: cobra.MinimumNArgs(1),
@@ -182,6 +176,11 @@ on the rules version that the parts were made for with 'custodyd init node --rul
 				part, err := identity.ReadPart(path)
 				if err != nil {
 					return err
+				}
+				if part.FoundsOn() != ledger.RulesVersionNewest {
+					return fmt.Errorf("%s was made for rules version %d, but a new ledger begins on version %d; "+
+						"have %s run `custodyd init node` again with this release and a new --dir",
+						path, part.FoundsOn(), ledger.RulesVersionNewest, part.Association.Name)
 				}
 				parts = append(parts, part)
 			}
@@ -200,7 +199,7 @@ on the rules version that the parts were made for with 'custodyd init node --rul
 	flags.StringVar(&out, "out", "genesis.json", "file to write; it must not exist")
 	flags.Uint32Var(&quorum, "quorum", 0, "associations that make a checkpoint final (default a majority)")
 	flags.StringVar(&created, "created", "", "time of the founding in RFC 3339 (default now)")
-	flags.BoolVar(&confidential, "confidential", false, confidentialUsage)
+	flags.BoolVar(&confidential, "confidential", true, confidentialUsage)
 	command.MarkFlagRequired("name")
 	return command
 }
@@ -231,12 +230,8 @@ func printGenesis(command *cobra.Command, path string, file []byte) error {
 	fmt.Fprintf(&text, "fingerprint: %s\n", ledger.GenesisID(file).Fingerprint())
 	fmt.Fprintf(&text, "founded:     %s, quorum %d of %d\n", time.UnixMilli(int64(genesis.CreatedMs)).UTC().Format(time.RFC3339), genesis.Quorum, len(genesis.Nodes))
 	fmt.Fprintf(&text, "quorum:      %s\n", quorumMeans(genesis.Quorum, len(genesis.Nodes)))
-	if genesis.RulesVersion > ledger.RulesVersion1 {
-		fmt.Fprintf(&text, "rules:       version %d\n", genesis.RulesVersion)
-	}
-	if genesis.RulesVersion >= ledger.RulesVersion4 {
-		fmt.Fprintf(&text, "trade:       %s\n", tradeMeans(genesis.Format == ledger.GenesisFormat3))
-	}
+	fmt.Fprintf(&text, "rules:       version %d\n", genesis.RulesVersion)
+	fmt.Fprintf(&text, "trade:       %s\n", tradeMeans(genesis.Format == ledger.GenesisFormat3))
 	for _, a := range genesis.Associations {
 		fmt.Fprintf(&text, "association: %s, %s, party %s\n", a.Name, a.Country, a.AssociationID())
 		if key, err := ledger.ParseKeyText(a.RecoveryKey); err == nil {
@@ -247,10 +242,22 @@ func printGenesis(command *cobra.Command, path string, file []byte) error {
 		fmt.Fprintf(&text, "node:        %s of %s, peers %s, clients %s\n", n.ID, n.Association, n.PeerAddress, n.ClientAddress)
 	}
 	_, err = io.WriteString(command.OutOrStdout(), text.String())
-	if genesis.RulesVersion == ledger.RulesVersion1 {
-		command.PrintErrln(version1GenesisWarning)
-	}
 	return err
+}
+
+const (
+	confidentialUsage = "hide sellers' suppliers and other customers from buyers; --confidential=false founds with open trade"
+	confidentialHelp  = `Trade is confidential, and stays so. Buyers get a summary that the associations sign, in place
+of the history, and cannot screen earlier owners by name. With --confidential=false, every offer
+shows the seller's suppliers and other customers. See docs/reference/privacy.md.`
+)
+
+// tradeMeans describes the founders' choice.
+func tradeMeans(confidential bool) string {
+	if confidential {
+		return "confidential: buyers see a signed summary, and no seller's suppliers or other customers"
+	}
+	return "open: buyers see sellers' suppliers and other customers"
 }
 
 // quorumMeans says what a quorum protects against. Two quorums share at least 2k-n
@@ -266,10 +273,16 @@ func initFoundCommand() *cobra.Command {
 		Short: "Make the data folder of a founding node, once",
 		Long: `Makes the data folder of a founding node from the genesis. This works once: a
 node that lost its data folder has forgotten what it voted for, and must come
-back with 'custodyd rejoin'.`,
+back with 'custodyd rejoin'.
+
+The command refuses while the recovery sheet is in the identity folder.`,
 		Args: cobra.NoArgs,
 	}
 	return withConfig(command, func(command *cobra.Command, config config.Config, _ []string) error {
+		if sheet := paperkey.FindSheet(config.IdentityDir); sheet != "" {
+			return fmt.Errorf("%s is the recovery sheet, with which anybody who gets this folder or its backup can replace your governance keys; "+
+				"print it, put the sheet in a safe, delete the file, and run this command again", sheet)
+		}
 		if err := datadir.Found(config); err != nil {
 			return err
 		}

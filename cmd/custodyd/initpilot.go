@@ -15,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/pilot"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 type pilotFlags struct {
@@ -47,7 +47,7 @@ there. It must point to this machine, with port 443 open. Choose one way to serv
   --own-web-server                 your web server passes /C/ on (deploy/check.nginx.conf)
 
 ` + confidentialHelp,
-		Example: "  custodyd init pilot --host ledger.guild-a.example.org --country US --dir pilot --confidential --agree-to-acme-terms",
+		Example: "  custodyd init pilot --host ledger.guild-a.example.org --country US --dir pilot --agree-to-acme-terms",
 		Args:    cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			if err := f.complete(command); err != nil {
@@ -90,7 +90,7 @@ there. It must point to this machine, with port 443 open. Choose one way to serv
 	flags.StringVar(&f.SMTP.Security, "smtp-security", f.SMTP.Security, "starttls, tls, or none for a server on this machine")
 	flags.StringVar(&f.SMTP.Username, "smtp-user", "", "`name` to log in with")
 	flags.StringVar(&f.SMTP.PasswordFile, "smtp-password-file", "", "`file` with that user's password")
-	flags.BoolVar(&f.Confidential, "confidential", false, confidentialUsage)
+	flags.BoolVar(&f.Confidential, "confidential", true, confidentialUsage)
 	command.MarkFlagRequired("host")
 	command.MarkFlagRequired("country")
 	return command
@@ -165,6 +165,6 @@ Next:
 5. Check it all:
      custodyd doctor --config %[5]s
 `, p.Host, ledger.RulesVersionNewest, ledger.GenesisID(genesis).Fingerprint(), serving, config, office,
-		identity.RecoverySheetFile, pilot.KeyFile, filepath.Join(p.Dir, "identity"), p.Backups.Dir, tradeMeans(p.Confidential))
+		paperkey.SheetFile, pilot.KeyFile, filepath.Join(p.Dir, "identity"), p.Backups.Dir, tradeMeans(p.Confidential))
 	return err
 }

@@ -59,8 +59,8 @@ A pilot of one association:
                 custodyd init pilot --host .. --country .. --agree-to-acme-terms
 
 Founding a ledger with others, once:
-  each member   custodyd init node --rules 5 --id .. --association .. --dir ..
-                and gives its part.json to the others
+  each member   custodyd init node --id .. --association .. --dir ..
+                prints and deletes its recovery sheet, and gives its part.json to the others
   one of them   custodyd init genesis --name .. part-a.json part-b.json part-c.json
                 and gives genesis.json to the others
   each member   custodyd init fingerprint genesis.json

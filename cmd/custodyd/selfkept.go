@@ -33,18 +33,12 @@ func selfKeptCommand() *cobra.Command {
 			},
 		})
 	}
-	found := func(d ownnode.Dir, args []string, rulesVersion uint32) error {
+	add("found DIR NAME COUNTRY KEY", func(_ context.Context, d ownnode.Dir, args []string, _ func()) error {
 		governance, err := ledger.ParseKeyText(args[2])
 		if err != nil {
 			return err
 		}
-		return alone.Found(d, args[0], args[1], governance, rulesVersion)
-	}
-	add("found DIR NAME COUNTRY KEY", func(_ context.Context, d ownnode.Dir, args []string, _ func()) error {
-		return found(d, args, ledger.RulesVersionNewest)
-	})
-	add("found-on-rules-4 DIR NAME COUNTRY KEY", func(_ context.Context, d ownnode.Dir, args []string, _ func()) error {
-		return found(d, args, ledger.RulesVersion4)
+		return alone.Found(d, args[0], args[1], governance)
 	})
 	add("restore DIR", func(ctx context.Context, d ownnode.Dir, _ []string, _ func()) error { return alone.Restore(ctx, d) })
 	add("check-time DIR", func(_ context.Context, d ownnode.Dir, _ []string, _ func()) error { return alone.CheckSnapshotTime(d) })

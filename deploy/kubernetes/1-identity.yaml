@@ -29,7 +29,6 @@ spec:
           args: # made up; put in your own
             - init
             - node
-            - --rules=5 # leave this out if the node joins a running ledger
             - --dir=identity
             - --id=node-a
             - --association=guild-a.example.org

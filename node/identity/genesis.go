@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -49,10 +47,6 @@ func (f Founding) Genesis(parts []Part) ([]byte, error) {
 		return nil, err
 	}
 	if f.Confidential {
-		if genesis.RulesVersion < ledger.RulesVersion4 {
-			return nil, fmt.Errorf("%w: confidential trade needs rules version 4 or later, and the parts are for version %d; "+
-				"all founders must run `custodyd init node --rules %d`", ledger.ErrGenesis, genesis.RulesVersion, ledger.RulesVersionNewest)
-		}
 		genesis.Format = ledger.GenesisFormat3
 	}
 	if peer := repeatedPeerAddress(genesis.Nodes); peer != "" {
@@ -63,19 +57,10 @@ func (f Founding) Genesis(parts []Part) ([]byte, error) {
 
 // chooseRules sets the format and rules version that the associations made their parts for.
 func chooseRules(genesis *ledger.Genesis, parts []Part) error {
-	founders := map[uint32][]string{}
 	for _, part := range parts {
-		genesis.RulesVersion = part.foundsOn()
-		founders[part.foundsOn()] = append(founders[part.foundsOn()], part.Association.Name)
-	}
-	if len(founders) > 1 {
-		var groups []string
-		for _, version := range slices.Backward(slices.Sorted(maps.Keys(founders))) {
-			slices.Sort(founders[version])
-			groups = append(groups, fmt.Sprintf("version %d (%s)", version, strings.Join(founders[version], ", ")))
+		if genesis.RulesVersion = part.FoundsOn(); genesis.RulesVersion != parts[0].FoundsOn() {
+			return fmt.Errorf("%w: the parts of %s and %s are for different rules", ledger.ErrGenesis, parts[0].Association.Name, part.Association.Name)
 		}
-		return fmt.Errorf("%w: the parts are for different rules: %s; "+
-			"all founders must run `custodyd init node` with the same --rules", ledger.ErrGenesis, strings.Join(groups, " and "))
 	}
 	if genesis.RulesVersion > ledger.RulesVersion1 {
 		genesis.Format = ledger.GenesisFormat2

@@ -39,8 +39,6 @@ const (
 	TLSKeyFile        = "tls.key"
 	TLSCertFile       = "tls.crt"
 	GovernanceKeyFile = "governance.key"
-	// RecoverySheetFile is where a founder's recovery sheet waits to be printed and deleted.
-	RecoverySheetFile = "recovery-sheet.txt"
 	// FoundedFile stands from the moment on when the identity's first
 	// incarnation is used up: a second data folder needs a new one.
 	FoundedFile = "founded"
@@ -54,12 +52,12 @@ type Part struct {
 	Format      string             `json:"format"`
 	Association ledger.Association `json:"association"`
 	Node        ledger.Node        `json:"node"`
-	// RulesVersion is that of the ledger to found, from version 4 on. Earlier releases refuse a part that has it.
+	// RulesVersion is that of the ledger to found, from version 4 on.
 	RulesVersion uint32 `json:"rules_version,omitempty"`
 }
 
-// foundsOn returns the rules version that the part was made for.
-func (p Part) foundsOn() uint32 {
+// FoundsOn returns the rules version that the part was made for.
+func (p Part) FoundsOn() uint32 {
 	if p.Association.RecoveryKey == "" {
 		return ledger.RulesVersion1
 	}

@@ -90,7 +90,7 @@ func (c *cluster) prepare() {
 		// The released build refuses keys that it does not know; this one states a default.
 		config, err := os.ReadFile(node.ConfigPath())
 		c.must(err)
-		c.must(os.WriteFile(node.ConfigPath(), []byte(strings.Replace(string(config), "local_reads: true\n", "", 1)+lines), 0o600))
+		c.must(os.WriteFile(node.ConfigPath(), []byte(string(config)+lines), 0o600))
 		c.smallDisks = c.smallDisks && mountSmall(c.t, node.DataDir(), smallDiskBytes) == nil
 	}
 	if c.mixed {

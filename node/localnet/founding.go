@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"os"
@@ -12,29 +13,29 @@ import (
 	"strings"
 	"sync"
 	"text/template"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
-// found goes the way that three associations go together: each makes its node's
-// keys, the public parts make the genesis, each makes its data folder.
-func (n *Net) found(ctx context.Context) error {
-	if err := n.each(func(node *Node) error { return n.makeIdentity(ctx, node) }); err != nil {
+// found goes the way that associations go together: each makes its node's keys, the public parts make the genesis,
+// and each makes its data folder. The first two steps call the library, because only it still founds on older rules.
+func (n *Net) found(ctx context.Context) (err error) {
+	parts := make([]identity.Part, len(n.nodes))
+	for i, node := range n.nodes {
+		if parts[i], err = n.makeIdentity(node); err != nil {
+			return err
+		}
+	}
+	founding := identity.Founding{Name: n.options.Name, Created: time.Now(), Confidential: n.options.Confidential}
+	if n.genesis, err = founding.Genesis(parts); err != nil {
 		return err
 	}
-	genesis := []string{"init", "genesis", "--name", n.options.Name, "--out", n.GenesisPath()}
-	if n.options.Confidential {
-		genesis = append(genesis, "--confidential")
-	}
-	for _, node := range n.nodes {
-		genesis = append(genesis, filepath.Join(node.IdentityDir(), "part.json"))
-	}
-	if _, err := n.custodyd(ctx, genesis...); err != nil {
-		return err
-	}
-	var err error
-	if n.genesis, err = os.ReadFile(n.GenesisPath()); err != nil {
+	if err := os.WriteFile(n.GenesisPath(), n.genesis, 0o644); err != nil {
 		return err
 	}
 	n.id = ledger.GenesisID(n.genesis)
@@ -45,27 +46,43 @@ func (n *Net) found(ctx context.Context) error {
 }
 
 // makeIdentity makes a node's folder with keys and configuration.
-func (n *Net) makeIdentity(ctx context.Context, node *Node) error {
+func (n *Net) makeIdentity(node *Node) (part identity.Part, err error) {
 	if err := os.Mkdir(node.Dir(), 0o700); err != nil {
-		return err
+		return part, err
 	}
-	var err error
 	if node.Governance, err = sign.GenerateKey(rand.Reader); err != nil {
-		return err
+		return part, err
 	}
-	arguments := []string{
-		"init", "node", "--dir", node.IdentityDir(),
-		"--id", node.Member.Node, "--association", node.Association, "--country", node.Country,
-		"--peer-address", node.PeerAddress, "--client-address", node.ClientAddress,
-		"--governance-key", ledger.KeyText(node.Governance.Public()),
+	request := identity.Request{
+		ID: node.Member.Node, Association: node.Association, Country: node.Country,
+		PeerAddress: node.PeerAddress, ClientAddress: node.ClientAddress, GovernanceKey: new(node.Governance.Public()),
+		RulesVersion: n.options.RulesVersion, Random: rand.Reader, Now: time.Now(),
 	}
-	if version := n.options.RulesVersion; version > ledger.RulesVersion1 {
-		arguments = append(arguments, "--rules", fmt.Sprint(version), "--sheet", filepath.Join(node.Dir(), "recovery-sheet.txt"))
+	if request.RulesVersion > ledger.RulesVersion1 {
+		request.RecoverySheet = filepath.Join(node.Dir(), paperkey.SheetFile)
 	}
-	if _, err := n.custodyd(ctx, arguments...); err != nil {
-		return err
+	if part, err = identity.Create(node.IdentityDir(), request); err != nil {
+		return part, err
 	}
-	return n.configure(node)
+	return part, errors.Join(n.configure(node), n.listAuditor(node))
+}
+
+// listAuditor lets Options.Auditor read every entry at a node.
+func (n *Net) listAuditor(node *Node) error {
+	if n.options.Auditor == nil {
+		return nil
+	}
+	list := fmt.Appendf(nil, "readers: [{name: Example Audit, key: %q, expires: 2099-12-31}]\n", ledger.KeyText(n.options.Auditor.Public()))
+	return os.WriteFile(filepath.Join(node.Dir(), "readers.yaml"), list, 0o600)
+}
+
+// auditorLogin is the login of the clients that a Net makes. It is nil without Options.Auditor.
+func (n *Net) auditorLogin(context.Context) (*tls.Certificate, error) {
+	if n.options.Auditor == nil {
+		return nil, nil
+	}
+	certificate, err := login.New(n.id, ledger.PartyID{}, *n.options.Auditor, time.Now().Add(login.Lifetime), rand.Reader)
+	return &certificate, err
 }
 
 var configuration = template.Must(template.New("custodyd.yaml").Parse(
@@ -76,7 +93,8 @@ genesis: ../genesis.json
 peer_listen: {{.PeerAddress}}
 client_listen: {{.ClientAddress}}
 http_listen: {{.HTTPAddress}}
-local_reads: {{.LocalReads}}
+{{if .LocalReads}}local_reads: true
+{{end -}}
 {{with .PprofAddress}}pprof_listen: {{.}}
 {{end}}`))
 

@@ -2,9 +2,7 @@
 // each a custodyd process of its own, on the loopback address of one machine.
 // Demonstrations, tests and measurements use it.
 //
-// The nodes' identities, the genesis file and the configurations are made by
-// running `custodyd init`, as operators do; see founding.go. Everything lies
-// under one folder:
+// Everything lies under one folder:
 //
 //	genesis.json
 //	<node>/identity/      keys
@@ -28,6 +26,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -67,6 +66,8 @@ type Options struct {
 	// ClosedReads has the nodes show contents to callers with a login alone, also on this
 	// machine.
 	ClosedReads bool
+	// Auditor is listed as a reader at every node. The clients of NewClient and Node.Client log in with this key.
+	Auditor *sign.PrivateKey
 	// Profiles has every node serve Go's profiles at its PprofAddress.
 	Profiles bool
 }
@@ -261,18 +262,21 @@ func (n *Net) LedgerID() ledger.LedgerID { return n.id }
 
 // NewClient makes a client for loads: it may talk to every node, begins with the one
 // at a position and writes to the leader. The caller closes it.
-func (n *Net) NewClient(first int) (*client.Client, error) { return n.NewClientAs(first, nil) }
+func (n *Net) NewClient(first int) (*client.Client, error) { return n.newClient(first, n.auditorLogin) }
 
 // NewClientAs is NewClient with a login, which may be nil.
 func (n *Net) NewClientAs(first int, login *tls.Certificate) (*client.Client, error) {
+	return n.newClient(first, func(context.Context) (*tls.Certificate, error) { return login, nil })
+}
+
+func (n *Net) newClient(first int, login func(context.Context) (*tls.Certificate, error)) (*client.Client, error) {
 	var addresses []string
 	for i := range n.nodes {
 		node := n.nodes[(first+i)%len(n.nodes)]
 		addresses = append(addresses, node.Member.Node+"="+node.ClientAddress)
 	}
 	return client.New(client.Config{
-		Genesis: n.genesis, Addresses: addresses, ToLeader: true, UserAgent: userAgent,
-		Login: func(context.Context) (*tls.Certificate, error) { return login, nil },
+		Genesis: n.genesis, Addresses: addresses, ToLeader: true, UserAgent: userAgent, Login: login,
 	})
 }
 

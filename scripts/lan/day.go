@@ -52,7 +52,7 @@ func (d *day) found() error {
 	parts := ""
 	for i, guild := range d.guilds {
 		id := string(rune('a' + i))
-		if _, err := d.types(guild, 0, fmt.Sprintf("custodyd init node --id node-%s --association guild-%s.example.org --country %s --peer-address %s:7401 --client-address %s:7402 --dir identity",
+		if _, err := d.types(guild, 0, fmt.Sprintf("custodyd init node --id node-%s --association guild-%s.example.org --country %s --peer-address %s:7401 --client-address %s:7402 --dir identity --sheet sheet.txt",
 			id, id, countries[i], guild.address, guild.address)); err != nil {
 			return err
 		}

@@ -22,6 +22,7 @@ await() {
 
 found() {
 	runuser -u custodyd -- custodyd init node "${identity[@]}"
+	rm -f /var/lib/custodyd/identity/recovery-sheet.txt # printed
 	custodyd init genesis --name ledger.example.org/trade --out /etc/custodyd/genesis.json /var/lib/custodyd/identity/part.json
 	runuser -u custodyd -- custodyd init found --config /etc/custodyd/custodyd.yaml
 } >>setup.log
@@ -140,6 +141,7 @@ public=$(sed -n 's/.*"public_key": "\(.*\)".*/\1/p' governance.key)
 "${in_image[@]}" init part --dir /var/lib/custodyd/identity >part.json
 archive/custodyd init genesis --name ledger.example.org/trade --out image/rootfs/etc/custodyd/genesis.json part.json >>setup.log
 cp archive/deploy/association.yaml image/rootfs/etc/custodyd/custodyd.yaml
+rm image/rootfs/var/lib/custodyd/identity/recovery-sheet.txt # printed
 "${in_image[@]}" init found --config /etc/custodyd/custodyd.yaml >>setup.log
 serve "${in_image[@]}" run --config /etc/custodyd/custodyd.yaml
 "${in_image[@]}" status --config /etc/custodyd/custodyd.yaml

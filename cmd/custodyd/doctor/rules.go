@@ -1,13 +1,12 @@
 package doctor
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/pilot"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 // checkRules warns of rules version 1. It takes the newest version that any node reports,
@@ -38,8 +37,7 @@ func (e *examination) checkRules(lines []*line) {
 // checkRecoverySheet warns of a founder's recovery key that was left on the node.
 func (e *examination) checkRecoverySheet() {
 	for _, dir := range []string{e.config.IdentityDir, filepath.Join(filepath.Dir(e.config.IdentityDir), pilot.OfficeFolder)} {
-		path := filepath.Join(dir, identity.RecoverySheetFile)
-		if _, err := os.Stat(path); err == nil {
+		if path := paperkey.FindSheet(dir); path != "" {
 			e.add("rules", Warning, "%s can replace the association's governance keys; print it, put the sheet in a safe, and delete the file", path)
 		}
 	}

@@ -141,11 +141,7 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 	if err := keyfile.Create(s.KeyPath, key, applicant.Key.Passphrase, keyfile.Options{WorkFactor: applicant.Key.WorkFactor}); err != nil {
 		return key, sheet, err
 	}
-	step := "found"
-	if applicant.OnRules4 {
-		step = "found-on-rules-4"
-	}
-	if err := s.createNode(ctx, key.Party, step, ledgerName, applicant.Country, ledger.KeyText(governance.Public())); err != nil {
+	if err := s.createNode(ctx, key.Party, "found", ledgerName, applicant.Country, ledger.KeyText(governance.Public())); err != nil {
 		return key, sheet, err
 	}
 	b, err := s.NewBook()

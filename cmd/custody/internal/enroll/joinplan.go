@@ -69,8 +69,6 @@ type Applicant struct {
 	SheetFile   string
 	Key         KeyOptions
 	RecoveryKey string // from the sheet; see JoinPlan.Again
-	// OnRules4 starts a shop on its own under rules version 4, whose proofs older releases can verify.
-	OnRules4 bool
 	// OwnRole is the role of a shop on its own: one of declaration.Roles, or "" for a dealer.
 	OwnRole string
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/backup"
@@ -17,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 func configOf(d ownnode.Dir) config.Config {
@@ -27,7 +29,6 @@ func configOf(d ownnode.Dir) config.Config {
 	c.Genesis = d.Path(ownnode.GenesisFile)
 	c.PeerListen = unused
 	c.ClientListen = unused
-	c.LocalReads = false
 	c.Mailbox.Enabled = false // a backup of the book on the same disk would be none
 	c.Raft.HeartbeatTimeout = 50 * time.Millisecond
 	// A laptop's disk may stall, and no other node could take over.
@@ -39,15 +40,15 @@ func configOf(d ownnode.Dir) config.Config {
 	return c
 }
 
-// Found creates a ledger on a rules version. The caller has the governance key, and the recovery key is deleted.
-func Found(d ownnode.Dir, name, country string, governance sign.PublicKey, rulesVersion uint32) error {
+// Found creates a ledger on the newest rules. The caller has the governance key, and the recovery key is deleted.
+func Found(d ownnode.Dir, name, country string, governance sign.PublicKey) error {
 	c := configOf(d)
 	now := time.Now()
-	sheet := d.Path(identity.RecoverySheetFile)
+	sheet := d.Path(paperkey.SheetFile)
 	part, err := identity.Create(c.IdentityDir, identity.Request{
 		ID: "this-computer", Association: selfkept.Host, Country: country, GovernanceKey: &governance,
 		PeerAddress: selfkept.Host + ":2", ClientAddress: ownnode.Address, Random: rand.Reader, Now: now,
-		RecoverySheet: sheet, RulesVersion: rulesVersion,
+		RecoverySheet: sheet, RulesVersion: ledger.RulesVersionNewest,
 	})
 	if err != nil {
 		return err

@@ -52,7 +52,7 @@ func newLaptop(t *testing.T) *laptop {
 			return free, 1 << 40, nil
 		},
 	}
-	must(0, Found(l.Dir, "test", "US", must(sign.GenerateKey(rand.Reader)).Public(), ledger.RulesVersionNewest))
+	must(0, Found(l.Dir, "test", "US", must(sign.GenerateKey(rand.Reader)).Public()))
 	return l
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 //go:embed custodyd.yaml
@@ -128,7 +129,7 @@ func (p *Plan) Found(passphrase []byte) (genesis []byte, err error) {
 	}()
 	part, err := identity.Create(p.config.IdentityDir, identity.Request{
 		ID: p.NodeID, Association: p.Host, Country: p.Country, PeerAddress: p.PeerAddress, ClientAddress: p.ClientAddress,
-		Passphrase: passphrase, RecoverySheet: p.path(OfficeFolder, identity.RecoverySheetFile), Random: rand.Reader, Now: time.Now(),
+		Passphrase: passphrase, RecoverySheet: p.path(OfficeFolder, paperkey.SheetFile), Random: rand.Reader, Now: time.Now(),
 		RulesVersion: ledger.RulesVersionNewest,
 	})
 	if err != nil {

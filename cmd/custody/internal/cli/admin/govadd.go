@@ -25,7 +25,9 @@ func applyCommand(a *cli.App) *cobra.Command {
 		Long: `Sign an application with the keys that 'custodyd init node' made. The file holds no secret.
 Send it to the sponsor, a member, who proposes it with 'custody gov add'.
 
-A new association signs with its governance key too (--key), and gets a recovery key.
+A new association also signs with its governance key (--key), and with the key on the recovery
+sheet that 'custodyd init node' wrote. The command moves that sheet from the identity folder to
+--sheet. If the file was deleted, the command asks for the key on the printed sheet.
 A member whose node this one replaces needs no key here, and is its own sponsor.`,
 		Args: cli.Arguments("FILE"),
 	}
@@ -51,7 +53,10 @@ A member whose node this one replaces needs no key here, and is its own sponsor.
 		if err != nil {
 			return err
 		}
-		return t.apply(args[0], m, sponsor, *with)
+		if err := t.apply(args[0], m, sponsor, *with); err != nil {
+			return err
+		}
+		return t.clearIdentityFolder(m)
 	})
 }
 
@@ -79,8 +84,9 @@ func identityFlag(cmd *cobra.Command) *string {
 // machine is a new node, the proposal that brings it in, and the keys which that introduces.
 type machine struct {
 	nodekey.Part
-	body *custodyv1.MembersPropose
-	keys []sign.PrivateKey
+	sheet string // the recovery sheet's file in the identity folder, if it is still there
+	body  *custodyv1.MembersPropose
+	keys  []sign.PrivateKey
 }
 
 func (t *act) readMachine(dir string) (*machine, error) {
@@ -93,7 +99,7 @@ func (t *act) readMachine(dir string) (*machine, error) {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
 	replaced, _ := t.InForce.NodeOf(row.Association)
-	m := &machine{Part: part, body: &custodyv1.MembersPropose{AddNode: row.Record(), RemoveNode: replaced.ID}}
+	m := &machine{Part: part, sheet: t.sheetOf(part, dir), body: &custodyv1.MembersPropose{AddNode: row.Record(), RemoveNode: replaced.ID}}
 	for i, use := range []string{nodekey.Log, nodekey.Cosigner, nodekey.Statement} {
 		key, _, err := nodekey.Read(dir, use, ledger.KeyText(row.Keys()[i]))
 		if err != nil {
@@ -114,7 +120,7 @@ func (t *act) addAssociation(m *machine, sheet string) error {
 		return fmt.Errorf("%s is not the governance key in the node's part.json; name that one with --key", t.app.KeyPath)
 	}
 	t.own.Member = ledger.Member{Name: m.Association.Name, ID: ledger.NewPartyID(governance.ID())}
-	recovery, err := t.newRecoveryKey(sheet)
+	recovery, err := t.applicantRecoveryKey(m, sheet)
 	if err != nil {
 		return err
 	}
@@ -181,6 +187,9 @@ func replaceCommand(a *cli.App) *cobra.Command {
 		if own := t.Name(t.own.ID); m.Association.Name != own {
 			return fmt.Errorf("%s is a node of %s, and this key signs for %s; use that association's key, or 'custody gov apply'", m.Node.ID, m.Association.Name, own)
 		}
-		return t.propose(m.body, m.keys...)
+		if err := t.propose(m.body, m.keys...); err != nil {
+			return err
+		}
+		return t.clearIdentityFolder(m)
 	})
 }

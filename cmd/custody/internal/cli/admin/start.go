@@ -37,11 +37,9 @@ You choose a passphrase and get a recovery sheet. 'custody import' and 'custody 
 			switch {
 			case !hasOwnFlags(cmd):
 				return cmd.Help()
-			case rules != ledger.RulesVersion4 && rules != ledger.RulesVersionNewest:
-				return fault.New(fault.Invalid, "rules", "a shop on its own cannot start on version %d; give %d or %d",
-					rules, ledger.RulesVersionNewest, ledger.RulesVersion4)
+			case rules != ledger.RulesVersionNewest:
+				return fault.New(fault.Invalid, "rules", "a shop on its own starts on rules version %d; leave --rules out", ledger.RulesVersionNewest)
 			case !cmd.Flags().Changed("today"):
-				applicant.OnRules4 = rules == ledger.RulesVersion4
 				return startAlone(a, applicant)
 			}
 			if err := a.ConfirmToday(today); err != nil {
@@ -55,7 +53,7 @@ You choose a passphrase and get a recovery sheet. 'custody import' and 'custody 
 	cmd.Flags().StringVar(&applicant.OwnRole, "role", "", "your `role` in the trade: "+telling.List(declaration.Roles, "or")+"; default: dealer")
 	cmd.Flags().StringVar(&applicant.SheetFile, "sheet", "", "`file` for your recovery sheet; default: recovery-NAME.txt in this folder")
 	cmd.Flags().StringVar(&today, "today", "", "go on after a long pause: today's `date`, such as 2026-03-01")
-	cmd.Flags().Uint32Var(&rules, "rules", ledger.RulesVersionNewest, "rules `version`; with 4, release 0.5.0 can verify your proofs")
+	cmd.Flags().Uint32Var(&rules, "rules", ledger.RulesVersionNewest, "rules `version`, which must be the newest")
 	cmd.MarkFlagsMutuallyExclusive("today", "name")
 	cmd.MarkFlagsMutuallyExclusive("today", "rules")
 	cmd.MarkFlagsMutuallyExclusive("today", "role")

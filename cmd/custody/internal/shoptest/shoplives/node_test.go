@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -50,7 +51,7 @@ func newHost(t *testing.T, confidential bool) *host {
 	part := must(identity.Create(c.IdentityDir, identity.Request{
 		ID: "node-1", Association: "guild.example.org", Country: "BE", RulesVersion: h.rulesVersion,
 		PeerAddress: c.PeerListen, ClientAddress: h.relay.Addr().String(),
-		RecoverySheet: filepath.Join(dir, identity.RecoverySheetFile), Random: crand.Reader, Now: time.Now(),
+		RecoverySheet: filepath.Join(dir, paperkey.SheetFile), Random: crand.Reader, Now: time.Now(),
 		Passphrase: []byte(passphrase), KeyOptions: keyfile.Options{WorkFactor: keyOptions.WorkFactor},
 	}))
 	genesis := must(identity.Founding{Name: "trade.example.org/lives", Created: time.Now(), Confidential: confidential}.Genesis([]identity.Part{part}))
