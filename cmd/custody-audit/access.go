@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/login"
 	"github.com/custodyledger/custodyledger/node/version"
 )
+
+// keyVariable names the file of --key where the command line does not.
+const keyVariable = "CUSTODY_AUDIT_KEY"
 
 // access reaches a ledger with the genesis, nodes and key of the command line. It keeps nothing on the disk.
 type access struct {
@@ -49,7 +53,7 @@ func (a *access) addNodeFlags(cmd *cobra.Command, help string) {
 func (a *access) addFlags(cmd *cobra.Command) {
 	a.addGenesisFlag(cmd)
 	a.addNodeFlags(cmd, "default: those of today's members")
-	cmd.Flags().StringVar(&a.keyPath, "key", "", "`file` with the key that the nodes let you in by")
+	cmd.Flags().StringVar(&a.keyPath, "key", os.Getenv(keyVariable), "`file` with the key that the nodes let you in by [$"+keyVariable+"]")
 	a.addPassphraseFlag(cmd)
 }
 
@@ -59,7 +63,7 @@ func (a *access) addSourceFlags(cmd *cobra.Command) func() auditor.Where {
 	dirs := cmd.Flags().StringArray("dir", nil, "`folder` that an export wrote; may be repeated")
 	tiles := cmd.Flags().StringArray("tiles", nil, "`URL` below which a server has tiles; may be repeated")
 	return func() auditor.Where {
-		if a.keyPath != "" && len(a.nodes) == 0 && len(*dirs)+len(*tiles) > 0 {
+		if cmd.Flags().Changed("key") && len(a.nodes) == 0 && len(*dirs)+len(*tiles) > 0 {
 			a.warn(errors.New("no node is read, because --dir or --tiles names the sources; add --node for each node to compare them with"))
 		}
 		return auditor.Where{Nodes: a.nodes, Dirs: *dirs, Tiles: *tiles}

@@ -22,13 +22,13 @@ var countryList []byte
 // answers asks the ledger what is in the ring, in the ways that people ask.
 func (p *play) answers(ctx context.Context, act *story.Act) {
 	p.write(ringScreening, countryList)
-	lineage := p.custody(ctx, 0, "lineage", p.ring.piece, "--svg", ringLineage)
-	screened := p.custody(ctx, 0, "screen", p.ring.piece, "--policy", ringScreening)
+	lineage := p.asAuditor(ctx, "lineage", p.ring.piece, "--svg", ringLineage)
+	screened := p.asAuditor(ctx, "screen", p.ring.piece, "--policy", ringScreening)
 	mustSay(screened, ": UNDETERMINED", "may be mined in RU", "no ledger can see what was melted")
-	reported := p.custody(ctx, 0, "report", p.ring.piece, "--html", ringReport, "--attach", "--title", "A ring of the demo; everything in it is made up")
+	reported := p.asAuditor(ctx, "report", p.ring.piece, "--html", ringReport, "--attach", "--title", "A ring of the demo; everything in it is made up")
 	mustSay(reported, "where it came from is unknown", "no ledger can see")
-	exported := p.custody(ctx, 0, "epcis", p.ring.piece, "--out", ringEPCIS)
-	act.Sentence = "Whoever has the ring asks what is in it, and gets every part with its possible origins and how well each is borne out. The emerald's origin is unknown; " +
+	exported := p.asAuditor(ctx, "epcis", p.ring.piece, "--out", ringEPCIS)
+	act.Sentence = "The auditor asks what is in the ring, and gets every part with its possible origins and how well each is borne out. The emerald's origin is unknown; " +
 		"the melee may be from either country; the gold that is called recycled is undetermined, because no ledger can see what was melted."
 	act.Details = []story.Detail{
 		{Output: lineage},

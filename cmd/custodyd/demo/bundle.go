@@ -15,7 +15,7 @@ const flippedFile = "stone-with-a-flipped-bit.custody"
 // policy file, and refuse a copy of it with one other bit.
 func (p *play) bundle(ctx context.Context, act *story.Act) {
 	item := p.stones[longest].Item.String()
-	fetched := p.custody(ctx, 0, "bundle", item, "-o", buyerDir+"/"+bundleFile)
+	fetched := p.asAuditor(ctx, "bundle", item, "-o", buyerDir+"/"+bundleFile)
 	policy := p.custody(ctx, 0, "policy")
 	p.write(buyerDir+"/"+policyFile, []byte(policy.Text+"\n"))
 	verified := p.offline(ctx, 0, "verify", bundleFile, "--policy", policyFile)
@@ -25,7 +25,7 @@ func (p *play) bundle(ctx context.Context, act *story.Act) {
 	file[at] ^= 1
 	p.write(buyerDir+"/"+flippedFile, file)
 	refused := p.offline(ctx, exitTampered, "verify", flippedFile, "--policy", policyFile)
-	act.Sentence = fmt.Sprintf("The buyer gets one file of %s bytes and verifies it with nothing but the ledger's public keys: no node is asked. "+
+	act.Sentence = fmt.Sprintf("The auditor writes the stone's history as one file of %s bytes. Anybody can verify it with nothing but the ledger's public keys: no node is asked. "+
 		"In a copy one bit of byte %s is flipped, and the copy is refused.", story.Count(len(file)), story.Count(at))
 	act.Details = []story.Detail{
 		{Output: fetched},
@@ -34,7 +34,7 @@ func (p *play) bundle(ctx context.Context, act *story.Act) {
 	}
 }
 
-// oldBundle shows what the file says that the seller fetched before the sale.
+// oldBundle shows what the file from before the sale says.
 func (p *play) oldBundle(ctx context.Context, act *story.Act) {
 	old := p.offline(ctx, 0, "verify", "../"+sellerDir+"/"+bundleFile, "--policy", policyFile)
 	mustSay(old, p.seller.Party().String(), "the items may have been sold since. Ask for a newer bundle.")

@@ -25,9 +25,9 @@ const (
 
 // export writes the ledger as files and has the folder audited.
 func (p *play) export(ctx context.Context, act *story.Act) {
-	written := p.custody(ctx, 0, "export", exportDir)
+	written := p.asAuditor(ctx, "export", exportDir)
 	audited := p.custody(ctx, 0, "audit", "--dir", exportDir)
-	act.Sentence = "Everything that is final is written as files that any web server can serve; an audit of the folder verifies all of it without a node."
+	act.Sentence = "The auditor exports everything that is final as files; an audit of the folder verifies all of it without a node."
 	act.Details = []story.Detail{{Output: written}, {Output: audited}}
 }
 

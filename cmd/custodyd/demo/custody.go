@@ -20,6 +20,11 @@ func (p *play) custody(ctx context.Context, status int, arguments ...string) *st
 	return p.run(ctx, ".", p.environment(), status, arguments...)
 }
 
+// asAuditor runs a command with the auditor's key, which reads every entry.
+func (p *play) asAuditor(ctx context.Context, arguments ...string) *story.Output {
+	return p.custody(ctx, 0, append(arguments, "--key", auditorKey)...)
+}
+
 // run runs the program custody in a folder of the demo, with an environment.
 func (p *play) run(ctx context.Context, folder string, environment []string, status int, arguments ...string) *story.Output {
 	return p.runProgram(ctx, p.options.Custody, folder, environment, status, arguments...)

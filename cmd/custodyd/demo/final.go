@@ -25,7 +25,7 @@ const (
 )
 
 // finality sells the stone whose history is told once more and waits until the
-// sale is final. Before that the seller fetches a file about it.
+// sale is final. Before that, the auditor writes a file about the stone for the seller.
 func (p *play) finality(ctx context.Context, act *story.Act) {
 	for _, name := range []string{sellerDir, buyerDir} {
 		check(os.Mkdir(p.path(name), 0o700))
@@ -33,7 +33,7 @@ func (p *play) finality(ctx context.Context, act *story.Act) {
 	stone, seller := p.stoneAndOwner(ctx, p.stones[longest].Item)
 	p.seller = seller
 	p.waitFinal(ctx, client.ReceiptQuery{Event: stone.Prev})
-	p.custody(ctx, 0, "bundle", stone.Item.String(), "-o", sellerDir+"/"+bundleFile)
+	p.asAuditor(ctx, "bundle", stone.Item.String(), "-o", sellerDir+"/"+bundleFile)
 	buyer := p.dealers[shop]
 	check(p.append(ctx, must(stone.Send(seller, buyer, custodyv1.Mode_MODE_SALE))))
 	accept := must(buyer.Accept(stone.ItemRef, stone.Offer, seller.Party()))
@@ -41,7 +41,7 @@ func (p *play) finality(ctx context.Context, act *story.Act) {
 	committed := time.Now()
 	final := p.waitFinal(ctx, client.ReceiptQuery{Event: accept.ID(), Signed: &accept})
 	took := time.Since(committed)
-	receipt := p.custody(ctx, 0, "receipt", accept.ID().String(), "--proof", buyerDir+"/"+proofFile)
+	receipt := p.custody(ctx, 0, "receipt", accept.ID().String(), "--proof", buyerDir+"/"+proofFile, "--key", keyPath(buyer))
 	act.Sentence = fmt.Sprintf("%s sells the stone to %s; the sale is final %s after it was recorded, when %s had signed one checkpoint over it.",
 		p.nameOf(seller.Party()), p.nameOf(buyer.Party()), story.Seconds(took), strings.Join(p.cosigners(final), ", "))
 	act.Details = []story.Detail{

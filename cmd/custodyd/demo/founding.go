@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -33,6 +34,7 @@ const (
 	genesisPath    = "nodes/genesis.json"
 	homeDir        = "home"
 	keysDir        = "keys"
+	auditorKey     = "keys/auditor.key" // which every node lists as a reader
 	passphraseFile = "passphrase"
 	stonesFile     = "stones.csv"
 	itemsFile      = "items.csv" // which item each row became
@@ -44,8 +46,11 @@ const demoWorkFactor = 10
 
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context) []story.Detail {
+	p.writeFiles()
+	auditor := must(sign.GenerateKey(rand.Reader))
+	p.writeKeyFile(auditorKey, keyfile.Key{Private: auditor})
 	net := must(localnet.Run(ctx, localnet.Options{
-		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest,
+		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest, Confidential: true, Auditor: &auditor,
 		Settings: "old_metric_names: false\n" + p.prepareWitness(),
 	}))
 	p.net = net
@@ -67,7 +72,6 @@ func (p *play) founding(ctx context.Context) []story.Detail {
 
 // admission admits the dealers of the cast.
 func (p *play) admission(ctx context.Context) []story.Detail {
-	p.writeFiles()
 	for _, node := range p.net.Nodes() {
 		association := must(trade.DealerOf(p.net.LedgerID(), node.Association, node.Governance))
 		p.writeKey(association)
@@ -109,10 +113,14 @@ func keyPath(dealer trade.Dealer) string {
 
 // writeKey puts a dealer's key in a file, as `custody key new` does.
 func (p *play) writeKey(dealer trade.Dealer) {
-	passphrase := must(os.ReadFile(p.path(passphraseFile)))
 	key := keyfile.Key{Private: dealer.Key, Party: dealer.Party(), ReferenceSecret: make([]byte, keyfile.ReferenceSecretBytes)}
 	_, _ = rand.Read(key.ReferenceSecret) // never fails
-	check(keyfile.Create(p.path(keyPath(dealer)), key, bytes.TrimSpace(passphrase), keyfile.Options{WorkFactor: demoWorkFactor}))
+	p.writeKeyFile(keyPath(dealer), key)
+}
+
+func (p *play) writeKeyFile(name string, key keyfile.Key) {
+	passphrase := must(os.ReadFile(p.path(passphraseFile)))
+	check(keyfile.Create(p.path(name), key, bytes.TrimSpace(passphrase), keyfile.Options{WorkFactor: demoWorkFactor}))
 }
 
 // stock has the shop import its spreadsheet.

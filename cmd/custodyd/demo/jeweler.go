@@ -148,7 +148,6 @@ func (p *play) customerChecks(ctx context.Context, act *story.Act) {
 	for _, name := range []string{customerCertificate, customerSummary, bundle} {
 		mustKeepNamesPrivate(name, must(os.ReadFile(p.path(name))))
 	}
-	mustKeepNamesPrivate("the link's bundle", download(ctx, link+".custody"))
 	act.Sentence = "The certificate's QR code opens the ring's record: diamonds from Botswana and recycled gold, " +
 		"on a supplier's statement. It names neither the supplier nor the customer."
 }

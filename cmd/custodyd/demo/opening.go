@@ -36,7 +36,7 @@ func (p *play) signedSale(ctx context.Context, act *story.Act) {
 	act.Sentence = fmt.Sprintf("%s registers a diamond and offers it to %s, which accepts. Each dealer signs its own event and sends it over gRPC. "+
 		"The offer is entry %d of the log, and the acceptance is entry %d. %s have signed a checkpoint that covers both.",
 		p.businessNameOf(seller), p.businessNameOf(buyer), p.acknowledged[offer.ID()].Index, acceptance, strings.Join(p.cosigners(final), " and "))
-	attach(act, p.custody(ctx, 0, "history", p.first.Item.String()))
+	attach(act, p.custody(ctx, 0, "history", p.first.Item.String(), "--key", keyPath(buyer)))
 }
 
 // acceptFirstStone has the buyer accept the open offer, and returns the entry of the acceptance.

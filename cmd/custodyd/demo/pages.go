@@ -52,8 +52,8 @@ func (p *play) certify(ctx context.Context) {
 	p.typesAll(ctx, shop,
 		[]string{"label", p.ring.piece, "--name", "ring", "--stock", "R-1"},
 		[]string{"paper", "certificate", p.ring.piece, "--html", ringCertificate, "--site", p.site()},
-		[]string{"bundle", p.ring.piece, "-o", ringBundle},
 		[]string{"check-page", checkPage})
+	p.asAuditor(ctx, "bundle", p.ring.piece, "-o", ringBundle)
 }
 
 // beginDay gives shop and supplier something to answer, something on memo, and a sale.

@@ -16,11 +16,11 @@ import (
 func (p *play) audit(ctx context.Context, act *story.Act) {
 	p.final = must(p.client.TreeHead(ctx, 0, client.Linearizable))
 	for _, node := range p.net.Nodes() {
-		output := p.custody(ctx, 0, "audit", "--node", node.Member.Node+"="+node.ClientAddress)
+		output := p.asAuditor(ctx, "audit", "--node", node.Member.Node+"="+node.ClientAddress)
 		act.Details = append(act.Details, story.Detail{Output: output})
 	}
 	p.countTransfers(ctx)
-	act.Sentence = fmt.Sprintf("An auditor with nothing but the genesis file reads all %s entries of every node, checks every signature, rule, link and hash again, and finds nothing wrong.", story.Count(p.final.Size))
+	act.Sentence = fmt.Sprintf("An auditor with its own key and the genesis file reads all %s entries of every node, checks every signature, rule, link and hash again, and finds nothing wrong.", story.Count(p.final.Size))
 }
 
 // countTransfers counts the offers that were accepted.

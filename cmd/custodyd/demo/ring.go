@@ -52,7 +52,7 @@ func (p *play) makeRing(ctx context.Context, act *story.Act) {
 		Columns: []string{"who", "does what, and what comes of it"},
 		Rows:    slices.Concat(p.cutStone(ctx), p.mixMelee(ctx), p.findEmerald(ctx), p.meltGold(ctx), p.assemble(ctx)),
 	}
-	shown := p.custody(ctx, 0, "show", p.ring.piece)
+	shown := p.custody(ctx, 0, "show", p.ring.piece, "--key", keyPath(p.dealers[ringMaker]))
 	act.Sentence = "A ring is made of a diamond cut from rough, melee of two countries, an emerald of which nobody knows where it came from, " +
 		"and gold of which a part is called recycled; what was lost on the way is on record, to the microgram."
 	act.Details = []story.Detail{
@@ -178,7 +178,7 @@ func (p *play) sellRing(ctx context.Context, act *story.Act) {
 	mustSay(early, "[NOT_OWNER]")
 	p.passes(ctx, maker, retailer, p.ring.piece, "memo-to-sale", "--price", "9000 USD")
 	p.types(ctx, retailer, "release", p.ring.piece, "--country", "BE", "--reason", "consumer")
-	shown := p.custody(ctx, 0, "show", p.ring.piece)
+	shown := p.custody(ctx, 0, "show", p.ring.piece, "--key", keyPath(retailer))
 	act.Sentence = fmt.Sprintf("%s has the ring on memo, tries to sell what it does not own, buys it, and sells it to a consumer, of whom the ledger keeps nothing but the country.", p.nameOf(retailer.Party()))
 	act.Details = []story.Detail{
 		{Output: early},

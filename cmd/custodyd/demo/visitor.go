@@ -26,6 +26,7 @@ func (p *play) writeEnvFile() {
 		{"CUSTODY_HOME", p.path(homeDir)},
 		{"CUSTODY_GENESIS", p.path(genesisPath)},
 		{keyfile.PassphraseFileVariable, p.path(passphraseFile)},
+		{"CUSTODY_AUDIT_KEY", p.path(auditorKey)},
 		{"SELLER_KEY", p.path(keyPath(p.dealers[shop]))},
 		{"BUYER_KEY", p.path(keyPath(p.dealers[supplier]))},
 		{"BUYER_ID", p.dealers[supplier].Party().String()},

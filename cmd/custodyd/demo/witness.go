@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -59,9 +60,15 @@ func (p *play) startWitness() {
 	defer log.Close()
 	process := exec.Command(p.options.CustodyAudit, "watch", "--genesis", p.net.GenesisPath(), "--state", auditorState, "--evidence", evidenceDir,
 		"--witness", witnessName, "--witness-listen", p.witness.address)
+	process.Env = append(inherited(), p.auditorEnvironment()...)
 	process.Dir, process.Stdout, process.Stderr = p.path(auditorDir), log, log
 	check(process.Start())
 	p.witness.process = process
+}
+
+// auditorEnvironment gives custody-audit the auditor's key, and keeps it out of the user's own folder.
+func (p *play) auditorEnvironment() []string {
+	return []string{p.home(auditorDir), "CUSTODY_AUDIT_KEY=" + p.path(auditorKey), keyfile.PassphraseFileVariable + "=" + p.path(passphraseFile)}
 }
 
 // awaitFile waits until the witness has written a file that fits a pattern, and returns the file's path.
@@ -82,7 +89,7 @@ func (p *play) awaitFile(ctx context.Context, pattern string) string {
 
 // audits runs the program custody-audit in the auditor's folder.
 func (p *play) audits(ctx context.Context, status int, arguments ...string) *story.Output {
-	return p.runProgram(ctx, p.options.CustodyAudit, auditorDir, nil, status, append(arguments, "--genesis", "../"+genesisPath)...)
+	return p.runProgram(ctx, p.options.CustodyAudit, auditorDir, p.auditorEnvironment(), status, append(arguments, "--genesis", "../"+genesisPath)...)
 }
 
 // secondHistory has the leader ask the witness to cosign another root for the entries of a witnessed receipt.
