@@ -45,6 +45,7 @@ func TestReleased(t *testing.T) {
 	t.Run("db0827aa/alone", func(t *testing.T) { releasedReply(t, "db0827aa") })
 	t.Run("4746d3ee/members", func(t *testing.T) { releasedRevisions(t, "4746d3ee") })
 	t.Run("4746d3ee/alone", func(t *testing.T) { releasedNewSheet(t, "4746d3ee") })
+	t.Run("ec4d47ed", func(t *testing.T) { releasedAsShipped(t, "ec4d47ed") })
 }
 
 // released is an unpacked archive, in which today's custody is run.
