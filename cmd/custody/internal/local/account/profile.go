@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -25,6 +26,8 @@ import (
 //	profiles/NAME/profile.json   its party and association
 //	profiles/NAME/node/          the ledger itself, if the business keeps it alone
 //	chosen                       name of the profile that counts where none is named
+//	backups/                     backups of shops on their own that have chosen no folder
+//	audits/                      the checkpoints and the evidence that audits keep
 //	logins/LEDGER-KEY.pem        logins, so that reading asks for no passphrase
 //	nodes/LEDGER.json            where nodes were reached last
 //	witnesses/LEDGER.txt         the keys of the witnesses that receipts need
@@ -33,11 +36,11 @@ import (
 // can be read by its owner only.
 
 // HomeVariable names another folder than the system's.
-const HomeVariable = "CUSTODY_HOME"
+const HomeVariable = settings.Variable
 
 const (
 	profileFormat = "custody-profile/v1"
-	profilesDir   = "profiles"
+	profilesDir   = settings.ProfilesFolder
 	chosenFile    = "chosen"
 	genesisFile   = "genesis.json"
 	keyFile       = "key"
@@ -62,16 +65,7 @@ type stored struct {
 }
 
 // Folder is the settings folder of this program, which need not exist.
-func Folder(env func(string) string) (string, error) {
-	if home := env(HomeVariable); home != "" {
-		return home, nil
-	}
-	dir, err := os.UserConfigDir()
-	if err != nil {
-		return "", fmt.Errorf("%w; set %s to a folder for this program's settings", err, HomeVariable)
-	}
-	return filepath.Join(dir, "custody"), nil
-}
+func Folder(env func(string) string) (string, error) { return settings.Folder(env) }
 
 // GenesisPath is where the genesis file of the profile's ledger is.
 func (p *Profile) GenesisPath() string { return filepath.Join(p.Dir, genesisFile) }
