@@ -352,3 +352,59 @@ func filesWithText(dir, text string) (paths []string) {
 	}))
 	return paths
 }
+
+// A shop that never chose a folder gets its customer and price back after its book is damaged.
+func TestAloneDefaultBackupSavesADamagedBook(t *testing.T) {
+	t.Parallel()
+	c := newLoneComputer(t)
+	for _, args := range readmeCommands(t)[:2] {
+		c.run(args...)
+	}
+	c.run("sell", "D-101", "--to=Customer A", "--price=6200USD", "--yes")
+	status := c.backup()
+	if status.Folder != c.path("backups") || status.Unsent || !status.NeedsDrive {
+		t.Fatalf("without a chosen folder: %+v", status)
+	}
+
+	editFile(strings.TrimSpace(c.run("book", "path")), func(content []byte) { clear(content[len(content)/8:]) })
+	c.fails(backup.BookDamaged, "book", "sync")
+	wantText(t, c.run("book", "status"), "custody recover --backup", status.File)
+	c.restore(status.File)
+	wantText(t, c.run("sales"), "Customer A", "6200")
+
+	// The restored records are backed up beside those of the damaged book, and an older backup can be chosen instead.
+	c.run("sell", "D-102", "--yes")
+	if restored := c.backup(); restored.Unsent || restored.Problem != "" || restored.File == status.File {
+		t.Errorf("after the restore: %+v", restored)
+	}
+	c.restore(status.File)
+	c.run("sell", "D-102", "--yes")
+}
+
+func TestAloneAsksForAnotherDrive(t *testing.T) {
+	t.Parallel()
+	c := newLoneComputer(t)
+	for _, args := range readmeCommands(t)[:2] {
+		c.run(args...)
+	}
+	c.run("sell", "D-101", "--to=Customer A", "--yes")
+	c.warns(backup.None, "inbox")
+
+	link := filepath.Join(t.TempDir(), "link")
+	sure(0, os.Mkdir(c.path("inside"), 0o700))
+	sure(0, os.Symlink(c.path("inside"), link))
+	for _, folder := range []string{c.home, link} {
+		c.run("book", "backup", folder)
+		c.warns(backup.None, "inbox")
+	}
+	c.run("book", "backup", t.TempDir())
+	if inbox := c.run("inbox", "-o", "json"); strings.Contains(inbox, string(backup.None)) || c.backup().NeedsDrive {
+		t.Errorf("with another drive: %s", inbox)
+	}
+
+	// A forgotten name also leaves the backups from before the choice.
+	c.run("book", "forget", "Customer A", "--delete-backups")
+	if left := sure(os.ReadDir(c.path("backups"))); len(left) > 0 {
+		t.Errorf("the default folder still has %v", left)
+	}
+}

@@ -18,7 +18,7 @@ const (
 
 var backupAdvice = advice{
 	backup.None:     "Choose a folder on another drive with 'custody book backup FOLDER'.",
-	backup.Failed:   "Plug in its drive or free some space there, and run the command again, or 'custody book sync' if a folder is chosen; 'custody book backup FOLDER' chooses one.",
+	backup.Failed:   "Plug in its drive or free some space there, and run the command again, or 'custody book sync'; 'custody book backup FOLDER' chooses another folder.",
 	backup.TooLarge: "Choose a drive in the format exFAT, NTFS or APFS with 'custody book backup FOLDER'.",
 	backup.Stale:    "Run 'custody book sync'.",
 	backup.Deleted:  "Free some space there, or choose a larger drive with 'custody book backup FOLDER'.",

@@ -26,7 +26,15 @@ func (s *Core) OwnBackupWarnings() []business.Warning {
 
 // BackupWarnings returns the warnings for the backup status of a shop on its own.
 func BackupWarnings(status backup.Status) []business.Warning {
-	return slices.Concat(problemWarnings(status), sheetWarnings(status.SheetChange), DeletionWarnings(status.Deleted))
+	return slices.Concat(problemWarnings(status), DriveWarnings(status), sheetWarnings(status.SheetChange), DeletionWarnings(status.Deleted))
+}
+
+// DriveWarnings asks for another drive while the backups are in the settings folder. A stop must be settled first.
+func DriveWarnings(status backup.Status) []business.Warning {
+	if !status.NeedsDrive || status.Stop != nil {
+		return nil
+	}
+	return []business.Warning{{Code: backup.None, Message: "Your backups are only on this computer, so they would be lost with it."}}
 }
 
 // sheetWarnings says whether the sheet of an interrupted change opens the backups.
@@ -75,11 +83,6 @@ func problemWarnings(status backup.Status) []business.Warning {
 	case status.Stop != nil:
 		w = business.Warning{Code: status.Stop.Code, Values: status.Stop.Values,
 			Message: telling.Capital(words.OneLine(status.Problem)) + ". Until that is settled, nothing is signed or backed up."}
-	case status.Folder == "":
-		w = business.Warning{
-			Code:    backup.None,
-			Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer.",
-		}
 	case status.Problem != "":
 		w = business.Warning{Code: status.ProblemCode, Message: "Your backup failed: " + words.OneLine(status.Problem) + "."}
 		if !status.BackedUp.IsZero() {

@@ -254,14 +254,11 @@ func recordedSheetChange(a *account.Account) *backup.SheetChange {
 // Notes says what the new and the old sheet can do. The last note introduces NeedOldSheet, if that is not empty.
 func (r *NewSheet) Notes() []string {
 	var notes []string
-	switch {
-	case r.Backup != "":
+	if r.Backup != "" {
 		notes = append(notes, "The new sheet opens the backup "+words.OneLine(r.Backup)+", and all later ones.")
-	case r.BackupProblem != "":
+	} else {
 		notes = append(notes, "The new sheet opens no backup yet, because writing one failed: "+words.OneLine(r.BackupProblem)+
 			". Put that right now, or choose another backup folder.")
-	default:
-		notes = append(notes, "The new sheet opens no backup yet. Choose a backup folder now.")
 	}
 	if r.OldKeyRevoked {
 		notes = append(notes, "The key of the old sheet is revoked.")
@@ -273,7 +270,7 @@ func (r *NewSheet) Notes() []string {
 	notes = append(notes, "Every backup from before now still needs the sheet of its time, also on other drives. "+
 		"Whoever has both can read that backup and sign with a copy of your shop, so delete those backups if the old sheet may be in other hands.")
 	if len(r.NeedOldSheet) > 0 {
-		notes = append(notes, "Your backup folder has "+telling.Count(len(r.NeedOldSheet), "such backup")+":")
+		notes = append(notes, "This program knows of "+telling.Count(len(r.NeedOldSheet), "such backup")+":")
 	}
 	return notes
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -24,6 +23,7 @@ const ownBackupHelp = `Write a copy of the book, encrypted with the passphrase o
 
 A shop on its own gets a file with all its records, which only the recovery sheet opens.
 If it names an existing folder, a backup goes there after each change, and some older ones are kept.
+Until then, those backups go to the folder backups in the settings folder.
 'custody recover --backup FOLDER' brings the newest good one back.`
 
 // backUpAlone writes one backup to a file, or has backups go to a folder.
@@ -47,7 +47,7 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 		return nil, err
 	}
 	status := s.OwnBackup.Status()
-	for _, sentence := range cli.Advised(dealer.DeletionWarnings(status.Deleted)) {
+	for _, sentence := range cli.Advised(append(dealer.DriveWarnings(status), dealer.DeletionWarnings(status.Deleted)...)) {
 		a.Warn(errors.New(sentence))
 	}
 	return &bookResult{Done: status.File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
@@ -115,11 +115,11 @@ func goOnAlone(a *cli.App, s *shop.Service) error {
 
 // syncAlone is 'custody book sync' for a shop on its own.
 func syncAlone(a *cli.App, s *shop.Service, off bool) error {
-	switch {
-	case off:
+	if off {
 		return errors.New("a shop on its own sends its book nowhere, so there is nothing to switch off")
-	case s.OwnBackup.Status().Folder == "":
-		return fault.New(backup.None, "", "no backup folder is chosen")
+	}
+	if s.OwnBackup.Status().Sample {
+		return errors.New("the sample shop is made up, and has no backup")
 	}
 	replaced, err := s.OwnBackup.Verify(a.Context())
 	if err != nil {
@@ -134,7 +134,7 @@ func syncAlone(a *cli.App, s *shop.Service, off bool) error {
 // forgetInBackups brings the backup up to date after a name was deleted, and offers to delete the older ones.
 func forgetInBackups(a *cli.App, result *bookResult, ask, deleteOlder bool) error {
 	s, err := a.OwnShop()
-	if err != nil || s.OwnBackup == nil || s.OwnBackup.Status().Folder == "" {
+	if err != nil || s.OwnBackup == nil || s.OwnBackup.Status().Sample {
 		return err
 	}
 	if err := s.OwnBackup.Update(a.Context()); err != nil {
@@ -145,7 +145,7 @@ func forgetInBackups(a *cli.App, result *bookResult, ask, deleteOlder bool) erro
 			"Once that works, run this again with --delete-backups.", err)
 		return nil
 	}
-	older := s.OwnBackup.Inspect().Older
+	older := s.OwnBackup.Older()
 	if ask && !deleteOlder && len(older) > 0 {
 		fmt.Fprint(a.Err, "The name is not in your book or your newest backup. It may be in these:\n", generationLines(older))
 		if deleteOlder, err = a.Agrees(a.Context(), "Delete these older backups? You can then go back only to the newest."); err != nil {
@@ -157,7 +157,7 @@ func forgetInBackups(a *cli.App, result *bookResult, ask, deleteOlder bool) erro
 		if err := s.OwnBackup.DeleteOlder(a.Context()); err != nil {
 			return err
 		}
-		left := s.OwnBackup.Inspect().Older
+		left := s.OwnBackup.Older()
 		result.Done += "\nDeleted " + telling.Count(max(0, len(older)-len(left)), "older backup") + "."
 		older = left
 		next = "They may have records that your book lacks, so delete them yourself if you no longer need them."

@@ -31,7 +31,7 @@ func (k *Keeper) Check() error {
 		return nil
 	}
 	last := k.pagesChecked.Load()
-	return k.check(loadState(k.node.Dir), last == nil || k.now().Sub(*last).Abs() > pageCheckInterval)
+	return k.check(k.load(), last == nil || k.now().Sub(*last).Abs() > pageCheckInterval)
 }
 
 // check is Check, but reads all pages only if asked to, or if they were damaged the last time.
@@ -128,11 +128,11 @@ func (k *Keeper) withCure(s state, err error) error {
 	if _, ok := firstWhole(k.generations(s)); ok {
 		return fault.New(code, "", "%v. The folder %s has a good backup", err, s.Folder).With("backup", s.Folder)
 	}
-	if s.Folder != "" {
+	if s.Folder != k.defaultFolder() {
 		return fault.New(code, "", "%v. Your last backup went to %s on %s, but no good one is there now; plug in its drive",
 			err, s.Folder, moment(s.Made)).With("backup", s.Folder)
 	}
-	return fault.New(code, "", "%v. No backup folder is chosen", err).With("variant", "none")
+	return fault.New(code, "", "%v. There is no good backup in %s", err, s.Folder).With("variant", "none")
 }
 
 func firstWhole(all []Generation) (Generation, bool) {
@@ -171,6 +171,10 @@ func (k *Keeper) newer(s state) []Generation {
 // isAccepted reports whether a backup is no reason to stop, although the book does not descend from it.
 func (k *Keeper) isAccepted(s state, base time.Time, g Generation) bool {
 	if s.knows(g.Made) || !g.Made.After(base) {
+		return true
+	}
+	// In the default folder, another series comes from a copy on this computer, and a restore has settled which copy is in use.
+	if s.Folder == k.defaultFolder() && seriesOf(g.Path).Name != s.Name {
 		return true
 	}
 	seen, _ := k.book.HasSeenBackup(g.Made) // in doubt, a person decides
@@ -292,8 +296,8 @@ func (k *Keeper) CheckLedgerTime(ledgerMs uint64) *fault.Error {
 		return nil
 	}
 	ahead := &fault.Error{Code: account.DatedAhead, Err: err}
-	if folder := loadState(k.node.Dir).Folder; folder != "" {
-		return ahead.With("backup", folder)
+	if s := k.load(); !k.neverBackedUp(s) {
+		return ahead.With("backup", s.Folder)
 	}
 	return ahead.With("variant", "none")
 }

@@ -40,13 +40,14 @@ const (
 type Keeper struct {
 	Drive Drive // NewKeeper sets it to SystemDrive
 
-	account *account.Account
-	node    *account.OwnNode
-	book    *book.Book
-	client  *client.Client
-	now     func() time.Time
-	name    string
-	sample  bool
+	account  *account.Account
+	node     *account.OwnNode
+	book     *book.Book
+	client   *client.Client
+	now      func() time.Time
+	name     string
+	sample   bool
+	settings string // the absolute path of the settings folder
 
 	pagesChecked atomic.Pointer[time.Time] // when all of the book was last found sound
 	damaged      atomic.Bool
@@ -60,6 +61,13 @@ func NewKeeper(a *account.Account, b *book.Book, c *client.Client) *Keeper {
 	}
 	profile := cmp.Or(a.Profile, &account.Profile{Name: "shop"})
 	k := &Keeper{Drive: SystemDrive{}, account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
+	home, err := a.Home()
+	if err == nil {
+		k.settings, err = filepath.Abs(home)
+	}
+	if err != nil { // the shop's files were named directly, by a user without a settings folder
+		k.settings = filepath.Dir(string(own.Dir))
+	}
 	if s := loadState(own.Dir); s.CheckedFile == k.fileVersion() {
 		k.pagesChecked.Store(&s.Checked)
 	}
@@ -100,7 +108,7 @@ func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 	})
 }
 
-// Update brings the backup up to date, if a folder is chosen and Check passes. Inspect reports a failure too.
+// Update brings the backup up to date, if Check passes. Inspect reports a failure too.
 func (k *Keeper) Update(ctx context.Context) error {
 	return k.locked(ctx, func(s *state) error { return k.update(ctx, s, false) })
 }
@@ -137,14 +145,14 @@ func (k *Keeper) verifyAndUpdate(ctx context.Context, s *state) (replaced bool, 
 	return true, nil
 }
 
-// DeleteOlder deletes the shop's other backups in the folder, once the newest is verified and up to date. It leaves
+// DeleteOlder deletes the backups that Older returns, once the newest is verified and up to date. It leaves
 // those that the book does not descend from.
 func (k *Keeper) DeleteOlder(ctx context.Context) error {
 	return k.locked(ctx, func(s *state) error {
 		if _, err := k.verifyAndUpdate(ctx, s); err != nil {
 			return err
 		}
-		return remove(slices.DeleteFunc(k.generations(*s), func(g Generation) bool { return !g.isAncestor() || g.Path == s.path() }))
+		return remove(slices.DeleteFunc(k.everyGeneration(*s), func(g Generation) bool { return !g.isAncestor() || g.Path == s.path() }))
 	})
 }
 
@@ -168,7 +176,7 @@ func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 		return err
 	}
 	defer lock.Unlock()
-	before := loadState(k.node.Dir)
+	before := k.load()
 	s := before
 	err := do(&s)
 	s.Damaged = k.damaged.Load()
@@ -179,7 +187,7 @@ func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 	if reflect.DeepEqual(s, before) {
 		return err
 	}
-	saveErr := s.save(k.node.Dir)
+	saveErr := k.save(s)
 	return cmp.Or(err, saveErr)
 }
 
@@ -188,7 +196,7 @@ func (k *Keeper) update(ctx context.Context, s *state, paused bool) (err error) 
 	if err := k.check(*s, false); err != nil || k.sample {
 		return err
 	}
-	if s.Folder != "" && !paused {
+	if !paused {
 		err = k.attempt(ctx, s)
 	}
 	if revision, readErr := k.book.Revision(); readErr == nil && revision != s.Stamped && !k.damaged.Load() {
@@ -209,7 +217,7 @@ func (k *Keeper) attempt(ctx context.Context, s *state) error {
 		return nil
 	}
 	if err == nil {
-		err = s.checkDrive()
+		err = k.checkFolder(*s)
 	}
 	if err == nil {
 		err = k.add(ctx, s)

@@ -162,15 +162,12 @@ func (s *Sheet) ReferenceSecret(key sign.PrivateKey) ([]byte, error) {
 	return io.ReadAll(opened)
 }
 
-// CheckDrive fails unless Check passes and the backup folder, if one is chosen, is there.
+// CheckDrive fails unless Check passes and the backup folder is there.
 func (k *Keeper) CheckDrive() error {
 	if err := k.Check(); err != nil {
 		return err
 	}
-	if s := loadState(k.node.Dir); s.Folder != "" {
-		return s.checkDrive()
-	}
-	return nil
+	return k.checkFolder(k.load())
 }
 
 // LastUseBeforePause looks for a sign that the clock is far ahead: a long pause in the records that has ended
@@ -182,7 +179,7 @@ func (k *Keeper) LastUseBeforePause(ledgerTime time.Time) (last time.Time, found
 	}
 	// An entry under the wrong date has moved the ledger's time too, but the backups still show the pause.
 	dates := []time.Time{now, ledgerTime}
-	for _, g := range k.generations(loadState(k.node.Dir)) {
+	for _, g := range k.generations(k.load()) {
 		dates = append(dates, g.Made)
 	}
 	dates = slices.DeleteFunc(dates, now.Before)
@@ -207,7 +204,7 @@ func (s *Source) NeedsOtherSheet(g Generation) bool {
 
 // Among returns the shop's backups in its folder that have one of the times.
 func (k *Keeper) Among(times []time.Time) []Generation {
-	return slices.DeleteFunc(k.generations(loadState(k.node.Dir)), func(g Generation) bool {
+	return slices.DeleteFunc(k.everyGeneration(k.load()), func(g Generation) bool {
 		return !slices.ContainsFunc(times, func(t time.Time) bool { return t.UnixMilli() == g.Made.UnixMilli() })
 	})
 }

@@ -93,8 +93,10 @@ func (s state) isPaused(now time.Time) bool {
 
 // Status says how far the backup is.
 type Status struct {
-	Sample      bool       `json:"sample,omitzero"` // the made-up shop has none
-	Folder      string     `json:"folder"`
+	Sample bool   `json:"sample,omitzero"` // the made-up shop has none
+	Folder string `json:"folder"`
+	// NeedsDrive says that Folder is in the settings folder, so that the backups are lost together with the records.
+	NeedsDrive  bool       `json:"needs_drive,omitzero"`
 	File        string     `json:"file,omitempty"`
 	BackedUp    time.Time  `json:"backed_up,omitzero"`
 	Unsent      bool       `json:"unsent"` // the book has changed since
@@ -123,12 +125,16 @@ func (s Status) NeedsRestore() bool {
 	return s.Stop != nil && slices.Contains([]fault.Code{book.Missing, BookDamaged, BookOlder, Newer}, s.Stop.Code)
 }
 
-// Status reads neither the ledger nor the backup's folder.
-func (k *Keeper) Status() Status { return k.status(loadState(k.node.Dir)) }
+// Status reads neither the ledger nor the backups.
+func (k *Keeper) Status() Status { return k.status(k.load()) }
 
 func (k *Keeper) status(s state) Status {
 	revision, _ := k.book.Revision() // a book that cannot be read counts as changed
-	status := Status{Sample: k.sample, Folder: s.Folder, BackedUp: s.Made, Unsent: s.Book != revision, Problem: s.Problem}
+	status := Status{Sample: k.sample, BackedUp: s.Made, Unsent: s.Book != revision, Problem: s.Problem}
+	if !k.sample {
+		status.Folder = s.Folder
+		status.NeedsDrive = k.isInSettings(s.Folder)
+	}
 	status.Resumed = s.Resumed
 	status.Deleted = s.Deleted
 	status.SheetChange = k.sheetNotice()
@@ -144,7 +150,7 @@ func (k *Keeper) status(s state) Status {
 
 // Inspect is like Status, but also compares the book with the folder.
 func (k *Keeper) Inspect() Status {
-	s := loadState(k.node.Dir)
+	s := k.load()
 	status := k.status(s)
 	status.Older = slices.DeleteFunc(k.generations(s), func(g Generation) bool { return g.Path == status.File })
 	if stop, ok := errors.AsType[*fault.Error](k.check(s, false)); ok {

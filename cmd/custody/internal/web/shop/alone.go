@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -47,7 +48,11 @@ func setBackupFolder(t *task) error {
 	if err := keeper.SetFolder(t.Ctx, strings.Trim(t.Values["folder"], `"'`)); err != nil {
 		return fault.At("folder", err)
 	}
-	t.Text = "Your records are backed up in " + keeper.Status().File + ". That file is kept up to date."
+	status := keeper.Status()
+	t.Text = "Your records are backed up in " + status.File + ". That file is kept up to date."
+	for _, warning := range dealer.DriveWarnings(status) {
+		t.Text += " " + warning.Message
+	}
 	return nil
 }
 
@@ -105,8 +110,6 @@ func (v *visit) ownBackupText(status backup.Status) string {
 	switch {
 	case status.Sample:
 		return "The sample shop has no backup."
-	case status.Folder == "":
-		return "No backup folder is chosen yet."
 	case status.BackedUp.IsZero():
 		return "These records have no backup yet. Backups go to " + status.Folder + "."
 	}

@@ -1,0 +1,83 @@
+package backup
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+)
+
+// defaultFolderName, in the settings folder, takes the backups of every shop that has chosen no folder. Those backups
+// save a damaged book, but are lost with the computer.
+const defaultFolderName = "backups"
+
+func (k *Keeper) defaultFolder() string { return filepath.Join(k.settings, defaultFolderName) }
+
+// load returns the saved state, with the default folder if none is chosen.
+func (k *Keeper) load() state {
+	s := loadState(k.node.Dir)
+	if s.Folder == "" {
+		s.Folder = k.defaultFolder()
+	}
+	return s
+}
+
+// save leaves out the path of the default folder, because that folder moves with the settings folder.
+func (k *Keeper) save(s state) error {
+	if s.Folder == k.defaultFolder() {
+		s.Folder = ""
+	}
+	return s.save(k.node.Dir)
+}
+
+// checkFolder makes the default folder, and fails if the drive of a chosen folder is missing.
+func (k *Keeper) checkFolder(s state) error {
+	if s.Folder != k.defaultFolder() {
+		return s.checkDrive()
+	}
+	if err := os.MkdirAll(s.Folder, 0o700); err != nil {
+		return fault.New(Failed, "", "%v", err)
+	}
+	return nil
+}
+
+// neverBackedUp reports whether the shop has neither chosen a folder nor a backup in the default folder.
+func (k *Keeper) neverBackedUp(s state) bool {
+	return s.Folder == k.defaultFolder() && len(k.generations(s)) == 0
+}
+
+// everyGeneration returns the shop's backups in its folder, followed by those that the default folder has from the
+// time before a folder was chosen.
+func (k *Keeper) everyGeneration(s state) []Generation {
+	all := k.generations(s)
+	if !isSameFile(s.Folder, k.defaultFolder()) {
+		all = append(all, k.generations(state{series: series{Folder: k.defaultFolder()}})...)
+	}
+	return all
+}
+
+// Older returns all the shop's backups but the newest, also those that it has left in the default folder.
+func (k *Keeper) Older() []Generation {
+	s := k.load()
+	return slices.DeleteFunc(k.everyGeneration(s), func(g Generation) bool { return g.Path == s.path() })
+}
+
+// isInSettings reports whether a folder is the settings folder or lies below it, under whatever name.
+func (k *Keeper) isInSettings(folder string) bool {
+	if resolved, err := filepath.EvalSymlinks(folder); err == nil {
+		folder = resolved
+	}
+	for ; !isSameFile(folder, k.settings); folder = filepath.Dir(folder) {
+		if folder == filepath.Dir(folder) {
+			return false
+		}
+	}
+	return true
+}
+
+func isSameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return a == b || errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
