@@ -1,6 +1,6 @@
 // Package export writes a ledger as files: the same checkpoint and tiles that a
-// node serves (C2SP tlog-tiles), and the genesis. Such a folder is served by any
-// web server, audited without any node, and outlives them all.
+// node serves (C2SP tlog-tiles), and the genesis. Such a folder is audited without
+// any node, and outlives them all. It has the trade of all members, so only its owner can read it.
 //
 //	genesis.json                 the genesis file
 //	checkpoint                   the final checkpoint that the rest is under
@@ -22,6 +22,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
@@ -29,6 +30,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
+)
+
+const (
+	folderMode = 0o700
+	fileMode   = 0o600
 )
 
 // Errors of a folder.
@@ -78,7 +84,7 @@ func Write(ctx context.Context, c Config) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if err := os.MkdirAll(c.Folder, 0o755); err != nil {
+	if err := os.MkdirAll(c.Folder, folderMode); err != nil {
 		return Result{}, err
 	}
 	root, err := os.OpenRoot(c.Folder)
@@ -90,6 +96,9 @@ func Write(ctx context.Context, c Config) (Result, error) {
 	before, err := f.claim(c.Genesis, note.Origin)
 	if err != nil {
 		return Result{}, fmt.Errorf("%s: %w", c.Folder, err)
+	}
+	if err := f.makePrivate(); err != nil {
+		return Result{}, fmt.Errorf("cannot close %s to other users: %w; export into a folder that you own", c.Folder, err)
 	}
 	result := Result{Before: before.Size, Size: before.Size, Root: before.Root}
 	if err := checkExported(ctx, c.Folder, before); err != nil {
@@ -152,6 +161,24 @@ func (f *folder) claim(genesis []byte, origin string) (checkpoint.Checkpoint, er
 		return none, fmt.Errorf("%w: its checkpoint is of log %s", ErrForeign, note.Origin)
 	}
 	return note.Checkpoint, nil
+}
+
+// makePrivate takes all rights from other users, beginning with the folder itself.
+func (f *folder) makePrivate() error {
+	if runtime.GOOS == "windows" { // a file has the access list of its folder there, and no mode
+		return nil
+	}
+	const others = 0o077
+	return fs.WalkDir(f.root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Type() == fs.ModeSymlink {
+			return err
+		}
+		info, err := entry.Info()
+		if err != nil || info.Mode().Perm()&others == 0 {
+			return err
+		}
+		return f.root.Chmod(name, info.Mode().Perm()&^others)
+	})
 }
 
 // checkExported reads every entry and tile under the folder's checkpoint.
@@ -254,14 +281,14 @@ func (f *folder) write(name string, b []byte) error {
 	}
 	dir := path.Dir(name)
 	if !f.touched[dir] {
-		if err := f.root.MkdirAll(dir, 0o755); err != nil {
+		if err := f.root.MkdirAll(dir, folderMode); err != nil {
 			return err
 		}
 		for up := dir; up != "."; up = path.Dir(up) {
 			f.touched[up] = true
 		}
 	}
-	file, err := f.root.OpenFile(name+unfinished, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
+	file, err := f.root.OpenFile(name+unfinished, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, fileMode)
 	if err != nil {
 		return err
 	}

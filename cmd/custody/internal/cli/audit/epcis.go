@@ -126,7 +126,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		w := bufio.NewWriter(a.Out)
 		return errors.Join(document.Encode(w), w.Flush())
 	}
-	if err := keyfile.StreamNew(flags.out, 0o644, document.Encode); err != nil {
+	if err := keyfile.StreamNew(flags.out, 0o600, document.Encode); err != nil {
 		return err
 	}
 	return a.Print(&epcisWritten{File: flags.out, Events: document.Written(), Size: size})

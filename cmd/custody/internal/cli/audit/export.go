@@ -24,7 +24,7 @@ computed again from the entries and must give the signed root, or nothing counts
 
 A folder that was exported before is read again in full, and extended. One that is
 damaged, of another ledger or of another history is refused. An interrupted export
-is resumed. The entries hold every member's trade: keep the folder accordingly.`,
+is resumed. The entries hold every member's trade, so only you can read the folder.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runExport(cmd.Context(), a, args[0], data) },
 	}
 	cmd.Flags().StringVar(&data, "data", "", "take it from the data `folder` of a node that is not running, instead of from a node")
