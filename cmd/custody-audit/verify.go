@@ -42,8 +42,8 @@ func (a *app) verifyCommand() *cobra.Command {
 receipt (.tlog-proof), a checkpoint, a bundle or a summary. The exit code is 0 if the
 file holds, 5 if it does not, and 1 if it was not checked. A --policy can demand witnesses.
 No node is needed, unless the nodes' keys have changed since the genesis: then give
---node, which proves the changes, or a newer --bundle. Evidence needs either of them
-after a recovery too, or it can seem to convict a node that only followed the recovery.
+--node, which proves the changes, or a newer --bundle. Evidence of two histories
+convicts only with either of them, because a node may have only followed a recovery.
 
 This command shows no warnings about the goods, such as a theft or a recall.
 'custody verify' shows them, and also checks declarations and disclosures.`,

@@ -15,10 +15,40 @@ func (t *Trust) AddRecovery(index, atMs uint64) {
 	t.recoveries = append(t.recoveries, recovery{index, atMs})
 }
 
-// excuseRecoveries lifts the conviction of each signer whose two heads a known recovery may lie between. A recovery
+// horizon is the final checkpoint up to which a trust knows all recoveries.
+type horizon struct{ size, atSeconds uint64 }
+
+// KnowsRecoveriesUntil says that the trust was told only of the recoveries below a final checkpoint, given by its size
+// and by the time of its cosignatures in unix seconds. Both are 0 for a reader who has only a genesis or a policy file.
+// Later heads then convict nobody. It is not to be called once the trust is in use.
+func (t *Trust) KnowsRecoveriesUntil(size, atSeconds uint64) {
+	t.horizon = &horizon{size, atSeconds}
+}
+
+// covers reports whether a head was signed before every recovery that the trust does not know. The time decides where
+// there is one, because a recovery after a fork may drop the horizon's own checkpoint, and go on at a smaller size.
+func (z *horizon) covers(h head) bool {
+	if z == nil {
+		return true
+	}
+	if !slices.ContainsFunc(h.signers, func(s signer) bool { return s.at != 0 }) {
+		return h.note.Size <= z.size
+	}
+	return slices.ContainsFunc(h.signers, func(s signer) bool { return s.at != 0 && s.at <= z.atSeconds })
+}
+
+// excuseRecoveries lifts the conviction of each signer whose two heads a recovery may lie between. A recovery
 // that declares no loss keeps the log's origin, so an honest node signs the dropped history and then the kept one.
 func (t *Trust) excuseRecoveries(v *Verdict, heads headPair) {
 	if len(v.Convicted) == 0 {
+		return
+	}
+	if !t.horizon.covers(heads[0]) || !t.horizon.covers(heads[1]) {
+		v.limit("that %s did wrong: after a recovery, an honest node signs the kept history, even if it signed the dropped one before. "+
+			"Heads do not show a recovery. To settle that, check this file with members that are newer than both heads, from a node or a bundle",
+			names(v.Convicted))
+		v.Answerable = append(v.Answerable, v.Convicted...)
+		v.Convicted = nil
 		return
 	}
 	var convicted []Accused
@@ -36,13 +66,8 @@ func (t *Trust) excuseRecoveries(v *Verdict, heads headPair) {
 			a.Name, t.recoveries[at].index)
 	}
 	v.Convicted = convicted
-	switch {
-	case len(convicted) == 0:
-	case len(t.recoveries) == 0:
-		v.limit("that no recovery lies between the two heads. After a recovery, an honest node signs the kept history, even if it signed the dropped one before. " +
-			"Heads do not show a recovery, and this check knows of none; today's members, from a node or a bundle, show them all")
-	default:
-		v.limit("that no recovery lies between the two heads, if one is newer than the members that this check knows, " +
+	if len(convicted) > 0 && (t.horizon == nil || len(t.recoveries) > 0) {
+		v.limit("that no recovery lies between the two heads, if this check was not told of that recovery, " +
 			"or if a signer's clock was wrong, or it went on signing the dropped history after the recovery was prepared")
 	}
 }

@@ -22,6 +22,7 @@ type Trust struct {
 	keys       []headKey
 	statements []statementKey
 	recoveries []recovery
+	horizon    *horizon                 // nil if the caller knows all recoveries
 	voters     map[sign.PublicKey]voter // replaced, never changed
 }
 

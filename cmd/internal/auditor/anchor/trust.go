@@ -146,8 +146,23 @@ func EvidenceTrust(genesis []byte, report *bundle.Report) (*evidence.Trust, erro
 	return trust, nil
 }
 
-// Evidence gives what evidence is checked against.
+// Evidence gives what evidence is checked against. A recovery after the newest members that are known may excuse a signer.
 func (t Trust) Evidence() (*evidence.Trust, error) {
+	trust, err := t.evidenceKeys()
+	if err != nil {
+		return nil, err
+	}
+	if t.genesis == nil || t.changes == nil || len(t.changes.Cosigned) == 0 {
+		trust.KnowsRecoveriesUntil(0, 0)
+		return trust, nil
+	}
+	// The earliest time counts, so that one cosigner cannot date the members ahead.
+	earliest := slices.MinFunc(t.changes.Cosigned, func(a, b bundle.Cosigned) int { return cmp.Compare(a.At, b.At) })
+	trust.KnowsRecoveriesUntil(t.KnownSize(), earliest.At)
+	return trust, nil
+}
+
+func (t Trust) evidenceKeys() (*evidence.Trust, error) {
 	if t.genesis == nil {
 		return evidence.FromPolicy(t.policy), nil
 	}
