@@ -13,8 +13,8 @@ import (
 )
 
 func addStateFlags(cmd *cobra.Command, options *auditor.Options) {
-	cmd.Flags().StringVar(&options.State, "state", "", "`file` that keeps what was verified, so that a rewritten history is detected")
-	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found")
+	cmd.Flags().StringVar(&options.State, "state", "", "`file` that keeps what was verified, so that the next audit goes on from there")
+	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found; default: audits/evidence in the settings folder")
 }
 
 func (a *app) auditCommand() *cobra.Command {
@@ -23,8 +23,9 @@ func (a *app) auditCommand() *cobra.Command {
 		Short: "Verify every signature, rule and hash of the ledger once",
 		Long: `Verify every signature, rule and hash of the ledger, and compare the result with the
 checkpoints that the associations signed. Several sources must hold the same ledger.
-With --state, the audit goes on where the last one ended, and refuses a ledger that
-does not continue what was verified then.`,
+An audit of nodes keeps its newest checkpoint in your settings folder, and the next one
+refuses a ledger that contradicts it. With --state, the audit uses that file instead,
+goes on where the last one ended, and also refuses a ledger that is shorter.`,
 		Args: arguments(),
 	}
 	var options auditor.Options
@@ -89,7 +90,7 @@ func (a *app) exportCommand() *cobra.Command {
 		Short: "Copy the final ledger into a folder, or extend that copy",
 		Long: `Write everything up to the last final checkpoint as files, which 'audit --dir' verifies
 without a node. A folder that was exported before is checked and extended. The entries
-hold every member's trade, so protect the folder.`,
+hold every member's trade, so only you can read the folder.`,
 		Args: arguments("DIR"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return auditor.ExportNodes(cmd.Context(), a.program(), a.nodes, args[0])

@@ -60,18 +60,49 @@ func (i incident) run(code int, result any, args ...string) {
 	}
 }
 
-// convictedBy returns whom a reader with only the genesis finds convicted by the files of an audit.
+// convictedBy returns whose signatures contradict each other in the files of an audit.
 func (i incident) convictedBy(args ...string) (associations []string) {
 	i.Helper()
 	var result auditor.Result
 	i.run(exit.Tampered, &result, append([]string{"audit", "--evidence", i.TempDir()}, args...)...)
 	for _, source := range result.Sources {
 		if source.Evidence != "" {
-			associations = append(associations, i.verify(source.Evidence)...)
+			associations = append(associations, i.signersOfBoth(source.Evidence)...)
 		}
 	}
 	slices.Sort(associations)
 	return slices.Compact(associations)
+}
+
+// signersOfBoth judges a file as if the ledger never had a recovery.
+func (i incident) signersOfBoth(path string) (associations []string) {
+	i.Helper()
+	file, err := os.ReadFile(path)
+	if err != nil {
+		i.Fatal(err)
+	}
+	e, err := evidence.Parse(file)
+	if err != nil {
+		i.Fatal(err)
+	}
+	trust, _ := evidence.FromGenesis(i.founded.File)
+	verdict, err := e.Verify(trust)
+	if err != nil {
+		i.Fatal(err)
+	}
+	for _, accused := range verdict.Convicted {
+		associations = append(associations, accused.Association)
+	}
+	return associations
+}
+
+// members returns a bundle of the members under the last checkpoint of a history.
+func (i incident) members(w auditortest.World, signers ...ledger.PolicyNode) string {
+	file, err := w.Bundle(w.Note(signers...)).Encode()
+	if err != nil {
+		i.Fatal(err)
+	}
+	return i.write(file)
 }
 
 func (i incident) verify(args ...string) (convicted []string) {
@@ -163,13 +194,29 @@ func TestFollowingARecoveryConvictsNobody(t *testing.T) {
 				t.Fatal(err)
 			}
 			file, _ := paired.Encode()
-			members, err := recovered.Bundle(recovered.Note()).Encode()
-			if err != nil {
-				t.Fatal(err)
-			}
-			i.want("a checker with the members", i.verify(i.write(file), "--bundle", i.write(members)))
+			i.want("a checker with the members", i.verify(i.write(file), "--bundle", i.members(recovered)))
+
+			// Nor does a checker who cannot know of the recovery.
+			i.want("a checker with only the genesis", i.verify(i.write(file)))
+			i.want("a checker with earlier members", i.verify(i.write(file), "--bundle", i.members(kept, i.a, i.b)))
+			i.want("a checker with the dropped history's members", i.verify(i.write(file), "--bundle", i.members(dropped, i.b, i.c)))
 		})
 	}
+}
+
+func TestNewerMembersConvictASignerOfTwoHistories(t *testing.T) {
+	i := newIncident(t)
+	one, other := i.founded.Grown(2, time.Minute), i.founded.Grown(2, 2*time.Minute)
+	var result auditor.Result
+	i.run(exit.Tampered, &result, "audit", "--dir", i.export(one, i.a, i.b), "--dir", i.export(other, i.b, i.c), "--evidence", t.TempDir())
+	file := result.Sources[1].Evidence
+
+	var verdict auditor.EvidenceResult
+	i.run(exit.Done, &verdict, "verify", file)
+	if len(verdict.Convicted) != 0 || len(verdict.Answerable) != 1 || verdict.Answerable[0].Association != i.b.Association {
+		t.Errorf("with only the genesis: %+v", verdict)
+	}
+	i.want("a checker with newer members", i.verify(file, "--bundle", i.members(one.Grown(0, time.Hour))), i.b)
 }
 
 // The evidence of a rollback convicts all who signed again, and the report names them after the repair too.

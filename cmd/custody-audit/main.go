@@ -23,7 +23,7 @@ func main() {
 	collector.Tune()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the program at once
-	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	code := run(ctx, os.Args[1:], os.Getenv, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
 }
@@ -31,13 +31,14 @@ func main() {
 // app is one run of the program.
 type app struct {
 	access
+	env      func(string) string
 	out, err io.Writer
 	output   string // --output
 }
 
 // run executes a command line, and returns its exit code.
-func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	a := &app{out: stdout, err: stderr}
+func run(ctx context.Context, args []string, env func(string) string, stdout, stderr io.Writer) int {
+	a := &app{env: env, out: stdout, err: stderr}
 	a.warn = func(err error) { fmt.Fprintf(stderr, "warning: %v\n", err) }
 	defer a.close()
 	root := a.rootCommand()

@@ -12,14 +12,20 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 )
 
-// typed runs a command line, demands an exit code, and returns the standard output.
+// homeIn returns an environment that has nothing but a settings folder.
+func homeIn(folder string) func(string) string {
+	return func(name string) string { return map[string]string{settings.Variable: folder}[name] }
+}
+
+// typed runs a command line as a new user, demands an exit code, and returns the standard output.
 func typed(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	if got := run(t.Context(), args, &stdout, &stderr); got != code {
+	if got := run(t.Context(), args, homeIn(t.TempDir()), &stdout, &stderr); got != code {
 		t.Fatalf("%v: exit code %d, want %d\n%s%s", args, got, code, &stdout, &stderr)
 	}
 	return stdout.String()
@@ -56,7 +62,7 @@ func TestAuditAndVerify(t *testing.T) {
 	file := audit(exit.Tampered, other).Sources[0].Evidence
 
 	var verdict auditor.EvidenceResult
-	if err := json.Unmarshal([]byte(typed(t, exit.Done, "verify", file, "--genesis", genesis, "-o", "json")), &verdict); err != nil || len(verdict.Convicted) != 3 {
+	if err := json.Unmarshal([]byte(typed(t, exit.Done, "verify", file, "--genesis", genesis, "-o", "json")), &verdict); err != nil || len(verdict.Answerable) != 3 {
 		t.Errorf("%+v, %v", verdict, err)
 	}
 	typed(t, exit.Local, "verify", genesis, "--genesis", genesis)

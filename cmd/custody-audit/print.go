@@ -21,7 +21,7 @@ import (
 // program returns this run as the program of an audit.
 func (a *app) program() auditor.Program {
 	p := auditor.Program{
-		Name: "custody-audit", Access: &a.access, Now: time.Now, Out: a.out, Err: a.err, JSON: a.output == "json", Print: a.print,
+		Name: "custody-audit", Access: &a.access, Now: time.Now, Env: a.env, Out: a.out, Err: a.err, JSON: a.output == "json", Print: a.print,
 		RetryHint: "Check that the source can be reached and lets you in, and try again in a minute.",
 	}
 	if file, ok := a.err.(*os.File); ok && !p.JSON && term.IsTerminal(int(file.Fd())) {

@@ -62,7 +62,7 @@ func (d reportDesk) report(code int, args ...string) (facts report.Facts) {
 	d.T.Helper()
 	var stdout, stderr bytes.Buffer
 	args = append(d.args("report", "--auditor", "Example Audit", "--out", d.page, "-o", "json"), args...)
-	if got := run(d.T.Context(), args, &stdout, &stderr); got != code {
+	if got := run(d.T.Context(), args, homeIn(d.T.TempDir()), &stdout, &stderr); got != code {
 		d.T.Fatalf("%v: exit code %d, want %d\n%s%s", args, got, code, &stdout, &stderr)
 	}
 	if code == exit.Local {
@@ -88,7 +88,7 @@ func (d reportDesk) watch(sources ...string) (stop func() (code int)) {
 	printed, ended := make(chan struct{}), make(chan int, 1)
 	signal := sync.OnceFunc(func() { close(printed) })
 	go func() {
-		ended <- run(ctx, d.args("watch", sources...), callOnWrite(signal), io.Discard)
+		ended <- run(ctx, d.args("watch", sources...), homeIn(d.T.TempDir()), callOnWrite(signal), io.Discard)
 		signal()
 	}()
 	<-printed

@@ -118,7 +118,7 @@ func (s situation) setUp(t *testing.T, certificate tls.Certificate) scene {
 
 // run executes a command on the scene's sources. It does without the root command, of which only one can be made at a time.
 func (c scene) run(ctx context.Context, stdout io.Writer, command func(*app) *cobra.Command, args ...string) int {
-	a := &app{out: stdout, err: io.Discard, output: "json"}
+	a := &app{env: homeIn(c.TempDir()), out: stdout, err: io.Discard, output: "json"}
 	defer a.close()
 	cmd := command(a)
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true

@@ -14,7 +14,7 @@ func (a *app) tablesCommand() *cobra.Command {
 documents as CSV files into a new folder. The folder appears only if the audit holds.
 With --state, the ledger must also continue the checkpoint that your audits saved.
 The file schema.sql explains each column, and loads the tables into SQLite.
-The tables hold every member's trade, so protect the folder.`,
+The tables hold every member's trade, so only you can read the folder.`,
 		Args: arguments("DIR"),
 	}
 	where := a.addSourceFlags(cmd)

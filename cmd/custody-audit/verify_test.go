@@ -43,7 +43,7 @@ func savedFile(t *testing.T, content []byte) string {
 func verified(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	var output bytes.Buffer
-	if got := run(t.Context(), append([]string{"verify"}, args...), &output, &output); got != code {
+	if got := run(t.Context(), append([]string{"verify"}, args...), homeIn(t.TempDir()), &output, &output); got != code {
 		t.Errorf("%v: exit code %d, want %d\n%s", args, got, code, &output)
 	}
 	return output.String()

@@ -136,7 +136,7 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 	run.compareShort(ctx, order)
 	run.checkAccess(ctx)
 	// Build the evidence before remembering this run's heads, because evidence may need the earlier heads.
-	run.prove(ctx)
+	run.proveWithRecalled(ctx)
 	run.remember()
 	run.report.Head = a.State.TreeHead()
 	if final, ok := a.State.Final(); ok {

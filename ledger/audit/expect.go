@@ -20,6 +20,35 @@ type expectation struct {
 // the checkpoint, or come from Start. A nil checkpoint demands nothing.
 func (s *State) Expect(saved *SavedCheckpoint) { s.expected = expectation{saved: saved} }
 
+// Recall is Expect for a reader who may have verified the checkpoint at other sources than today's. Until a source has
+// shown that checkpoint, a source that is only shorter is behind, unless its signatures prove that it went back.
+func (s *State) Recall(saved *SavedCheckpoint) {
+	s.Expect(saved)
+	s.allMayLag = saved != nil
+}
+
+// proveWithRecalled is prove. While all sources may lag, it also looks for signatures that show that a source which
+// seems to lag has gone back.
+func (a *auditRun) proveWithRecalled(ctx context.Context) {
+	if final, _ := a.State.Final(); a.State.Expected() == nil && a.finalMax >= final.Size {
+		a.State.allMayLag = false
+	}
+	var suspects []*SourceReport
+	for i := range a.report.Sources {
+		if r := &a.report.Sources[i]; a.State.allMayLag && r.Behind && r.Finding == nil && r.Err == nil {
+			r.Finding = find(r.Head.Size, SizeShrunk, "the head is smaller than the ledger that was verified before").against(a.earlier.note.Size, r.Head.Size)
+			r.Finding.Source = r.Name
+			suspects = append(suspects, r)
+		}
+	}
+	a.prove(ctx)
+	for _, r := range suspects {
+		if r.Finding.Evidence == nil {
+			r.Finding = nil
+		}
+	}
+}
+
 // Expected returns the checkpoint of Expect until the state includes it, or a recovery has declared its loss, and
 // then nil. Until then the state may be of another history, and must not replace what the earlier audit saved.
 func (s *State) Expected() *SavedCheckpoint { return s.expected.saved }
@@ -97,7 +126,7 @@ func (a *auditRun) againstExpected(r *SourceReport) *Finding {
 			size, recovery.Lost)
 	case expected.differsAt != 0 && r.Head.Size >= expected.differsAt:
 		return find(expected.differsAt-1, NotConsistent, "the entries up to here are not those under the saved checkpoint of %d entries", size)
-	case !someSourceIsLongEnough:
+	case !someSourceIsLongEnough && !a.State.allMayLag:
 		return find(r.Head.Size, SizeShrunk, "the head is smaller than the ledger that was verified before").against(size, r.Head.Size)
 	}
 	r.Behind = true

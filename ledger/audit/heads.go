@@ -267,7 +267,7 @@ func (a *auditRun) wentBack(r *SourceReport, size uint64) *Finding {
 	if before == nil || size >= before.Size {
 		return nil
 	}
-	if a.finalMax < before.Size {
+	if a.finalMax < before.Size && !a.State.allMayLag {
 		return find(max(size, 1)-1, CheckpointWentBack, "the last final checkpoint is older than one that was verified before").against(before.Size, size)
 	}
 	r.Behind = true

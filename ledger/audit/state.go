@@ -27,7 +27,8 @@ type State struct {
 	edge    edge
 	memory  memory
 
-	expected expectation
+	expected  expectation
+	allMayLag bool // set by Recall, until a source has shown the recalled checkpoint; not part of the state file
 
 	events        *table[ledger.EventID, ledger.EventID] // by entry index; zero for entries without one
 	parties       *table[ledger.PartyID, rules.Party]

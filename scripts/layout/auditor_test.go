@@ -32,7 +32,7 @@ var auditorPackages = []string{
 	"cmd/internal/auditor/auditstore", "cmd/internal/auditor/export", "cmd/internal/auditor/journal",
 	"cmd/internal/auditor/fork", "cmd/internal/auditor/report", "cmd/internal/auditor/tables", "cmd/internal/auditor/tally",
 	"cmd/internal/auditor/witness", "cmd/internal/cellguard", "cmd/internal/collector", "cmd/internal/exit",
-	"cmd/internal/jsonout", "cmd/internal/signatures", "cmd/internal/usage",
+	"cmd/internal/jsonout", "cmd/internal/settings", "cmd/internal/signatures", "cmd/internal/usage",
 }
 
 // auditorLinesMax bounds the handwritten lines of those packages.

@@ -33,7 +33,7 @@ func (s *session) concludeWithFinding(r *Result) error {
 	}
 
 	// Nobody may be reading a watch's output, so the watch keeps its finding for the next start.
-	hint := r.faultHint()
+	hint := r.faultHint() + s.memoryHint()
 	if s.options.Watch && s.options.State != "" && !s.mayHaveWrongGenesis(r) {
 		err := s.saveFinding(r, hint)
 		s.warnUnsaved("the finding", err)

@@ -18,6 +18,7 @@ type Program struct {
 	Name   string // as a person types it; the program has the commands audit and verify
 	Access Access
 	Now    func() time.Time
+	Env    func(string) string // reads the environment, which may name the settings folder
 
 	Out, Err io.Writer
 	JSON     bool // results are printed as JSON

@@ -26,7 +26,6 @@ type Result struct {
 	Recoveries anchor.Recoveries `json:"recoveries,omitempty"`
 	Summaries  SummariesResult   `json:"summaries,omitempty"`
 	verdict    Verdict           // empty in a result that was read from a file
-	kept       bool              // evidence was to be kept
 	program    string            // that prints the result
 }
 
@@ -78,7 +77,6 @@ func (r *Result) withholdFinal() {
 
 // saveEvidence writes the evidence of the findings into a folder.
 func (r *Result) saveEvidence(folder string) error {
-	r.kept = true
 	for i, s := range r.Sources {
 		if s.Finding == nil || s.Finding.Evidence == nil {
 			continue
@@ -95,7 +93,7 @@ func (r *Result) saveEvidence(folder string) error {
 // Text prints the result for a person.
 func (r *Result) Text(w io.Writer) {
 	for _, s := range r.Sources {
-		s.text(w, r.program, r.kept)
+		s.text(w, r.program)
 	}
 	fmt.Fprint(w, r.Recoveries)
 	hasFinding := slices.ContainsFunc(r.Sources, func(s SourceResult) bool { return s.Finding != nil })
@@ -119,7 +117,7 @@ func (r *Result) Text(w io.Writer) {
 	}
 }
 
-func (s SourceResult) text(w io.Writer, program string, kept bool) {
+func (s SourceResult) text(w io.Writer, program string) {
 	switch {
 	case s.Finding != nil && s.Finding.Damaged:
 		fmt.Fprintf(w, "%s: does not hold: it is damaged or was altered, which is no fault of the businesses in it\n", s.Name)
@@ -129,8 +127,8 @@ func (s SourceResult) text(w io.Writer, program string, kept bool) {
 		switch {
 		case s.Evidence != "":
 			fmt.Fprintf(w, "  evidence: %s; '%s verify' checks it offline\n", s.Evidence, program)
-		case s.Finding.Evidence != nil && !kept:
-			fmt.Fprintf(w, "  signatures prove it; --evidence DIR keeps them as a file\n")
+		case s.Finding.Evidence != nil:
+			fmt.Fprintf(w, "  signatures prove it, but no file could be written; audit again with --evidence DIR\n")
 		case s.Finding.NoEvidence != "":
 			fmt.Fprintf(w, "  no evidence for others: %s\n", s.Finding.NoEvidence)
 		}
@@ -181,7 +179,7 @@ func (r *Result) verified() string {
 const replaceCopy = "Export into a new folder, and do not use this one to recover a ledger."
 
 // keepAndTell is the next step for a finding without evidence.
-const keepAndTell = "Keep the source, the state file and the saved checkpoint, audit the other nodes, and tell all associations."
+const keepAndTell = "Keep the source and what your audits have saved, audit the other nodes, and tell all associations."
 
 // nextStep says what to do about the finding.
 func (s SourceResult) nextStep() string {

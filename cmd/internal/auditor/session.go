@@ -19,8 +19,8 @@ import (
 // Options say what is audited, and how.
 type Options struct {
 	Where    Where
-	State    string // file with what earlier audits verified; "" to begin at the genesis and save nothing
-	Evidence string // folder for the evidence of findings; "" to keep none
+	State    string // file with what earlier audits verified; "" to begin at the genesis and keep only a checkpoint
+	Evidence string // folder for the evidence of findings; "" for the one in the user's settings folder
 
 	// Watch goes on until a finding or an interrupt.
 	Watch   bool
@@ -45,8 +45,8 @@ func (o Options) GenesisUnderPolicy() string {
 type SummaryCheck interface {
 	// Start is called before an audit that begins at the genesis. Its work ends with ctx.
 	Start(ctx context.Context, replay *audit.Auditor) error
-	// Finish returns the verdict, and writes evidence into a folder unless that is "".
-	Finish(state *audit.State, folder string) (SummariesResult, error)
+	// Finish returns the verdict. It writes evidence into a folder unless that is "", and passes a failed write to unsaved.
+	Finish(state *audit.State, folder string, unsaved func(error)) (SummariesResult, error)
 }
 
 // SummariesResult is the verdict of a SummaryCheck.
@@ -85,6 +85,9 @@ func Run(ctx context.Context, p Program, options Options) (err error) {
 	bars := &progress{program: p}
 	s := newSession(p, options, store, &audit.Auditor{State: state, Sources: sources, Progress: bars.show})
 	s.policy = policy
+	if err := s.useSettingsFolder(); err != nil {
+		return err
+	}
 	if options.Watch {
 		nodes := newTodaysNodes(p, options.Where, state)
 		defer func() { nodes.close() }()
@@ -113,6 +116,10 @@ type session struct {
 	store   *auditstore.Store
 	auditor *audit.Auditor
 	journal *journal.Writer // nil except in a watch with a state file
+
+	memory         *auditstore.Memory // nil if the audit has a state file, or is to remember nothing
+	recalledFrom   string             // the memory's file, if it had a checkpoint
+	cannotRemember bool               // the last write to the memory failed
 
 	loadedSize uint64                 // of the state that the session began with
 	expected   *audit.SavedCheckpoint // the saved checkpoint, until warnOfLoss has seen what became of it
@@ -169,9 +176,10 @@ func (s *session) conclude(report *audit.Report) error {
 			}
 		}
 	}
-	if state.Expected() != nil { // the sources that have the saved checkpoint could not be read
+	if options.State != "" && state.Expected() != nil { // the sources that have the saved checkpoint could not be read
 		r.withholdFinal()
 	} else if wasRead {
+		s.remember()
 		if err := s.store.SaveState(state); err != nil {
 			return err
 		}
@@ -180,7 +188,8 @@ func (s *session) conclude(report *audit.Report) error {
 	var summariesVerdict error
 	if wasRead && options.Summaries != nil {
 		var err error
-		if r.Summaries, err = options.Summaries.Finish(state, options.Evidence); err != nil {
+		unsaved := func(err error) { s.warnUnsaved("the evidence", err) }
+		if r.Summaries, err = options.Summaries.Finish(state, options.Evidence, unsaved); err != nil {
 			return err
 		}
 		summariesVerdict = r.Summaries.Verdict()

@@ -117,6 +117,7 @@ func (v *watching) saveAndShow(report *audit.Report) error {
 	state, now := v.auditor.State, v.program.Now()
 
 	// 1. Save and print the checkpoint.
+	v.remember()
 	checkpointErr := v.store.SaveCheckpoint(state)
 	if checkpointErr == nil && state.Expected() == nil {
 		if err := v.showFinal(report, state.Recoveries()); err != nil {

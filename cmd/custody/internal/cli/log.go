@@ -35,7 +35,7 @@ func (f LogFlags) Where(a *App) auditor.Where {
 // Auditor returns this run of custody as the program of an audit.
 func (a *App) Auditor() auditor.Program {
 	return auditor.Program{
-		Name: "custody", Access: &a.Account, Out: a.Out, Err: a.Err, JSON: a.Output == "json", Now: a.Now, RetryHint: tryLater,
+		Name: "custody", Access: &a.Account, Out: a.Out, Err: a.Err, JSON: a.Output == "json", Now: a.Now, Env: a.Env, RetryHint: tryLater,
 		Print:  func(r auditor.Printable) error { return a.Print(r) },
 		NewBar: func(total uint64, what string) auditor.Bar { return a.NewBar(total, what) },
 	}

@@ -29,9 +29,13 @@ Several sources must hold the same ledger. --data reads the data folder of a nod
 or a copy of it, while no node runs on it; --dir a folder with tiles, as
 'custody export' writes it; --tiles the same from a server.
 
-With --state the audit goes on from a file that an earlier audit wrote, and writes
-it again if nothing was found. A ledger or a checkpoint that does not continue what
-was verified then, or is older, is refused. Folders are read in full even so; nodes
+An audit that reads no folder keeps the newest final checkpoint of each ledger below
+audits in your settings folder. The next audit refuses a ledger that contradicts that
+checkpoint. A source that is only shorter is behind, and not at fault.
+
+With --state the audit instead goes on from a file that an earlier audit wrote, and
+writes it again if nothing was found. A ledger or a checkpoint that does not continue
+what was verified then, or is older, is refused. Folders are read in full even so; nodes
 and servers only from there on. Each final checkpoint is saved in FILE.checkpoint
 before it is printed. Keep both files where nobody else can change them. If a recovery
 declares verified entries lost, the audit says so, goes on with the recovered ledger,
@@ -40,7 +44,7 @@ and keeps the old files beside the new ones. Any other loss is a finding.
 With --policy the ledger must also be the one of that policy file, its first or today's, and
 have the outside witnesses that the file demands. --dir then needs no genesis file.
 
-With --evidence every finding that signatures prove is kept as a file, which
+Every finding that signatures prove is kept as a file, which
 'custody verify' checks offline.
 
 With --summaries the signed summaries in a file or a declaration are computed again
@@ -74,7 +78,7 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 	log.Add(cmd)
 	options.Alarms.AddFlags(cmd, "with --watch: ")
 	cmd.Flags().StringVar(&options.State, "state", "", "`file` with the state that an earlier audit verified")
-	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found")
+	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found; default: audits/evidence in the settings folder")
 	cmd.Flags().BoolVar(&options.Watch, "watch", false, "go on until something does not hold")
 	cmd.Flags().StringVar(&options.PolicyPath, "policy", "", "policy `file` that the ledger is checked against")
 	cmd.Flags().StringArrayVar(&summaryPaths, "summaries", nil, "`file` or declaration with signed summaries to check; may be repeated")

@@ -75,9 +75,9 @@ func (h *history) genesis() string {
 }
 
 // commandLine runs one and gives its exit code and what it wrote.
-func commandLine(ctx context.Context, out io.Writer, args ...string) (code int, stderr string) {
+func commandLine(ctx context.Context, t testing.TB, out io.Writer, args ...string) (code int, stderr string) {
 	var err bytes.Buffer
-	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &err, Account: account.Account{Now: time.Now, Env: func(string) string { return "" }}}
+	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &err, Account: account.Account{Now: time.Now, Env: newHome(t)}}
 	code = a.Run(ctx, args, commands(a)...)
 	return code, err.String()
 }
@@ -94,7 +94,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 	args := []string{"audit", "--genesis", genesis, "--dir", one.folder, "--tiles", server.URL, "--state", state, "--evidence", files}
 
 	var out bytes.Buffer
-	if code, stderr := commandLine(t.Context(), &out, args...); code != cli.ExitDone || !strings.Contains(out.String(), "audit: ok: entries 0 to 2 verified") || !strings.Contains(out.String(), "final: 3 entries, cosigned by node-a, node-b") {
+	if code, stderr := commandLine(t.Context(), t, &out, args...); code != cli.ExitDone || !strings.Contains(out.String(), "audit: ok: entries 0 to 2 verified") || !strings.Contains(out.String(), "final: 3 entries, cosigned by node-a, node-b") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	if _, err := os.Stat(files); err == nil {
@@ -106,7 +106,7 @@ func TestAuditOfForkedExports(t *testing.T) {
 	one.final()
 	other.final()
 	out.Reset()
-	code, stderr := commandLine(t.Context(), &out, append(args, "-o", "json")...)
+	code, stderr := commandLine(t.Context(), t, &out, append(args, "-o", "json")...)
 	var report auditor.Result
 	if err := json.Unmarshal(out.Bytes(), &report); err != nil {
 		t.Fatal(err)
@@ -119,26 +119,26 @@ func TestAuditOfForkedExports(t *testing.T) {
 		t.Fatalf("evidence in %q", found.Evidence)
 	}
 	out.Reset()
-	if code, stderr := commandLine(t.Context(), &out, "verify", found.Evidence, "--genesis", genesis); code != cli.ExitDone || !strings.Contains(out.String(), "node-a") {
+	if code, stderr := commandLine(t.Context(), t, &out, "verify", found.Evidence, "--genesis", genesis); code != cli.ExitDone || !strings.Contains(out.String(), "node-a") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	out.Reset()
-	if code, _ := commandLine(t.Context(), &out, args...); code != cli.ExitTampered || !strings.Contains(out.String(), "evidence: "+found.Evidence) {
+	if code, _ := commandLine(t.Context(), t, &out, args...); code != cli.ExitTampered || !strings.Contains(out.String(), "evidence: "+found.Evidence) {
 		t.Fatalf("again: %d, %s", code, &out)
 	}
 	server.Close()
 	out.Reset()
-	code, stderr = commandLine(t.Context(), &out, args...)
+	code, stderr = commandLine(t.Context(), t, &out, args...)
 	if code != cli.ExitUnreachable || !strings.Contains(out.String(), "audit: not every source: entries 3 to 3 verified") || !strings.Contains(out.String(), "verified state saved in "+state) ||
 		!strings.Contains(stderr, "The other sources were audited, and hold. What was verified is kept.") || strings.Contains(stderr, "Nothing was recorded") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	out.Reset()
-	if code, stderr := commandLine(t.Context(), &out, "audit", "--genesis", genesis, "--dir", one.folder, "--state", state); code != cli.ExitDone || !strings.Contains(out.String(), "4 entries verified before, nothing new") {
+	if code, stderr := commandLine(t.Context(), t, &out, "audit", "--genesis", genesis, "--dir", one.folder, "--state", state); code != cli.ExitDone || !strings.Contains(out.String(), "4 entries verified before, nothing new") {
 		t.Fatalf("%d, %s%s", code, &out, stderr)
 	}
 	out.Reset()
-	if code, stderr := commandLine(t.Context(), &out, "audit", "--genesis", genesis, "--dir", other.folder, "--state", state, "--evidence", files); code != cli.ExitTampered || !strings.Contains(out.String(), "evidence: "+files) {
+	if code, stderr := commandLine(t.Context(), t, &out, "audit", "--genesis", genesis, "--dir", other.folder, "--state", state, "--evidence", files); code != cli.ExitTampered || !strings.Contains(out.String(), "evidence: "+files) {
 		t.Fatalf("the other history from the state of the first: %d, %s%s", code, &out, stderr)
 	}
 }
@@ -166,7 +166,7 @@ func TestWatchingAudit(t *testing.T) {
 	}
 	done := make(chan ended)
 	watch := func(ctx context.Context) {
-		code, stderr := commandLine(ctx, out, args...)
+		code, stderr := commandLine(ctx, t, out, args...)
 		done <- ended{code, stderr}
 	}
 	ctx, interrupt := context.WithCancel(t.Context())

@@ -25,7 +25,7 @@ func (w world) auditWith(state string, code int, more ...string) auditor.Result 
 	args := append([]string{"audit", "--genesis", w.genesis, "--dir", w.Exported(), "--state", state, "-o", "json"}, more...)
 	ctx, stop := context.WithTimeout(w.T.Context(), time.Minute) // ends a watch that finds nothing
 	defer stop()
-	got, stderr := commandLine(ctx, &out, args...)
+	got, stderr := commandLine(ctx, t, &out, args...)
 	var result auditor.Result
 	if err := json.Unmarshal(out.Bytes(), &result); err != nil || got != code {
 		w.T.Fatalf("exit code %d, want %d; %v\n%s%s", got, code, err, &out, stderr)

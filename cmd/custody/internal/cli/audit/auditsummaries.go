@@ -76,7 +76,7 @@ var differences = map[string]string{
 }
 
 // Finish returns the verdict, and writes evidence into a folder unless that is "".
-func (c *summaryCheck) Finish(state *audit.State, folder string) (auditor.SummariesResult, error) {
+func (c *summaryCheck) Finish(state *audit.State, folder string, unsaved func(error)) (auditor.SummariesResult, error) {
 	checked := slices.DeleteFunc(slices.Clone(c.given), func(s givenSummary) bool { return s.Size > state.Head().Size || s.isLost(state) })
 	var heads []signed.Head
 	for _, s := range checked {
@@ -95,7 +95,7 @@ func (c *summaryCheck) Finish(state *audit.State, folder string) (auditor.Summar
 		finding := s.against(computed[i].Payload)
 		if folder != "" {
 			if finding.Evidence, err = s.keep(folder, finding); err != nil {
-				return nil, fmt.Errorf("keep evidence: %w", err)
+				unsaved(err)
 			}
 		}
 		r.False = append(r.False, finding)
@@ -143,7 +143,10 @@ func (s givenSummary) keep(folder string, finding falseSummary) (string, error) 
 	if err := os.WriteFile(name+".json", text, 0o600); err != nil {
 		return "", err
 	}
-	return name + signed.Extension, os.WriteFile(name+signed.Extension, file, 0o600)
+	if err := os.WriteFile(name+signed.Extension, file, 0o600); err != nil {
+		return "", err
+	}
+	return name + signed.Extension, nil
 }
 
 func (r *summariesResult) Text(w io.Writer) {

@@ -79,7 +79,7 @@ func TestAuditConvictsTheSignersOfAFalseSummary(t *testing.T) {
 	}
 	audit := func(path string) (int, []finding) {
 		var out bytes.Buffer
-		code, stderr := commandLine(t.Context(), &out,
+		code, stderr := commandLine(t.Context(), t, &out,
 			"audit", "--genesis", write(w.GenesisFile), "--dir", folder, "--summaries", path, "--evidence", t.TempDir(), "-o", "json")
 		var result struct{ Summaries struct{ False []finding } }
 		if err := json.NewDecoder(&out).Decode(&result); err != nil {

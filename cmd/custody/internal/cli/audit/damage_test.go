@@ -28,7 +28,7 @@ func TestDamagedCopy(t *testing.T) {
 	resumed := append(full[:len(full):len(full)], "--state", state)
 	audit := func(args []string) (code int, source auditor.SourceResult, stderr string) {
 		var out bytes.Buffer
-		code, stderr = commandLine(t.Context(), &out, args...)
+		code, stderr = commandLine(t.Context(), t, &out, args...)
 		var report auditor.Result
 		if err := json.Unmarshal(out.Bytes(), &report); err != nil {
 			t.Fatal(err, stderr)

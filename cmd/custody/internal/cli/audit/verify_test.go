@@ -23,11 +23,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// newHome returns the environment of a new user.
+func newHome(t testing.TB) func(string) string {
+	home := t.TempDir()
+	return func(name string) string { return map[string]string{account.HomeVariable: home}[name] }
+}
+
 // custody runs one command line in this process.
 func custody(t *testing.T, code int, args ...string) (out string) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	a := &cli.App{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Account: account.Account{Now: time.Now, Env: func(string) string { return "" }}}
+	a := &cli.App{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Account: account.Account{Now: time.Now, Env: newHome(t)}}
 	if got := a.Run(t.Context(), args, commands(a)...); got != code {
 		t.Fatalf("custody %s: exit %d, want %d\n%s%s", strings.Join(args, " "), got, code, stdout.String(), stderr.String())
 	}
@@ -135,7 +141,7 @@ func TestVerifyEvidence(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := write(t, dir, "evidence.json", file)
-	demands(t, custody(t, cli.ExitDone, "verify", "--genesis", genesis, path), "The evidence holds: two-heads.", "convicted      node mumbai", "This does not prove")
+	demands(t, custody(t, cli.ExitDone, "verify", "--genesis", genesis, path), "The evidence holds: two-heads.", "has to explain node mumbai", "This does not prove")
 	demands(t, custody(t, cli.ExitDone, "verify", "--genesis", genesis, "-o", "json", path), `"evidence": "two-heads"`)
 	other := apitest.New(&named{t})
 	custody(t, cli.ExitTampered, "verify", "--genesis", write(t, dir, "other.json", other.File), path)
