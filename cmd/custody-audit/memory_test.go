@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // plainUser audits with neither --state nor --evidence.
@@ -95,6 +96,7 @@ func TestShorterSourceIsBehindTheMemory(t *testing.T) {
 	keys := apitest.New(t)
 	u := newPlainUser(t)
 	u.founded = pastWorld(t, func(g *ledger.Genesis) { g.Nodes[0].TLSKeySHA256 = keys.Genesis.Nodes[0].TLSKeySHA256 })
+	u.founded.Dealer = u.founded.Admit(u.founded.Founders[0], custodyv1.Role_ROLE_RETAILER)
 	u.genesis = u.write(u.founded.File)
 	early := u.founded.Grown(1, time.Minute)
 	late := early.Grown(3, time.Minute)

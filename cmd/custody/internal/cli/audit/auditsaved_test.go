@@ -25,7 +25,7 @@ func (w world) auditWith(state string, code int, more ...string) auditor.Result 
 	args := append([]string{"audit", "--genesis", w.genesis, "--dir", w.Exported(), "--state", state, "-o", "json"}, more...)
 	ctx, stop := context.WithTimeout(w.T.Context(), time.Minute) // ends a watch that finds nothing
 	defer stop()
-	got, stderr := commandLine(ctx, t, &out, args...)
+	got, stderr := commandLine(ctx, w.T, &out, args...)
 	var result auditor.Result
 	if err := json.Unmarshal(out.Bytes(), &result); err != nil || got != code {
 		w.T.Fatalf("exit code %d, want %d; %v\n%s%s", got, code, err, &out, stderr)
@@ -80,7 +80,7 @@ func TestSavedCheckpointConvicts(t *testing.T) {
 					t.Fatalf("%s, %s: %+v, evidence %q", left, name, source.Finding, source.Evidence)
 				}
 				if c.proven {
-					demands(t, late.run(cli.ExitDone, "verify", source.Evidence), "convicted")
+					demands(t, late.run(cli.ExitDone, "verify", source.Evidence), "has to explain node")
 				}
 			}
 		}
