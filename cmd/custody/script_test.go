@@ -76,7 +76,8 @@ func TestScripts(t *testing.T) {
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", programs+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("CUSTODY_PASSPHRASE_FILE", filepath.Join(env.WorkDir, "passphrase"))
-			env.Setenv("GOGC", "400") // most commands end before they would need a collection
+			env.Setenv("HOME", filepath.Join(env.WorkDir, "user")) // audits keep a checkpoint in the settings folder
+			env.Setenv("GOGC", "400")                              // most commands end before they would need a collection
 			env.Setenv("PROGRAMS", programs)
 			env.Setenv("STOCK", dir)
 			env.Setenv("POLICIES", filepath.Join(dir, "..", "..", "..", "deploy", "policies"))
