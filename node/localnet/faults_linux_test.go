@@ -124,6 +124,7 @@ func TestDamagedJournalWhileANodeIsDown(t *testing.T) {
 	n := start(t, nil)
 	damaged, down := n.leader(), n.followers()[0]
 	down.Kill()
+	n.neverWait(damaged) // a start opens the journal only after its wait
 	event := n.newStone()
 	_, err := n.client.Append(n.ctx, event)
 	n.must(err)
@@ -143,7 +144,6 @@ func TestDamagedJournalWhileANodeIsDown(t *testing.T) {
 	}
 	_, err = damaged.Custodyd(n.ctx, "rejoin", "--keep-ledger", "--config", damaged.ConfigPath())
 	n.must(err)
-	n.neverWait(damaged)
 	n.must(damaged.Start())
 	n.waitForLog(damaged, "bring back any that are down")
 	n.must(n.Start(n.ctx))

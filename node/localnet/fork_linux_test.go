@@ -20,7 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/replica"
 )
 
-// A machine image forks a ledger whose nodes do not wait for their peers. Every node must learn of that, and the
+// A machine image forks a ledger whose operators end the wait for a peer. Every node must learn of that, and the
 // runbook's "Two final histories" must lead back to the history that was final first, whichever is longer.
 func TestForkStopsEveryNodeAndIsSettled(t *testing.T) {
 	suitetest.NeedLong(t)
@@ -114,7 +114,8 @@ func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 		if stop, err := datadir.ReadStop(node.DataDir()); !stop.IsFork() {
 			t.Errorf("%s has no marker: %+v, %v", node.Member.Node, stop, err)
 		}
-		files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*"))
+		// A node that refuses to sign a mixture of both histories also keeps its unsigned head, in a text file.
+		files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*.json"))
 		if len(files) == 0 {
 			t.Errorf("%s has no evidence", node.Member.Node)
 		}
