@@ -161,6 +161,9 @@ func (s *Cosigner) Contradicted(own checkpoint.Checkpoint, raw []byte) bool {
 			kept = true
 		}
 	}
+	if !kept { // a node that has just started signs no head that lacks its peers' heads
+		s.keepFork(note)
+	}
 	return kept
 }
 

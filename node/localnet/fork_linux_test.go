@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -115,7 +116,8 @@ func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 			t.Errorf("%s has no marker: %+v, %v", node.Member.Node, stop, err)
 		}
 		// A node that refuses to sign a mixture of both histories also keeps its unsigned head, in a text file.
-		files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*.json"))
+		files, _ := filepath.Glob(filepath.Join(node.DataDir(), "evidence", "*"))
+		files = slices.DeleteFunc(files, func(file string) bool { return filepath.Ext(file) == ".txt" })
 		if len(files) == 0 {
 			t.Errorf("%s has no evidence", node.Member.Node)
 		}
