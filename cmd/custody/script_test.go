@@ -24,9 +24,12 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodekey"
+	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 // The scripts run the programs as people do, against custodyd processes.
@@ -40,6 +43,7 @@ import (
 //	                           one: a single node; rules3, rules4: on that rules version;
 //	                           closed: with local_reads: false, so that every caller
 //	                           sees its own trade only; confidential: closed, rules4 and confidential trade
+//	foundonrules1 DIR          writes genesis.json on rules version 1, for the node with that identity folder
 //	stopnetwork                ends the nodes as an operator does
 //	killnode NUMBER            ends one node without warning
 //	startnetwork [NUMBER...]   starts them again; waits until they are ready, unless some are named
@@ -89,6 +93,7 @@ func TestScripts(t *testing.T) {
 			"custody": scriptCustody, "fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
 			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn, "killnode": scriptKillNode,
+			"foundonrules1": scriptFoundOnRules1,
 		},
 	})
 }
@@ -169,6 +174,19 @@ func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 		path := ts.MkAbs(fmt.Sprintf("guild%d.key", i+1))
 		ts.Check(keyfile.Create(path, key, []byte(testPassphrase), keyfile.Options{WorkFactor: 4}))
 	}
+}
+
+// scriptFoundOnRules1 does what custodyd refuses. A part for rules version 1 has no recovery key.
+func scriptFoundOnRules1(ts *testscript.TestScript, _ bool, args []string) {
+	path := ts.MkAbs(filepath.Join(args[0], nodekey.PartFile))
+	part, err := identity.ReadPart(path)
+	ts.Check(err)
+	part.Association.RecoveryKey, part.RulesVersion = "", 0
+	ts.Check(os.WriteFile(path, sure(json.Marshal(part)), 0o600))
+	ts.Check(os.Remove(paperkey.FindSheet(filepath.Dir(path))))
+	genesis, err := identity.NewGenesis("pilot.example.org/trade", time.Now(), 0, []identity.Part{part})
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs("genesis.json"), genesis, 0o600))
 }
 
 // scriptStopNetwork stops all nodes, or the one of the given number.
