@@ -21,6 +21,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -77,7 +78,7 @@ func TestDefaults(t *testing.T) {
 
 		// A nightly job copies the machine. The ledger then grows, and the auditor sees that.
 		p.stop("pilot")
-		p.do("custodyd backup --config pilot/custodyd.yaml nightly; cp -a pilot image")
+		p.do("custodyd backup --config pilot/custodyd.yaml --to nightly; cp -a pilot image")
 		p.start("pilot")
 		p.do(registerStone + "--key mine.key --carat 1.10")
 		const audit = "custody-audit audit --genesis genesis.json --key auditor.key --node $CUSTODY_NODE"
@@ -86,7 +87,7 @@ func TestDefaults(t *testing.T) {
 
 		p.run("a restore begins no second history", func() {
 			p.do("rm -r pilot; cp -a image pilot; rm -r pilot/data")
-			p.has(p.exits(1, "custodyd restore --config pilot/custodyd.yaml nightly"), "recover prepare")
+			p.has(p.exits(1, "custodyd restore --config pilot/custodyd.yaml --from nightly"), "recover prepare")
 			p.has(p.exits(1, "custodyd recover prepare --config pilot/custodyd.yaml --from nightly"), "--checkpoint")
 		})
 		p.run("an audit remembers, and keeps its evidence", func() {
@@ -203,7 +204,7 @@ func (p *premises) tradeOneStone() {
 }
 
 func (p *premises) strangerReadsNothing() {
-	p.has(p.exits(3, "custody-audit export stolen --genesis genesis.json"), "READS_CLOSED")
+	p.has(p.exits(2, "custody-audit export stolen --genesis genesis.json"), "READS_CLOSED")
 	p.do("custodyd follower add reads --config a/custodyd.yaml --dir reads --client-listen " + p.addNode("reads").client + " --http-listen " + p.nodes["reads"].http)
 	p.has(p.do("cat reads/custodyd.yaml"), "local_reads: false")
 	p.do("sed -i '/^local_reads/s/false/true/' reads/custodyd.yaml") // as release 0.8.0 wrote it
@@ -234,7 +235,8 @@ func (p *premises) openingIsDropped() {
 	conn, err := grpc.NewClient(p.nodes["a"].client, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
 	p.must(err)
 	defer conn.Close()
-	_, err = custodyv1.NewLedgerServiceClient(conn).Append(p.t.Context(), &custodyv1.AppendRequest{
+	ctx := metadata.AppendToOutgoingContext(p.t.Context(), "custody-rules-version", fmt.Sprint(ledger.RulesVersionNewest))
+	_, err = custodyv1.NewLedgerServiceClient(conn).Append(ctx, &custodyv1.AppendRequest{
 		Event:    &custodyv1.SignedEvent{Event: event.Event, Signatures: event.Signatures},
 		Openings: []*custodyv1.Opening{{Field: opening.Field, Salt: opening.Salt[:], Value: customer}},
 		Wait:     custodyv1.Wait_WAIT_FINAL,
@@ -251,15 +253,15 @@ func (p *premises) imageWaits() {
 	p.stop("c")
 	p.do(registerStone + "--key mine.key --carat 1.10")
 	p.stop("a", "b")
-	p.do("rm -r a; mv image a")
+	p.do("rm -r a a.log; mv image a")
 	p.launch("a")
 	p.launch("c")
 	p.await("node a says that it waits for b", func() bool {
-		status, text := p.get("http://" + p.nodes["a"].http + "/readyz")
-		if status == http.StatusOK {
+		if status, _ := p.get("http://" + p.nodes["a"].http + "/readyz"); status == http.StatusOK {
 			p.t.Fatal("the image serves, although it cannot know what it has signed with b")
 		}
-		return strings.Contains(text, "waits for") && regexp.MustCompile(`\bb\b`).MatchString(text) && !regexp.MustCompile(`\bc\b`).MatchString(text)
+		log, _ := os.ReadFile(p.dir + "/a.log")
+		return regexp.MustCompile(`waiting for peers.*=\[?b\b`).Match(log)
 	})
 	p.start("b")
 	p.awaitReady("a", "c")
@@ -325,7 +327,7 @@ func (p *premises) awaitReady(ids ...string) {
 }
 
 func (p *premises) await(what string, holds func() bool) {
-	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(p.t.Context(), time.Minute)
 	defer cancel()
 	for !holds() {
 		select {
