@@ -76,8 +76,8 @@ func (n *Net) listAuditor(node *Node) error {
 	return os.WriteFile(filepath.Join(node.Dir(), "readers.yaml"), list, 0o600)
 }
 
-// auditorLogin is the login of the clients that a Net makes. It is nil without Options.Auditor.
-func (n *Net) auditorLogin(context.Context) (*tls.Certificate, error) {
+// AuditorLogin is the login of the clients that a Net makes. It is nil without Options.Auditor.
+func (n *Net) AuditorLogin(context.Context) (*tls.Certificate, error) {
 	if n.options.Auditor == nil {
 		return nil, nil
 	}

@@ -262,7 +262,7 @@ func (n *Net) LedgerID() ledger.LedgerID { return n.id }
 
 // NewClient makes a client for loads: it may talk to every node, begins with the one
 // at a position and writes to the leader. The caller closes it.
-func (n *Net) NewClient(first int) (*client.Client, error) { return n.newClient(first, n.auditorLogin) }
+func (n *Net) NewClient(first int) (*client.Client, error) { return n.newClient(first, n.AuditorLogin) }
 
 // NewClientAs is NewClient with a login, which may be nil.
 func (n *Net) NewClientAs(first int, login *tls.Certificate) (*client.Client, error) {

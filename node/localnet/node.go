@@ -212,7 +212,7 @@ func (n *Node) Client() (*client.Client, error) {
 		Genesis:   n.net.genesis,
 		Addresses: []string{n.Member.Node + "=" + n.ClientAddress},
 		UserAgent: userAgent,
-		Login:     n.net.auditorLogin,
+		Login:     n.net.AuditorLogin,
 	})
 	n.client = c
 	return c, err

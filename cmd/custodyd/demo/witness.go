@@ -95,7 +95,7 @@ func (p *play) audits(ctx context.Context, status int, arguments ...string) *sto
 // secondHistory has the leader ask the witness to cosign another root for the entries of a witnessed receipt.
 func (p *play) secondHistory(ctx context.Context, act *story.Act) {
 	// 1. A dealer who demands the witness gets a receipt for the ledger's last entry.
-	dealer := must(client.New(client.Config{Genesis: p.net.Genesis(), Witnesses: []checkpoint.Key{p.witness.key}}))
+	dealer := must(client.New(client.Config{Genesis: p.net.Genesis(), Login: p.net.AuditorLogin, Witnesses: []checkpoint.Key{p.witness.key}}))
 	defer dealer.Close()
 	last := slices.MaxFunc(slices.Collect(maps.Values(p.acknowledged)), func(a, b ledger.Receipt) int { return cmp.Compare(a.Index, b.Index) })
 	receipt := must(dealer.ReceiptState(ctx, client.ReceiptQuery{Event: last.Event, WaitFinal: true}))
