@@ -403,7 +403,7 @@ func TestAloneAsksForAnotherDrive(t *testing.T) {
 	}
 
 	// A forgotten name also leaves the backups from before the choice.
-	c.run("book", "forget", "Customer A", "--delete-backups")
+	c.run("book", "forget", "Customer A", "--delete-backups", "--yes")
 	if left := sure(os.ReadDir(c.path("backups"))); len(left) > 0 {
 		t.Errorf("the default folder still has %v", left)
 	}

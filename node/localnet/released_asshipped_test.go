@@ -17,7 +17,7 @@ func releasedAsShipped(t *testing.T, commit string) {
 	r.again("file")
 	for name, code := range map[string]datadir.StopCode{"old-copy.txt": datadir.StopOldCopy, "fork.txt": datadir.StopForked} {
 		folder := t.TempDir()
-		if err := os.Rename(r.path("markers/"+name), filepath.Join(folder, datadir.StopFile)); err != nil {
+		if err := os.WriteFile(filepath.Join(folder, datadir.StopFile), []byte(r.read("markers/"+name)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if stop, err := datadir.ReadStop(folder); err != nil || stop.Code != code || strings.Contains(stop.Text, "code: ") {
