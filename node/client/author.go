@@ -13,7 +13,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// AuthorConfig configures an [Author]. Every field except NotAfter is required.
+// AuthorConfig configures an [Author]. Every field except NotAfter and Check is required.
 type AuthorConfig struct {
 	Ledger ledger.LedgerID
 	Party  ledger.PartyID
@@ -23,11 +23,13 @@ type AuthorConfig struct {
 	// NotAfter is for how long after its signing an event can still be recorded. Zero means
 	// [ledger.NotAfterDefault], and the limit is [ledger.NotAfterMax].
 	NotAfter time.Duration
+	// Check, if set, sees each event before the event is signed, and prevents the signature by returning an error.
+	Check func(*custodyv1.Event) error
 }
 
 // Author builds the events of one party, and signs them with one of the party's keys. Its methods send nothing:
 // pass the event to [Client.Append] or [Dealer.Record]. An Author does not know the ledger's state, so a node may
-// still refuse the event. It is safe for concurrent use if Now and Random are.
+// still refuse the event. It is safe for concurrent use if Now, Random and Check are.
 //
 // Each call makes a new event with a new id, even from the same arguments. To retry a write, send the same signed
 // event again instead of building another.
@@ -292,6 +294,11 @@ func (a *Author) sign(event *custodyv1.Event, private []ledger.Opening) (ledger.
 // Set only the Body of event; Draft fills in the other fields in place. The parameter others lists any further keys
 // that must sign, which they do with [ledger.Draft.Sign]. [ledger.Draft.Signed] then returns the event to send.
 func (a *Author) Draft(event *custodyv1.Event, private []ledger.Opening, others ...sign.PublicKey) (*ledger.Draft, error) {
+	if a.config.Check != nil {
+		if err := a.config.Check(event); err != nil {
+			return nil, err
+		}
+	}
 	frame := frame{Ledger: a.config.Ledger, Party: a.config.Party, Now: a.config.Now(), NotAfter: a.config.NotAfter, Random: a.config.Random, Group: a.group}
 	if err := frame.fill(event, private); err != nil {
 		return nil, err

@@ -27,6 +27,7 @@ var dealerAdvice = advice{
 	planning.ItemChanged:   "Run the command again if you still want this.",
 	outbox.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",
 
+	business.NotDiscreet:    "Use 'custody register --discreet' for new goods, or say --public to let every node read this.",
 	business.UnknownItem:    "'custody list' shows your stock, and 'custody find' searches it.",
 	business.UnknownLine:    "; 'custody' shows the inbox",
 	business.MistypedItem:   "'custody list --ids' shows item ids.",

@@ -29,6 +29,7 @@ func (a *App) globalFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&a.Output, "output", "o", "text", "text or json")
 	flags.BoolVar(&a.IDs, "ids", false, "show ids in full instead of names")
 	flags.BoolVar(&a.Discreet, "discreet", false, "for remarkable goods: seal their description, and use your separate party id; see 'custody help discretion'")
+	flags.BoolVar(&a.Public, "public", false, "with --discreet: go on, though every node can read what this says of the goods")
 	flags.DurationVar(&a.Timeout, "timeout", client.PatienceDefault, "how long to go on trying when nodes do not answer")
 }
 

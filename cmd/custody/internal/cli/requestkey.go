@@ -30,7 +30,7 @@ func (a *App) RequestKey(id string) (planning.RequestKey, error) {
 	again.SetNormalizeFunc(flags.GetNormalizeFunc())
 	again.AddFlagSet(flags)
 	err := again.ParseAll(a.args, func(f *pflag.Flag, value string) error {
-		global := a.running.InheritedFlags().Lookup(f.Name) != nil && f.Name != "discreet"
+		global := a.running.InheritedFlags().Lookup(f.Name) != nil && f.Name != "discreet" && f.Name != "public"
 		if !global && !slices.Contains([]string{"request-id", "yes", "strict", "dry-run", "wait", "queue"}, f.Name) {
 			values[f.Name] = append(values[f.Name], "--"+f.Name+"="+value)
 		}

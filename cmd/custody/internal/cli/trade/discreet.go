@@ -2,7 +2,6 @@ package trade
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -28,6 +27,9 @@ func Discretion() *cobra.Command {
   custody disclose ITEM FILE --field description --discreet
   custody receive 1 --disclosure FILE    your partner reads the description
 
+Only a registration can seal. With --discreet, no command, app or web API signs other new
+grades, measurements, report numbers or documents, unless you add --public or agree in the app.
+
 Rivals' nodes still see material, species, weight, origin and treatments; the association,
 role and country of the party id; and when the goods go to which party id. A rare weight
 can give a stone away. Goods that pass between your two ids link them, and so can your
@@ -47,17 +49,4 @@ func explainDiscretion(a *cli.App, action *planning.Plan) {
   %s, with its association and country
   when the goods move, and to which party id
 %s`, action.Exposed, who, lostByDiscretion)
-}
-
-// Public guards a command that cannot seal what it says of goods, if it uses one of the flags or none is named.
-func Public(a *cli.App, cmd *cobra.Command, flags ...string) *cobra.Command {
-	run := cmd.RunE
-	public := cmd.Flags().Bool("public", false, "with --discreet: go on, though every node can read what this says of the goods")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if a.Discreet && !*public && (flags == nil || slices.ContainsFunc(flags, cmd.Flags().Changed)) {
-			return fmt.Errorf("'%s' cannot seal descriptions or report numbers; use 'custody register --discreet', or say --public to let every node read them", cmd.CommandPath())
-		}
-		return run(cmd, args)
-	}
-	return cmd
 }

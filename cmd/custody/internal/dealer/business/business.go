@@ -57,9 +57,10 @@ type Business struct {
 	// PublicKey needs no passphrase. It returns the zero key if there is no key file.
 	PublicKey func() sign.PublicKey
 
-	subject ledger.PartyID // see As
-	written atomic.Int64   // see TakeWritten
-	synced  atomic.Uint64  // see Synced; it is ahead of the book's while no entry concerns the business
+	discreet func() bool    // see IsDiscreet; nil without an account
+	subject  ledger.PartyID // see As
+	written  atomic.Int64   // see TakeWritten
+	synced   atomic.Uint64  // see Synced; it is ahead of the book's while no entry concerns the business
 }
 
 // New returns the business that owns a book.
@@ -101,6 +102,7 @@ func Open(a *account.Account) (*Business, error) {
 
 // useKeyOf sets the functions that open an account's key on demand.
 func (s *Business) useKeyOf(a *account.Account, c *client.Client) {
+	s.discreet = func() bool { return a.Discreet && !a.Public }
 	s.Signer = func() (Signer, error) {
 		if s.DryRun {
 			return Signer{}, ErrDryRun
@@ -108,7 +110,7 @@ func (s *Business) useKeyOf(a *account.Account, c *client.Client) {
 		if err := s.OwnBackup.Check(); err != nil {
 			return Signer{}, err
 		}
-		session, err := a.SessionWith(c)
+		session, err := a.GuardedSession(c, s.Guard())
 		if err != nil {
 			return Signer{}, err
 		}

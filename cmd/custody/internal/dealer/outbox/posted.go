@@ -115,7 +115,7 @@ func (s *Drafts) postPlan(
 ) (_ *Posting, err error) {
 	signer.Author, err = client.NewAuthor(client.AuthorConfig{
 		Ledger: s.core.Client.LedgerID(), Party: s.core.Book.Party, Key: signer.Key,
-		Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
+		Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime, Check: s.core.Guard(),
 	})
 	if err != nil {
 		return nil, err

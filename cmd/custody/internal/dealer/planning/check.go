@@ -213,7 +213,7 @@ func checkEvents(s *Planner, plans []*Plan) error {
 		return err
 	}
 	author, err := client.NewAuthor(client.AuthorConfig{
-		Ledger: s.Client.LedgerID(), Party: s.Book.Party, Key: key, Now: s.Now, Random: rand.Reader,
+		Ledger: s.Client.LedgerID(), Party: s.Book.Party, Key: key, Now: s.Now, Random: rand.Reader, Check: s.Guard(),
 	})
 	if err != nil {
 		return err

@@ -66,7 +66,8 @@ type Account struct {
 	PassphrasePath string
 	PartyText      string // overrides the party of the key
 	Timeout        time.Duration
-	Discreet       bool // choose the business's separate party
+	Discreet       bool // choose the business's separate party, and keep the details of goods off the ledger
+	Public         bool // publish those details although Discreet is set
 	ToLeader       bool
 
 	unchosen    error  // why no profile was chosen, if there are some

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/version"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var userAgent = "custody/" + version.Release()
@@ -160,7 +161,10 @@ func (a *Account) Session() (*Session, error) {
 }
 
 // SessionWith is like Session for a client that exists.
-func (a *Account) SessionWith(c *client.Client) (*Session, error) {
+func (a *Account) SessionWith(c *client.Client) (*Session, error) { return a.GuardedSession(c, nil) }
+
+// GuardedSession is like SessionWith, with an author that signs only the events that pass a check.
+func (a *Account) GuardedSession(c *client.Client, check func(*custodyv1.Event) error) (*Session, error) {
 	key, err := a.OpenKey()
 	if err != nil {
 		return nil, err
@@ -175,6 +179,7 @@ func (a *Account) SessionWith(c *client.Client) (*Session, error) {
 	}
 	author, err := client.NewAuthor(client.AuthorConfig{
 		Ledger: c.LedgerID(), Party: party, Key: key.Private, Now: a.Now, Random: a.Random, NotAfter: NotAfter(c),
+		Check: check,
 	})
 	return &Session{Client: c, Author: author, Key: key}, err
 }

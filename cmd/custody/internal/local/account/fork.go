@@ -11,7 +11,7 @@ func (a *Account) Fork(prompt keyfile.Prompt) *Account {
 		Now: a.Now, Random: a.Random, Env: a.Env, Prompt: prompt, AgentCommand: a.AgentCommand, OnWarning: a.OnWarning,
 		Profile: a.Profile, ProfileName: a.ProfileName, GenesisPath: a.GenesisPath, Nodes: a.Nodes,
 		KeyPath: a.KeyPath, PassphrasePath: a.PassphrasePath, PartyText: a.PartyText,
-		Timeout: a.Timeout, Discreet: a.Discreet, ToLeader: a.ToLeader, Holder: a.Holder,
+		Timeout: a.Timeout, Discreet: a.Discreet, Public: a.Public, ToLeader: a.ToLeader, Holder: a.Holder,
 		file: a.file, filePath: a.filePath, fileIsSSH: a.fileIsSSH, Lifetime: a.Lifetime, stored: a.stored,
 	}
 }

@@ -277,7 +277,7 @@ func (s *Service) prepare(ctx context.Context, x *itemFix) error {
 	if err := s.warnOfStolenNumbers(ctx, x.record, x.signed.OutsideIds, false); err != nil {
 		return err
 	}
-	if x.sealed { // a lookup would tell the node a sealed number
+	if x.sealed || s.core.IsDiscreet() { // a lookup would tell the node a sealed number
 		return nil
 	}
 	x.Duplicates, err = s.core.Records.Duplicates(ctx, x.Item, newNumbers(x.public, x.signed))

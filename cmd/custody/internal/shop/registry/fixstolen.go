@@ -50,6 +50,9 @@ func (s *Service) warnOfStolenNumbers(ctx context.Context, r *record, wanted []*
 
 // warnOfGainedNumbers asks a node about each wanted number that the item does not have yet.
 func (s *Service) warnOfGainedNumbers(ctx context.Context, r *record, present, wanted []*custodyv1.OutsideId) error {
+	if s.core.IsDiscreet() { // the question would tell the node a number that will not be signed
+		return nil
+	}
 	for i, number := range wanted {
 		if hasNumber(present, number) || hasNumber(wanted[:i], number) {
 			continue

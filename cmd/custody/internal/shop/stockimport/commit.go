@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -101,6 +102,9 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 	if err != nil {
 		return err
 	}
+	if err := s.rehearseGuard(i.Plan); err != nil {
+		return err
+	}
 	if err := s.warnOfVoided(i); err != nil {
 		return err
 	}
@@ -109,6 +113,21 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 		return err
 	}
 	return s.warnOfBadNews(i, watch)
+}
+
+// rehearseGuard returns the refusal that signing a new row would meet. An import streams, so without a rehearsal it
+// would record the rows before that row, and would already have asked a node about the report numbers.
+func (s *Service) rehearseGuard(plan *Plan) error {
+	if !s.core.IsDiscreet() {
+		return nil
+	}
+	check := s.core.Guard()
+	for row := range plan.NewRows {
+		if err := check(ledger.EventOf(row.Register)); err != nil {
+			return fmt.Errorf("%s: %w", row.Place, err)
+		}
+	}
+	return nil
 }
 
 // syncOpenOffers learns of the parts that members have just accepted. Refresh would only see that their lots are smaller.

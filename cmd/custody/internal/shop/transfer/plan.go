@@ -536,7 +536,7 @@ func (r *planner) checkNumbers(ctx context.Context, l *Line, goods *custodyv1.It
 			}
 		}
 	}
-	if r.shown { // a node answers only so many look-ups a day
+	if r.shown || r.core.IsDiscreet() { // a node answers only so many look-ups a day, and learns the number from each
 		return nil
 	}
 	duplicates, err := r.core.Records.Duplicates(ctx, ledger.ItemID{}, goods.OutsideIds)

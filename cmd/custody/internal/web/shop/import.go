@@ -26,11 +26,6 @@ type importResult struct {
 }
 
 func importList(t *task) error {
-	if t.Account.Discreet {
-		if err := t.confirm("Import the list all the same?", notSealed); err != nil {
-			return err
-		}
-	}
 	if taken, err := t.takeOriginFile("list"); taken {
 		return err
 	}

@@ -16,17 +16,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var (
-	permanent = business.Warning{Code: planning.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
-	notSealed = business.Warning{Code: planning.PartlyExposed, Message: "This cannot be kept discreet: its descriptions and numbers go on the ledger for all its readers."}
-)
+var permanent = business.Warning{Code: planning.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
 
 func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 	if len(t.Upload) == 0 {
 		return nil, fault.New(fault.Invalid, "file", "this file is empty; choose another file")
 	}
 	sum := sha256.Sum256(t.Upload)
-	plan, err := t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{
+	return t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{
 		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
 		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
@@ -38,8 +35,4 @@ func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 		Drawn:         site.Parsed(t, "drawn", typedgoods.Portion),
 		TreatmentText: strings.TrimSpace(t.Values["treatments"]),
 	})
-	if err == nil && t.Account.Discreet {
-		plan.Warnings = append(plan.Warnings, notSealed)
-	}
-	return plan, err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -54,6 +55,19 @@ func (t *task) perform() error {
 			t.Undoable = action.ID
 		}
 	}()
+	err := t.runForm()
+	if fault.CodeOf(err) != business.NotDiscreet {
+		return err
+	}
+	exposure := business.Warning{Code: business.NotDiscreet, Message: site.Sentence(err.Error())}
+	if err := t.confirm("Publish it all the same?", exposure); err != nil {
+		return err
+	}
+	t.Account.Public = true // the account ends with this task
+	return t.runForm()
+}
+
+func (t *task) runForm() error {
 	if t.form.plan != nil {
 		return t.commit()
 	}
