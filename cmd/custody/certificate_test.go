@@ -30,7 +30,7 @@ func TestSoldPiece(t *testing.T) {
 		return result[name].(string)
 	}
 	item := field("item", "take-in --carat 1 --nature natural --stock S-1")
-	field("item", "attest S-1 --kind invoice --file passphrase --issuer Wholesaler --number INV5501 --claims mass")
+	field("item", "attest S-1 --kind invoice --file passphrase --issuer Wholesaler --number INV5501 --claims mass --publish")
 	d.types("sell", "S-1", "--yes")
 
 	var link string

@@ -42,9 +42,10 @@ issued it. Each kind of document supports only certain claims: a grading report 
 identity, never origin. For goods of another owner, name their proof file as the item.
 
 Issuer and number are recorded in clear, for good. Those of an invoice, warranty or other
-commercial document would tell every association and later owner who supplied you. From
-rules version 3 on they stay in your private book instead, unless you say --publish or
---quantity. The document then counts only as stated; 'custody disclose' can show them.
+commercial document would tell every association and later owner who supplied you, so they
+stay in your private book unless you say --publish. The document then counts only as stated;
+'custody disclose' can show them. A supplier's document with --quantity needs --publish.
+Before rules version 3, only your book keeps a supplier's document that you do not publish.
 
 Rules version 3 also takes a document about one --line of a piece, a supplier-declaration,
 and a finding that contradicts the record. One about a set stone is filed on its piece.

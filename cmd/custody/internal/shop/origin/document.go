@@ -54,8 +54,8 @@ type Document struct {
 	Treatments      *custodyv1.Treatments
 	TreatmentText   string // in place of Treatments, as typedgoods.TreatmentsOf reads it
 
-	// Publish records the issuer and number of a commercial document in clear. Before rules version 3,
-	// and with a Quantity, they always are.
+	// Publish records the issuer and number of a commercial document in clear. Without it, a supplier's
+	// document can have no Quantity, and stays in the book before rules version 3.
 	Publish bool
 
 	// The fields below need rules version 3.
@@ -275,19 +275,11 @@ func (s *Documents) describeDocument(p *planning.Plan, d Document, body *custody
 	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER) {
 		p.Note("Issuer and number stay in your private book, so it counts only as stated.")
 	}
-	if published := words.Join(", ", body.Issuer, body.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
-		remedy := "leave out this document"
-		switch {
-		case d.Quantity != nil:
-		case d.Publish:
-			remedy = "do not ask to publish it"
-		default:
-			remedy += " until the associations have voted for rules version 3"
-		}
+	if published := words.Join(", ", body.Issuer, body.Number); vocabulary.IsCommercial(d.Kind) && body.Issuer != "" {
 		readers := s.core.Reader().Choose(
-			"Every association, every later owner and whoever downloads the record behind a QR code", "Whoever gets a proof")
+			"Every association and whoever gets the history of the goods", "Whoever gets a proof")
 		p.Warn(business.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
-			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, %s.", published, readers, remedy)})
+			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, do not ask to publish it.", published, readers)})
 	}
 }
 

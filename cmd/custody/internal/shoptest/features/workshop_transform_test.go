@@ -67,7 +67,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	invoice := origin.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
+	invoice := origin.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems", Publish: true}
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*planning.Plan{
 		origin.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),

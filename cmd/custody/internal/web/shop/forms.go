@@ -128,6 +128,7 @@ var forms = []*form{
 			{Name: "countries", Label: "Mining countries that it names, or where farmed or grown", Example: "Botswana/Canada, or grown in India", Wide: true},
 			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment that it names", Example: "heated"},
 			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
+			{Name: "publish", Label: "Publish the issuer and number of an invoice", Choices: []string{"false", "true"}, Wide: true},
 		}},
 
 	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,

@@ -26,7 +26,8 @@ func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{
 		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
-		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
+		Publish: t.Values["publish"] == "true",
+		Issuer:  t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
 		Countries: t.Values["countries"], Producer: t.Values["producer"],
 		Kind:          site.Parsed(t, "kind", words.Parse[custodyv1.DocumentKind]),
 		IssuedMs:      site.Parsed(t, "issued", parse.DayStart),
