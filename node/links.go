@@ -5,12 +5,11 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/web"
 )
 
 // answerLink is [web.Links].
-func (n *Node) answerLink(ctx context.Context, link ledger.ShareLink, version uint8) (*access.Shared, error) {
+func (n *Node) answerLink(ctx context.Context, link ledger.ShareLink, version uint8) ([]byte, error) {
 	if host := n.memberSite(); host != "" {
 		return nil, web.Moved(host)
 	}

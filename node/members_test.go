@@ -225,7 +225,7 @@ func TestMembersComeAndGo(t *testing.T) {
 func (c *cluster) awaitRedirect(former, to *member) {
 	token, err := (&ledger.ShareLink{Item: ledger.ItemID{1}, Expires: 1}).Sign(c.id, newKey(c.tb))
 	must(c.tb, err)
-	path := ledger.ShareLinkPath + token + ".custody"
+	path := ledger.ShareLinkPath + token + ".summary"
 	location := func(m *member) string {
 		response := httptest.NewRecorder()
 		pages := web.Handler(web.Config{Links: m.running.answerLink, Logger: m.running.logger})

@@ -174,7 +174,7 @@ func (l *busyLedger) countWitnessed(name string, tries, enough int, flags ...str
 func TestDeclarationIsWitnessed(t *testing.T) {
 	suitetest.NeedLong(t)
 	l := newBusyLedger(t, programtest.Path(t, "custodyd"), 510, 40)
-	if l.countWitnessed("summaries", 5, 1, "--for", "US") == 0 || l.countWitnessed("bundles", 5, 1) == 0 {
+	if l.countWitnessed("summaries", 5, 1, "--for", "US") == 0 || l.countWitnessed("whole-stock", 5, 1) == 0 {
 		t.Error("no declaration passes the witness's policy")
 	}
 	l.stopWitness()

@@ -54,27 +54,6 @@ func isUndo(body *custodyv1.Amend) bool {
 	return body.Revision.GetKind() == custodyv1.RevisionKind_REVISION_KIND_UNDO
 }
 
-// revisedSince reports whether the seller revised a sold piece, or an item in it, after the end of a history that
-// includes the sale. The history of an earlier owner ends before the sale, so that owner learns nothing.
-func revisedSince(l Ledger, piece rules.Item, end uint64) (bool, error) {
-	sale := piece.Owner().Outside
-	if sale == nil || end < sale.Since {
-		return false, nil
-	}
-	// Going backward, an undo is directly followed by its restatement, and the two cancel out.
-	undone := false
-	restated, err := advancedSince(l, piece, end, func(event *ledger.Event) bool {
-		body, ok := event.Body.(*custodyv1.Amend)
-		if !ok {
-			return false
-		}
-		stands := !undone && !isUndo(body)
-		undone = isUndo(body)
-		return stands
-	})
-	return restated || undone, err
-}
-
 // downgradedSince reports whether the seller downgraded a sold piece after an entry.
 func downgradedSince(l Ledger, piece rules.Item, since uint64) (bool, error) {
 	sale := piece.Owner().Outside

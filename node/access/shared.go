@@ -16,21 +16,11 @@ var ErrNotShared = errors.New("the link has expired or shows nothing")
 // ErrLateNews means that a summary of version 1 would hide late news.
 var ErrLateNews = errors.New("the goods have news that only a newer program shows")
 
-// Shared is what a share link shows.
-type Shared struct {
-	// Summary is the file of the signed summary; nil if no quorum signed it.
-	Summary []byte
-	Bundle  []byte   // nil for confidential goods, or if it is too large
-	Alerts  []string // see Alerts
-	// Advisories is the file of signed lists for the bundle; nil if no quorum signed them.
-	Advisories []byte
-}
-
 // Alerts lists which of "disputed", "held", "lost", "recalled" and "stolen" hold now for an item,
 // the piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
 // had one of their numbers first, and "claimed-first" if only later claims contest them. A dispute that associations
 // upheld after the caller's history ends, and that still counts, adds its ground: "upheld-title". Likewise, the
-// seller's downgrade of a sold piece adds "downgraded". Its revision adds "amended", but only for the seller itself.
+// seller's downgrade of a sold piece adds "downgraded".
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
 // time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
@@ -38,15 +28,7 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 	if sight.History == 0 {
 		return nil, nil
 	}
-	alerts, err := alertsOf(snapshot, item, sight)
-	if err != nil {
-		return nil, err
-	}
-	revised, err := revisedSince(snapshot, Outermost(snapshot, item), sight.History)
-	if revised {
-		alerts = slices.Insert(alerts, 0, "amended")
-	}
-	return alerts, err
+	return alertsOf(snapshot, item, sight)
 }
 
 // News is Alerts for a caller with a login. Whoever has the goods or is offered them gets them too, with every

@@ -3,15 +3,12 @@ package api
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/advisory"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
@@ -24,8 +21,6 @@ import (
 const (
 	// responseBytes is the size at which a streamed response is cut.
 	responseBytes = 256 << 10
-	// linkListsPatience is how long a share link waits for signed lists before it answers without.
-	linkListsPatience = 8 * time.Second
 )
 
 // AdvisorySigner gathers advisory lists that a quorum has signed.
@@ -179,40 +174,6 @@ func inResponses[M proto.Message](messages []M, send func([]M) error) error {
 		size += proto.Size(m)
 	}
 	return send(messages[from:])
-}
-
-// advisoriesBeside returns the file of signed lists for a bundle that this node made.
-func (s *ledgerService) advisoriesBeside(ctx context.Context, file []byte, size uint64) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, linkListsPatience)
-	defer cancel()
-	report, err := bundle.Verify(file, s.trust)
-	if err != nil {
-		return nil, err
-	}
-	var subjects []*custodyv1.AdvisorySubject
-	for _, item := range report.Items {
-		subjects = append(subjects, &custodyv1.AdvisorySubject{Item: item.ID[:], CutOff: item.LastIndex})
-	}
-	signed, err := s.config.AdvisorySigner.Advisories(ctx, max(size, report.Checkpoint.Size), subjects)
-	if err != nil {
-		return nil, err
-	}
-	lists := advisory.Lists{}
-	for _, stated := range signed.Lists {
-		list, err := contract.SignedAdvisories(report.Policy, stated)
-		if err != nil {
-			return nil, err
-		}
-		lists[list.Item] = list
-	}
-	beside, err := lists.Encode()
-	if err == nil {
-		_, err = advisory.Verify(beside, report)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return beside, nil
 }
 
 // ListAdvisories streams the items that have advisories. A piece stands for what is set in it.

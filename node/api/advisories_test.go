@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -88,12 +89,12 @@ func TestAdvisoriesReachEverybodyWhoHasTheGoods(t *testing.T) {
 		t.Fatal(err)
 	}
 	trust, _ := bundle.TrustGenesis(m.File)
-	verified, err := bundle.Verify(shared.Bundle, trust)
+	verified, err := signed.Verify(shared, trust)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if lists, err := advisory.Verify(shared.Advisories, verified); err != nil || len(lists) != 2 || !slices.Equal(lists[ring].Advisories, want) {
-		t.Errorf("the link: %+v, %v", lists, err)
+	if concerns := verified.Summaries[0].Body.Concerns; !concerns.Has(summary.DocumentForged) {
+		t.Errorf("the link has the concerns %v", concerns)
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
@@ -107,17 +106,17 @@ type wanted struct {
 	lost     map[ledger.ItemID]uint64
 	subjects []bundle.Subject // as of the request
 	reader   clearance
-	summary  *custodyv1.SummarySubject // of a link
 }
 
 // bundleItems gives what a request is about, as far as the caller may have it proven.
 func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetBundleRequest) (*wanted, error) {
 	w := &wanted{reader: clearance{caller: callerOf(ctx)}}
 	switch {
-	case request.Link != "" && len(request.Items)+len(request.Offer) > 0:
-		return nil, invalid(contract.ReasonInvalidArgument, "link", "name a link alone, without items or an offer")
 	case request.Link != "":
-		return s.linkedItems(ctx, request.Link)
+		return nil, &fault{
+			code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "link",
+			message: "a share link shows no entries; ask GetSummaries for its signed summary",
+		}
 	case len(request.Items) > 0 && len(request.Offer) > 0:
 		return nil, invalid(contract.ReasonInvalidArgument, "offer", "name items or an offer, not both")
 	case len(request.Items) == 0 && len(request.Offer) == 0:
@@ -179,11 +178,6 @@ func (w *wanted) add(ctx context.Context, snapshot *store.Snapshot, id ledger.It
 	if f := mayProve(sight); f != nil {
 		return f
 	}
-	return w.addSeen(snapshot, item, sight)
-}
-
-// addSeen is add for a sight that includes some history.
-func (w *wanted) addSeen(snapshot *store.Snapshot, item rules.Item, sight access.Sight) (err error) {
 	last := item.LastIndex
 	if sight.History < last {
 		if last, err = lastUpTo(snapshot, item, sight.History); err != nil {

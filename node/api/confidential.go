@@ -143,9 +143,7 @@ func (s *ledgerService) mayHaveReceipt(ctx context.Context, snapshot *store.Snap
 // clearance decides whether a reader may see every entry of a bundle.
 type clearance struct {
 	caller
-	sights map[ledger.ItemID]access.Sight // of the subjects
-	// link means that the reader has only a share link of the caller. It sees no offer of confidential trade.
-	link    bool
+	sights  map[ledger.ItemID]access.Sight // of the subjects
 	cleared map[uint64]bool
 }
 
@@ -188,8 +186,7 @@ func (c *clearance) check(ctx context.Context, snapshot *store.Snapshot, subject
 		if err := cmp.Or(err, unread, past.Err(), ctx.Err()); err != nil {
 			return err
 		}
-		_, offers := event.Body.(*custodyv1.Offer)
-		if !shown || c.link && (offers || event.Makes() > 0) {
+		if !shown {
 			return errConfidential
 		}
 		if c.cleared[at.Last] = true; len(c.cleared) > bundle.EntriesMax {

@@ -187,18 +187,18 @@ func TestWhatSurvivesTheVote(t *testing.T) {
 	for _, test := range []struct {
 		who, item string
 		bundle    ledger.Reason
-		link      int // status of the link's bundle
+		link      int // status of the link
 	}{
 		{"maker", "old part", "", 200}, {"maker", "parcel", "", 200}, {"maker", "rough", "", 200},
-		{"cutter", "stone", "", 200}, {"cutter", "set stone", "", 200}, {"cutter", "sibling", "", 403},
-		{"wholesaler", "stone", "", 403}, {"wholesaler", "parcel", "", 403}, {"wholesaler", "ring", "", 403},
-		{"wholesaler", "rough", "", 200}, {"wholesaler", "sibling", confidential, 403},
-		{"buyer", "own", "", 403}, {"buyer", "stone", confidential, 403}, {"buyer", "part", confidential, 403},
-		{"buyer", "parcel", client.ReasonNotFound, 404}, {"prospect", "set stone", confidential, 403},
+		{"cutter", "stone", "", 200}, {"cutter", "set stone", "", 200}, {"cutter", "sibling", "", 200},
+		{"wholesaler", "stone", "", 200}, {"wholesaler", "parcel", "", 200}, {"wholesaler", "ring", "", 200},
+		{"wholesaler", "rough", "", 200}, {"wholesaler", "sibling", confidential, 200},
+		{"buyer", "own", "", 200}, {"buyer", "stone", confidential, 200}, {"buyer", "part", confidential, 200},
+		{"buyer", "parcel", client.ReasonNotFound, 404}, {"prospect", "set stone", confidential, 200},
 	} {
 		_, _, err := c.client(test.who).Bundle(t.Context(), c.items[test.item])
 		token := c.link(test.who, c.items[test.item])
-		if status := c.get("/C/" + token + ".custody").Code; refusedFor(err) != test.bundle || status != test.link {
+		if status := c.get("/C/" + token).Code; refusedFor(err) != test.bundle || status != test.link {
 			t.Errorf("%v: bundle %v, link %d", test, err, status)
 		}
 		_, _, err = c.client("rival").LinkedSummary(t.Context(), token)

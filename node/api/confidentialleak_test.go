@@ -164,6 +164,11 @@ var embeddedFile = regexp.MustCompile(`data-\w+="([^"]+)"`)
 
 func (s *search) followLink(token string) {
 	s.ask(token)
+	s.download(token)
+}
+
+// download fetches everything that a site might serve for a link.
+func (s *search) download(token string) {
 	for _, extension := range []string{".custody", ".advisories", ".summary", ".summary?version=2", ".summary?version=3"} {
 		s.spy.heard.Write(s.get("/C/" + token + extension).Body.Bytes())
 	}

@@ -81,7 +81,7 @@ func (m *market) withdraw(name, by string, document ledger.EventID) ledger.Event
 	}}}).Event
 }
 
-// follow returns the last entry on goods that a link shows, or 0 if it shows nothing, and its alerts.
+// follow returns the cut-off of the summary that a link shows, or 0 if it shows nothing, and the codes of its concerns.
 func (m *market) follow(t *testing.T, name string, key sign.PrivateKey) (last uint64, alerts []string) {
 	t.Helper()
 	m.Record(m.Register(m.parties["rival"])) // so that there is something to make final
@@ -95,12 +95,16 @@ func (m *market) follow(t *testing.T, name string, key sign.PrivateKey) (last ui
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := bundle.Parse(shared.Bundle)
+	trust, _ := bundle.TrustGenesis(m.File)
+	verified, err := signed.Verify(shared, trust)
 	if err != nil {
 		t.Fatal(err)
 	}
-	entry, _ := ledger.DecodeEntry(b.Entries[len(b.Entries)-1].Bytes)
-	return entry.Index, shared.Alerts
+	shown := verified.Summaries[0]
+	for _, concern := range shown.Body.Concerns {
+		alerts = append(alerts, string(concern.Code))
+	}
+	return shown.CutOff, alerts
 }
 
 func TestLinksOutliveKeyAndMembership(t *testing.T) {
@@ -119,7 +123,7 @@ func TestLinksOutliveKeyAndMembership(t *testing.T) {
 			}
 			m.set("stone", "ring", "maker")
 			want := map[string]uint64{"ring": m.sell("ring", "maker"), "returned": m.sell("returned", "maker")}
-			want["stone"] = want["ring"] - 1
+			want["stone"] = want["ring"]
 			m.pass("traded", "maker", "buyer", sale)
 			m.sell("traded", "buyer")
 			back := &custodyv1.Reenter{Item: m.named("returned"), Identity: custodyv1.Identity_IDENTITY_STATED}

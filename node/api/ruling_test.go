@@ -19,11 +19,11 @@ func TestLinkTellsOfADisputeUpheldAfterTheSale(t *testing.T) {
 	}
 	body := &custodyv1.Dispute{Item: item[:], Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}
 	dispute := m.do("maker", &custodyv1.Event{Body: &custodyv1.Event_Dispute{Dispute: body}}).Event
-	want("open", "disputed")
+	want("open", "dispute-open")
 	m.Rule(item, dispute, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
-	want("upheld", "upheld-title")
+	want("upheld", "dispute-upheld")
 	m.pass("stone", "buyer", "last", sale)
-	want("sold on", "upheld-title")
+	want("sold on", "dispute-upheld")
 	key = m.KeyOf(m.parties["buyer"].Party()) // its record has the ruling
-	want("in the record")
+	want("in the record", "dispute-upheld")
 }

@@ -13,9 +13,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// AnswerLink gives what a share link shows, by the code that answers its signer's own
-// GetBundle. Its summary has at most the given version. The error is access.ErrNotShared or access.ErrLateNews, or says why the node cannot answer now.
-func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink, version uint8) (*access.Shared, error) {
+// AnswerLink returns what a share link shows: the file of a signed summary, of at most the given version. A link never
+// shows entries, because those name earlier owners. The error is access.ErrNotShared or access.ErrLateNews, or says why
+// the node cannot answer now.
+func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink, version uint8) ([]byte, error) {
 	if !s.service.isValid(link) {
 		return nil, access.ErrNotShared
 	}
@@ -23,59 +24,17 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink, version 
 	defer cancel()
 	defer context.AfterFunc(s.guard.stop, cancel)()
 
-	var w wanted
+	var subject *custodyv1.SummarySubject
 	var size uint64
-	var shared access.Shared
 	err := s.service.with(ctx, nil, func(snapshot *store.Snapshot) (err error) {
 		size = snapshot.Size()
-		shared.Alerts, err = s.service.addLinked(snapshot, link, &w)
+		subject, err = s.service.linkSubject(snapshot, link)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	err = s.service.proveLinked(ctx, &w, size, &shared)
-	if err != nil && !leavesSummary(err) {
-		return nil, err
-	}
-	if shared.Bundle != nil { // the page can do without a summary, and its headline then says what is missing
-		ctx, cancel = context.WithTimeout(ctx, linkListsPatience)
-		defer cancel()
-	}
-	if shared.Summary, err = s.service.summaryFile(ctx, w.summary, size, uint32(version)); err != nil && shared.Bundle != nil && err != access.ErrLateNews {
-		s.config.Logger.Debug("failed to get the summary for a share link", "error", err)
-		err = nil
-	}
-	return answer(&shared, err)
-}
-
-// leavesSummary reports whether a link still shows its summary after its bundle has failed with an error.
-func leavesSummary(err error) bool {
-	f, ok := errors.AsType[*fault](err)
-	if !ok {
-		return false
-	}
-	return f == errConfidential || f == errMadeAfterSale || f.reason == ledger.TooLarge
-}
-
-// proveLinked adds a link's bundle and its advisory lists.
-func (s *ledgerService) proveLinked(ctx context.Context, w *wanted, size uint64, shared *access.Shared) error {
-	err := s.with(ctx, stale, func(snapshot *store.Snapshot) error { return w.reader.check(ctx, snapshot, w.subjects) })
-	switch {
-	case err != nil:
-	case s.config.StatementSigner == nil:
-		shared.Bundle, err = s.proveLost(ctx, w.items, w)
-	default:
-		shared.Bundle, err = s.makeBundle(ctx, w)
-	}
-	if err != nil || s.config.Advisories == nil {
-		return err
-	}
-	// Without lists the page still shows the record, and says that it is not the whole story.
-	if shared.Advisories, err = s.advisoriesBeside(ctx, shared.Bundle, size); err != nil {
-		s.config.Logger.Debug("failed to get advisories for a share link", "error", err)
-	}
-	return nil
+	return s.service.summaryFile(ctx, subject, size, uint32(version))
 }
 
 func (s *ledgerService) isValid(link ledger.ShareLink) bool {
@@ -91,10 +50,14 @@ func (s *ledgerService) findLinked(ctx context.Context, request *custodyv1.FindC
 	}
 	err = s.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
 		response.ReadAt = s.readAt(snapshot)
-		alerts, err := s.addLinked(snapshot, link, &wanted{})
+		goods, err := s.linked(snapshot, link)
 		if errors.Is(err, access.ErrNotShared) {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
+		alerts, err := access.Alerts(snapshot, goods.item, goods.sight)
 		response.Claims = 1
 		response.Stolen = slices.Contains(alerts, "stolen") || slices.Contains(alerts, "stolen-number")
 		response.Lost = slices.Contains(alerts, "lost")
@@ -103,33 +66,27 @@ func (s *ledgerService) findLinked(ctx context.Context, request *custodyv1.FindC
 	return answer(response, err)
 }
 
-// linkedItems returns what GetBundle proves for the token of a link.
-func (s *ledgerService) linkedItems(ctx context.Context, token string) (*wanted, error) {
-	w := &wanted{}
-	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
-		if err := s.addToken(snapshot, token, w); err != nil {
-			return err
-		}
-		return w.reader.check(ctx, snapshot, w.subjects)
-	})
-	return answer(w, err)
-}
-
-// addToken is addLinked for a gRPC call.
-func (s *ledgerService) addToken(snapshot *store.Snapshot, token string, w *wanted) error {
+// tokenSubject is linkSubject for a gRPC call.
+func (s *ledgerService) tokenSubject(snapshot *store.Snapshot, token string) (*custodyv1.SummarySubject, error) {
 	link, err := ledger.ParseShareLink(token)
 	if err != nil || !s.isValid(link) {
-		return notFound("link", "link", snapshot)
+		return nil, notFound("link", "link", snapshot)
 	}
-	if _, err = s.addLinked(snapshot, link, w); errors.Is(err, access.ErrNotShared) {
-		return notFound("link", "link", snapshot)
+	subject, err := s.linkSubject(snapshot, link)
+	if errors.Is(err, access.ErrNotShared) {
+		return nil, notFound("link", "link", snapshot)
 	}
-	return err
+	return subject, err
 }
 
 // linkSubject returns what a link's summary is about. A former owner's link stays with the goods that it sold, even
 // if it holds them again or is offered a part of them.
-func linkSubject(snapshot *store.Snapshot, party ledger.PartyID, item rules.Item, sight access.Sight) (*custodyv1.SummarySubject, error) {
+func (s *ledgerService) linkSubject(snapshot *store.Snapshot, link ledger.ShareLink) (*custodyv1.SummarySubject, error) {
+	goods, err := s.linked(snapshot, link)
+	if err != nil {
+		return nil, err
+	}
+	party, item, sight := goods.signer, goods.item, goods.sight
 	if !access.SoldBy(access.Outermost(snapshot, item), party) {
 		sight.State = sight.History
 	}
@@ -144,41 +101,28 @@ func linkSubject(snapshot *store.Snapshot, party ledger.PartyID, item rules.Item
 	return subject, err
 }
 
-// addLinked adds the item of a link and what is set in it, and returns today's alerts.
-func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLink, w *wanted) ([]string, error) {
+// linkedGoods is the item of a link, and how much the link's signer may show of the item.
+type linkedGoods struct {
+	signer ledger.PartyID
+	item   rules.Item
+	sight  access.Sight
+}
+
+// linked returns the goods of a link, or access.ErrNotShared.
+func (s *ledgerService) linked(snapshot *store.Snapshot, link ledger.ShareLink) (linkedGoods, error) {
 	key, known := snapshot.Key(link.Key.ID())
 	item, exists := snapshot.Item(link.Item)
 	if !known || !exists || key.Recovery || key.Scopes&ledger.ScopesAll == 0 {
-		return nil, access.ErrNotShared
+		return linkedGoods{}, access.ErrNotShared
 	}
 	sight, err := s.linkSight(snapshot, key, item)
 	if err != nil {
-		return nil, err
+		return linkedGoods{}, err
 	}
 	if sight.History == 0 {
-		return nil, access.ErrNotShared
+		return linkedGoods{}, access.ErrNotShared
 	}
-	piece, err := s.seenItem(snapshot, item, upTo(sight.History))
-	if err != nil {
-		return nil, err
-	}
-	if w.summary, err = linkSubject(snapshot, key.Party, item, sight); err != nil {
-		return nil, err
-	}
-	w.reader = clearance{caller: s.guard.member(key.Party), link: true}
-	w.least = snapshot.Policy().Since + 1
-	ids := append([]ledger.ItemID{item.ID}, piece.matter.Children...)
-	for _, id := range ids[:min(len(ids), bundleItemsMax)] {
-		part, _ := snapshot.Item(id)
-		if id != item.ID && piece.Status == rules.Consumed {
-			break // its parts have gone their own ways
-		}
-		if err := w.addSeen(snapshot, part, sight); err != nil {
-			return nil, err
-		}
-		w.items = append(w.items, id)
-	}
-	return access.Alerts(snapshot, item, sight)
+	return linkedGoods{signer: key.Party, item: item, sight: sight}, nil
 }
 
 // linkSight returns how much of an item the links of a key show. Once the key or the membership has ended, that is

@@ -55,9 +55,8 @@ func (s summaryService) GetSummaries(request *custodyv1.GetSummariesRequest, str
 			asked.Subjects, err = summarySubjects(ctx, snapshot, items, request)
 			return err
 		}
-		var linked wanted
-		err = s.node.addToken(snapshot, request.Link, &linked)
-		asked.Subjects = append(asked.Subjects, linked.summary)
+		subject, err := s.node.tokenSubject(snapshot, request.Link)
+		asked.Subjects = append(asked.Subjects, subject)
 		return err
 	})
 	if err == nil {

@@ -52,7 +52,7 @@ func TestLinkTellsOfDowngradeAfterSale(t *testing.T) {
 		m := newMarket(t, ledgertest.OnVersion4)
 		stone := m.register("stone", "maker")
 		m.set("stone", "ring", "maker")
-		want, alert := m.sell("ring", "maker"), "downgraded"
+		m.sell("ring", "maker")
 		if seenElsewhere {
 			m.do("rival", ledger.EventOf(&custodyv1.Attest{
 				Item: stone[:], Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, Issuer: "X", Number: "1", DocumentSha256: madeUpFile,
@@ -66,9 +66,7 @@ func TestLinkTellsOfDowngradeAfterSale(t *testing.T) {
 		downgrade := m.do("maker", ledger.EventOf(&custodyv1.Downgrade{
 			Item: ref("ring"), Part: ref("stone"), Nature: custodyv1.Nature_NATURE_LAB_GROWN,
 		}))
-		if !seenElsewhere {
-			want, alert = downgrade.Index, ""
-		}
+		want, alert := downgrade.Index, "downgraded"
 		if last, alerts := m.follow(t, "ring", m.KeyOf(m.parties["maker"].Party())); last != want || strings.Join(alerts, " ") != alert {
 			t.Errorf("shown up to entry %d with alerts %q, want entry %d and %q", last, alerts, want, alert)
 		}

@@ -131,20 +131,18 @@ func TestLinkFollowsRevisionsAfterSale(t *testing.T) {
 			t.Errorf("shown up to entry %d with alerts %q, want entry %d and %q", last, alerts, want, alert)
 		}
 	}
-	shows("buyer", c.revise("buyer", restatedStone(), "stone", "ring"), "")
+	shows("buyer", c.revise("buyer", restatedStone(), "stone", "ring"), "upgraded amended")
 	if view := c.viewOf("reader", "stone"); !view.Undoable || view.Revisions != 1 {
 		t.Errorf("a reader is not told what the seller can do: %v", view)
 	}
 	undo := c.revise("buyer", nil, "stone", "ring")
 	shows("buyer", undo, "")
 
-	// The proof cannot pass an entry that would tell where the customer took the ring.
+	// A summary also passes an entry that would tell where the customer took the ring.
 	c.file("ring", "rival", custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "Example Repairs", "INVOICE4715")
-	c.revise("buyer", restatedStone(), "stone", "ring")
-	shows("buyer", undo, "amended")
+	shows("buyer", c.revise("buyer", restatedStone(), "stone", "ring"), "upgraded amended")
 	shows("maker", bought, "")
-	c.revise("buyer", nil, "stone", "ring")
-	shows("buyer", undo, "")
+	shows("buyer", c.revise("buyer", nil, "stone", "ring"), "")
 }
 
 func TestCallerOfVersion4IsRefusedOnlyWhatItCannotRead(t *testing.T) {

@@ -108,7 +108,7 @@
 //   - Prove origin with a summary: [Client.SummaryFile], [Client.Summaries], [Client.SummariesSince],
 //     [Client.SummariesAsOf], [Client.PartSummaries], [Client.LinkedSummary], [Client.BeginIssuance],
 //     [Client.Endorse].
-//   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle], [Client.LinkedBundle],
+//   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle],
 //     [Client.BundleAdvisories].
 //   - Look for recalls and thefts: [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice],
 //     [Client.Trace], [Client.FindClaim], [Client.FindLinked].

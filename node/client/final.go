@@ -266,23 +266,6 @@ func (c *Client) OfferBundle(ctx context.Context, offer ledger.EventID) ([]byte,
 	return nil, nil, &Tampered{Index: ledger.NoLink, What: fmt.Sprintf("offer %s is not in the bundle", offer)}
 }
 
-// LinkedBundle is like [Client.Bundle], for the item behind the token of a share link. Nodes of earlier releases
-// refuse the call.
-func (c *Client) LinkedBundle(ctx context.Context, token string) ([]byte, *bundle.Report, error) {
-	link, err := ledger.ParseShareLink(token)
-	if err != nil {
-		return nil, nil, err
-	}
-	file, report, err := c.bundle(ctx, &custodyv1.GetBundleRequest{Link: token})
-	if err != nil {
-		return nil, nil, err
-	}
-	if !slices.ContainsFunc(report.Items, func(i bundle.Item) bool { return i.ID == link.Item }) {
-		return nil, nil, &Tampered{Index: ledger.NoLink, What: fmt.Sprintf("item %s is not in the bundle", link.Item)}
-	}
-	return file, report, nil
-}
-
 // bundle is bundleOnce, which an Issuance may repeat.
 func (c *Client) bundle(ctx context.Context, request *custodyv1.GetBundleRequest) ([]byte, *bundle.Report, error) {
 	issuance := c.issuanceOf(ctx)

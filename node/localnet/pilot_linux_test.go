@@ -168,11 +168,11 @@ func (p *pilotWorld) field(output, name string) string {
 func (p *pilotWorld) verifyLink(path string) {
 	p.t.Helper()
 	status, page := p.get(path)
-	_, bundle := p.get(path + ".custody")
-	if err := os.WriteFile(filepath.Join(p.dir, "piece.custody"), []byte(bundle), 0o600); err != nil || status != http.StatusOK || !strings.Contains(page, "<script") {
+	_, summary := p.get(path + ".summary?version=3")
+	if err := os.WriteFile(filepath.Join(p.dir, "piece.summary"), []byte(summary), 0o600); err != nil || status != http.StatusOK || !strings.Contains(page, "<script") {
 		p.t.Fatalf("status %d, %v: %.300s", status, err, page)
 	}
-	p.has(p.run("customer", "custody", "verify", "piece.custody", "--genesis=pilot/genesis.json"), "1.05")
+	p.has(p.run("customer", "custody", "verify", "piece.summary", "--genesis=pilot/genesis.json"), "1.05")
 }
 
 // flood requests a page from many connections, and calls meanwhile once requests are refused.

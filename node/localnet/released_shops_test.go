@@ -61,7 +61,7 @@ func releasedShops(t *testing.T, commit string) {
 	r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop)
 	r.custody("sell", "S-5", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {
-		r.contains(r.fetchBundle(first, r.Names[name]), "custody-bundle/v1")
+		r.contains(r.fetchSummary(first, r.Names[name]), "custody-bundle/v1")
 	}
 	r.says(`{"ok": true}`, "audit", "--profile=example-audit", "--node", first.ClientAddress)
 
@@ -77,8 +77,8 @@ func releasedShops(t *testing.T, commit string) {
 	r.says(`{"rules_version": 4}`, "gov", "show")
 	r.says(`{"state": "final"}`, "item", "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {
-		n.must(os.WriteFile(r.path(name+".custody"), []byte(r.fetchBundle(first, r.Names[name])), 0o600))
-		r.custody("verify", name+".custody")
+		n.must(os.WriteFile(r.path(name+".summary"), []byte(r.fetchSummary(first, r.Names[name])), 0o600))
+		r.custody("verify", name+".summary")
 	}
 	r.verifyAgain()
 	r.auditFromReleasedState("--profile=example-audit", "--node", first.ClientAddress)
@@ -129,14 +129,14 @@ func (r *released) contains(text string, parts ...string) {
 	}
 }
 
-// fetchBundle returns a node's answer to a request for the bundle behind a share link.
-func (r *released) fetchBundle(node *localnet.Node, link string) string {
+// fetchSummary returns a node's answer to a request for the summary behind a share link.
+func (r *released) fetchSummary(node *localnet.Node, link string) string {
 	r.t.Helper()
 	address, err := url.Parse(link)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	response, err := http.Get("http://" + node.HTTPAddress + address.Path + ".custody")
+	response, err := http.Get("http://" + node.HTTPAddress + address.Path + ".summary?version=3")
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -12,29 +12,27 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 )
 
 const (
-	// linksMax bounds the bundles that are being made or sent for share links.
+	// linksMax bounds the summaries that are being made or sent for share links.
 	linksMax = 4
-	// linkTimeout bounds the wait for one of those places and the making of the bundle.
+	// linkTimeout bounds the wait for one of those places and the making of the summary.
 	linkTimeout = 20 * time.Second
 
-	offlineName     = "check.html"
-	bundleExtension = ".custody"
+	offlineName = "check.html"
 
 	// A cache shows an answer only to whoever has its link.
 	cacheAnswer = "public, max-age=5"
 	cachePage   = "public, max-age=300"
 )
 
-// Links answers a share link with a summary of at most a version. The error is access.ErrNotShared, access.ErrLateNews
+// Links answers a share link with the file of a signed summary of at most a version. The error is access.ErrNotShared, access.ErrLateNews
 // or a Moved, or the node cannot answer now.
-type Links func(ctx context.Context, link ledger.ShareLink, version uint8) (*access.Shared, error)
+type Links func(ctx context.Context, link ledger.ShareLink, version uint8) ([]byte, error)
 
 // Moved is the error of a node that is not a member. It holds the host name of a member's site.
 type Moved string
@@ -105,7 +103,7 @@ func (p *linkPages) whyNothing() string {
 // serveLink has written nothing if it fails.
 func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name, version string) error {
 	extension := path.Ext(name)
-	if extension != bundleExtension && extension != advisory.Extension && extension != signed.Extension {
+	if extension != signed.Extension {
 		extension = ""
 	}
 	token := strings.TrimSuffix(name, extension)
@@ -128,30 +126,14 @@ func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name, 
 			newest = signed.Version2
 		}
 	}
-	shared, err := p.config.Links(ctx, link, newest)
+	body, err := p.config.Links(ctx, link, newest)
 	if err != nil {
 		return err
 	}
-	body := shared.Bundle
-	switch {
-	case extension == "":
-		body = check.LinkedSummarized(p.config.Ledger, token, shared.Summary, shared.Bundle, shared.Advisories, shared.Alerts)
-	case extension == signed.Extension:
-		if body = shared.Summary; body == nil {
-			return errors.New("no quorum signed the summary")
-		}
-	case shared.Bundle == nil:
-		w.WriteHeader(http.StatusForbidden)
-		w.Write(check.Notice("This link shows a summary", "The full history of these goods is confidential, or too large for one file. "+
-			"Open the link without "+extension+" at its end, or ask the seller's trade association."))
-		return nil
-	case extension == advisory.Extension:
-		if body = shared.Advisories; body == nil {
-			return errors.New("no quorum signed the advisories")
-		}
-	}
 	w.Header().Set("Cache-Control", cacheAnswer)
-	if extension != "" {
+	if extension == "" {
+		body = check.Linked(p.config.Ledger, token, body)
+	} else {
 		w.Header().Set("Content-Type", "application/octet-stream")
 		w.Header().Set("Content-Disposition", `attachment; filename="piece`+extension+`"`)
 	}

@@ -15,7 +15,7 @@ import (
 func TestEmptyLinkNamesARecovery(t *testing.T) {
 	for _, recovered := range []bool{false, true} {
 		pages := web.Handler(web.Config{
-			Links: func(context.Context, ledger.ShareLink, uint8) (*access.Shared, error) {
+			Links: func(context.Context, ledger.ShareLink, uint8) ([]byte, error) {
 				return nil, access.ErrNotShared
 			},
 			Recovered: func() bool { return recovered },

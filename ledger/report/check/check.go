@@ -28,27 +28,15 @@ var (
 
 // Offline gives the page that checks summaries and bundles of one ledger from files. The same program
 // always gives the same bytes, so that its hash can be published.
-func Offline(id ledger.LedgerID) []byte { return Linked(id, "", nil, nil) }
+func Offline(id ledger.LedgerID) []byte { return Linked(id, "", nil) }
 
-// Linked gives the page that answers a share link, with the bundle and the node's alerts in
-// it. It must be served at an address that ends in the token.
-func Linked(id ledger.LedgerID, token string, file []byte, alerts []string) []byte {
-	return LinkedAdvised(id, token, file, nil, alerts)
-}
-
-// LinkedAdvised is Linked with a file of advisory lists, which the page verifies against the bundle.
-func LinkedAdvised(id ledger.LedgerID, token string, file, lists []byte, alerts []string) []byte {
-	return LinkedSummarized(id, token, nil, file, lists, alerts)
-}
-
-// LinkedSummarized is LinkedAdvised with a file of signed summaries. Either that or the bundle may be nil.
-func LinkedSummarized(id ledger.LedgerID, token string, summary, file, lists []byte, alerts []string) []byte {
+// Linked gives the page that answers a share link, with a file of signed summaries in it. It must be served at an
+// address that ends in the token.
+func Linked(id ledger.LedgerID, token string, summary []byte) []byte {
 	hash := sha256.Sum256([]byte(script()))
 	return render("check", map[string]any{
-		"Ledger": id, "Token": token, "Alerts": alerts,
-		"Bundle":     base64.StdEncoding.EncodeToString(file),
+		"Ledger": id, "Token": token,
 		"Summary":    base64.StdEncoding.EncodeToString(summary),
-		"Lists":      base64.StdEncoding.EncodeToString(lists),
 		"Script":     template.JS(script()),
 		"ScriptHash": base64.StdEncoding.EncodeToString(hash[:]),
 	})

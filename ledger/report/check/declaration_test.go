@@ -94,7 +94,7 @@ func testDeclarations(t *testing.T, b *browsertest.Browser) {
 	const all = "signed declaration.html, declaration.json and declaration.xlsx"
 	dropFiles(b, files)
 	b.Shows(all, "note.txt")
-	b.Show(Linked(id, "token", nil, nil))
+	b.Show(Linked(id, "token", nil))
 	b.Shows("Not checked", "saved copy")
 	dropFiles(b, map[string][]byte{"INV-1.zip": folder.Bytes()})
 	b.Shows(all)

@@ -328,28 +328,30 @@ func testSummaryLinks(t *testing.T, b *browsertest.Browser) {
 	w := pt.NewVersion4(t)
 	ring, shop := w.MixedRing()
 	w.Do(shop, w.Sale(ring, "US"))
-	entries, _ := w.Bundle(ring)
 	link := ledger.ShareLink{Item: ring, Shop: "Corner Shop", Piece: "ring"}
-	open := func(file, entries []byte) {
-		token := must(link.Sign(w.ID, shop.Key))
+	signedFor := w.ID
+	open := func(file []byte) {
+		token := must(link.Sign(signedFor, shop.Key))
 		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
-			to.Write(LinkedSummarized(w.ID, token, file, entries, nil, nil))
+			to.Write(Linked(w.ID, token, file))
 		}))
 		defer server.Close()
 		b.Open(server.URL + ledger.ShareLinkPath + token)
 	}
 	file := summaryFile(w, ring)
-	open(file[:len(file)-1], entries)
+	open(file[:len(file)-1])
 	b.Shows("Refused")
-	open(summaryFile(w, w.Make(shop, farmedPearl())[0]), entries)
+	open(summaryFile(w, w.Make(shop, farmedPearl())[0]))
 	b.Shows("Refused", "another piece")
-	open(nil, nil)
-	b.Shows("Not checked", "Too few associations")
-	open(file, entries)
-	b.Shows(calm, "Corner Shop", "chose the name", "Private customer", "not the entries", "Step by step", w.ID.Fingerprint())
+	signedFor = ledger.LedgerID{1}
+	open(file)
+	b.Shows("Refused", "not signed for this ledger")
+	signedFor = w.ID
+	open(file)
+	b.Shows(calm, "Corner Shop", "chose the name", "Private customer", "not the entries", w.ID.Fingerprint())
 
-	open(summaryFile(w, ring, summary.Concern{Code: summary.Damaged, Rank: summary.Warning}), nil)
-	b.Hides(calm, "Step by step")
+	open(summaryFile(w, ring, summary.Concern{Code: summary.Damaged, Rank: summary.Warning}))
+	b.Hides(calm)
 	b.Print("check-summary", 1)
 	b.Audit()
 	b.Inspect("check-summary")
@@ -360,22 +362,25 @@ func testSummaryLinks(t *testing.T, b *browsertest.Browser) {
 	rings.Count, gold.Count, stones.Count = 3, 3, 6
 	rings.CountBasis, gold.CountBasis = stones.CountBasis, stones.CountBasis
 	link.Item = w.Make(shop, rings)[0]
-	open(summaryFile(w, link.Item), nil)
+	open(summaryFile(w, link.Item))
 	b.Shows("Ring, 18K gold, 2 diamonds 1.00 ct", "4.00 g", "One of 3 equal pieces")
 	b.Hides("3.00 ct", "12.00 g")
 
 	link.Item = w.Make(shop, pt.Rough(pt.Mined(8*pt.Carat, "NA")))[0]
 	w.Do(shop, w.Change(custodyv1.Process_PROCESS_SPLIT, []ledger.ItemID{link.Item}, pt.RoughOutput(4*pt.Carat), pt.RoughOutput(4*pt.Carat)))
-	open(summaryFile(w, link.Item), nil)
+	open(summaryFile(w, link.Item))
 	b.Shows("Lot divided")
 	b.Hides("made into something else")
 
 	link.Item = ring
 	link.Shop = browsertest.HostileShown
 	link.Piece = browsertest.HostileShown
-	open(summaryFile(w, ring, summary.Concern{Code: "of-a-later-release", Rank: summary.Stop}), entries)
+	open(summaryFile(w, ring, summary.Concern{Code: "of-a-later-release", Rank: summary.Stop}))
 	b.Shows("Stop: of-a-later-release", "ask the shop that sold it", browsertest.HostileShown)
 	b.Hides(calm)
 	browsertest.Eval[bool](b, `() => [...document.querySelectorAll('details')].every(fold => fold.open = true)`)
 	b.Inspect("check-summary-stop")
+
+	b.Show(Notice("This link shows nothing", "Ask the seller for a new one."))
+	b.Inspect("check-notice")
 }

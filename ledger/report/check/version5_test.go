@@ -12,44 +12,44 @@ import (
 )
 
 // revisedBand has a shop sell a band with 2 ct from Botswana, and then restate that as 1 ct from Canada.
-// It also returns the bundle from before the restatement.
-func revisedBand(w *pt.World) (band ledger.ItemID, shop *pt.Party, asSold []byte) {
+func revisedBand(w *pt.World) (band ledger.ItemID, shop *pt.Party) {
 	shop = w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
 	band = w.Make(shop, pt.Piece(pt.GoldLine(4*pt.Gram), pt.MinedLine(2*pt.Carat, "BW")))[0]
 	w.Do(shop, w.Sale(band, "US"))
-	asSold, _ = w.Bundle(band)
 	w.Do(shop, w.Revision(band, pt.Piece(pt.GoldLine(4*pt.Gram), pt.MinedLine(pt.Carat, "CA"))))
-	return band, shop, asSold
+	return band, shop
 }
 
 func testVersion5(t *testing.T, b *browsertest.Browser) {
 	w := pt.NewVersion5(t)
-	band, shop, asSold := revisedBand(w)
+	band, shop := revisedBand(w)
 	link := ledger.ShareLink{Item: band, Piece: "two-carat band"}
 	token := must(link.Sign(w.ID, shop.Key))
-	open := func(summary, entries []byte, alerts ...string) {
+	open := func(summary []byte) {
 		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
-			to.Write(LinkedSummarized(w.ID, token, summary, entries, nil, alerts))
+			to.Write(Linked(w.ID, token, summary))
 		}))
 		defer server.Close()
 		b.Open(server.URL + ledger.ShareLinkPath + token)
 	}
 	restated, _ := w.Bundle(band)
-	open(summaryFile(w, band), restated)
+	open(summaryFile(w, band))
 	b.Shows("1.00 ct", "Mined in Canada", "An owner amended the record in")
 	b.Hides("carat band")
 
 	// Without a summary, the page describes no goods whose record has changed.
-	open(nil, asSold, "amended")
+	b.Show(Offline(w.ID))
+	b.Choose("Proof file", "band.custody", restated)
 	b.Shows("Not checked", "associations' summary")
 	b.Hides("2.00 ct")
 
 	w.Do(shop, w.Undo(band))
 	undone, _ := w.Bundle(band)
-	open(summaryFile(w, band), undone)
+	open(summaryFile(w, band))
 	b.Shows("2.00 ct", "Mined in Botswana")
 	b.Hides("1.00 ct", "amended")
-	open(nil, undone)
+	b.Show(Offline(w.ID))
+	b.Choose("Proof file", "band.custody", undone)
 	b.Shows("Not checked", "associations' summary")
 }
 
@@ -59,7 +59,7 @@ func testCalmLinks(t *testing.T, b *browsertest.Browser) {
 	for _, fix := range w.LateFixes() {
 		link := ledger.ShareLink{Item: fix.Ring}
 		token := must(link.Sign(w.ID, fix.Shop.Key))
-		page := LinkedSummarized(w.ID, token, summaryFile(w, fix.Ring), nil, nil, nil)
+		page := Linked(w.ID, token, summaryFile(w, fix.Ring))
 		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) { to.Write(page) }))
 		b.Open(server.URL + ledger.ShareLinkPath + token)
 		b.Shows("is genuine")

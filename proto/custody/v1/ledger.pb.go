@@ -1630,7 +1630,7 @@ type GetBundleRequest struct {
 	Items [][]byte `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
 	// Instead of items: those of one offer, or of all offers of its group.
 	Offer []byte `protobuf:"bytes,2,opt,name=offer,proto3" json:"offer,omitempty"`
-	// Instead of both: the token of a share link. The bundle is the one that its page shows to anybody.
+	// Always refused: a share link shows only a summary, which GetSummaries returns.
 	Link          string `protobuf:"bytes,3,opt,name=link,proto3" json:"link,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -52,8 +52,8 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	}
 
 	d = Must(maker.Fresh().Papers.Declare(ctx, papers.DeclareRequest{}))
-	if d.Counts.Items != count || d.Bundles() > count/4 {
-		t.Errorf("the maker declares %d items in %d bundles", d.Counts.Items, d.Bundles())
+	if d.Counts.Items != count {
+		t.Errorf("the maker declares %d items", d.Counts.Items)
 	}
 
 	// Naming one's own goods opens their ancestors, and nothing else.

@@ -61,27 +61,24 @@ const ranks = ['stop', 'warning', 'note'];
 export const isAdverse = concern => concern.rank !== 'note';
 
 /**
- * Returns the concerns of an item with `rank` and `text`, the most serious first. `since` has what a node adds.
- * @type {(item: TrackedItem, since?: string[]) => WordedConcern[]}
+ * Returns the concerns of an item with `rank` and `text`, the most serious first.
+ * @type {(item: TrackedItem) => WordedConcern[]}
  */
-export function concernsOf(item, since) {
-  const recorded = [...togetherWith(item).flatMap(part => stateConcerns(part, item, since)), ...partConcerns(item)];
-  /** @type {(concern: Concern) => boolean} */
-  const isNews = ({ code, later }) => later || !recorded.some(other => other.code === code && !other.scope);
-  const all = [...recorded, ...(since ?? []).filter(Boolean).map(laterConcern).filter(isNews)];
+export function concernsOf(item) {
+  const all = [...togetherWith(item).flatMap(part => stateConcerns(part, item)), ...partConcerns(item)];
   if (!listedItem(item)) all.push({ code: 'not-checked', ground: upstreamChecked(item) ? 'recalls' : 'advisories' });
-  else if (!since && hasPartialPart(item)) all.push({ code: 'not-checked', ground: 'parts' });
+  else if (hasPartialPart(item)) all.push({ code: 'not-checked', ground: 'parts' });
   return wordedConcerns(all);
 }
 
 /**
  * Returns the stops that are plain without the goods' history.
- * @type {(item: TrackedItem, since?: string[]) => WordedConcern[]}
+ * @type {(item: TrackedItem) => WordedConcern[]}
  */
-export function plainStops(item, since = []) {
+export function plainStops(item) {
   const states = [item.stolen && 'stolen', item.lost && 'lost', item.holds.size > 0 && 'held', item.upheld.length > 0 && 'dispute-upheld'];
   const advised = (item.list?.advisories ?? []).filter(isRed).map(advisoryConcern);
-  const stated = [...states, ...since].flatMap(name => name ? laterConcern(name) : []);
+  const stated = states.flatMap(code => code ? { code } : []);
   return wordedConcerns([...stated, ...advised]).filter(({ rank }) => rank === 'stop');
 }
 
@@ -109,14 +106,8 @@ export function togetherWith(item) {
   return [...together];
 }
 
-/** @type {(name: string) => Concern} */
-function laterConcern(name) {
-  if (name.startsWith('upheld-')) return { code: 'dispute-upheld', ground: name.slice('upheld-'.length), later: true };
-  return { code: name === 'disputed' ? 'dispute-open' : name };
-}
-
-/** @type {(part: TrackedItem, item: TrackedItem, since?: string[]) => Concern[]} */
-function stateConcerns(part, item, since) {
+/** @type {(part: TrackedItem, item: TrackedItem) => Concern[]} */
+function stateConcerns(part, item) {
   /** @type {(ids: Set<string>) => {authority?: string, ground?: string}[]} */
   const bodies = ids => part.events.filter(({ id }) => ids.has(id)).map(({ body }) => body);
   /** @type {(paper: Paper & {about?: Item}) => boolean | number} */
@@ -128,21 +119,21 @@ function stateConcerns(part, item, since) {
     ...part.upheld.map(({ item: id, ground, time }) =>
       ({ code: 'dispute-upheld', ground, time, detail: id === item.id || id === part.id ? '' : 'inherited' })),
     part.events.some(({ voided }) => voided) && { code: 'sale-voided' },
-    part.contested && numberConcern(part, since),
+    part.contested && numberConcern(part),
     part.version.examined.differ && !part.version.papers.some(explains) && { code: 'documents-differ', ground: 'treatment' },
   ].filter(concern => !!concern);
 }
 
 /**
  * Anybody can register a number a second time. Only a list tells that the other claim is the later one.
- * @type {(item: Item, since?: string[]) => Concern | null}
+ * @type {(item: Item) => Concern | null}
  */
-function numberConcern(item, since) {
+function numberConcern(item) {
   /** @type {(advisory: Advisory) => boolean} */
   const isAgainst = advisory => isRed(advisory) && ['reused', 'stolen_number'].includes(advisory.kind);
   const advisories = listedItem(item)?.list?.advisories;
   if (advisories?.some(isAgainst)) return null; // that advisory is the concern
-  return { code: advisories && (!since || since.includes('claimed-first')) ? 'claimed-first' : 'number-contested' };
+  return { code: advisories ? 'claimed-first' : 'number-contested' };
 }
 
 /** @type {(item: TrackedItem) => boolean} A bundle may lack the later entries of an item that is not its subject. */

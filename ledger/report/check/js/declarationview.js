@@ -94,7 +94,7 @@ function toldByEntries({ subject, state }) {
   state.traced = true;
   const { goods } = subject, origins = originLines(goods), route = routeText(routeOf(partsOf(goods).flatMap(stagesOf), state.parties));
   const countries = sanctioned.filter(code => [...origins, route].some(text => text.includes(country(code))));
-  return { name: nameOf(goods), origins, route, countries, concerns: concernsOf(subject, undefined) };
+  return { name: nameOf(goods), origins, route, countries, concerns: concernsOf(subject) };
 }
 
 /** @type {(items: Labeled[], rank: string) => {headings: string[], lines: unknown[]}} */

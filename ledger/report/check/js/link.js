@@ -21,7 +21,7 @@ export function idText(id, kind) {
 }
 
 /** Demands that a link is signed for the ledger and an item of a verified file, so that a node cannot answer with another. */
-export async function verifyLink(token, state, subjects = state.subjects) {
+export async function verifyLink(token, state, subjects) {
   const bits = Array.from(token.toUpperCase(), digit => base32.indexOf(digit).toString(2).padStart(5, '0')).join('');
   const bytes = Uint8Array.from(bits.match(/.{8}/g) ?? [], byte => parseInt(byte, 2));
   const r = new Reader(bytes, 'the link');

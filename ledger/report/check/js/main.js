@@ -7,7 +7,7 @@ import { el } from './dom.js';
 import { bundleBytesMax, listsMagic } from './format.js';
 import { traceGoods, upstreamOf } from './goods.js';
 import { verifyLink } from './link.js';
-import { fileView, pieceView, wayOf } from './piece.js';
+import { fileView, pieceView } from './piece.js';
 import { isSelfKept, selfKeptTrust } from './selfkept.js';
 import { sha256 } from './sha2.js';
 import { splitSigned, summariesMagic, verifySummaries } from './summary.js';
@@ -43,48 +43,40 @@ function shownItems({ subjects }) {
 }
 
 /** A list that does not verify is left out, and the reader is told. */
-async function recordView(file, lists, token) {
+async function recordView(file, lists) {
   const content = await contentOf(file), state = await verifyBundle(content, selfKeptTrust(content) ?? await chosenTrust());
   if (isSelfKept(state.name)) return selfKeptGoodsView(state.subjects.map(subject => ({ subject, state })));
   const useLists = async bytes => demand(await verifyLists(bytes, state), 'missing', 'it is for other goods');
   const refused = lists?.size && await contentOf(lists).then(useLists).then(() => null, error => error);
-  const link = token && await verifyLink(token, state), since = link && result.dataset.alerts.split(' ');
-  const isOutdated = link && since.includes('amended'); // the seller revised the goods after the last entry of the bundle
-  if (isOutdated || [...state.events.values()].some(needsSummary)) return { elements: [summaryNeededView(link ? [link.item] : state.subjects, since)] };
+  if ([...state.events.values()].some(needsSummary)) return { elements: [summaryNeededView(state.subjects)] };
   traceGoods(state);
-  const items = link ? [link.item] : shownItems(state);
+  const items = shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');
   const problem = refused ? [el('p.under.problem', el('strong.bad', 'The advisory list was left out: '), `${refused.message}.`)] : [];
   return {
-    elements: [verdictView(items, { state, since, refused }), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))],
-    history: link && wayOf(link.item, { state, link }),
+    elements: [verdictView(items, { state, refused }), ...problem, ...items.map(item => pieceView(item, { state, file }))],
     findDocument: (name, hash) => fileView(items, name, hash),
   };
 }
 
-/** `entries` is the view of a bundle beside the summary, if any. It adds steps and older documents, and no verdict. */
-async function signedView(file, token, entries) {
+async function signedView(file, token) {
   const content = await contentOf(file), trust = selfKeptTrust(splitSigned(content, summariesMagic).proof) ?? await chosenTrust();
   const { members, summaries } = await verifySummaries(content, trust);
   if (isSelfKept(members.name)) return selfKeptGoodsView(summaries.map(summary => ({ summary })));
   const link = token && await verifyLink(token, members, summaries), shown = link ? [link.item] : summaries;
   return {
-    elements: summariesView(shown, { members, link, address: URL.createObjectURL(file), history: entries?.history }),
+    elements: summariesView(shown, { members, link, address: URL.createObjectURL(file) }),
     findDocument(name, hash) {
       const found = listedFileView(shown, name, hash);
-      return found.length ? found : (entries?.findDocument ?? unlistedFileView)(name, hash);
+      return found.length ? found : unlistedFileView(name, hash);
     },
   };
 }
 
-/** A summary that does not verify is refused, whatever the bundle says. */
 async function linkView(token) {
-  const [summary, file, lists] = ['summary', 'bundle', 'lists'].map(name => new Blob([unbase64(result.dataset[name])]));
   demand(location.protocol !== 'file:', 'unable', 'this is a saved copy of the page; open the link or scan the QR code again');
   demand(token, 'trust', 'the address has no link');
-  demand(summary.size || file.size, 'unable', 'too few associations have signed its summary; try again in a minute');
-  if (!summary.size) return recordView(file, lists, token);
-  return signedView(summary, token, file.size ? await recordView(file, lists, token).catch(() => null) : null);
+  return signedView(new Blob([unbase64(result.dataset.summary)]), token);
 }
 
 let latest, documentFinder, chosenFiles = [];

@@ -24,19 +24,19 @@ export const recoveriesText = ({ recoveries }) =>
   recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown or a fork. Entries lost: ${lost ? `at least ${lost}` : 'number unknown'}.`).join(' ');
 export const sellerNote = '“The seller” is the business that made the statement or filed the document. It may be an earlier supplier.';
 
-/** `record` has the verified `state` and its `file`; from a node also the `link` and what it knows `since`. */
+/** `record` has the verified `state` and its `file`. */
 export function pieceView(item, record) {
   const numbers = numbersOf(item.goods), contrary = contraryPapers(item);
   const marks = numbers.length ? `the number ${listed(numbers.slice(0, 3))}` : 'description';
   const compare = item.goods.mass ? `its weight and ${marks}` : numbers.length ? marks : `its ${marks}`;
   return el('div.told',
     el('section',
-      el('div.what', picture(item.goods, record.link?.piece), el('h2.name', capital(nameOf(item.goods, record.link?.piece)))),
+      el('div.what', picture(item.goods), el('h2.name', capital(nameOf(item.goods)))),
       firstFacts(item, record),
       el('p', el('strong', 'Is it this piece? '), `A record can be copied. A jeweler can compare ${compare} with the piece in your hand.`)),
     section('Where it has been', el('ol.way', wayOf(item, record))),
     el('div.stack',
-      (item.inputs.length || item.goods.bill.length) && section('What it is made of', el('ul.tree', lineageOf(item, new Set(), record.link?.piece))),
+      (item.inputs.length || item.goods.bill.length) && section('What it is made of', el('ul.tree', lineageOf(item, new Set()))),
       vouchers(item, contrary),
       documents(item, contrary),
       aboutRecord(item, record)));
@@ -52,15 +52,14 @@ export function picture(goods, own) {
   return drawing(document.getElementById(`cut-${name}`) ? `cut-${name}` : 'cut-stone', 'cut');
 }
 
-function partyName(id, { state, link }) {
+function partyName(id, { state }) {
   const party = state.parties.get(id);
-  if (link?.shop && link.party === id) return `${link.shop}, ${country(party.country)}`;
   const unnamed = `${withArticle(word('Role', party.role) ?? 'member')} in ${country(party.country)}`;
   return party.association ?? party.accreditation?.issuer.name ?? unnamed;
 }
 
 function firstFacts(item, record) {
-  const { state, since } = record, concerns = concernsOf(item, since), status = statusOf(item, concerns);
+  const { state } = record, concerns = concernsOf(item), status = statusOf(item, concerns);
   let outer = item;
   while (outer.within) outer = outer.within;
   const events = outer.events.filter(({ voided }) => !voided).reverse(), asOf = day(confirmedAt(item) ?? events[0].time);
@@ -77,7 +76,7 @@ function firstFacts(item, record) {
   const origins = originLines(item.goods), namesSeller = [...origins, ...gradingLines(item.goods)].some(line => line.includes('the seller'));
   const paragraphs = texts => texts.length && unique(texts).slice(0, drawnMax).map(text => el('p', text));
   return facts({
-    'Status': status ? el('strong.bad', status) : phrase('Not reported lost or stolen, not disputed', !since && `up to ${asOf}`),
+    'Status': status ? el('strong.bad', status) : phrase('Not reported lost or stolen, not disputed', `up to ${asOf}`),
     'Total weight': item.goods.form === 'piece' && item.goods.mass > 0 && weight(item.goods),
     'Origin': [...origins.map(line => el('p', line)), ...namesSeller ? [el('p.soft', sellerNote)] : []],
     'Treatment': capital(withUnknownTreatments(unique(treated).join('; '), parts, part => treatmentsOf(part).length > 0)),
@@ -88,10 +87,7 @@ function firstFacts(item, record) {
     [sale?.body?.reason === 'sold' ? 'Last passed on' : 'Last sold']:
       sale && `${day(sale.time)} by ${partyName(sale.accepted?.from ?? sale.party, record)}`,
     'Held by': `${capital(holder)}${inRepair ? ', for repair' : ''}, as of ${asOf}`,
-    'Record ends': since && (!state.parties.has(outer.owners[0]) || !confirmedAt(item)) &&
-      'At the sale. Later repairs and changes of weight are not shown. Later laboratory findings on treatments are not checked.',
     'This record': schema.concerns.lacks_late_news,
-    'Shop name': record.link?.shop && shopNote(record.link.shop),
     'Ledger fingerprint': el('code', fingerprintOf(state.ledger)),
     'Ledger restored': recoveriesText(state),
   });
@@ -103,7 +99,7 @@ const reviewFate = ({ type, body }, state) => {
 };
 
 /** Follows the item and each part set in it back to where its record begins; of a lot, the main input and the earliest. */
-export function wayOf(item, record) {
+function wayOf(item, record) {
   const about = new Map(), followed = [item];
   for (const part of followed) {
     if (followed.length < drawnMax) followed.push(...part.goods.children);
@@ -137,9 +133,9 @@ function beginning({ whole: goods }, { body, party, time }, record, several) {
       ' Who had it between the two records is not known.'));
 }
 
-function lineageOf(item, drawn, own) {
+function lineageOf(item, drawn) {
   const again = drawn.has(item), goods = drawn.size && !item.within ? item.whole : item.goods, branches = [];
-  const box = (of, note, name) => el('div', picture(of, name), el('p', capital(nameOf(of, name)), note && el('span.soft', note)));
+  const box = (of, note) => el('div', picture(of), el('p', capital(nameOf(of)), note && el('span.soft', note)));
   const known = of => of.form !== 'piece' && originLines(of).find(line => line !== 'Not known');
   drawn.add(item);
   if (again) return el('li', box(goods, 'The same as above'));
@@ -149,7 +145,7 @@ function lineageOf(item, drawn, own) {
   for (const input of inputs) if (drawn.size < drawnMax) branches.push(lineageOf(input, drawn));
   if (branches.length < inputs.length) branches.push(el('li', el('div', el('p.soft', `${inputs.length - branches.length} more, in the proof`))));
   branches.push(...goods.bill.map(line => el('li', box(line, known(line)))));
-  return el('li', box(goods, !inputs.length && known(goods), own), branches.length && el('ul', branches));
+  return el('li', box(goods, !inputs.length && known(goods)), branches.length && el('ul', branches));
 }
 
 const papersOf = item => unique(upstreamOf(item).flatMap(({ events }) => events)).filter(event => event.type === 'attest');
@@ -216,14 +212,14 @@ export function fileView(items, name, hash) {
   });
 }
 
-function aboutRecord(item, { state, since, file }) {
+function aboutRecord(item, { state, file }) {
   const { goods } = item, level = weakest(partsOf(goods).flatMap(sourcesOf));
   const download = Object.assign(el('a', 'Download'), { href: URL.createObjectURL(file), download: 'piece.custody' });
   const signers = `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations: ${listed(state.confirmedBy)}`;
   return section('Who keeps the record',
     el('p', `Signed by ${signers}. They confirm who recorded what, and when. They have not checked origin or grades.`),
     state.witnesses && el('p', `Witnessed by ${listed(state.witnesses)}, as your policy file demands.`),
-    el('p', 'Your device checked the entries themselves.', since && ' No signed summary was available, so later corrections to its lot are not shown.'),
+    el('p', 'Your device checked the entries themselves.'),
     el('details', el('summary', 'For customs, insurers and auditors'), facts({
       'Tariff': goods.hs_code && `HS ${goods.hs_code.slice(0, 4)}.${goods.hs_code.slice(4)}`,
       'Weight': capital(goods.mass ? weightTogether([goods]) : weight(goods)),
@@ -231,7 +227,6 @@ function aboutRecord(item, { state, since, file }) {
       'Made in': goods.processed_in && country(goods.processed_in),
       'Customs origin': goods.customs_origin && country(goods.customs_origin),
       'Evidence': levels[level] && level > 0 && `${capital(word('Evidence', levels[level]))}, for the origin of its weakest part`,
-      'Loss and theft': since && !confirmedAt(item) && 'What was reported after the last entry shown is stated by this web site, not proven.',
       'Ledger': [`${state.name}, ${state.note.size} entries, root `, el('code', hex(state.note.root))],
       'Proof': [download, ` (${Math.ceil(file.size / 1000)} KB), to be checked without a network`],
     })));

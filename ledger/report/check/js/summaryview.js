@@ -23,7 +23,6 @@ import { numbersOf, partLabel, phrase, stonesOf, weightTogether, weight, withArt
  * @property {Members} members
  * @property {string} address of the file, to save it
  * @property {{shop: string, piece: string}} [link]
- * @property {unknown[]} [history] the steps that a verified bundle beside the summary shows
  */
 
 const summariesShownMax = 100;
@@ -64,7 +63,7 @@ function summaryView(signed, context, heading) {
   const whole = withoutRecalculations(signed);
   const pieces = context.link?.piece && ['piece', 'part'].includes(whole.goods.form ?? '') ? whole.goods.count : 1;
   const summary = pieces > 1 ? onePiece(whole, pieces) : whole;
-  const { goods, parts } = summary, { link, history } = context, materials = materialsOf(summary);
+  const { goods, parts } = summary, { link } = context, materials = materialsOf(summary);
   // A link keeps the name that it was printed with, and that name may have the values from before a fix.
   const isRestated = whole.concerns.some(concern => concern.code === 'amended' && concern.ground === 'owner');
   const ownName = isRestated ? undefined : link?.piece;
@@ -85,8 +84,7 @@ function summaryView(signed, context, heading) {
     el('p.caveat', el('b', 'Is it this piece? '), 'A genuine record can be shown with another piece. ',
       'Any jeweler can compare the weight, stones and numbers with the piece in your hand.'),
     el('div.card',
-      fold('For appraisers, insurers and customs', expertFacts(summary, context)),
-      history && el('div.screen', fold('Step by step, from the checked entries', el('ol.way', history)))),
+      fold('For appraisers, insurers and customs', expertFacts(summary, context))),
     link?.shop && el('small', shopNote(link.shop)));
 }
 

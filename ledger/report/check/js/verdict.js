@@ -34,8 +34,8 @@ function endOf(item) {
 }
 
 /** These warnings make the band gray, and all others red: nothing contradicts the record as it stands. */
-const isMild = ({ code, ground }, since) => ['origin-corrected', 'downgraded', 'damaged', 'not-checked'].includes(code) ||
-  code === 'document-withdrawn' && ground === 'mistake' || code === 'number-contested' && !since;
+const isMild = ({ code, ground }) => ['origin-corrected', 'downgraded', 'damaged', 'not-checked'].includes(code) ||
+  code === 'document-withdrawn' && ground === 'mistake' || code === 'number-contested';
 
 const refusalWords = {
   form: 'This file is damaged, or is not the record of a piece.',
@@ -89,13 +89,10 @@ function adviceOn(item, state) {
   return `If it is yours, ask the shop that sold it. If it is offered to you, first ask ${association}.`;
 }
 
-/** A link comes without a summary while too few associations sign. Only a summary has late news. */
-const noSummary = 'A stop or an origin that became known later may be missing. Open the link again in a minute.';
-
 /** `refused` is set if the reader added an advisory file that was left out. */
-export function verdictView(items, { state, since, refused }) {
-  const each = items.map(item => concernsOf(item, since).filter(isAdverse)), concerns = orderedConcerns(each.flat());
-  const isGrave = concern => !isMild(concern, since), grave = concerns.find(isGrave);
+export function verdictView(items, { state, refused }) {
+  const each = items.map(item => concernsOf(item).filter(isAdverse)), concerns = orderedConcerns(each.flat());
+  const isGrave = concern => !isMild(concern), grave = concerns.find(isGrave);
   const told = concerns.map(concern => concernView(concern.code === 'not-checked' ? 'span' : 'strong', concern));
   const ended = items.flatMap(togetherWith).find(({ status }) => status !== 'live');
   if (grave || ended) {
@@ -103,10 +100,6 @@ export function verdictView(items, { state, since, refused }) {
     return band('no', 'alert', capital(grave ? headingOf(grave) : heading), ...told, ...end, `The record itself is genuine. ${advice}`);
   }
   const warned = concerns.some(({ code }) => code !== 'not-checked'), origin = originVerdicts[originConfirmed(items)];
-  if (since) {
-    const genuine = `This record is genuine${warned ? ', with a warning' : ''}. ${origin}`;
-    return band('open', 'alert', 'Later news could not be checked', noSummary, genuine, ...told);
-  }
   if (warned) return band('open', 'alert', 'Genuine record, with a warning', ...told);
   const open = !items.every(confirmedAt);
   if (open || concerns.length) {
@@ -119,8 +112,8 @@ export function verdictView(items, { state, since, refused }) {
 }
 
 /** For a verified record with entries that the page does not interpret. It must not hide a theft or a recall. */
-export function summaryNeededView(items, since) {
-  const stops = orderedConcerns(items.flatMap(item => plainStops(item, since)));
+export function summaryNeededView(items) {
+  const stops = orderedConcerns(items.flatMap(item => plainStops(item)));
   const text = "The signatures hold, but this page needs the associations' summary to describe these goods and their warnings. " +
     'Ask the seller for it.';
   if (!stops.length) return band('open', 'alert', 'Not checked', text);

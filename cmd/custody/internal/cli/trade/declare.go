@@ -21,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -196,9 +195,7 @@ func (d declared) Text(w io.Writer) {
 	for _, standIn := range slices.Sorted(maps.Keys(d.StandIns)) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
 	}
-	if d.Basis == proof.BySignatures || d.Unsummarized > 0 {
-		fmt.Fprintf(w, "\n%s\n", d.RestsOn())
-	}
+	fmt.Fprintf(w, "\n%s\n", d.RestsOn())
 	if how := paper.HowToFile(string(d.Declarant.For)); how != "" && len(d.Statements) > 0 {
 		fmt.Fprintf(w, "\nThe statement is at the end of the document. %s\n", how)
 	}

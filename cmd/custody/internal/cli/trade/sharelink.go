@@ -68,8 +68,5 @@ func (f *linkFlags) open(a *cli.App) (*shop.Service, papers.LinkTerms, error) {
 		return nil, papers.LinkTerms{}, fmt.Errorf("--until: %w", err)
 	}
 	s, err := a.OwnShop()
-	if err == nil && !a.IsSelfKept() {
-		fmt.Fprintln(a.Err, s.Papers.LinkReveals(a.Context()))
-	}
 	return s, papers.LinkTerms{Until: until, Site: f.site}, err
 }

@@ -7,8 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -19,12 +17,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -40,7 +36,7 @@ type DeclareRequest struct {
 	Sale              string // the number of the business's own invoice
 	Supplier, Invoice string
 	Sales             []book.Trade // of one invoice to a customer; it needs For
-	// For asks for the short form of one destination, which rests on signed summaries on every ledger.
+	// For asks for the short form of one destination.
 	For declaration.Destination
 
 	// The declarant's word on the shipment needs For. Errors are at the fields number, exported-from, made-in, entry,
@@ -65,7 +61,7 @@ type Declared struct {
 	*declaration.Proof
 	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
 	StandIns map[string]string
-	// Private has the concerns that only the book or a node shows. They are for the signer, and in no file either.
+	// Private has the concerns that only the book shows. They are for the signer, and in no file either.
 	Private declaration.Causes
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
@@ -104,7 +100,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 		return d, err
 	}
 	if !d.CanSign() {
-		d.NotSigned = cmp.Or(d.Unsignable, declaration.ErrUnsummarized)
+		d.NotSigned = d.Unsignable
 		return d, nil
 	}
 	fetched := s.core.Now()
@@ -117,10 +113,6 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	var result *Declared
 	if err == nil {
 		result, err = s.sign(ctx, d, signer)
-	}
-	if err != nil && d.Bundles() > 0 && !errors.Is(err, client.ErrTampered) {
-		d.NotSigned = err // this form never fails or omits goods for want of a signature
-		return d, ctx.Err()
 	}
 	if code := fault.CodeOf(err); code == business.CarriedOver || code == ChangedSinceShipped { // it cannot vouch for what has happened since
 		d.NotSigned = err
@@ -156,22 +148,11 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	own := declaration.Declarant{Heading: declaration.Heading{
 		Party: s.book.Party.String(), Name: letterhead.Name, Address: letterhead.Address, Day: s.core.Now().Format(time.DateOnly),
 	}}
-	confidentialFrom, err := s.core.Client.Confidential(ctx)
-	if err != nil {
-		return nil, err
-	}
-	bySummaries := confidentialFrom != 0 || r.For != ""
-	goods, err := s.chooseGoods(ctx, r, bySummaries, &own.Heading)
+	goods, err := s.chooseGoods(ctx, r, &own.Heading)
 	if err != nil {
 		return nil, err
 	}
 	own.AsShipped = goods.asShipped
-	bySummaries = bySummaries || goods.asShipped // a bundle always ends with today's state
-	if !bySummaries {
-		if bySummaries, err = s.hasFixedSale(ctx, goods.ids); err != nil {
-			return nil, err
-		}
-	}
 	isOfOneDelivery := func(id ledger.ItemID) bool { _, ok := goods.changedSinceArrival()[id]; return ok }
 	mixed, err := s.Undeclarable(ctx, slices.DeleteFunc(slices.Clone(goods.ids), isOfOneDelivery))
 	if err != nil {
@@ -195,13 +176,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err != nil {
 		return nil, err
 	}
-	var batches []*declaration.Batch
-	var omitted []proof.Omission
-	if bySummaries {
-		batches, omitted, err = s.fetchSummarized(issuing, issuance, goods, unrelated, &own)
-	} else {
-		batches, omitted, err = s.fetchDeclared(issuing, issuance, ids)
-	}
+	batches, omitted, err := s.fetchSummarized(issuing, issuance, goods, unrelated, &own)
 	if err != nil {
 		return nil, err
 	}
@@ -269,10 +244,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		return nil, err
 	}
 	private = goods.carryToLines(private)
-	unfiled, err := s.newsOfDeclared(ctx, d.Items)
-	if err != nil {
-		return nil, err
-	}
+	unfiled := map[ledger.ItemID]summary.Concerns{}
 	for id, list := range private {
 		isInFiles := func(c summary.Concern) bool {
 			isOwnFinding := c.Code == summary.SupplierListed || c.Code == summary.ScreeningFlagged
@@ -289,14 +261,14 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 
 // chooseGoods returns an invoice's goods as they were shipped, and other goods as they are today. If an invoice cannot be
 // described as shipped, a declaration for customs is refused, and any other one has today's goods and a note.
-func (s *Service) chooseGoods(ctx context.Context, r DeclareRequest, bySummaries bool, h *declaration.Heading) (*selection, error) {
+func (s *Service) chooseGoods(ctx context.Context, r DeclareRequest, h *declaration.Heading) (*selection, error) {
 	shipped, obstacle := shippedGoods{s}.chooseAsShipped(ctx, r)
 	code := fault.CodeOf(obstacle)
 	todayWillDo := !r.For.IsCustoms() && (code == NotAsShipped || code == proof.NoSummary)
 	if obstacle == nil && shipped != nil || obstacle != nil && !todayWillDo {
 		return shipped, obstacle
 	}
-	goods, err := s.choose(r, bySummaries, h)
+	goods, err := s.choose(r, h)
 	if shipped != nil { // today's record of a line lacks the news of what was taken from it
 		goods.laterNews = map[ledger.ItemID]laterNews{}
 		for _, id := range goods.ids {
@@ -310,21 +282,6 @@ func (s *Service) chooseGoods(ctx context.Context, r DeclareRequest, bySummaries
 			"describes them as they are today; do not use it for the shipment's customs entry")
 	}
 	return goods, err
-}
-
-// newsOfDeclared returns a node's word on the goods whose proof ends early.
-func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item) (map[ledger.ItemID]summary.Concerns, error) {
-	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current || i.Summarized() })
-	all := map[ledger.ItemID]summary.Concerns{}
-	var mu sync.Mutex
-	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
-		id, err := ledger.ParseItemID(items[i].ID)
-		_, news, _ := records.FetchNews(ctx, s.core.Client, id) // a failure is marked as not checked
-		mu.Lock()
-		defer mu.Unlock()
-		all[id] = news
-		return cmp.Or(err, ctx.Err())
-	})
 }
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.
@@ -406,60 +363,6 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 	return all, err
 }
 
-// fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
-// of them deprives a whole bundle of its statements.
-func (s *Service) fetchDeclared(
-	ctx context.Context, issuance *client.Issuance, ids []ledger.ItemID,
-) ([]*declaration.Batch, []proof.Omission, error) {
-	rows, err := s.book.Rows(book.WithID(ids...).Brief())
-	if err != nil {
-		return nil, nil, err
-	}
-	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
-	for _, row := range rows {
-		owned[row.ID] = row.Place == book.Shelf || s.core.Owns(row.View)
-	}
-	groups := map[bool][]ledger.ItemID{}
-	for _, id := range ids {
-		if !seen[id] {
-			seen[id] = true
-			groups[owned[id]] = append(groups[owned[id]], id)
-		}
-	}
-	var unsigned atomic.Bool // too few nodes sign summaries, so that no later bundle waits for them
-	extract := func(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*declaration.Batch, error) {
-		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
-		if err != nil {
-			return nil, err
-		}
-		source := declaration.Source{File: file, Proved: proved, Lists: lists}
-		if !unsigned.Load() {
-			found, err := proof.SignedSummaries(ctx, s.core.Client, ids...)
-			if err != nil {
-				return nil, err
-			}
-			unsigned.CompareAndSwap(false, found == nil)
-			source.Summaries = slices.Collect(maps.Values(found))
-		}
-		if len(source.Summaries) > 0 {
-			if source.SummaryFile, _, err = issuance.EncodeFile(ctx, source.Summaries); err != nil {
-				return nil, err
-			}
-		}
-		batch, err := source.Extract(ids)
-		if fault.CodeOf(err) == declaration.Ended {
-			err = proof.Unfit{Err: err}
-		}
-		return batch, err
-	}
-	here, omitted, err := proof.Batches(ctx, s.core.Client, groups[true], extract)
-	if err != nil {
-		return nil, nil, err
-	}
-	gone, more, err := proof.Batches(ctx, s.core.Client, groups[false], extract)
-	return append(here, gone...), append(omitted, more...), err
-}
-
 // addOwnWord copies from the book what concerns the batches, and never a price or a customer.
 func (s *Service) addOwnWord(
 	ctx context.Context, own *declaration.Declarant, goods *selection, batches []*declaration.Batch, named bool,
@@ -501,16 +404,12 @@ func (s *Service) addOwnWord(
 		return p
 	}
 	for _, b := range batches {
-		items, lots, owners := b.Mentioned()
-		rows, err := s.book.Rows(book.WithID(items...))
+		rows, err := s.book.Rows(book.WithID(b.ItemIDs()...))
 		if err != nil {
 			return nil, err
 		}
 		finder.reset(rows)
 		if err := finder.addTo(ctx, own, b, describe); err != nil {
-			return nil, err
-		}
-		if err := finder.addMembers(ctx, own, b, describe); err != nil {
 			return nil, err
 		}
 		if err := finder.markAdditions(ctx, own, b); err != nil {
@@ -530,17 +429,6 @@ func (s *Service) addOwnWord(
 				name = item.PaperName()
 			}
 			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(name)}
-		}
-		for _, lot := range lots {
-			id, _ := ledger.ParseItemID(lot) // a summary names no lot, and no purchase has the zero id
-			if t := bought[id]; t.Name != "" && !t.WithMember() {
-				own.Purchases[lot] = describe(t)
-			}
-		}
-		for _, party := range owners {
-			if named && contacts[party] != "" {
-				own.Names[party] = validText(contacts[party])
-			}
 		}
 	}
 	own.Name, own.Address = validText(own.Name), validText(own.Address)

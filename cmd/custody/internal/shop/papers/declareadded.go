@@ -17,9 +17,6 @@ import (
 // a bill the owners of its piece, even a stone that the business has typed in at its own bench.
 func (f *purchaseFinder) markAdditions(ctx context.Context, own *declaration.Declarant, b *declaration.Batch) error {
 	heads := b.Heads()
-	if b.HasBundle() {
-		heads = b.Computed()
-	}
 	heads = slices.DeleteFunc(slices.Clone(heads), func(h declaration.Head) bool {
 		_, isAsArrived := f.asArrived[h.Item]
 		return h.Matter.Form != custodyv1.Form_FORM_PIECE || h.Matter.Count > 1 || h.Portion || isAsArrived

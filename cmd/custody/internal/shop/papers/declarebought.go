@@ -28,7 +28,7 @@ type purchaseFinder struct {
 func (f *purchaseFinder) addTo(
 	ctx context.Context, own *declaration.Declarant, b *declaration.Batch, describe func(book.Trade) declaration.Purchase,
 ) error {
-	if b.HasBundle() || len(f.bought) == 0 {
+	if len(f.bought) == 0 {
 		return nil
 	}
 	all := b.Heads()
@@ -54,41 +54,6 @@ func (f *purchaseFinder) addTo(
 		}
 	}
 	return err
-}
-
-// addMembers adds to own.Purchases the goods of a bundle that came whole from one member.
-func (f *purchaseFinder) addMembers(
-	ctx context.Context, own *declaration.Declarant, b *declaration.Batch, describe func(book.Trade) declaration.Purchase,
-) error {
-	if !f.withMembers {
-		return nil
-	}
-	for _, s := range b.Computed() {
-		lots, err := f.lotsOf(ctx, s.Item, false)
-		if err != nil {
-			return err
-		}
-		if len(lots) == 0 || !f.bought[lots[0]].WithMember() {
-			continue
-		}
-		t := f.bought[lots[0]]
-		view, err := f.get(ctx, s.Item)
-		if err != nil {
-			return err
-		}
-		if view.GetRegistration() != nil && f.core.IsMe(view.RegisteredBy) { // its entry is for the purchase before the registration
-			continue
-		}
-		parts, err := f.ofParts(ctx, s)
-		if err != nil {
-			return err
-		}
-		isOther := func(trades []book.Trade) bool { return len(trades) != 1 || trades[0].Event != t.Event }
-		if len(parts) > 0 && !slices.ContainsFunc(parts, isOther) {
-			own.Purchases[s.Item.String()] = describe(t)
-		}
-	}
-	return nil
 }
 
 // ofParts returns nil if the piece has other parts today than in its summary.

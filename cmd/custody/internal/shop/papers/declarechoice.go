@@ -70,7 +70,7 @@ func (s *Service) chooseLines(r DeclareRequest) (*selection, error) {
 	case len(r.Sales) > 0:
 		err = s.chooseTraded(c, r.Sales)
 	case r.Shipment != "":
-		err = s.chooseShipment(c, r.Shipment, true)
+		err = s.chooseShipment(c, r.Shipment)
 	case r.Sale != "" || r.Invoice != "":
 		err = s.chooseInvoice(c, r)
 	}
@@ -84,7 +84,7 @@ func (s *Service) chooseLines(r DeclareRequest) (*selection, error) {
 }
 
 // choose returns the goods of a request as they are today, and notes in the heading if they are the whole stock.
-func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Heading) (c *selection, err error) {
+func (s *Service) choose(r DeclareRequest, h *declaration.Heading) (c *selection, err error) {
 	c = &selection{ids: r.Items, lines: map[ledger.ItemID]shipping.InvoiceLine{}}
 	partial, err := book.PartialInvoice.Get(s.book, words.Lower(r.Sale))
 	switch {
@@ -97,7 +97,7 @@ func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Head
 	case partial:
 		err = shipping.ErrPartial
 	case r.Shipment != "":
-		err = s.chooseShipment(c, r.Shipment, bySummaries)
+		err = s.chooseShipment(c, r.Shipment)
 	case r.For != "" && r.Sale != "", r.Invoice != "" && r.citesSupplier():
 		err = s.chooseInvoice(c, r)
 	case r.Sale != "" || r.Supplier != "" || r.Invoice != "":
@@ -130,7 +130,7 @@ func matches(wanted, value string) bool {
 	return wanted == "" || words.Lower(wanted) == words.Lower(value)
 }
 
-func (s *Service) chooseShipment(c *selection, number string, bySummaries bool) error {
+func (s *Service) chooseShipment(c *selection, number string) error {
 	sh, err := s.shipments.FindShipment(number, (*shipping.Shipment).Stands)
 	if err != nil {
 		return err
@@ -138,16 +138,7 @@ func (s *Service) chooseShipment(c *selection, number string, bySummaries bool) 
 	if sh.Partial {
 		return shipping.ErrPartial
 	}
-	if bySummaries {
-		return s.chooseShipped(c, sh)
-	}
-	c.noteMissingLines(sh)
-	var leftOut []string
-	if c.ids, leftOut, err = s.shipments.ShipmentItems(sh.ID); len(leftOut) > 0 {
-		c.notes = append(c.notes, "the declaration leaves out "+words.Some(leftOut, 12, "and")+
-			": only an owner can prove goods, and a part of a parcel only its buyer; choose a destination to declare them all")
-	}
-	return err
+	return s.chooseShipped(c, sh)
 }
 
 func (c *selection) noteMissingLines(sh *shipping.Shipment) {

@@ -21,8 +21,7 @@ func (s *Service) addShipment(
 ) error {
 	if r.For == "" {
 		for _, b := range batches {
-			items, _, _ := b.Mentioned()
-			for _, id := range items {
+			for _, id := range b.ItemIDs() {
 				if l := goods.lines[id]; l.SoldPart && own.Items[id.String()].Stock == "" { // only the invoice names it
 					own.Items[id.String()] = declaration.OwnItem{Stock: validText(l.Stock), Name: validText(l.Name)}
 				}

@@ -27,7 +27,7 @@ func changedSinceShipped(lines string) error {
 }
 
 // CanSign reports whether SignDeclared applies.
-func (d *Declared) CanSign() bool { return d.Unsummarized == 0 && d.Unsignable == nil && !d.Signed }
+func (d *Declared) CanSign() bool { return d.Unsignable == nil && !d.Signed }
 
 // SignDeclared signs a declaration that somebody has read, if it still holds: an endorsement shows that the goods have
 // not moved, but not that they have no news. With an error, the result is nil or today's declaration, unsigned.

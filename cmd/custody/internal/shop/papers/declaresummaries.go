@@ -27,7 +27,7 @@ const (
 	summaryBytesPerFile = 16 << 20
 )
 
-// fetchSummarized is fetchDeclared for a destination, and under confidential trade. It fetches no bundle, since that
+// fetchSummarized fetches the signed summaries of the chosen goods. A declaration has no bundle, because a bundle
 // names earlier owners. It fills in own.NotOwned and chosen.outdated.
 func (s *Service) fetchSummarized(
 	ctx context.Context, issuance *client.Issuance, chosen *selection, unrelated []ledger.ItemID, own *declaration.Declarant,
@@ -187,40 +187,4 @@ func batchesOf(
 		list = list[n:]
 	}
 	return batches, nil
-}
-
-// hasFixedSale reports whether some goods were sold out of the ledger, and have a fix. Their seller's entries can end
-// before that fix, as at a repair, so only the signed summaries are sure to have the right values.
-func (s *Service) hasFixedSale(ctx context.Context, ids []ledger.ItemID) (bool, error) {
-	onVersion5, err := s.core.OnVersion5(ctx)
-	if err != nil || !onVersion5 {
-		return false, err
-	}
-	rows, err := s.book.Rows(book.WithID(ids...).At(book.Gone))
-	if err != nil {
-		return false, err
-	}
-	var sold []ledger.ItemID
-	for _, row := range rows {
-		if s.core.IsCustomers(row.View) {
-			sold = append(sold, row.ID)
-		}
-	}
-	if len(sold) == 0 {
-		return false, nil
-	}
-	found, err := proof.SignedSummaries(ctx, s.core.Client, sold...)
-	if err != nil {
-		return false, err
-	}
-	if found == nil {
-		return false, fault.New(proof.NoSummary, "",
-			"too few associations sign summaries just now, so later fixes of the sold goods cannot be checked; try again later")
-	}
-	for _, one := range found {
-		if slices.ContainsFunc(one.Body.Concerns, proof.IsFix) {
-			return true, nil
-		}
-	}
-	return false, nil
 }

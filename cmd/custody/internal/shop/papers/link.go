@@ -208,13 +208,3 @@ func linkName(name string) string {
 	}
 	return name
 }
-
-// LinkReveals says what a link shows on this ledger. If no node answers soon, the text covers both kinds of ledger.
-func (s *Service) LinkReveals(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	if from, _ := s.core.Client.Confidential(ctx); from != 0 {
-		return format.ConfidentialLinkReveals
-	}
-	return strings.ReplaceAll(format.LinkReveals, "\n", " ")
-}

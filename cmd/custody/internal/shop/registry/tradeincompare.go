@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -37,7 +36,8 @@ func (s *arrivalChecks) compareEarlier(ctx context.Context, p *planning.Plan, go
 	if earlier == nil {
 		p.Warn(business.Warning{
 			Code: EarlierNamed, Field: "earlier", Routine: true,
-			Message: "The earlier record could not be read, so compare the goods with the certificate yourself. " + signed,
+			Message: "The earlier record was not checked, because no signed summary of it could be read. " +
+				"Compare the goods with the certificate yourself. " + signed,
 		})
 		return nil
 	}
@@ -84,7 +84,8 @@ func (s *arrivalChecks) warnOfEarlier(ctx context.Context, p *planning.Plan, ite
 	case record != nil:
 		l = stock.Sketch("The earlier record", &book.Row{Copy: book.Copy{ID: item, Stone: telling.Goods(record.Matter)}})
 	default:
-		return nil
+		l = stock.Sketch("The earlier record", &book.Row{Copy: book.Copy{ID: item}})
+		l.Concerns = summary.List(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
 	}
 	if record != nil && !s.core.IsCustomers(l.Raw().View) { // else CheckCopy has read it
 		l.Concerns = record.Concerns.With(l.Concerns...)
@@ -103,25 +104,14 @@ func (s *arrivalChecks) earlierRecord(ctx context.Context, item ledger.ItemID, t
 		}
 		return nil, nil
 	}
-	first, cancel := context.WithTimeout(ctx, records.NewsTimeout/2) // the bundle of sold goods needs no quorum
-	defer cancel()
-	switch _, linked, err := s.core.Client.LinkedSummary(first, token); {
-	case err == nil:
-		return linked.Summaries[0].Body, nil
-	case errors.Is(err, client.ErrTampered):
-		return nil, err
-	}
-	_, report, err := s.core.Client.LinkedBundle(ctx, token)
+	_, linked, err := s.core.Client.LinkedSummary(ctx, token)
 	if errors.Is(err, client.ErrTampered) {
 		return nil, err
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, nil
 	}
-	g, err := provenance.OfBundle(report, item)
-	if err != nil {
-		return nil, err
-	}
-	return summary.Of(g.Subjects[0]), nil
+	return linked.Summaries[0].Body, nil
 }
 
 // outline is goods with all of their parts.

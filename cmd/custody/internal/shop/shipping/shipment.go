@@ -592,37 +592,3 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 		}
 	}
 }
-
-// ShipmentItems returns the goods of a shipment that the business can prove by their entries, and the labels of
-// those that it cannot: the goods of others, and parts that a buyer has taken out of a parcel.
-func (s *Shipments) ShipmentItems(id string) (items []ledger.ItemID, leftOut []string, err error) {
-	sh, err := s.Shipment(id)
-	if err != nil {
-		return nil, nil, err
-	}
-	var all []ledger.ItemID
-	for _, l := range sh.Lines {
-		all = append(all, l.now())
-	}
-	rows, err := s.book.RowsByID(all)
-	for _, l := range sh.Lines {
-		row, sale := rows[l.now()], l.State == LineSent || l.offer != nil && wire.MovesTitle(l.offer.Mode)
-		switch {
-		case l.void(), l.Returned:
-		case row != nil && sh.Incoming && sale && l.State == LineOpen && row.View.GetPortion() && len(row.View.OpenOffers) == 1:
-			items = append(items, l.now()) // its summary is of the offered part
-		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
-			leftOut = append(leftOut, l.Label)
-		case s.core.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
-			items = append(items, l.now())
-		default:
-			leftOut = append(leftOut, l.Label)
-		}
-	}
-	if len(items) == 0 && err == nil {
-		err = fault.New(business.NothingToDeclare, "",
-			"%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer; choose a destination to declare them all",
-			telling.Capital(sh.Title()))
-	}
-	return items, leftOut, err
-}

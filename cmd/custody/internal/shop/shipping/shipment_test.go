@@ -94,9 +94,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	WantEqual(t, "declined", strings.HasSuffix(seller.Attention(), " declined N-2."), true)
 	WantEqual(t, "undelivered", seller.SyncedShipment(id).Undelivered, "")
 	WantEqual(t, "next number", Must(seller.Shipments.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
-	items, leftOut, err := seller.Shipments.ShipmentItems(id)
-	Must(seller.Papers.Declare(ctx, papers.DeclareRequest{Items: Must(items, err)}))
-	WantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
+	WantEqual(t, "declared", Must(seller.Papers.Declare(ctx, papers.DeclareRequest{Shipment: id})).Counts.Items, 3)
 	var page strings.Builder
 	Must(buyer.Papers.PrintShipment(t.Context(), &page, id, false))
 	if text := page.String(); strings.Contains(text, "<script>") || !strings.Contains(text, "2116.66 USD") {

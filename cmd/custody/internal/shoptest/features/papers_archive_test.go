@@ -20,6 +20,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -114,9 +115,9 @@ func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 	s := m.Open(m.Dealer())
 	s.Stone("A-1")
 	d := Must(s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true}))
-	WantEqual(t, "basis, signed, unsummarized", fmt.Sprint(d.Basis, " ", d.Signed, d.Unsummarized), "entries true 0")
-	checkEveryMemberCounts(t, s, d.Proof, 7)
-	checkEveryMemberCounts(t, s, Must(s.Papers.Declare(t.Context(), papers.DeclareRequest{})).Proof, 5)
+	WantEqual(t, "basis, signed, unsummarized", fmt.Sprint(d.Basis, " ", d.Signed, d.Unsummarized), string(proof.BySignatures)+" true 0")
+	checkEveryMemberCounts(t, s, d.Proof, 5)
+	checkEveryMemberCounts(t, s, Must(s.Papers.Declare(t.Context(), papers.DeclareRequest{})).Proof, 3)
 
 	buyer, sold := m.Open(m.Dealer()), s.Stone("A-2").Item
 	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: sold}))
@@ -126,9 +127,8 @@ func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 	m = NewMarketWith(t, func(w *apitest.World, _ *api.Config) { w.NoAdvisories = true })
 	s = m.Open(m.Dealer())
 	s.Stone("A-1")
-	d = Must(s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true}))
-	WantEqual(t, "why it is unsigned", d.NotSigned, declaration.ErrUnsummarized)
-	WantEqual(t, "unsummarized", Must(verifyArchive(s, fileOf(d.Proof, declaration.ArchiveFile))).Unsummarized, 1)
+	_, err := s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true})
+	WantEqual(t, "code without summaries", fault.CodeOf(err), proof.NodesOutdated)
 }
 
 func TestSignedDeclaration(t *testing.T) {

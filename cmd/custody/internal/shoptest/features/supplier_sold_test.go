@@ -100,7 +100,7 @@ func TestLateOrigin(t *testing.T) {
 		d := Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{Items: rings[1:3]}))
 		WantEqual(t, "declared materials and unknown origins", fmt.Sprint(d.Counts.Materials, d.Counts.Unknown), "8 0")
 		shared := Must(maker.market.Server.AnswerLink(t.Context(), Must(ledger.ParseShareLink(path.Base(printed.URL))), signed.Version2))
-		linked := Must(signed.Verify(shared.Summary, Must(bundle.TrustGenesis(maker.market.File)))).Summaries[0].Body
+		linked := Must(signed.Verify(shared, Must(bundle.TrustGenesis(maker.market.File)))).Summaries[0].Body
 		WantEqual(t, "on the printed link", originsOf(linked), want)
 		WantEqual(t, "concerns", len(linked.Concerns.Adverse()), 0)
 

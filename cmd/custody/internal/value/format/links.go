@@ -4,15 +4,7 @@ import custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
 // What a share link reveals, and what ends one.
 const (
-	LinkReveals = `Whoever has the link or QR code can download the record of the piece up to your sale. It has
-no prices and no customer's name, but on an open ledger it has the party id of every business
-that had the piece or its parts, and the issuer and number of filed documents (of invoices,
-only if they were published or filed before rules version 3). A dealer who knows those ids
-can tell who supplied you. Of goods that you got under confidential trade,
-a link shows earlier owners only by role and country.`
-
-	ConfidentialLinkReveals = "Whoever has the link or QR code sees the piece's summary, with owners by role and country. " +
-		"If you had the goods before trade became confidential, they also get the history, which identifies your suppliers."
+	LinkReveals = "Whoever has the link or QR code sees the piece's summary, with owners by role and country."
 
 	LinksOfSalesRemain = "Links and QR codes of pieces already sold to customers keep working. " +
 		"All others end, such as those on stock labels."

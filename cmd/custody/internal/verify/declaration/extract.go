@@ -102,23 +102,12 @@ func (s Source) extract(ids []ledger.ItemID, visit Visitor) (*Batch, error) {
 	return b, nil
 }
 
-// Mentioned returns the items and parties of a batch that a Declarant can say something about:
-// the declared items, the registered items that they came from, and their owners.
-func (b *Batch) Mentioned() (items []ledger.ItemID, lots, owners []string) {
+// ItemIDs returns the declared items of a batch.
+func (b *Batch) ItemIDs() (items []ledger.ItemID) {
 	for _, item := range b.items {
 		items = append(items, item.id)
-		for _, m := range item.Materials {
-			for _, first := range m.lots {
-				lots = append(lots, first.lot)
-			}
-			for _, chain := range m.Chains {
-				for _, step := range chain {
-					owners = append(owners, step.Party)
-				}
-			}
-		}
 	}
-	return items, slices.Compact(lots), owners
+	return items
 }
 
 var endings = map[rules.Status]string{

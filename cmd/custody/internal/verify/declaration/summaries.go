@@ -125,20 +125,6 @@ func (b *Batch) Summaries() (all []*signed.Summary) {
 	return all
 }
 
-// Computed returns the heads of the summaries that follow from the batch's bundle. Nobody signed them.
-func (b *Batch) Computed() (all []Head) {
-	for _, item := range b.items {
-		if item.signed == nil {
-			computed := &signed.Summary{Head: signed.Head{Subject: signed.Subject{Item: item.id}}, Body: item.goods}
-			all = append(all, headOf(computed))
-		}
-	}
-	return all
-}
-
-// HasBundle reports whether the lines rest on a bundle, and not on signed summaries alone.
-func (b *Batch) HasBundle() bool { return b.file != nil }
-
 // Goods returns the summary that the item's lines were computed from, as readers tell of it. Only a signed one has a cut-off.
 func (item *Item) Goods() (signed.Subject, *summary.Summary) {
 	if item.signed != nil {

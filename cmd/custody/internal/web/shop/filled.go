@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -83,7 +84,7 @@ func (v *visit) showForm() error {
 	if v.offer().selfKept && f.form.hasLink {
 		f.Note = "It says that you keep your records alone, and has no link."
 	} else if f.form.hasLink {
-		f.Note = strings.TrimSpace(f.Note + " " + v.Dealer.Papers.LinkReveals(v.R.Context()))
+		f.Note = strings.TrimSpace(f.Note + " " + format.LinkReveals)
 	}
 	if note, ok := aloneNotes[f.Name]; ok && v.offer().selfKept {
 		f.Note = note

@@ -61,9 +61,6 @@ func printCertificate(t *task) (err error) {
 	if err := t.printItem(c.HTML); err != nil {
 		return err
 	}
-	if atOnce && c.Link != "" { // the form would have said so
-		t.Text = t.Dealer.Papers.LinkReveals(t.Ctx)
-	}
 	// The print dialog would cover what the seller has to read first.
 	t.PrintsAtOnce = atOnce && len(t.Notices)+len(t.Unprinted)+len(c.Warnings)+len(c.Listed) == 0
 	return nil
