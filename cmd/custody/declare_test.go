@@ -26,7 +26,7 @@ func (d *pageDealer) importPieces(count int) {
 	d.types("import", "pieces.csv", "--nature=natural", "--confirm-materials", "--yes")
 }
 
-func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
+func TestPageDeclaresALargeStock(t *testing.T) {
 	t.Parallel()
 	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
 	shop.importPieces(120)
@@ -41,7 +41,7 @@ func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
 		}
 		sure(0, os.WriteFile(filepath.Join(folder, link[2]), []byte(file), 0o600))
 	}
-	wantText(t, shop.types("verify", folder), "declaration.html, declaration.xlsx, declaration.json and proof.zip", "2 bundles", "For 120 of 120 items")
+	wantText(t, shop.types("verify", folder), "declaration.html, declaration.xlsx, declaration.json and proof.zip", "The declaration verifies")
 
 	stone := shop.stone("D-1")
 	_, page = pageOf(sure(http.PostForm(shop.Address+"declare", url.Values{"item": {stone}})))

@@ -95,6 +95,6 @@ func TestInvoiceStaysInTheBookBeforeRules3(t *testing.T) {
 	stone, invoice := s.Stone("A-1"), madeUpInvoice()
 	_, err := s.Documents.PlanDocument(t.Context(), stone, invoice)
 	WantEqual(t, "code", fault.CodeOf(err), account.OldRules)
-	WantText(t, err.Error(), "kept in your book", "must vote for version 3")
+	WantText(t, err.Error(), "kept in your book", "must vote for version 2, then for version 3")
 	WantEqual(t, "files of the stone", len(Must(s.Book.FilesOf(stone.Item))), 1)
 }
