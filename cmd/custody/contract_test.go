@@ -80,7 +80,7 @@ func pick(value any, path string) string {
 
 func TestContractForPrograms(t *testing.T) {
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	maker, shop := newPageDealer(t, n, 0, "Maker"), newPageDealer(t, n, 0, "Shop")
 	expect := func(output any, path, want string) {
 		t.Helper()

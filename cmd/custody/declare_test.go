@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -28,7 +27,7 @@ func (d *pageDealer) importPieces(count int) {
 
 func TestPageDeclaresALargeStock(t *testing.T) {
 	t.Parallel()
-	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	shop.importPieces(120)
 	shop.open("--passphrase-file=passphrase")
 	_, page := pageGet(shop.Address + "declare")
@@ -66,7 +65,7 @@ func TestPageDeclaresALargeStock(t *testing.T) {
 func TestPageSignsADeclaration(t *testing.T) {
 	t.Parallel()
 	b := browsertest.New(t)
-	n := pageLedgerWith(t, 1, localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true})
+	n := pageLedgerWith(t, 1, localnet.Options{})
 	shop := newPageDealer(t, n, 0, "Corner Shop")
 	shop.importPieces(3)
 	shop.open("--passphrase-file=passphrase")

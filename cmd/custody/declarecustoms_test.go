@@ -20,7 +20,7 @@ import (
 
 // ringsInTransit plays a made-up chain from the mines to 50 rings that a Thai maker has sent to a US importer.
 func ringsInTransit(t *testing.T) (maker, importer *pageDealer) {
-	n := pageLedgerWith(t, 1, localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true})
+	n := pageLedgerWith(t, 1, localnet.Options{})
 	mine := newPageMember(t, n, 0, "Example Mine", "BW", custodyv1.Role_ROLE_MINER)
 	cutter := newPageMember(t, n, 0, "Example Cutters", "IN", custodyv1.Role_ROLE_CUTTER)
 	refiner := newPageMember(t, n, 0, "Example Refinery", "CH", custodyv1.Role_ROLE_REFINER)

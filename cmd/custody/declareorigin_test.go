@@ -115,7 +115,7 @@ func TestDeclareOrigin(t *testing.T) {
 
 	t.Run("by commands", func(t *testing.T) {
 		t.Parallel()
-		shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+		shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 		file := func(name string) string { return filepath.Join(shop.home, name) }
 		sure(0, os.WriteFile(file("stock.csv"), list, 0o600))
 		shop.types("import", "stock.csv", "--nature=natural", "--acquired=bought-from-non-member", "--confirm-materials")
@@ -133,7 +133,7 @@ func TestDeclareOrigin(t *testing.T) {
 	t.Run("by clicks", func(t *testing.T) {
 		t.Parallel()
 		b := &shopDay{Browser: browsertest.New(t), t: t}
-		shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+		shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 		shop.open("--passphrase-file=passphrase")
 		download := func(link string) []byte {
 			_, content := pageGet(browsertest.Eval[string](b.Browser, `text => [...document.links].find(a => a.innerText === text).href`, link))

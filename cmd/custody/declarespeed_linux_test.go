@@ -20,11 +20,11 @@ func TestLargeDeclaration(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("declares 10,000 pieces; run 'make bench-declare'")
 	}
-	open := localnet.Options{RulesVersion: ledger.RulesVersion3}
-	confidential := localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true}
+	open := localnet.Options{OpenTrade: true}
+	confidential := localnet.Options{}
 	for i, options := range []localnet.Options{open, open, confidential, confidential} {
 		count := []int{1_000, 10_000}[i%2]
-		t.Run(fmt.Sprintf("%d,confidential=%t", count, options.Confidential), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%d,confidential=%t", count, !options.OpenTrade), func(t *testing.T) {
 			n := pageLedgerWith(t, 3, options)
 			key := sure(sign.GenerateKey(rand.Reader))
 			list := fmt.Sprintf("readers:\n  - name: Front desk\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
@@ -47,7 +47,7 @@ func TestLargeDeclaration(t *testing.T) {
 				busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 				t.Logf("%s: %.1f s, %.1f s of processor time, %d MiB", line, time.Since(started).Seconds(), busy.Seconds(), peak>>10)
 			}
-			if options.Confidential {
+			if !options.OpenTrade {
 				staff, folder := computerWithKey(t, n, 0, keyfile.Key{Private: key}), filepath.Join(d.home, "out")
 				started := time.Now()
 				staff.types("bundle", "--declaration", folder, "-o", "history", "--node", n.Nodes()[0].ClientAddress)

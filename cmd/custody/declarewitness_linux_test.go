@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -38,7 +37,7 @@ type busyLedger struct {
 }
 
 func newBusyLedger(t *testing.T, custodyd string, items, eventsPerSecond int) *busyLedger {
-	n := sure(localnet.Found(t.Context(), localnet.Options{Dir: t.TempDir(), Program: custodyd, RulesVersion: ledger.RulesVersionNewest}))
+	n := sure(localnet.Found(t.Context(), localnet.Options{Dir: t.TempDir(), Program: custodyd}))
 	t.Cleanup(n.Close)
 	l := &busyLedger{t: t}
 	l.startWitness(n)

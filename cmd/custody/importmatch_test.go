@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -20,7 +19,7 @@ func TestMatchByHandEverywhere(t *testing.T) {
 	t.Parallel()
 	supplier, _ := serveAlone(t)
 	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], RulesVersion: ledger.RulesVersion4,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}))
 	t.Cleanup(net.Close)
 	dealer := newPageDealer(t, net, 0, "Example Jewelers")

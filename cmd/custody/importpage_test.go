@@ -72,7 +72,7 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 
 func TestImportGrid(t *testing.T) {
 	t.Parallel()
-	d := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	d := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	b := &counter{Browser: browsertest.New(t), pageDealer: d}
 	b.Audit()
 	d.open("--passphrase-file=passphrase")

@@ -17,7 +17,7 @@ func TestLargeList(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("lists 50,000 rings; run 'make bench-import'")
 	}
-	d := newPageDealer(t, pageLedgerOnVersion3(t), 0, "North Gems")
+	d := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), madeUpRings(*listItems), 0o600))
 	d.measureImport(fmt.Sprint("registered ", *listItems), "list.csv", "--confirm-materials")
 	d.types("list", "--limit", "1") // completes the book's copy

@@ -46,7 +46,7 @@ const lostSaleMark = "has lost that sale"
 func TestGoodsOfALostSaleAreMarkedAndHeld(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	node := n.Nodes()[0]
 	shop := newPageDealer(t, n, 0, "North Gems")
 	card := filepath.Join(t.TempDir(), "buyer.card")

@@ -14,7 +14,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -40,7 +39,7 @@ type lotShop struct {
 
 func newLotShop(t *testing.T, program string) *lotShop {
 	options := localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], RulesVersion: ledger.RulesVersion5,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}
 	net := sure(localnet.Run(t.Context(), options))
 	t.Cleanup(net.Close)

@@ -52,7 +52,7 @@ func TestCommandsAtTheSameMomentGetDifferentNumbers(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	const count = 5
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	seller := newPageDealer(t, n, 0, "North Gems")
 	buyer := newPageDealer(t, n, 0, "Example Jewels")
 	card := filepath.Join(t.TempDir(), "buyer.card")

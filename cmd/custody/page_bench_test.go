@@ -15,7 +15,7 @@ import (
 func TestBenchWorkOnThePage(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	shop.registers("MEL", "--carat 4 --pieces 200 --nature natural --shape round --colour G --clarity VS2 --origin BW")
 	shop.registers("D-1", "--carat 1 --nature natural --shape oval --colour F --clarity VS1 --origin BW")
 	shop.registers("D-2", "--carat 0.5 --nature natural --shape pear --colour F --clarity VS1 --origin BW")

@@ -18,7 +18,7 @@ import (
 func (c *clickedComputer) joinsWithStock(name string) {
 	c.t.Helper()
 	pilot := sure(localnet.Run(c.t.Context(), localnet.Options{
-		Dir: filepath.Join(c.t.TempDir(), "n"), Program: programtest.Path(c.t, "custodyd"), Confidential: true,
+		Dir: filepath.Join(c.t.TempDir(), "n"), Program: programtest.Path(c.t, "custodyd"),
 	}))
 	c.t.Cleanup(pilot.Close)
 	office := officeOf(c.t, pilot)

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -15,7 +14,7 @@ func TestPageTellsBuyerAndShopWhatTheyHave(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}))
 	t.Cleanup(net.Close)
 	vendor, shop := newPageDealer(t, net, 0, "North Gems"), newPageDealer(t, net, 0, "Corner Shop")

@@ -16,7 +16,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/internal/health"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -61,7 +60,7 @@ func (o observers) disagreement(want []health.Node, finality health.Finality) st
 func TestAllObserversAgreeInIncidents(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerWith(t, 3, localnet.Options{RulesVersion: ledger.RulesVersionNewest})
+	n := pageLedgerWith(t, 3, localnet.Options{})
 	a, b, c := n.Nodes()[0], n.Nodes()[1], n.Nodes()[2]
 	dealer, o := newPageDealer(t, n, 1, "North Gems"), observers{t, n, newClerk(t, n, 0)}
 	dealer.registers("D-1", "--carat 1.05 --nature natural --wait final")

@@ -40,7 +40,7 @@ func (d *pageDealer) shows(path string) string {
 // All goods are made up.
 func TestPageOfAJeweler(t *testing.T) {
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	shop, rival := newPageDealer(t, n, 0, "Corner Shop"), newPageDealer(t, n, 0, "North Gems")
 	shop.open("--passphrase-file=passphrase")
 	rival.open("--passphrase-file=passphrase")
@@ -90,7 +90,7 @@ func TestPageOfAJeweler(t *testing.T) {
 func TestPageOfACounter(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	item := shop.stone("D-1")
 	shop.types("key", "new", "counter.key", "--work-factor=4")
 	shop.types("key", "add", "counter.key", "--scopes=receive,hand-over,pass-title", "--work-factor=4")

@@ -32,7 +32,7 @@ func hasText(id, text string) string {
 // TestOpenPageStaysCurrent never reloads the first page. All goods are made up.
 func TestOpenPageStaysCurrent(t *testing.T) {
 	t.Parallel()
-	b, n := browsertest.New(t), pageLedgerOnVersion3(t)
+	b, n := browsertest.New(t), pageLedger(t, 1)
 	node := n.Nodes()[0]
 	shop, north := newPageDealer(t, n, 0, "Corner Shop"), newPageDealer(t, n, 0, "North Gems")
 	north.registers("N-1", "--carat 0.77 --nature natural")
@@ -73,7 +73,7 @@ func TestOpenPageStaysCurrent(t *testing.T) {
 
 func TestOpenPageOutlastsItsLogin(t *testing.T) {
 	t.Parallel()
-	b, n := browsertest.New(t), pageLedgerOnVersion3(t)
+	b, n := browsertest.New(t), pageLedger(t, 1)
 	shop := newPageDealer(t, n, 0, "Corner Shop")
 	shop.says("lock")
 	sure(0, os.RemoveAll(filepath.Join(shop.home, "logins")))
@@ -88,7 +88,7 @@ func TestOpenPageOutlastsItsLogin(t *testing.T) {
 // TestLongWorkShowsProgress holds the node, so that work takes long.
 func TestLongWorkShowsProgress(t *testing.T) {
 	t.Parallel()
-	b, n := browsertest.New(t), pageLedgerOnVersion3(t)
+	b, n := browsertest.New(t), pageLedger(t, 1)
 	node, shop := n.Nodes()[0], newPageDealer(t, n, 0, "Corner Shop")
 	shop.stone("D-1")
 	shop.open("--passphrase-file=passphrase")
@@ -108,7 +108,7 @@ func TestLongWorkShowsProgress(t *testing.T) {
 // TestOriginChart compares the chart with goods whose weights are known, and follows it to a request.
 func TestOriginChart(t *testing.T) {
 	t.Parallel()
-	b, shop := browsertest.New(t), newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	b, shop := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	shop.file("list.csv", "SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs\nR-1,Halo ring,18K,4.2,1.00,8\nB-1,Plain band,18K,8,,\n")
 	shop.says("import list.csv --nature natural --confirm-materials --supplier Harbour")
 	shop.registers("D-1", "--carat 3 --nature natural --origin CA")

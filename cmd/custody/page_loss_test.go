@@ -17,7 +17,7 @@ import (
 func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	node := n.Nodes()[0]
 	shop := newPageDealer(t, n, 0, "North Gems")
 	add := func(file string) string {
@@ -52,7 +52,7 @@ func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 func TestPagesRecordALostInvoiceInOneStep(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	node := n.Nodes()[0]
 	seller, buyer := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 0, "Example Jewels")
 	card := filepath.Join(t.TempDir(), "buyer.card")
@@ -81,7 +81,7 @@ func TestPagesRecordALostInvoiceInOneStep(t *testing.T) {
 func TestPageJoinsAgainAfterALostAdmission(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	node := n.Nodes()[0]
 	clerk := newClerk(t, n, 0)
 	backup := filepath.Join(t.TempDir(), "backup")

@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -36,7 +35,7 @@ type memberMonth struct {
 // TestMemberMonth has the tasks that TestShopMonth cannot have. It prints their clicks with -v.
 func TestMemberMonth(t *testing.T) {
 	b := browsertest.New(t)
-	options := localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: shoptest.IsConfidential(1)}
+	options := localnet.Options{OpenTrade: !shoptest.IsConfidential(1)}
 	m := &memberMonth{t: t, net: pageLedgerWith(t, 1, options)}
 	m.office = officeOf(t, m.net)
 	for range 4 {

@@ -386,7 +386,7 @@ func (d *officeDay) lookAround() {
 func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	north := newPageDealer(t, n, 0, "North Gems")
 	key := sure(sign.GenerateKey(rand.Reader))
 	list := fmt.Sprintf("readers:\n  - name: Front desk\n    role: staff\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
@@ -417,7 +417,7 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 
 func TestOfficePageSignsOncePerClickAndOnlyAfterReview(t *testing.T) {
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	north, clerk := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0)
 	north.registers("D-1", "--carat 1 --nature natural")
 	clerk.open("--passphrase-file=passphrase")

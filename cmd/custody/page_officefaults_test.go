@@ -124,7 +124,7 @@ func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
 func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	founder := newClerk(t, n, 0)
 	key := sure(sign.GenerateKey(rand.Reader))
 	clerk := computerWithKey(t, n, 0, keyfile.Key{Private: key, Party: ledger.NewPartyID(key.Public().ID())})

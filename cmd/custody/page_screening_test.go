@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -16,7 +15,7 @@ func TestScreeningPage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
 	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}))
 	t.Cleanup(net.Close)
 	shop, north := newPageDealer(t, net, 0, "Corner Shop"), newPageDealer(t, net, 0, "North Gems")

@@ -114,7 +114,7 @@ type screenTour struct {
 func newScreenTour(t *testing.T) *screenTour {
 	s := &screenTour{Browser: browsertest.New(t), t: t}
 	s.Audit()
-	s.net = pageLedgerOnVersion3(t)
+	s.net = pageLedger(t, 1)
 	s.shop, s.vendor = newPageDealer(t, s.net, 0, "Corner Shop"), newPageDealer(t, s.net, 0, "North Gems")
 	s.shop.says(`contact add "North Gems" %s`, s.vendor.author.Party())
 	s.vendor.says(`contact add "Corner Shop" %s`, s.shop.author.Party())

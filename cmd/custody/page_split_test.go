@@ -13,7 +13,7 @@ import (
 func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	sure(0, os.WriteFile(filepath.Join(shop.home, "letter.txt"), []byte("A made-up letter."), 0o600))
 	shop.types("register", "--stock=C-1", "--is=form=piece count=3 mass=9g", "--bill=silver 925 form=part count=3 mass=9g", "--acquired=stock-before-joining")
 	shop.types("bought", "C-1", "--supplier=Example Chains")
@@ -35,7 +35,7 @@ func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 func TestPageLeavesTheRestOfASentLotFree(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	shop, buyer := newPageDealer(t, n, 0, "Corner Shop"), newPageDealer(t, n, 0, "North Gems")
 	shop.types("register", "--stock=C-1", "--is=form=piece count=9", "--bill=silver 925 form=part count=9", "--acquired=stock-before-joining")
 	shop.open("--passphrase-file=passphrase")

@@ -26,7 +26,7 @@ func (d *shopDay) stockNumbers() string {
 func TestStockTableSortsFiltersAndExports(t *testing.T) {
 	t.Parallel()
 	d := &shopDay{Browser: browsertest.New(t), t: t}
-	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	list := filepath.Join(shop.home, "stock.csv")
 	sure(0, os.WriteFile(list, []byte(tableStock), 0o600))
 	shop.types("import", list, "--nature=natural", "--currency=USD", "--confirm-materials")

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -26,7 +25,7 @@ func TestSuppliersPage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
 	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}))
 	t.Cleanup(net.Close)
 	d := newPageDealer(t, net, 0, "Corner Shop")
@@ -98,7 +97,7 @@ func TestCustomersRequestOnThePage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
 	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
 	}))
 	t.Cleanup(net.Close)
 	d := newPageDealer(t, net, 0, "Example Makers")

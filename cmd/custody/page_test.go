@@ -24,7 +24,6 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -57,10 +56,6 @@ func sure[T any](value T, err error) T {
 
 func pageLedger(t *testing.T, members int) *localnet.Net { return pageLedgerOn(t, members, 0) }
 
-func pageLedgerOnVersion3(t *testing.T) *localnet.Net {
-	return pageLedgerOn(t, 1, ledger.RulesVersion3)
-}
-
 func pageLedgerOn(t *testing.T, members int, rulesVersion uint32) *localnet.Net {
 	return pageLedgerWith(t, members, localnet.Options{RulesVersion: rulesVersion})
 }
@@ -69,7 +64,6 @@ func pageLedgerWith(t *testing.T, members int, o localnet.Options) *localnet.Net
 	o.Dir = t.TempDir()
 	o.Program = programtest.Path(t, "custodyd")
 	o.Members = localnet.MadeUp()[:members]
-	o.ClosedReads = true
 	n := sure(localnet.Run(t.Context(), o))
 	t.Cleanup(n.Close)
 	return n

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -23,7 +22,7 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	n := sure(localnet.Found(ctx, localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), RulesVersion: ledger.RulesVersionNewest,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"),
 		Settings: "wait_for_all_peers: false\n", // so that one image makes a fork
 	}))
 	t.Cleanup(n.Close)

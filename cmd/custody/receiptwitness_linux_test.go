@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -20,7 +19,7 @@ func TestUnwitnessedReceiptIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	const code, witnessName = "receipt-not-witnessed", "audit.example.org"
 	n := sure(localnet.Found(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), RulesVersion: ledger.RulesVersionNewest,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"),
 	}))
 	t.Cleanup(n.Close)
 	l := &busyLedger{t: t}

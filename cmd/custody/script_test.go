@@ -40,9 +40,9 @@ import (
 //	ready HOST:PORT...         waits until the nodes' /readyz answers
 //	network [OPTION...]        founds and runs three nodes; sets CUSTODY_GENESIS,
 //	                           NODE1..3, DATA1..3, and writes guild1.key..guild3.key;
-//	                           one: a single node; rules3, rules4: on that rules version;
-//	                           closed: with local_reads: false, so that every caller
-//	                           sees its own trade only; confidential: closed, rules4 and confidential trade
+//	                           and reader.key, an auditor's key that reads every entry;
+//	                           one: a single node; rules1, rules3, rules4: on that rules version;
+//	                           open: with open trade; localreads: with local_reads: true
 //	foundonrules1 DIR          writes genesis.json on rules version 1, for the node with that identity folder
 //	stopnetwork                ends the nodes as an operator does
 //	killnode NUMBER            ends one node without warning
@@ -150,13 +150,14 @@ const testPassphrase = "four stones in a row"
 func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	options := localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Contains(args, "closed")}
-	options.Confidential = slices.Contains(args, "confidential")
-	if slices.Contains(args, "rules3") {
-		options.RulesVersion = ledger.RulesVersion3
+	options := localnet.Options{
+		Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"),
+		OpenTrade: slices.Contains(args, "open"), LocalReads: slices.Contains(args, "localreads"),
 	}
-	if slices.Contains(args, "rules4") {
-		options.RulesVersion = ledger.RulesVersion4
+	for version := range uint32(ledger.RulesVersionNewest) {
+		if slices.Contains(args, fmt.Sprint("rules", version)) {
+			options.RulesVersion = version
+		}
 	}
 	if slices.Contains(args, "one") {
 		options.Members = localnet.MadeUp()[:1]
@@ -166,6 +167,9 @@ func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Defer(n.Close)
 	ts.Value(networkKey{}).(*running).Net = n
 	ts.Setenv("CUSTODY_GENESIS", n.GenesisPath())
+	if !options.LocalReads {
+		ts.Check(keyfile.Create(ts.MkAbs("reader.key"), keyfile.Key{Private: n.Auditor}, []byte(testPassphrase), keyfile.Options{WorkFactor: 4}))
+	}
 	for i, node := range n.Nodes() {
 		ts.Setenv(fmt.Sprintf("NODE%d", i+1), node.ClientAddress)
 		ts.Setenv(fmt.Sprintf("DATA%d", i+1), node.DataDir())

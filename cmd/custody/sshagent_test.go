@@ -164,7 +164,7 @@ func TestSSHAgentSignsAVote(t *testing.T) {
 func TestSSHAgentKeyReplacesAKeyFile(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	clerk := newClerk(t, n, 0)
 	clerk.types("gov", "recovery-key", "--sheet", "sheet.txt", "--yes", "--wait", "final")
 
@@ -183,7 +183,7 @@ func TestSSHAgentKeyReplacesAKeyFile(t *testing.T) {
 func TestSSHAgentSignsAnApplication(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	sponsor := newAgentUser(t, n, 0, n.Nodes()[0].Governance)
 	applicant := newAgentUser(t, n, 0, sure(sign.NewPrivateKey(bytes.Repeat([]byte{7}, sign.SeedSize))))
 	initNode := exec.Command(programtest.Path(t, "custodyd"), "init", "node", "--id", "node-d", "--association", "d.example.org", "--country", "US",
@@ -209,7 +209,7 @@ func TestSSHAgentSignsAnApplication(t *testing.T) {
 func TestSSHAgentSignsOnThePage(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOnVersion3(t)
+	n := pageLedger(t, 1)
 	clerk := newAgentUser(t, n, 0, n.Nodes()[0].Governance)
 
 	// The page opens while the agent is locked, and says so when it needs the key.

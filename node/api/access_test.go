@@ -64,7 +64,7 @@ func newMarket(t *testing.T, edits ...func(*ledger.Genesis)) *market {
 		m.parties[name] = w.Dealer()
 	}
 	m.server = w.Serve(0, w.Backend, func(c *api.Config) {
-		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 		c.Clock = w.Now
 		c.Readers = readers{m.reader.Public().ID(): m.reader.Public()}
 	})

@@ -54,7 +54,6 @@ func newChain(t *testing.T, founding func(*ledger.Genesis)) chain {
 		c.parties[name] = c.Dealer()
 	}
 	c.server = c.Serve(0, impatient{c.Backend}, func(config *api.Config) {
-		config.LocalReads = false
 		config.Finality = c.Backend
 		config.StatementSigner = apitest.StatementSigner{World: c.World, Nodes: []int{0, 1}}
 		config.Clock = c.Now
@@ -218,7 +217,6 @@ func TestVoteEndsOpenReads(t *testing.T) {
 	m := newMarket(t, ledgertest.OnVersion4)
 	open := m.Serve(1, m.Backend, func(c *api.Config) {
 		c.OpenReads = true
-		c.LocalReads = false
 		c.Governance = m.Backend.Store.Governance
 	})
 	item, stranger := m.register("stone", "maker"), m.Client(nil, open)

@@ -113,7 +113,6 @@ func newPrivacyStory(t *testing.T, seed uint64, methods []readMethod, tally *pri
 	s.trade = &randomTrade{random: rand.New(rand.NewPCG(seed, 't')), cast: cast, ledger: play.New(cast, play.Options{}).Ledger}
 
 	server := s.Serve(0, impatient{s.Backend}, func(config *api.Config) {
-		config.LocalReads = false
 		config.Finality = s.Backend
 		config.StatementSigner = apitest.StatementSigner{World: s.World, Nodes: []int{0, 1}}
 		config.Clock = s.Now

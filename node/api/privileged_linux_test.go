@@ -29,7 +29,6 @@ func BenchmarkRecordOfReads(b *testing.B) {
 	var services [2]custodyv1.AuditServiceClient
 	for i, log := range logs {
 		server := w.Serve(0, w.Backend, func(c *api.Config) {
-			c.LocalReads = false
 			c.Readers = readers{key.Public().ID(): key.Public()}
 			c.Reads = log
 		})

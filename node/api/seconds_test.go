@@ -7,14 +7,13 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestTimeInSecondsIsRefused(t *testing.T) {
-	w := apitest.New(t, ledgertest.OnVersion5)
+	w := apitest.New(t)
 	node := w.Client(nil, w.Serve(0, w.Backend, nil))
 	dealer := w.Dealer()
 	registerAt := func(occurredAt uint64) ledger.SignedEvent {

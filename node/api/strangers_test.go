@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -15,7 +14,7 @@ import (
 )
 
 func TestAStrangerFilesAtMost100DocumentsOnAnItem(t *testing.T) {
-	w := apitest.New(t, ledgertest.OnVersion5)
+	w := apitest.New(t)
 	node := w.Client(nil, w.Serve(0, w.Backend, nil))
 	seller, buyer, stranger := w.Dealer(), w.Dealer(), w.Dealer()
 	register := func() ledger.ItemRef {

@@ -144,7 +144,6 @@ func ExampleAuthor_Release() {
 // exampleNode starts a node with closed reads, at which every write becomes final.
 func exampleNode(w *apitest.World) *apitest.Server {
 	return w.Serve(0, w.Finalizing(), func(c *api.Config) {
-		c.LocalReads = false
 		c.Finality = w.Backend
 		c.StatementSigner = apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 	})

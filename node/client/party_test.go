@@ -26,7 +26,7 @@ func as(t *testing.T, w *apitest.World, server *apitest.Server, party ledger.Par
 // what it may.
 func TestPartiesSeeTheirTrade(t *testing.T) {
 	w := apitest.New(t)
-	server := w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads, c.Finality = false, w.Backend })
+	server := w.Serve(0, w.Backend, func(c *api.Config) { c.Finality = w.Backend })
 	ctx := t.Context()
 	seller, buyer, last := w.Dealer(), w.Dealer(), w.Dealer()
 	report := &custodyv1.OutsideId{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION, Issuer: "GIA", Number: "2141438171"}

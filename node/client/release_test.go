@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -41,7 +40,7 @@ type mixedReleases struct {
 }
 
 func newMixedReleases(t *testing.T) *mixedReleases {
-	m := &mixedReleases{World: apitest.New(t, ledgertest.Confidential)}
+	m := &mixedReleases{World: apitest.New(t)}
 	m.dealer = m.Dealer()
 	registration := m.Register(m.dealer)
 	m.stone = client.RegisteredItem(registration)
@@ -124,7 +123,6 @@ func TestNoNodeSignsTheVersion(t *testing.T) {
 	m := newMixedReleases(t)
 	closed := func(config *api.Config) {
 		m.current(config)
-		config.LocalReads = false
 	}
 	c := m.clientOf(t, m.Serve(0, m.Backend, m.withoutLateNews), m.Serve(1, m.Backend, m.withoutLateNews), m.Serve(2, m.Backend, closed))
 	c.RequireSummaryVersion(signed.Version2)

@@ -16,7 +16,7 @@ func TestOneUpgradedNodeDeclaresGoodsAsShipped(t *testing.T) {
 	t.Parallel()
 	released := programOf(t, previousRelease)
 	n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion5, Confidential: true})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion5})
 	}, nil)
 	n.admit()
 	shop := n.shopOf(n.dealers[0], programtest.Path(t, "custody"))

@@ -79,7 +79,7 @@ func TestUnattendedAuditor(t *testing.T) {
 
 func newAuditOffice(t *testing.T) auditOffice {
 	n := launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program, ClosedReads: true, RulesVersion: ledger.RulesVersion4})
+		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program})
 	}, nil)
 	n.ctx = t.Context()
 	n.admit()

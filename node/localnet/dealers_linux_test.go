@@ -63,7 +63,7 @@ func newMarket(t *testing.T, language string) *market {
 	m := &market{dir: t.TempDir()}
 	m.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
 		return localnet.Found(ctx, localnet.Options{
-			Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersion5, Confidential: true,
+			Dir: dataFolder(t), Program: program,
 		})
 	}, nil)
 	m.admit()

@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
@@ -180,7 +179,7 @@ func beginLife(ctx context.Context, t *testing.T, p plan, counts *tally) *life {
 	l.began = time.Now()
 	l.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
 		return localnet.Found(ctx, localnet.Options{
-			Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest,
+			Dir: dataFolder(t), Program: program,
 		})
 	}, func(net *localnet.Net) {
 		l.network = &network{Net: net, t: t, ctx: ctx}

@@ -64,7 +64,7 @@ func TestEndorsementThroughAnyServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
-				return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: today, RulesVersion: ledger.RulesVersion5})
+				return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: today})
 			}, func(net *localnet.Net) {
 				for _, node := range net.Nodes() {
 					node.Program = c.nodes

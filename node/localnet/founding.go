@@ -25,13 +25,18 @@ import (
 // found goes the way that associations go together: each makes its node's keys, the public parts make the genesis,
 // and each makes its data folder. The first two steps call the library, because only it still founds on older rules.
 func (n *Net) found(ctx context.Context) (err error) {
+	if !n.options.LocalReads {
+		if n.Auditor, err = sign.GenerateKey(rand.Reader); err != nil {
+			return err
+		}
+	}
 	parts := make([]identity.Part, len(n.nodes))
 	for i, node := range n.nodes {
 		if parts[i], err = n.makeIdentity(node); err != nil {
 			return err
 		}
 	}
-	founding := identity.Founding{Name: n.options.Name, Created: time.Now(), Confidential: n.options.Confidential}
+	founding := identity.Founding{Name: n.options.Name, Created: time.Now(), Confidential: !n.options.OpenTrade}
 	if n.genesis, err = founding.Genesis(parts); err != nil {
 		return err
 	}
@@ -67,21 +72,21 @@ func (n *Net) makeIdentity(node *Node) (part identity.Part, err error) {
 	return part, errors.Join(n.configure(node), n.listAuditor(node))
 }
 
-// listAuditor lets Options.Auditor read every entry at a node.
+// listAuditor lets the Auditor read every entry at a node.
 func (n *Net) listAuditor(node *Node) error {
-	if n.options.Auditor == nil {
+	if n.Auditor.IsZero() {
 		return nil
 	}
-	list := fmt.Appendf(nil, "readers: [{name: Example Audit, key: %q, expires: 2099-12-31}]\n", ledger.KeyText(n.options.Auditor.Public()))
+	list := fmt.Appendf(nil, "readers: [{name: Example Audit, key: %q, expires: 2099-12-31}]\n", ledger.KeyText(n.Auditor.Public()))
 	return os.WriteFile(filepath.Join(node.Dir(), "readers.yaml"), list, 0o600)
 }
 
-// AuditorLogin is the login of the clients that a Net makes. It is nil without Options.Auditor.
+// AuditorLogin is the login of the clients that a Net makes. It is nil without an Auditor.
 func (n *Net) AuditorLogin(context.Context) (*tls.Certificate, error) {
-	if n.options.Auditor == nil {
+	if n.Auditor.IsZero() {
 		return nil, nil
 	}
-	certificate, err := login.New(n.id, ledger.PartyID{}, *n.options.Auditor, time.Now().Add(login.Lifetime), rand.Reader)
+	certificate, err := login.New(n.id, ledger.PartyID{}, n.Auditor, time.Now().Add(login.Lifetime), rand.Reader)
 	return &certificate, err
 }
 

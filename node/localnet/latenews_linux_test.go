@@ -37,7 +37,7 @@ func TestUpgradeToLateNews(t *testing.T) {
 
 func upgradeToLateNews(t *testing.T, released string, confidential bool) {
 	n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion4, Confidential: confidential})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion4, OpenTrade: !confidential})
 	}, nil)
 	n.admit()
 	shop := n.dealers[1]

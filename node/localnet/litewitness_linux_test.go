@@ -33,7 +33,7 @@ func TestLitewitness(t *testing.T) {
 
 	var witness checkpoint.Key
 	n := launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program})
 	}, func(founded *localnet.Net) {
 		witness = startLitewitness(&network{Net: founded, t: t, ctx: t.Context()}, programs)
 	})

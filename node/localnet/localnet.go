@@ -14,6 +14,7 @@ package localnet
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -57,17 +58,14 @@ type Options struct {
 	Members []Member
 	// Name is the ledger's name; default "trade.example.org/custody".
 	Name string
-	// RulesVersion is the one that the ledger is founded on; default 1.
+	// RulesVersion is the one that the ledger is founded on; default the newest.
 	RulesVersion uint32
-	// Confidential founds with confidential trade. It implies ClosedReads and at least rules version 4.
-	Confidential bool
+	// OpenTrade founds without confidential trade, as rules before version 4 always do.
+	OpenTrade bool
 	// Settings are lines added to every node's configuration.
 	Settings string
-	// ClosedReads has the nodes show contents to callers with a login alone, also on this
-	// machine.
-	ClosedReads bool
-	// Auditor is listed as a reader at every node. The clients of NewClient and Node.Client log in with this key.
-	Auditor *sign.PrivateKey
+	// LocalReads has the nodes show everything to every caller on this machine. No auditor is listed then.
+	LocalReads bool
 	// Profiles has every node serve Go's profiles at its PprofAddress.
 	Profiles bool
 }
@@ -76,10 +74,8 @@ func (o Options) withDefaults() Options {
 	if o.Members == nil {
 		o.Members = MadeUp()
 	}
-	if o.Confidential {
-		o.RulesVersion = max(o.RulesVersion, ledger.RulesVersion4)
-		o.ClosedReads = true
-	}
+	o.RulesVersion = cmp.Or(o.RulesVersion, ledger.RulesVersionNewest)
+	o.OpenTrade = o.OpenTrade || o.RulesVersion < ledger.RulesVersion4
 	if o.Name == "" {
 		o.Name = "trade.example.org/custody"
 	}
@@ -88,6 +84,10 @@ func (o Options) withDefaults() Options {
 
 // Net is a founded ledger with its nodes.
 type Net struct {
+	// Auditor is the key of a reader whom Found lists at every node. The clients of NewClient and Node.Client log in
+	// with this key. It is zero with Options.LocalReads, and after Open.
+	Auditor sign.PrivateKey
+
 	options   Options
 	genesis   []byte
 	id        ledger.LedgerID

@@ -4,7 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -36,7 +35,7 @@ func withEitherLeader(t *testing.T, settings string, test func(*testing.T, mixed
 func startMixed(t *testing.T, released, leads, settings string) mixedNetwork {
 	n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
 		return localnet.Found(ctx, localnet.Options{
-			Dir: dataFolder(t), Program: programtest.Path(t, "custodyd"), RulesVersion: ledger.RulesVersion5, Settings: settings,
+			Dir: dataFolder(t), Program: programtest.Path(t, "custodyd"), Settings: settings,
 		})
 	}, func(net *localnet.Net) {
 		for _, node := range net.Nodes() {

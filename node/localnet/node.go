@@ -231,4 +231,4 @@ func (n *Node) Rejoin(ctx context.Context) error {
 }
 
 // LocalReads tells whether the node shows everything to every caller on this machine.
-func (n *Node) LocalReads() bool { return !n.net.options.ClosedReads }
+func (n *Node) LocalReads() bool { return n.net.options.LocalReads }

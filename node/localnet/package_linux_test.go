@@ -63,7 +63,7 @@ func TestPackageFollowsChanges(t *testing.T) {
 	needOperations(t)
 	witness := &auditorWitness{dir: t.TempDir()}
 	n := launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program})
 	}, func(net *localnet.Net) {
 		witness.network = &network{Net: net, t: t, ctx: t.Context()}
 		witness.prepare()

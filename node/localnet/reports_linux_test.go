@@ -26,7 +26,7 @@ func TestUpgradeToReportsAndBack(t *testing.T) {
 	t.Parallel()
 	released := programOf(t, releaseOfSummaries2)
 	n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion4, Confidential: true})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: released, RulesVersion: ledger.RulesVersion4})
 	}, nil)
 	n.admit()
 	shop := n.dealers[1]

@@ -42,7 +42,7 @@ func witnessed(t *testing.T, audited ...int) (*network, *auditorWitness) {
 	t.Parallel()
 	w := &auditorWitness{dir: t.TempDir()}
 	n := launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program, RulesVersion: ledger.RulesVersionNewest})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program})
 	}, func(net *localnet.Net) {
 		w.network = &network{Net: net, t: t, ctx: t.Context()}
 		w.prepare(audited...)

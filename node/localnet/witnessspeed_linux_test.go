@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -21,7 +20,7 @@ func TestWitnessSpeed(t *testing.T) {
 		t.Skip("a measurement; run 'make bench-witness'")
 	}
 	found := func(ctx context.Context, program string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program, RulesVersion: ledger.RulesVersionNewest})
+		return localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: program})
 	}
 	w := &auditorWitness{dir: t.TempDir()}
 	plain, witnessed := launch(t, found, nil), launch(t, found, func(net *localnet.Net) {

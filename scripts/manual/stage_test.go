@@ -45,8 +45,7 @@ func newStage(t *testing.T) *stage {
 	members := localnet.MadeUp()
 	slices.Reverse(members)
 	net, err := localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: members, ClosedReads: true,
-		RulesVersion: ledger.RulesVersion5,
+		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: members,
 	})
 	must(t, err)
 	t.Cleanup(net.Close)

@@ -68,7 +68,7 @@ func Run(ctx context.Context, config Config) (*Report, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	b, err := found(ctx, config, localnet.Options{Dir: filepath.Join(dir, "ledger"), Program: config.Program})
+	b, err := found(ctx, config, localnet.Options{Dir: filepath.Join(dir, "ledger"), Program: config.Program, LocalReads: true})
 	if err != nil {
 		return nil, err
 	}

@@ -81,7 +81,7 @@ type grower struct {
 
 // found founds a ledger in a folder of its own, with its traders.
 func (g *grower) found(ctx context.Context, name string) (*bencher, error) {
-	b, err := found(ctx, g.config.Config, localnet.Options{Dir: filepath.Join(g.dir, name), Program: g.config.Program})
+	b, err := found(ctx, g.config.Config, localnet.Options{Dir: filepath.Join(g.dir, name), Program: g.config.Program, LocalReads: true})
 	if err != nil {
 		return nil, err
 	}

@@ -105,7 +105,7 @@ func newCost(name string, clients int, with, without []round) Cost {
 func logins(ctx context.Context, config Config, dir string) (costs []Cost, err error) {
 	var both [2]*bencher
 	for i, closed := range []bool{true, false} {
-		options := localnet.Options{Dir: filepath.Join(dir, fmt.Sprint(i)), Program: config.Program, ClosedReads: closed}
+		options := localnet.Options{Dir: filepath.Join(dir, fmt.Sprint(i)), Program: config.Program, LocalReads: !closed}
 		if both[i], err = found(ctx, config, options); err != nil {
 			return nil, err
 		}

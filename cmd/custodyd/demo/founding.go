@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/demo/story"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -46,14 +44,13 @@ const demoWorkFactor = 10
 
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context) []story.Detail {
-	p.writeFiles()
-	auditor := must(sign.GenerateKey(rand.Reader))
-	p.writeKeyFile(auditorKey, keyfile.Key{Private: auditor})
 	net := must(localnet.Run(ctx, localnet.Options{
-		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest, Confidential: true, Auditor: &auditor,
+		Dir: p.path(nodesDir), Program: p.options.Custodyd,
 		Settings: "old_metric_names: false\n" + p.prepareWitness(),
 	}))
 	p.net = net
+	p.writeFiles()
+	p.writeKeyFile(auditorKey, keyfile.Key{Private: net.Auditor})
 	if p.witness != nil {
 		p.startWitness()
 	}

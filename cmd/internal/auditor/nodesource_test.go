@@ -5,7 +5,6 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -15,7 +14,7 @@ import (
 func TestClosedNodeIsUnread(t *testing.T) {
 	w := apitest.New(t)
 	w.Dealer()
-	closed := w.Client(nil, w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = false }))
+	closed := w.Client(nil, w.Serve(0, w.Backend, nil))
 	open := w.Client(nil, w.Serve(1, w.Backend, nil))
 	s := &nodeSource{}
 	wantAccess := func(at *client.Client, want error) {

@@ -3,6 +3,7 @@
 package apitest
 
 import (
+	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -48,6 +49,7 @@ type World struct {
 	// NoAdvisories makes later servers answer as a release without advisories. Otherwise those with a
 	// StatementSigner offer them.
 	NoAdvisories bool
+	auditor      sign.PrivateKey // whom every server lists as a reader
 	certificate  []tls.Certificate
 	mailRoot     string
 
@@ -58,12 +60,13 @@ type World struct {
 	backups map[ledger.PartyID]sign.PrivateKey // the recovery keys of applicants; guarded by mu
 }
 
-// New founds a ledger, whose genesis the edits may change; the backend is closed with the test.
+// New founds a ledger on the newest rules with confidential trade, unless the edits change that genesis; the backend is closed with the test.
 func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 	tb.Helper()
 	forgetCleanupsAtEnd(tb)
 	w := &World{TB: tb, random: mathrand.NewChaCha8(sha256.Sum256([]byte(tb.Name()))), parties: map[ledger.PartyID]sign.PrivateKey{}, backups: map[ledger.PartyID]sign.PrivateKey{}}
 	l := ledgertest.New(tb, len(nodeNames), func(g *ledger.Genesis) {
+		ledgertest.ConfidentialOnVersion5(g)
 		g.Name = "ledger.example.org/test"
 		for i, name := range nodeNames {
 			certificate, pin := newCertificate(tb)
@@ -82,6 +85,8 @@ func New(tb testing.TB, edits ...func(*ledger.Genesis)) *World {
 	}
 	w.founded, w.Genesis, w.File, w.Ledger = l, l.Genesis, l.File, l.ID
 	w.mailRoot = tb.TempDir()
+	seed := sha256.Sum256([]byte("the auditor"))
+	w.auditor, _ = sign.NewPrivateKey(seed[:]) // any 32 bytes are a seed
 	w.Backend = newBackend(tb, l.File)
 	return w
 }
@@ -158,7 +163,7 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	w.TB.Helper()
 	config := api.Config{
 		Genesis: w.Genesis, Ledger: w.Ledger, Certificate: w.certificate[node], SoftwareVersion: "test",
-		LocalReads: true, PartiesChangedAt: w.Backend.Store.PartiesChangedAt, Mail: w.Mail(node, mailbox.DefaultLimits()),
+		Readers: auditor{w.auditor.Public()}, PartiesChangedAt: w.Backend.Store.PartiesChangedAt, Mail: w.Mail(node, mailbox.DefaultLimits()),
 		OnFault: func(err error) { w.TB.Errorf("the server met a fault of its own: %v", err) },
 	}
 	if edit != nil {
@@ -187,10 +192,11 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	return &Server{Server: server, Address: listener.Addr().String(), Node: w.Genesis.Nodes[node].ID}
 }
 
-// Client makes a client of servers of the world, closed with the test.
+// Client makes a client of servers of the world, closed with the test. It logs in as the auditor, unless edit
+// changes that.
 func (w *World) Client(edit func(*client.Config), servers ...*Server) *client.Client {
 	w.TB.Helper()
-	config := client.Config{Genesis: w.File}
+	config := client.Config{Genesis: w.File, Login: func(context.Context) (*tls.Certificate, error) { return w.AuditorLogin(), nil }}
 	for _, s := range servers {
 		config.Addresses = append(config.Addresses, s.Node+"="+s.Address)
 	}
@@ -238,6 +244,30 @@ func (w *World) Login(party ledger.PartyID) *tls.Certificate {
 	w.TB.Helper()
 	return w.LoginWith(w.Ledger, party, w.KeyOf(party), time.Now().Add(login.Lifetime))
 }
+
+// AuditorLogin makes a login certificate that reads every entry.
+func (w *World) AuditorLogin() *tls.Certificate {
+	w.TB.Helper()
+	return w.LoginWith(w.Ledger, ledger.PartyID{}, w.auditor, time.Now().Add(login.Lifetime))
+}
+
+// AsStranger is the edit of a client without a login.
+func AsStranger(c *client.Config) { c.Login = nil }
+
+// OnVersion1 is the edit that founds a world on rules version 1.
+func OnVersion1(g *ledger.Genesis) {
+	g.Format = ledger.GenesisFormat
+	g.RulesVersion = ledger.RulesVersion1
+}
+
+// auditor is a list of one reader.
+type auditor struct{ key sign.PublicKey }
+
+func (a auditor) Reader(key sign.KeyID) (api.Reader, bool) {
+	return api.Reader{Public: a.key, Name: "Example Audit"}, key == a.key.ID()
+}
+
+func (auditor) Version() uint64 { return 0 }
 
 // KeyOf gives the first key of a party's first author.
 func (w *World) KeyOf(party ledger.PartyID) sign.PrivateKey {

@@ -20,7 +20,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	w := apitest.New(t)
 	serve := func(edit func(*api.Config)) Market {
 		return Market{World: w, TB: t, Server: w.Serve(0, w.Backend, func(c *api.Config) {
-			c.LocalReads, c.OnFault = false, func(error) {}
+			c.OnFault = func(error) {}
 			c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 			edit(c)
 		})}

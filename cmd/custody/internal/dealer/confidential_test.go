@@ -25,7 +25,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -37,8 +36,8 @@ import (
 
 func onBothLedgers(t *testing.T, test func(t *testing.T, m Market, confidential bool)) {
 	t.Parallel()
-	t.Run("open", func(t *testing.T) { test(t, NewMarket(t, ledgertest.OnVersion4), false) })
-	t.Run("confidential", func(t *testing.T) { test(t, NewMarket(t, ledgertest.Confidential), true) })
+	t.Run("open", func(t *testing.T) { test(t, NewMarket(t), false) })
+	t.Run("confidential", func(t *testing.T) { test(t, NewMarket(t), true) })
 }
 
 // sellLine ships and accepts one line, and returns what the buyer got.
@@ -127,7 +126,7 @@ func TestFirstOfferSaysWhatItReveals(t *testing.T) {
 
 func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	seller, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 	stone := seller.Do(seller.PlanGoods("material=diamond nature=natural stage=polished mass=2ct origin=RU"))
 	fixValues(t, seller, stone.Item, typedgoods.Values{"origin": "BW"})
@@ -174,7 +173,7 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 
 func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 	ctx := t.Context()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	mine, cutter, wholesaler := m.Trader("Example Mine"), m.Trader("Example Cutter"), m.Trader("Example Wholesaler")
 	shop, rival := m.Trader("Example Shop"), m.Trader("Example Rival")
 	goods := apitest.Stone()
@@ -229,7 +228,7 @@ func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 func TestDocumentsOnConfidentialGoods(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	seller, shop := m.Trader("Example Mine"), m.Trader("Example Shop")
 	rough := seller.Do(seller.PlanGoods("material=diamond nature=natural stage=rough mass=5ct origin=BW"))
 	weight := &custodyv1.Portion{Micrograms: 1_000_000}

@@ -9,14 +9,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
 // Earlier releases let a read-only computer rewrite the backup under its own signature.
 func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion3)
+	m := NewMarket(t)
 	ctx := t.Context()
 	s := m.Trader("Example Jewels")
 	owner := Must(s.Signer()).Author

@@ -20,14 +20,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestStockTotalCountsEachPiece(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion3)
+	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	p := Must(s.PlanGoods("form=piece count=5", "silver 925 10g form=part count=5"))
 	p.Change().Label.Price = money.Stored("677 USD each")
@@ -39,7 +38,7 @@ func TestStockTotalCountsEachPiece(t *testing.T) {
 
 func TestEqualPiecesGoByCount(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
 	for line, left := range map[string]uint64{"silver 925 form=part count=5": 0, "silver 925 10g form=part count=5": 8_000_000} {
 		chains := s.Do(s.PlanGoods("form=piece count=5", line))
@@ -57,7 +56,7 @@ func TestEqualPiecesGoByCount(t *testing.T) {
 
 func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)
@@ -79,7 +78,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 
 func TestAccreditationReviewAndRecall(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s, lab := m.Open(m.Dealer()), m.Open(m.Dealer())
 	first, second := m.Open(m.Association(0)), m.Open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT

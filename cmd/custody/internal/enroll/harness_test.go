@@ -74,11 +74,10 @@ func (g *guild) serve(listeners []net.Listener, wrap func(*joining.Service) cust
 	g.server = g.ServeOn(0, g.Backend, listeners[0], func(c *api.Config) {
 		c.Joining = wrap(service)
 		c.Association = g.Association(0).Party
-		c.LocalReads = false
 	})
 	g.others = nil
 	for i, listener := range listeners[1:] {
-		g.others = append(g.others, g.ServeOn(i+1, g.Backend, listener, func(c *api.Config) { c.LocalReads = false }))
+		g.others = append(g.others, g.ServeOn(i+1, g.Backend, listener, nil))
 	}
 }
 

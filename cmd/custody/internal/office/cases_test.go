@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -47,10 +46,10 @@ type desks struct {
 
 func newDesks(t *testing.T, edit func(node int, c *api.Config)) *desks {
 	t.Parallel()
-	d := &desks{World: apitest.New(t, ledgertest.OnVersion3), t: t}
+	d := &desks{World: apitest.New(t), t: t}
 	for i := range 3 {
 		d.servers = append(d.servers, d.Serve(i, d.Backend, func(c *api.Config) {
-			c.LocalReads, c.Finality, c.StatementSigner = false, d.Backend, apitest.StatementSigner{World: d.World, Nodes: []int{0, 1}}
+			c.Finality, c.StatementSigner = d.Backend, apitest.StatementSigner{World: d.World, Nodes: []int{0, 1}}
 			if edit != nil {
 				edit(i, c)
 			}

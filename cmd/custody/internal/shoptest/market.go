@@ -50,7 +50,7 @@ func (m Market) WithoutSummaries(s *Shop) *Shop {
 
 func serve(tb testing.TB, w *apitest.World, edit func(*apitest.World, *api.Config)) Market {
 	return Market{w, tb, w.Serve(0, w.Finalizing(), func(c *api.Config) {
-		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 		edit(w, c)
 	})}
 }

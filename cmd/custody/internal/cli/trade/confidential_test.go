@@ -6,13 +6,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 func TestHistoryWarns(t *testing.T) {
 	t.Parallel()
-	m := shoptest.NewMarket(t, ledgertest.Confidential)
+	m := shoptest.NewMarket(t)
 	owner := m.Dealer()
 	shop := m.Open(owner)
 	item := shop.Stone("A-1").Item.String()
@@ -33,7 +32,7 @@ func TestHistoryWarns(t *testing.T) {
 
 func TestBoughtPart(t *testing.T) {
 	t.Parallel()
-	m := shoptest.NewMarket(t, ledgertest.Confidential)
+	m := shoptest.NewMarket(t)
 	owner := m.Dealer()
 	seller := m.Open(m.Dealer())
 	buyer := m.Open(owner)

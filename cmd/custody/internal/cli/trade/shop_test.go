@@ -23,7 +23,7 @@ import (
 // discreet gives a node of the world that shows each caller what concerns it.
 func discreet(w *apitest.World, node int) *apitest.Server {
 	return w.Serve(node, w.Backend, func(c *api.Config) {
-		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 	})
 }
 

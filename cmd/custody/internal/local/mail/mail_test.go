@@ -17,7 +17,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -51,9 +50,8 @@ type market struct {
 }
 
 func newMarket(tb testing.TB, edits ...func(*apitest.World, *api.Config)) *market {
-	m := &market{World: apitest.New(tb, ledgertest.OnVersion3)}
+	m := &market{World: apitest.New(tb)}
 	m.server = m.Serve(0, m.Backend, func(c *api.Config) {
-		c.LocalReads = false
 		for _, edit := range edits {
 			edit(m.World, c)
 		}

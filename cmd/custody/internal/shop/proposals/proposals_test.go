@@ -339,7 +339,7 @@ func sellToCorner(
 
 func TestReplyWarnsUnderOlderRules(t *testing.T) {
 	suitetest.NeedLong(t)
-	m := NewMarket(t, ledgertest.OnVersion5)
+	m := NewMarket(t)
 	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
 	ring := maker.sell(dealer, maker.ring())
 	corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion4)
@@ -374,7 +374,7 @@ func TestReplyCarriesProposal(t *testing.T) {
 func TestAmendToAnswer(t *testing.T) {
 	for name, reply := range map[string]inquiry.Reply{"origin": {Countries: "Botswana"}, "nature": {Source: "laboratory-grown"}} {
 		t.Run(name, func(t *testing.T) {
-			b := trader{NewMarket(t, ledgertest.OnVersion5).Trader("Example Shop"), t}
+			b := trader{NewMarket(t).Trader("Example Shop"), t}
 			ring, set := b.ring(), b.goods(stone)
 			Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{ring, set}, origin.Bought{Supplier: Castings, Invoice: "4411"}))
 			piece := b.SetInPiece(stock.Target{Item: set}, "gold 18k 4g").Item

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -101,7 +100,7 @@ func TestReturnOfAParcelInParts(t *testing.T) {
 // With confidential trade, the seller sees only the offered part of a lot that a member returns in part.
 func TestSaleDoesNotTakeTheCountOfAnOfferedReturn(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.ConfidentialOnVersion5)
+	m := NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	_, chains := seller.Lots(t)
 	invoice := buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: chains, Price: money.Stored("100 USD")}))

@@ -18,7 +18,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -38,7 +37,7 @@ func TestShipmentsToNonMembers(t *testing.T) {
 	t.Parallel()
 	for kind, sales := range map[shipping.ShipmentKind]int{"sale": 3, "memo": 0, "return": 0, "scrap": 3} {
 		t.Run(string(kind), func(t *testing.T) {
-			m, ctx := NewMarket(t, ledgertest.OnVersion4), t.Context()
+			m, ctx := NewMarket(t), t.Context()
 			s := m.Trader("North Gems")
 			melee, chains := s.Lots(t)
 			lines := append(m.Stones(s, 1, ""), PartOf(melee, "2ct/100"), PartOf(chains, "2"))

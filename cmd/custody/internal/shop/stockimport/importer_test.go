@@ -195,7 +195,7 @@ func TestEntryBefore(t *testing.T) {
 
 func TestImportThroughANodeThatShowsNothing(t *testing.T) {
 	s := newShop(t)
-	s.Client = s.world.Client(nil, s.world.Serve(1, s.node, func(c *api.Config) { c.Finality, c.LocalReads = s.world.Backend, false }))
+	s.Client = s.world.Client(nil, s.world.Serve(1, s.node, func(c *api.Config) { c.Finality = s.world.Backend }))
 	const list = "ct,color\n1,G\n1,G\n2,H"
 	first, again := s.run(s.plan(list)), s.run(s.plan(list))
 	s.newBook()

@@ -80,7 +80,7 @@ func newWorldOn(t *testing.T, rulesVersion uint32, confidential bool) *world {
 	w := &world{t: t, confidential: confidential, heads: map[ledger.ItemID]ledger.EventID{}}
 	w.net = must(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-		ClosedReads: true, RulesVersion: rulesVersion, Confidential: confidential,
+		RulesVersion: rulesVersion, OpenTrade: !confidential,
 	}))
 	t.Cleanup(w.net.Close)
 	w.client = must(w.net.NewClient(0))

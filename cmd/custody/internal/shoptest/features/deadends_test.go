@@ -17,14 +17,13 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // threeMembers returns an importer, a wholesaler and a shop that know each other by name. All goods are made up.
 func threeMembers(t *testing.T) (importer, wholesaler, shop *bench) {
-	m := NewMarket(t, ledgertest.ConfidentialOnVersion5)
+	m := NewMarket(t)
 	importer = &bench{m.Trader("Importer"), t, m}
 	all := []*bench{importer, importer.join("Wholesaler"), importer.join("Corner Shop")}
 	for _, b := range all {

@@ -10,7 +10,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -35,7 +34,7 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 
 func TestSupplierStaysPrivate(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	metal := s.Do(s.PlanGoods("gold 18k 4g"))
 	private := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_TRANSFER_DOCUMENT, "Example Supplier", "CA")
@@ -58,7 +57,7 @@ func TestSupplierStaysPrivate(t *testing.T) {
 
 func TestContraryFindingsAreAnnounced(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
@@ -35,7 +34,7 @@ func previewed(s *Shop, t *testing.T, rows string) *stockimport.Import {
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	w := apitest.New(t)
-	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), nil)}
 	s := m.Open(m.Dealer())
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
 	same := previewed(s, t, oval)
@@ -70,7 +69,7 @@ func TestImportCountsItsProgress(t *testing.T) {
 // Older releases share the book. Their answers must hold in a mapping, and they must find none that they refuse.
 func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
 	w := apitest.New(t)
-	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), nil)}
 	s := m.Open(m.Dealer())
 	read := func(row string) *stockimport.Import {
 		file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Color,Heft,Whence\n"+row), nil))

@@ -232,7 +232,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 			WantText(t, page.String(), telling.Capital(m.OriginText()))
 		}
 
-		market := NewMarket(t, ledgertest.Confidential)
+		market := NewMarket(t)
 		market.Dealer() // the first dealers of all markets have the same id
 		market.Dealer()
 		buyer := market.Trader("North Gems")

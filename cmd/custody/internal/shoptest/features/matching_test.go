@@ -230,7 +230,7 @@ func TestImportPassesOnNoLabels(t *testing.T) {
 func TestDismissalReachesAShopOnItsOwn(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	importer, shop := &bench{m.Trader("Importing House"), t, m}, alone(t, "Corner Shop")
 	wholesaler := importer.join("Wholesale Hall")
 	stone := importer.buy("D", Castings, diamond+"mass=1.5ct origin=CA").Item

@@ -19,7 +19,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -30,7 +29,7 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(suitetest.Size(1, 3)) {
 		random, ctx := rand.New(rand.NewPCG(seed, 0)), t.Context()
-		m := NewMarket(t, ledgertest.OnVersion3)
+		m := NewMarket(t)
 		s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
 		other, serial := m.OtherComputer(s), 0
 		next := func(prefix string) string { serial++; return fmt.Sprint(prefix, serial) }
@@ -120,7 +119,7 @@ func onlyIn(rows, other []string) []string {
 
 func TestSearchFindsWhatStockShows(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion3)
+	m := NewMarket(t)
 	s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
 	lot := s.Melee(t, "M").Item
 	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Delta", Invoice: "7001"}))

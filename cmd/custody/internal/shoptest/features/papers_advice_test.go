@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,7 +20,7 @@ import (
 // All goods are made up.
 func TestAdviceAndStatementsFitTheDestination(t *testing.T) {
 	t.Parallel()
-	m := shoptest.NewMarket(t, ledgertest.OnVersion4)
+	m := shoptest.NewMarket(t)
 	shop := m.Trader("Corner Shop")
 	const stone = "material=diamond form=single nature=natural stage=polished mass=1.6ct origin="
 	ring := func(origin string) ledger.ItemID {
@@ -81,7 +80,7 @@ func adviceTexts(d *papers.Declared) (texts []string) {
 // All goods are made up.
 func TestAdviceNamesCountriesMaterialsAndConditions(t *testing.T) {
 	t.Parallel()
-	m := shoptest.NewMarket(t, ledgertest.OnVersion4)
+	m := shoptest.NewMarket(t)
 	shop := m.Trader("Corner Shop")
 	const stone = " form=single nature=natural stage=polished mass=1.6ct origin="
 	shop.Do(shop.PlanGoods("form=piece", "gold 18k 4g origin=recycled", "material=diamond"+stone+"RU"))
@@ -102,7 +101,7 @@ func TestAdviceNamesCountriesMaterialsAndConditions(t *testing.T) {
 // All goods are made up.
 func TestSignerIsToldOfAFindingOnTheSameParcel(t *testing.T) {
 	t.Parallel()
-	m, ctx := shoptest.NewMarket(t, ledgertest.OnVersion4), t.Context()
+	m, ctx := shoptest.NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	parcel := seller.Do(seller.PlanGoods("material=gem species=ruby nature=natural stage=polished mass=10ct count=10 origin=MZ"))
 	line := buyer.AcceptAll(buyer.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer, shoptest.PartOf(parcel.Item, "3ct/3"))).ID).Lines[0]
@@ -114,7 +113,7 @@ func TestSignerIsToldOfAFindingOnTheSameParcel(t *testing.T) {
 
 func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	t.Parallel()
-	m, ctx := shoptest.NewMarket(t, ledgertest.OnVersion4), t.Context()
+	m, ctx := shoptest.NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(seller, 4, "100USD")
 	id := seller.Ship(shipping.SaleShipment, buyer, lines...)

@@ -23,7 +23,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -41,7 +40,7 @@ type signedSample struct {
 }
 
 func newSignedSample(tb testing.TB) signedSample {
-	m := NewMarket(tb, ledgertest.Confidential)
+	m := NewMarket(tb)
 	s := signedSample{Market: m, first: m.Open(m.Dealer()), wholesaler: m.Open(m.Dealer()), shop: m.Open(m.Dealer())}
 	s.stone = s.first.Stone("A-1").Item
 	stone, parcel := shipping.LineRequest{Item: s.stone}, shipping.LineRequest{Item: m.Melee(s.first, false)}
@@ -201,7 +200,7 @@ func TestOnlyTheDeclarantSigns(t *testing.T) {
 
 func TestNewsBeforeSigningIsNotSignedAway(t *testing.T) {
 	t.Parallel()
-	ctx, m := t.Context(), NewMarket(t, ledgertest.Confidential)
+	ctx, m := t.Context(), NewMarket(t)
 	seller, shop, first, second := m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Association(0)), m.Open(m.Association(1))
 	lot := m.Melee(seller, false)
 	shop.AcceptAll(seller.Ship(shipping.SaleShipment, shop, PartOf(lot, "2ct/100")))

@@ -404,7 +404,7 @@ func TestRestatedProductRefusesItsInvoice(t *testing.T) {
 		for _, fromMember := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, ", from a member: ", fromMember), func(t *testing.T) {
 				t.Parallel()
-				im := newImporter(t, NewMarket(t, ledgertest.ConfidentialOnVersion5), fromMember)
+				im := newImporter(t, NewMarket(t), fromMember)
 				first := im.declare(im.request)
 				product := makeProduct(im)
 				wantSameFacts(t, im.declare(im.request), first)
@@ -452,7 +452,7 @@ func TestTheftOfAPartOrProductReachesTheReader(t *testing.T) {
 
 func TestOwnTypingMistakeIsCorrectedInTheInvoice(t *testing.T) {
 	suitetest.NeedLong(t)
-	im := newImporter(t, NewMarket(t, ledgertest.OnVersion5), false)
+	im := newImporter(t, NewMarket(t), false)
 	im.fixValue(im.stone, "weight", "0.96ct")
 	d := im.declare(im.request)
 	at := slices.IndexFunc(d.Items, func(item *declaration.Item) bool { return item.ID == im.stone.String() })
@@ -479,7 +479,7 @@ func TestAnswerAfterWorkReachesTheInvoice(t *testing.T) {
 
 func TestChangedGoodsNeedNodesThatDescribeThem(t *testing.T) {
 	suitetest.NeedLong(t)
-	im := newImporter(t, NewMarket(t, ledgertest.OnVersion5), false)
+	im := newImporter(t, NewMarket(t), false)
 	im.SetInPiece(stock.Target{Item: im.stone}, "gold 18k 4g")
 	old := &bench{im.market.WithoutSummaries(im.Shop), t, im.market}
 	old.wantRefusal(im.request, papers.NotAsShipped)
@@ -534,7 +534,7 @@ func TestSentInvoiceWhereReadsAreOpen(t *testing.T) {
 
 func TestRefusalNamesTheShopsOwnStockNumber(t *testing.T) {
 	suitetest.NeedLong(t)
-	im := newImporter(t, NewMarket(t, ledgertest.ConfidentialOnVersion5), true)
+	im := newImporter(t, NewMarket(t), true)
 	im.fixValue(im.rework(custodyv1.Process_PROCESS_CUT, "RECUT", "mass=0.6ct", im.stone), "origin", "RU")
 	_, err := im.Fresh().Papers.Declare(t.Context(), im.request)
 	WantEqual(t, "refusal", fault.CodeOf(err), papers.NotAsShipped)

@@ -9,13 +9,12 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 // The cases that need a declaration. Package screen has the verdicts.
 func TestJurisdictionsOnPaper(t *testing.T) {
 	t.Parallel()
-	shop := NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := NewMarket(t).Trader("Corner Shop")
 	const stone = polishedDiamond + "form=single origin=CA mass="
 	goods := func(fields string, bill ...string) ledger.ItemID {
 		return shop.Do(shop.PlanGoods(fields, bill...)).Item

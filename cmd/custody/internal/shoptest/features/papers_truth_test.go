@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 )
 
@@ -34,7 +33,7 @@ func hasAdvice(d *papers.Declared, code fault.Code) bool {
 
 func TestDeclarantsWordIsScreened(t *testing.T) {
 	t.Parallel()
-	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t).Trader("Corner Shop")
 	const stone, graded = polishedDiamond + "form=single mass=1.5ct origin=", " colour=G clarity=VS1"
 	ring := registerNamed(t, shop, "", "form=piece", "gold 18k 4g origin=CA", stone+"BW")
 	honest, russian := registerNamed(t, shop, "", stone+"BW"+graded), registerNamed(t, shop, "", stone+"RU"+graded)
@@ -81,7 +80,7 @@ func TestDeclarantsWordIsScreened(t *testing.T) {
 
 func TestDeclaringOnOldNodesAsksForTheirUpgrade(t *testing.T) {
 	t.Parallel()
-	m := shoptest.NewMarket(t, ledgertest.OnVersion3)
+	m := shoptest.NewMarket(t)
 	shop := m.Trader("Corner Shop")
 	stone := shop.Stone("D-1").Item
 	shop = m.WithoutSummaries(shop).Fresh()
@@ -103,7 +102,7 @@ func certify(t *testing.T, shop *shoptest.Shop, item ledger.ItemID) (page string
 
 func TestCertificateDescribesOnePiece(t *testing.T) {
 	t.Parallel()
-	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t).Trader("Corner Shop")
 	const name = "Diamond studs 1/2 ctw"
 	page, warnings := certify(t, shop, registerNamed(t, shop, name, "form=piece count=3 mass=7.5g",
 		"gold 14k 7.2g form=part count=3", polishedDiamond+"count=6 mass=1.5ct"))
@@ -123,7 +122,7 @@ func TestCertificateDescribesOnePiece(t *testing.T) {
 
 func TestNameOfAReplacedStoneIsNotPrinted(t *testing.T) {
 	t.Parallel()
-	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t).Trader("Corner Shop")
 	const name = "Dia solitaire ring 1.02ct G SI1"
 	for _, stone := range []string{"mass=0.7ct colour=K clarity=I1", "mass=1.02ct"} {
 		ring := registerNamed(t, shop, name, "form=piece", "gold 14k 3g", polishedDiamond+"form=single mass=1.02ct")

@@ -42,9 +42,9 @@ type trade struct {
 
 func newTrade(t *testing.T) trade {
 	t.Parallel()
-	m := bt.NewMarket(t, ledgertest.Confidential)
+	m := bt.NewMarket(t)
 	m.Dealer() // the first dealers of all markets have the same id
-	return trade{t, m, bt.NewMarket(t, ledgertest.OnVersion4).Trader("Example Gems"), m.Trader("Corner Shop")}
+	return trade{t, m, bt.NewMarket(t).Trader("Example Gems"), m.Trader("Corner Shop")}
 }
 
 func (t trade) declare(to declaration.Destination, items ...ledger.ItemID) fstest.MapFS {

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -45,7 +44,7 @@ func TestTypedSlips(t *testing.T) {
 
 func TestUnknownValuesAreFilledInOnce(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	ring := s.Do(s.PlanGoods("form=piece", "gold refiner=Example", "material=diamond nature=unknown stage=polished count=unknown"))
 	if got := s.Matter(ring); got.Micrograms != 0 || got.Bill[0].Origin[0].Refiner != "Example" {

@@ -172,7 +172,7 @@ const (
 )
 
 func newChain(t *testing.T, count int) *chain {
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	member := func(name string) *bench { return &bench{m.Trader(name), t, m} }
 	c := &chain{
 		T: t, maker: alone(t, "Makerworks"), importer: member("Importing House"), distributor: member("Distribution Depot"),
@@ -416,7 +416,7 @@ func TestDeclarationDoesNotDoubleStock(t *testing.T) {
 // Two members of one ledger trade an invoice as non-members would.
 func TestRefusedReplyNamesItsBadNews(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion4)
+	m := NewMarket(t)
 	supplier, shop := &bench{m.Trader("Example Gems"), t, m}, &bench{m.Trader("Corner Shop"), t, m}
 	ring := func(number, stones string) ledger.ItemID {
 		return supplier.enter(number, "form=piece", shank, stones, ruby+"mass=0.5ct origin=MZ").Item
@@ -551,7 +551,7 @@ func TestFewerDeclaredGoodsGiveALotNoOrigin(t *testing.T) {
 
 func TestMembersSeeTheStateOfTheirRequest(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	importer := &bench{m.Trader("Importer"), t, m}
 	dealsOn, shop := importer.join("Dealer"), importer.join("Corner Shop")
 	lot := importer.buy("LOT", Castings, unknownLot).Item

@@ -6,12 +6,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 func TestPriceOfEachIsMultiplied(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	chains := s.Do(s.PlanGoods("form=piece count=5", "silver 925 10g form=part count=5"))
 	price := Must(money.Parse("677USD each"))

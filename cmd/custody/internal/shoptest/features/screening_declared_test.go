@@ -10,7 +10,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
@@ -22,7 +21,7 @@ const (
 
 func TestScreenDeclared(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion4)
+	m := NewMarket(t)
 	s := m.Trader("Corner Shop")
 	var goods []*signed.Summary
 	for _, item := range []stock.Target{
@@ -51,7 +50,7 @@ func TestScreenDeclared(t *testing.T) {
 
 func TestBuiltInRulesAllowVoidingASlip(t *testing.T) {
 	t.Parallel()
-	s := NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	s := NewMarket(t).Trader("Corner Shop")
 	for _, c := range []struct {
 		rules, goods string
 		refused      bool

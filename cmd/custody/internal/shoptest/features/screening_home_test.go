@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 func warnsOfListed(warnings []business.Warning) bool {
@@ -21,7 +20,7 @@ func warnsOfListed(warnings []business.Warning) bool {
 
 func TestHomeRulesWarnOfTrades(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.Confidential)
+	m := NewMarket(t)
 	seller, buyer := m.Trader("Example Gems"), m.Trader("Corner Shop")
 	const stone = polishedDiamond + "form=single mass=1.5ct"
 	for _, c := range []struct {
@@ -58,7 +57,7 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 
 func TestHomeRulesWarnOfAList(t *testing.T) {
 	t.Parallel()
-	s := NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	s := NewMarket(t).Trader("Corner Shop")
 	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Russia\nA-3,Pear,1.1,G,\n")
 	listed := func() string {
 		var number []string

@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -244,7 +243,7 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 }
 
 func BenchmarkGaps(b *testing.B) {
-	m := NewMarket(b, ledgertest.OnVersion3)
+	m := NewMarket(b)
 	s := m.Open(m.Dealer())
 	for n := range 10 {
 		s.BuyRings(fmt.Sprint("Example ", n), fmt.Sprint("R", n), 500)

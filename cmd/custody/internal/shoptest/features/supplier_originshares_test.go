@@ -8,13 +8,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestOriginSharesFollowTheRecord(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s, lab := m.Open(m.Dealer()), m.Open(m.Dealer())
 	first, second := m.Open(m.Association(0)), m.Open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT

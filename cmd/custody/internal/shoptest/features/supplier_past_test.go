@@ -13,12 +13,11 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func newBuyerOnVersion4(t *testing.T) *Shop {
-	m := NewMarket(t, ledgertest.OnVersion4)
+	m := NewMarket(t)
 	return m.Open(m.Dealer())
 }
 
@@ -92,7 +91,7 @@ func TestOldRulesSayWhatIsNotRecorded(t *testing.T) {
 
 func TestPurchaseOfAPartAffectsItsWholeLot(t *testing.T) {
 	t.Parallel()
-	s := NewMarket(t, ledgertest.OnVersion3).Trader("Example Shop")
+	s := NewMarket(t).Trader("Example Shop")
 	s.Melee(t, "OTHER")
 	lot := []ledger.ItemID{s.Melee(t, "M").Item}
 	s.Take(t, "M", 50)

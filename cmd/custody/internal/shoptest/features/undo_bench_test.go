@@ -182,7 +182,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	d := Must(b.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{b.item("L").Item}, For: declaration.Customer, Sign: true}))
 	var archive bytes.Buffer
 	Must(0, d.Write(&archive, declaration.ArchiveFile))
-	elsewhere := NewMarket(t, ledgertest.Confidential)
+	elsewhere := NewMarket(t)
 	for range 3 { // the first dealers of all markets have the same ids
 		elsewhere.Dealer()
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -125,7 +124,7 @@ func TestOutdatedAssemblyIsNotSigned(t *testing.T) {
 
 func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{
 		Goods: apitest.Stone(), Label: business.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},

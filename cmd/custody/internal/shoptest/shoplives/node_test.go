@@ -42,7 +42,6 @@ func newHost(t *testing.T, confidential bool) *host {
 	c.PeerListen = must(localnet.FreeAddress())
 	c.ClientListen = must(localnet.FreeAddress())
 	c.HTTPListen = "127.0.0.1:0"
-	c.LocalReads = false
 	c.Raft = config.Raft{HeartbeatTimeout: 50 * time.Millisecond, WriteTimeout: timeout, ApplyTimeout: timeout}
 	h := &host{t: t, config: c, relay: newRelay(t, c.ClientListen), rulesVersion: ledger.RulesVersion3}
 	if confidential {
