@@ -194,7 +194,7 @@ AL-103,oval,0.72,F,VS2,GIA,2300000019
 }
 
 func nothingIsSoldTwice(shop, north *desktop) {
-	const again = "custody item register --carat 1.01 --nature natural --acquired stock-before-joining --lab GIA --report 2300000017 --stock AL-104"
+	const again = "custody register --carat 1.01 --nature natural --acquired stock-before-joining --lab GIA --report 2300000017 --stock AL-104"
 	const sold = `GIA 2300000017 is on the ledger already: you sold it to North Gems BV \w+day at \d\d:\d\d\.\n.*yes or no => `
 	shop.start(again).ends(1, sold, "nothing was signed")
 	shop.types(again, sold+"y")
@@ -206,7 +206,7 @@ func nothingIsSoldTwice(shop, north *desktop) {
 	watch.ends(0, " => \x03")
 	shop.start("custody release AL-102 --country BE --reason consumer").ends(1, "pear diamond 0.50 ct.*yes or no => n")
 	shop.types("custody register --carat 0.3 --nature natural --acquired produced --stock X-1")
-	shop.types("custody item void X-1", "diamond 0.30 ct.*yes or no => y")
+	shop.types("custody void X-1", "diamond 0.30 ct.*yes or no => y")
 }
 
 func keyIsLocked(shop *desktop) {

@@ -109,7 +109,7 @@ func (r *released) activate(n *network) {
 	r.openGovernanceKeys(n)
 	tradeOn := func(version uint32) {
 		r.says(fmt.Sprintf(`{"rules_version": %d}`, version), "gov", "show")
-		r.says(`{"state": "final"}`, "item", "register", "--key", "clerk.key", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final")
+		r.says(`{"state": "final"}`, "register", "--key", "clerk.key", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final")
 		name := fmt.Sprint("version", version)
 		r.custody("bundle", r.Names["stone"], "-o", name+".custody")
 		r.custody("verify", name+".custody", "--policy", "policy.txt")

@@ -75,7 +75,7 @@ func releasedShops(t *testing.T, commit string) {
 	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
 	n.amendAcrossVote()
 	r.says(`{"rules_version": 4}`, "gov", "show")
-	r.says(`{"state": "final"}`, "item", "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
+	r.says(`{"state": "final"}`, "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {
 		n.must(os.WriteFile(r.path(name+".summary"), []byte(r.fetchSummary(first, r.Names[name])), 0o600))
 		r.custody("verify", name+".summary")

@@ -340,7 +340,7 @@ func releasedLedger(t *testing.T, commit string) {
 	}
 	r.custody("send", r.Names["stone"], "--key", "shop.key", "--mode", "return")
 	r.custody("receive", r.Names["stone"], "--key", "ravi.key")
-	r.says(`{"state": "final"}`, "item", "register", "--key", "clerk.key", "--carat", "2", "--nature", "natural", "--acquired", "produced", "--wait", "final")
+	r.says(`{"state": "final"}`, "register", "--key", "clerk.key", "--carat", "2", "--nature", "natural", "--acquired", "produced", "--wait", "final")
 	r.says(fmt.Sprintf(`{"holder": %q}`, r.Names["ravi"]), "show", r.Names["stone"])
 	r.custody("export", "tiles")
 	r.says(`{"ok": true, "from": 1}`, "audit", "--dir", "tiles")

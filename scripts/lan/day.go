@@ -229,7 +229,7 @@ func (d *day) unplug() error {
 	}
 	for _, line := range []string{
 		"custody show " + d.item + " -o json > /dev/null",
-		"custody item register --carat 0.31 --nature natural --acquired stock-before-joining --wait final",
+		"custody register --carat 0.31 --nature natural --acquired stock-before-joining --wait final",
 	} {
 		began := d.anna.took
 		if _, err := d.types(d.anna, 0, line); err != nil {

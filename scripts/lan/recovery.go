@@ -10,7 +10,7 @@ import (
 
 // doomedReceipt records a stone that no survivor will have, and mails its receipt.
 func (l *life) doomedReceipt(file string) (event string) {
-	event = l.expect(l.ravi, 0, "custody item register --carat 0.31 --nature natural --acquired produced --wait final -o json", `"event": "(\w+)"`)
+	event = l.expect(l.ravi, 0, "custody register --carat 0.31 --nature natural --acquired produced --wait final -o json", `"event": "(\w+)"`)
 	l.do(l.ravi, "custody receipt "+event+" --proof "+file)
 	l.expect(l.ravi, 0, "custody list", "0.31")
 	l.values["RECEIPT"] = file

@@ -48,7 +48,7 @@ stop() {
 }
 
 register() {
-	custody item register --carat 1.01 --nature natural --acquired stock-before-joining --wait final -o json "$@" |
+	custody register --carat 1.01 --nature natural --acquired stock-before-joining --wait final -o json "$@" |
 		sed -n 's/^  "item": "\(.*\)".*/\1/p'
 }
 

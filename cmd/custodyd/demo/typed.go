@@ -30,7 +30,7 @@ func (p *play) types(ctx context.Context, party trade.Dealer, arguments ...strin
 
 // registers has a party register goods that it describes in one line.
 func (p *play) registers(ctx context.Context, party trade.Dealer, acquired, line string, more ...string) string {
-	result := p.types(ctx, party, append([]string{"item", "register", "--acquired", acquired, "--is", line}, more...)...)
+	result := p.types(ctx, party, append([]string{"register", "--acquired", acquired, "--is", line}, more...)...)
 	return result.Item
 }
 
