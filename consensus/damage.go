@@ -35,7 +35,7 @@ const (
 )
 
 // withChecksums returns entries as they go to disk. Neither bbolt nor raft-wal checks
-// what it reads, so each has a checksum in Extensions, a field that older versions ignore.
+// what it reads, so each has a checksum in Extensions.
 func withChecksums(entries []*raft.Log) []*raft.Log {
 	stored := make([]*raft.Log, len(entries))
 	for i, entry := range entries {

@@ -50,9 +50,6 @@ open_reads: false
 # which it otherwise leaves in base64.
 reflection: false
 
-# true also serves raft's metrics under their old names, such as raft_commitTime.
-old_metric_names: false
-
 # The check page behind printed QR codes, with a certificate from Let's Encrypt,
 # whose terms this accepts. See docs/association/services.md.
 #

@@ -49,9 +49,6 @@ local_reads: false                         # default false
 open_reads: false                          # default false
 reflection: false                          # default false
 
-# true also serves raft's metrics under their old names, such as raft_commitTime.
-old_metric_names: false                    # default true
-
 # OpenTelemetry traces of client calls, over OTLP/HTTP. They name no party or item.
 tracing:
   endpoint: http://127.0.0.1:4318          # default none: nothing is traced

@@ -99,8 +99,8 @@ func (e *Entry) AppendBinary(b []byte) ([]byte, error) {
 	case KindEvent, KindGovernance:
 		b = appendSigned(b, e.Signed)
 	case KindHandover:
-		if len(e.Proof) > HandoverProofMax {
-			return nil, fmt.Errorf("%w: a proof of %d hashes, at most %d", ErrEntry, len(e.Proof), HandoverProofMax)
+		if len(e.Proof) > handoverProofMax {
+			return nil, fmt.Errorf("%w: a proof of %d hashes, at most %d", ErrEntry, len(e.Proof), handoverProofMax)
 		}
 		b = binary.BigEndian.AppendUint16(b, uint16(len(e.Note)))
 		b = append(b, e.Note...)
@@ -148,8 +148,8 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	e.Kind, e.Index, e.RecordedAt = Kind(r.uint8()), r.uint64(), r.uint64()
 	copy(e.Prev[:], r.take(len(e.Prev)))
 	links := int(r.uint16())
-	if links > LinksMax {
-		return nil, fmt.Errorf("%w: %d links, at most %d", ErrEntry, links, LinksMax)
+	if links > linksMax {
+		return nil, fmt.Errorf("%w: %d links, at most %d", ErrEntry, links, linksMax)
 	}
 	if links > 0 {
 		e.Links = room.links[:0]
@@ -170,8 +170,8 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	case KindHandover:
 		e.Note = r.take(int(r.uint16()))
 		hashes := int(r.uint8())
-		if hashes > HandoverProofMax {
-			return nil, fmt.Errorf("%w: a proof of %d hashes, at most %d", ErrEntry, hashes, HandoverProofMax)
+		if hashes > handoverProofMax {
+			return nil, fmt.Errorf("%w: a proof of %d hashes, at most %d", ErrEntry, hashes, handoverProofMax)
 		}
 		for range hashes {
 			var h merkle.Hash

@@ -91,8 +91,8 @@ func TestEntryRefused(t *testing.T) {
 		{"kind 5", func(b []byte) []byte { b[1] = 5; return b }},
 		{"kind 255", func(b []byte) []byte { b[1] = 255; return b }},
 		{"one link too many", func(b []byte) []byte {
-			binary.BigEndian.PutUint16(b[50:], LinksMax+1)
-			return slices.Insert(b, 52, make([]byte, (LinksMax+1)*8)...)
+			binary.BigEndian.PutUint16(b[50:], linksMax+1)
+			return slices.Insert(b, 52, make([]byte, (linksMax+1)*8)...)
 		}},
 		{"no signature", func(b []byte) []byte { b[52] = 0; return b }},
 		{"9 signatures", func(b []byte) []byte {
@@ -112,7 +112,7 @@ func TestEntryRefused(t *testing.T) {
 // TestEntryLimits: all links and 8 signatures around the largest event fit, and
 // an entry may have EntryBytesMax bytes and no more.
 func TestEntryLimits(t *testing.T) {
-	entry := &Entry{Kind: KindEvent, Links: make([]uint64, LinksMax), Signed: SignedEvent{Event: make([]byte, EventBytesMax)}}
+	entry := &Entry{Kind: KindEvent, Links: make([]uint64, linksMax), Signed: SignedEvent{Event: make([]byte, EventBytesMax)}}
 	for range SignersMax {
 		entry.Signed.Signatures = append(entry.Signed.Signatures, make([]byte, 64))
 	}
@@ -139,10 +139,10 @@ func TestEntryLimits(t *testing.T) {
 	}
 }
 
-// TestHandoverLimits: a proof has HandoverProofMax hashes and no more, and a note
+// TestHandoverLimits: a proof has handoverProofMax hashes and no more, and a note
 // fills an entry and no more.
 func TestHandoverLimits(t *testing.T) {
-	entry := &Entry{Kind: KindHandover, Proof: make([]merkle.Hash, HandoverProofMax)}
+	entry := &Entry{Kind: KindHandover, Proof: make([]merkle.Hash, handoverProofMax)}
 	b, err := entry.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +163,7 @@ func TestHandoverLimits(t *testing.T) {
 			t.Fatalf("a note of %d bytes: %v", note, err)
 		}
 	}
-	entry.Note, entry.Proof = nil, make([]merkle.Hash, HandoverProofMax+1)
+	entry.Note, entry.Proof = nil, make([]merkle.Hash, handoverProofMax+1)
 	if _, err := entry.Encode(); !errors.Is(err, ErrEntry) {
 		t.Fatal(err)
 	}

@@ -318,7 +318,7 @@ var (
 		choice(1, "process", 9).must(),
 		nested(2, "inputs", itemRefV1).upTo(ChangeItemsMax).must(),
 		nested(3, "outputs", outputV1).upTo(ChangeItemsMax),
-		nested(4, "balances", balanceV1).upTo(BalancesMax),
+		nested(4, "balances", balanceV1).upTo(balancesMax),
 		nested(5, "additions", billLineV1).upTo(BillLinesMax),
 		nested(6, "removed", itemRefV1).upTo(ChangeItemsMax),
 		nested(7, "filings", filingV1).upTo(ChangeItemsMax),

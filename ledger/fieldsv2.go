@@ -122,7 +122,7 @@ var (
 		fixed(3, "root", hashBytes).must(),
 		number(4, "at_ms", timeMax).must(),
 		blob(5, "kept_note", EntryBytesMax).must(),
-		fixed(6, "kept_proof", hashBytes).upTo(HandoverProofMax),
+		fixed(6, "kept_proof", hashBytes).upTo(handoverProofMax),
 		blob(7, "lost_note", EntryBytesMax),
 		number(8, "quorum", NodesMax).must(),
 		nested(9, "nodes", nodeRecordV2).upTo(NodesMax).must(),

@@ -14,13 +14,13 @@ const (
 	GroupEventsMax = 1_000
 	// ChangeItemsMax is the number of items a change of matter may name.
 	ChangeItemsMax = 500
-	// LinksMax is the number of links of an entry: one for each party, of which an
+	// linksMax is the number of links of an entry: one for each party, of which an
 	// event names at most as many as sign it beside the acting one, and one for each
 	// item.
-	LinksMax = 1 + 2*SignersMax + ChangeItemsMax
-	// HandoverProofMax is the number of hashes of the consistency proof in a
+	linksMax = 1 + 2*SignersMax + ChangeItemsMax
+	// handoverProofMax is the number of hashes of the consistency proof in a
 	// handover: no tree of 2^64 leaves or fewer needs more.
-	HandoverProofMax = 65
+	handoverProofMax = 65
 	// CommitmentsMax is the number of private fields of one event.
 	CommitmentsMax = 8
 	// OriginComponentsMax is the number of origin components of one item.
@@ -34,8 +34,8 @@ const (
 	ChildrenMax = 400
 	// NestingMax is how deep in a piece the part that a document names may be set.
 	NestingMax = 8
-	// BalancesMax is the number of substances of one change of matter.
-	BalancesMax = 16
+	// balancesMax is the number of substances of one change of matter.
+	balancesMax = 16
 	// TreatmentsMax is the number of treatment codes of one item.
 	TreatmentsMax = 19
 	// TermsMax is how deep goods may be lent on.

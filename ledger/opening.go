@@ -38,7 +38,7 @@ func DecodeOpenings(event *Event, messages []*custodyv1.Opening) ([]Opening, *Re
 	}
 	var openings []Opening
 	for _, m := range messages {
-		if ClientOnly(m.GetField()) {
+		if clientOnly(m.GetField()) {
 			return nil, RejectField(InvalidField, "openings.field", "the issuer and number of a private document stay with who filed it; leave their openings out")
 		}
 		opening, rejection := DecodeOpening(event, m)
@@ -57,7 +57,7 @@ func DecodeOpenings(event *Event, messages []*custodyv1.Opening) ([]Opening, *Re
 }
 
 // DecodeOpening checks that one opening fits a commitment of an event. Unlike DecodeOpenings,
-// it accepts the fields that are ClientOnly.
+// it accepts the fields that are clientOnly.
 func DecodeOpening(event *Event, m *custodyv1.Opening) (Opening, *Rejection) {
 	if len(m.GetSalt()) != 32 {
 		return Opening{}, RejectField(InvalidField, "openings.salt", "%d bytes, expected 32", len(m.GetSalt()))
@@ -88,7 +88,7 @@ func SharedOpenings(openings []Opening) (shared []Opening) {
 	return shared
 }
 
-// ClientOnly reports whether nodes refuse the openings of a field.
-func ClientOnly(field custodyv1.PrivateField) bool {
+// clientOnly reports whether nodes refuse the openings of a field.
+func clientOnly(field custodyv1.PrivateField) bool {
 	return field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER || field == custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER
 }

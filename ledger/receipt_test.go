@@ -14,7 +14,7 @@ func receiptEntry(links ...uint64) *Entry {
 }
 
 func TestReceiptExtra(t *testing.T) {
-	for _, links := range [][]uint64{nil, {0}, {1, 2, 1 << 63}, make([]uint64, LinksMax)} {
+	for _, links := range [][]uint64{nil, {0}, {1, 2, 1 << 63}, make([]uint64, linksMax)} {
 		e := receiptEntry(links...)
 		entry, err := e.Encode()
 		if err != nil {

@@ -13,8 +13,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ResolutionBytesMax leaves room in an entry for its header and links.
-const ResolutionBytesMax = 65_000
+// resolutionBytesMax leaves room in an entry for its header and links.
+const resolutionBytesMax = 65_000
 
 // Resolution is a motion with the votes that associations signed for it beside the ledger:
 // the activation of new rules, a recovery record, or an order that sets a leader aside.
@@ -57,7 +57,7 @@ func DecodeResolution(b []byte) (Resolution, *custodyv1.Motion, *Rejection) {
 	for range in.uint8() {
 		r.Votes = append(r.Votes, in.signed(nil))
 	}
-	if in.short || len(in.b) > 0 || len(b) > ResolutionBytesMax || len(r.Votes) > NodesMax {
+	if in.short || len(in.b) > 0 || len(b) > resolutionBytesMax || len(r.Votes) > NodesMax {
 		return Resolution{}, nil, Reject(Malformed, "%d bytes that are not a motion with its votes", len(b))
 	}
 	if rejection := motionV2.check(r.Motion); rejection != nil {
@@ -73,7 +73,7 @@ func DecodeResolution(b []byte) (Resolution, *custodyv1.Motion, *Rejection) {
 // A resolution goes from hand to hand as a PEM block, which survives being pasted into a mail.
 const (
 	resolutionBlock        = "CUSTODY RESOLUTION"
-	ResolutionFileBytesMax = 4 * ResolutionBytesMax
+	ResolutionFileBytesMax = 4 * resolutionBytesMax
 )
 
 // File gives the text of the file.

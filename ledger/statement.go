@@ -10,11 +10,11 @@ import (
 
 // Limits of a statement.
 const (
-	// StatedSharesMax is the number of owners that a statement can name.
-	StatedSharesMax = 64
-	// StatedOffersMax is the number of open offers of one item: one that moves
+	// statedSharesMax is the number of owners that a statement can name.
+	statedSharesMax = 64
+	// statedOffersMax is the number of open offers of one item: one that moves
 	// custody and one that moves title.
-	StatedOffersMax = 2
+	statedOffersMax = 2
 )
 
 // Values of Statement.Status.
@@ -32,7 +32,7 @@ type Statement struct {
 	Item       ItemID
 	Status     uint8
 	Custody    StatedHolder
-	Title      []StatedShare // 1 to StatedSharesMax, the managing owner first
+	Title      []StatedShare // 1 to statedSharesMax, the managing owner first
 	Terms      []StatedTerm  // what Custody has it under; at most TermsMax
 	Within     ItemID        // the piece it is set in, whose statement counts; zero if none
 	Contested  bool          // another live item claims one of the same outside ids
@@ -202,7 +202,7 @@ func ParseStatement(b []byte) (Statement, error) {
 	copy(s.Item[:], r.take(20))
 	s.Status = r.choice("status", StatedDestroyed)
 	s.Custody = r.holder()
-	for range r.count("owners", 1, StatedSharesMax) {
+	for range r.count("owners", 1, statedSharesMax) {
 		share := StatedShare{Parts: r.uint32(), Owner: r.holder()}
 		r.require(share.Parts > 0, "an owner of no part")
 		s.Title = append(s.Title, share)
@@ -215,7 +215,7 @@ func ParseStatement(b []byte) (Statement, error) {
 	s.Contested, s.Lost, s.Stolen = flags&flagContested != 0, flags&flagLost != 0, flags&flagStolen != 0
 	s.Damaged, s.Disputed, s.Held = flags&flagDamaged != 0, flags&flagDisputed != 0, flags&flagHeld != 0
 	s.Micrograms, s.Count = r.uint64(), r.uint32()
-	for range r.count("offers", 0, StatedOffersMax) {
+	for range r.count("offers", 0, statedOffersMax) {
 		offer := r.offer()
 		r.require(len(s.Offers) == 0 || offer.Index > s.Offers[len(s.Offers)-1].Index, "offers out of order")
 		s.Offers = append(s.Offers, offer)

@@ -50,7 +50,7 @@ func TestStatementRefusals(t *testing.T) {
 		"status 0":           func(s *Statement) { s.Status = 0 },
 		"status 5":           func(s *Statement) { s.Status = 5 },
 		"no owner":           func(s *Statement) { s.Title = nil },
-		"too many owners":    func(s *Statement) { s.Title = make([]StatedShare, StatedSharesMax+1) },
+		"too many owners":    func(s *Statement) { s.Title = make([]StatedShare, statedSharesMax+1) },
 		"an owner of 0":      func(s *Statement) { s.Title = []StatedShare{{}} },
 		"last at the size":   func(s *Statement) { s.LastIndex = s.Size },
 		"named before":       func(s *Statement) { s.Registered = s.LastIndex + 1 },

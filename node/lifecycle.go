@@ -184,10 +184,7 @@ func (n *Node) join(folder datadir.Server) {
 func (n *Node) joinAt(other string, logger *slog.Logger) bool {
 	ctx, cancel := context.WithTimeout(n.ctx, joinCallTimeout)
 	defer cancel()
-	err := n.Replica().ReachedBy(ctx, other) // a leader of release 0.7.0 does not check that itself
-	if err == nil {
-		err = n.calls.Rejoin(ctx, other, n.server)
-	}
+	err := n.calls.Rejoin(ctx, other, n.server)
 	switch {
 	case err == nil:
 		n.logger.Info("joined the cluster", "server", n.server.String(), "leader", other)

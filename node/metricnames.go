@@ -13,23 +13,17 @@ import (
 var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
 // snakeCase gives raft's metrics the names that Prometheus expects: raft_commit_time for
-// raft_commitTime, and _total after a counter. With keepOld they have both.
-func snakeCase(from prometheus.Gatherer, keepOld bool) prometheus.Gatherer {
-	return prometheus.GathererFunc(func() (all []*model.MetricFamily, err error) {
+// raft_commitTime, and _total after a counter.
+func snakeCase(from prometheus.Gatherer) prometheus.Gatherer {
+	return prometheus.GathererFunc(func() ([]*model.MetricFamily, error) {
 		families, err := from.Gather()
-		for _, family := range families {
-			if !strings.HasPrefix(family.GetName(), "raft_") {
-				all = append(all, family)
-				continue
-			}
-			renamed := rename(family)
-			all = append(all, renamed)
-			if keepOld && renamed.GetName() != family.GetName() {
-				all = append(all, family)
+		for i, family := range families {
+			if strings.HasPrefix(family.GetName(), "raft_") {
+				families[i] = rename(family)
 			}
 		}
-		slices.SortFunc(all, func(a, b *model.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) })
-		return all, err
+		slices.SortFunc(families, func(a, b *model.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) })
+		return families, err
 	})
 }
 

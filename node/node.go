@@ -630,7 +630,7 @@ func (n *Node) Addresses() Addresses { return n.addresses }
 func (n *Node) Replica() *replica.Replica { return n.replica.Load() }
 
 // Metrics gives the node's figures.
-func (n *Node) Metrics() prometheus.Gatherer { return snakeCase(n.registry, n.config.OldMetricNames) }
+func (n *Node) Metrics() prometheus.Gatherer { return snakeCase(n.registry) }
 
 // NotReady gives the reasons why the node cannot serve; none if it can.
 func (n *Node) NotReady() []string {

@@ -101,14 +101,12 @@ func TestEveryRefusalToStartNamesACommand(t *testing.T) {
 	}
 }
 
-func TestOldMetricNamesAreKeptUnlessSwitchedOff(t *testing.T) {
+func TestRaftMetricsHaveOnlyPrometheusNames(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(prometheus.NewGauge(prometheus.GaugeOpts{Name: "raft_commitTime"}))
-	for keepOld, want := range map[bool]int{false: 1, config.Default().OldMetricNames: 2} {
-		families, err := snakeCase(registry, keepOld).Gather()
-		if err != nil || len(families) != want || families[want-1].GetName() != "raft_commit_time" {
-			t.Errorf("%v, %v", families, err)
-		}
+	families, err := snakeCase(registry).Gather()
+	if err != nil || len(families) != 1 || families[0].GetName() != "raft_commit_time" {
+		t.Errorf("%v, %v", families, err)
 	}
 }
 

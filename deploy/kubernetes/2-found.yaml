@@ -13,7 +13,6 @@ data:
     client_listen: 0.0.0.0:7402
     http_listen: 0.0.0.0:7403
     local_reads: false
-    old_metric_names: false
     log: {format: json}
     # For printed QR codes; this accepts the terms of Let's Encrypt.
     # public: {url: "https://guild-a.example.org", listen: "0.0.0.0:8443", acme: {agree_to_terms: true}}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -162,26 +161,6 @@ func newRun(a *Auditor) *auditRun {
 		kept:     map[int][]*checkpoint.Note{},
 		policies: a.State.policies(),
 		report:   &Report{Ledger: a.State.id, From: a.State.head.Size, Sources: make([]SourceReport, len(a.Sources))},
-	}
-}
-
-// Follow runs the audit at once and then at every tick, and passes every report to each. It returns at the first
-// report with a finding, at an error, or when ctx ends. A source that cannot be read is tried again at the next
-// tick.
-func (a *Auditor) Follow(ctx context.Context, ticks <-chan time.Time, each func(*Report) error) (*Report, error) {
-	for {
-		report, err := a.Run(ctx)
-		if err == nil {
-			err = each(report)
-		}
-		if err != nil || len(report.Findings()) > 0 {
-			return report, err
-		}
-		select {
-		case <-ticks:
-		case <-ctx.Done():
-			return report, ctx.Err()
-		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // needsLeeways reports whether entries activate rules version 4 on a state that was loaded from a file of earlier
-// rules. Such a file has no rules.Leeway, so that earlier releases can read it.
+// rules. The format of such a file has no rules.Leeway.
 func (s *State) needsLeeways(entries *Verified) bool {
 	return s.lacksLeeways && slices.ContainsFunc(entries.items, func(it item) bool {
 		if it.entry == nil || it.entry.Kind != ledger.KindActivation {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -447,7 +446,7 @@ func TestUnreachableSource(t *testing.T) {
 
 // TestFollow: an audit that follows sees a fork with the first checkpoint that
 // has it, and goes on while a node is away.
-func TestFollow(t *testing.T) {
+func TestRepeatedRunsFindAFork(t *testing.T) {
 	one, other := small(t), small(t)
 	honest := one.node("honest", one.signs(one.entries, 1000, everyNode...), nil)
 	forking := other.node("forking", other.signs(other.entries, 1000, everyNode...), nil)
@@ -455,10 +454,14 @@ func TestFollow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ticks := make(chan time.Time, 1)
 	round := 0
 	var at uint64
-	report, err := (&Auditor{State: state, Sources: []Source{honest, forking}}).Follow(context.Background(), ticks, func(r *Report) error {
+	auditor := &Auditor{State: state, Sources: []Source{honest, forking}}
+	var report *Report
+	for {
+		if report, err = auditor.Run(t.Context()); err != nil || len(report.Findings()) > 0 || round == 4 {
+			break
+		}
 		round++
 		switch round {
 		case 1, 2:
@@ -467,8 +470,8 @@ func TestFollow(t *testing.T) {
 		case 3:
 			forking.err = errors.New("away")
 		case 4:
-			if r.Sources[1].Err == nil || r.Sources[0].Err != nil {
-				t.Errorf("%+v", r.Sources)
+			if report.Sources[1].Err == nil || report.Sources[0].Err != nil {
+				t.Errorf("%+v", report.Sources)
 			}
 			forking.err = nil
 			at = uint64(len(one.entries))
@@ -479,19 +482,12 @@ func TestFollow(t *testing.T) {
 		err := forking.err
 		*forking = *other.node("forking", other.signs(other.entries, 1000+uint64(round), everyNode...), nil)
 		forking.err = err
-		ticks <- time.Time{}
-		return nil
-	})
-	if err != nil || round != 5 {
+	}
+	if err != nil || round != 4 {
 		t.Fatalf("%d rounds, %v", round, err)
 	}
 	one.wants(t, "fork", report, at, NodesFork)
 	one.convicts(report.Sources[1].Finding, evidence.KindForked, everyNode...)
-
-	ctx, cancel := context.WithCancel(context.Background())
-	if _, err := (&Auditor{State: state, Sources: []Source{honest}}).Follow(ctx, nil, func(*Report) error { cancel(); return nil }); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
 }
 
 // TestDamagedMemory flips every byte of a state file that remembers signed heads.

@@ -9,11 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
-// Replay is ReplayUnder for a ledger under rules version 1.
-func Replay(entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, id ledger.LedgerID, item ledger.ItemID, last uint64) (rules.Item, rules.Matter, error) {
-	return ReplayUnder(nil, entry, genesis, id, item, last)
-}
-
 // ReplayUnder gives an item as it was after an entry that names it, worked out from that
 // entry and what it builds on. The entries are the caller's own: neither signatures nor
 // proofs are checked. Governance lists the earlier entries whose kind governs.

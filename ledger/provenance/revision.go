@@ -108,11 +108,6 @@ func (a *Amendment) LeavesUnchanged(oldLine int) bool {
 	return a.effectOn(oldLine) == keepsAllDocuments
 }
 
-// KeepsDocument reports whether a document on a part goes on counting. oldLine is as for KeepsOriginOf.
-func (a *Amendment) KeepsDocument(oldLine int, document *custodyv1.Attest) bool {
-	return a.LeavesUnchanged(oldLine) || a.KeepsOriginOf(oldLine) && outlastsRevision(document)
-}
-
 // LineAfter returns the new number of a line of the old bill, or 0 if the line was dropped.
 func (a *Amendment) LineAfter(oldLine int) int {
 	switch {

@@ -50,10 +50,6 @@ func TestPreviewOfRevision(t *testing.T) {
 		if a.KeepsOriginOf(1) || a.KeepsOriginOf(3) || a.LineAfter(2) != 1 {
 			t.Errorf("%s: the lines do not follow the dropped one", c.name)
 		}
-		report := &custodyv1.Attest{Kind: custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT}
-		if got := a.KeepsDocument(2, report); got != c.keepsAll {
-			t.Errorf("%s: keeps a grading report %v", c.name, got)
-		}
 		if changes := summary.ChangesOf(a); (len(changes) == 1) != proto.Equal(c.before, c.after) {
 			t.Errorf("%s: changes %+v", c.name, changes)
 		}

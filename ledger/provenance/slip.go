@@ -5,12 +5,6 @@ import (
 	"slices"
 )
 
-// Slips returns the countries and names that only slips stated. The function is asked about documents, and about the events
-// that replaced a record.
-func (c Component) Slips(isSlip func(*Event) bool) Mentions {
-	return (&SlipFinder{IsSlip: isSlip}).Of(c)
-}
-
 // SlipFinder is Component.Slips for many components. It reads the past of lines that were amended together only once.
 type SlipFinder struct {
 	IsSlip func(*Event) bool

@@ -50,20 +50,6 @@ func (o Origin) ProducerWord() Word {
 // Word returns whose word the document is.
 func (a *Attestation) Word() Word { return Word{a.Basis, a.Issuers(), []*Attestation{a}} }
 
-// WeakestWord returns the word for several claims together: the lowest basis, with its documents and issuers.
-func WeakestWord(words ...Word) (weakest Word) {
-	for n, w := range words {
-		switch {
-		case n == 0 || w.Basis < weakest.Basis:
-			weakest = w
-		case w.Basis == weakest.Basis:
-			weakest.Issuers = joinIssuers(weakest.Issuers, w.Issuers)
-			weakest.Documents = ordered(slices.Concat(weakest.Documents, w.Documents))
-		}
-	}
-	return weakest
-}
-
 // Grading says whose word the grades and the report number of a stone are.
 type Grading struct {
 	Report *Attestation // the grading report with the strongest basis that stands; nil if none does

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -34,7 +35,7 @@ func TestUpheldDisputeCountsUntilItIsSatisfied(t *testing.T) {
 			if slices.ContainsFunc(flags, func(f report.Flag) bool { return f.Code == report.FlagUpheld && tells(f.Text) }) != (want != 0) {
 				t.Errorf("%s: the report has %+v", step, flags)
 			}
-			if text := telling.OriginSentence(item); strings.Contains(text, "disputed") != (want == custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN) {
+			if text := telling.OriginOf(summary.Of(item)); strings.Contains(text, "disputed") != (want == custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN) {
 				t.Errorf("%s: the origin reads %q", step, text)
 			}
 		}

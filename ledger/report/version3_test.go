@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/reconcile"
 	"github.com/custodyledger/custodyledger/ledger/report/volume"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -33,7 +34,7 @@ func says(t *testing.T, what, text string, wanted ...string) {
 func certificateText(item *provenance.Item) string {
 	var text strings.Builder
 	certificate.New(item, certificate.Details{}).Text(&text)
-	return text.String() + fmt.Sprint(certificate.Facts(item))
+	return text.String() + fmt.Sprint(certificate.FactsOf(summary.Of(item)))
 }
 
 func TestEachStoneHasItsOwnNatureOriginAndNumber(t *testing.T) {

@@ -61,8 +61,3 @@ func (s *Store) isWriting() bool {
 	s.writing.Unlock()
 	return false
 }
-
-// Rest is FlushIdle.
-//
-// Deprecated: use FlushIdle.
-func (s *Store) Rest() { s.FlushIdle() }

@@ -6,12 +6,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// UpstreamUnchecked is said of goods for which there is neither an advisory list nor a statement for every ancestor.
-const UpstreamUnchecked = "Not checked: whether a document on these goods, or on what they were made of, was withdrawn later."
-
-// ClaimedFirst is said of goods whose number a later record claims too. The programs word that concern with Sentence.
-const ClaimedFirst = "Another record has the same number; the associations do not list that against this piece."
-
 // AskAssociation ends a red advisory. It is advice for a member; what a customer reads has other advice.
 const AskAssociation = " Ask your association."
 

@@ -215,11 +215,6 @@ func (l Layer) Noun() string {
 	return cmp.Or(map[Layer]string{Plated: "gold " + wordPlating, Filled: "gold-filled layer"}[l], PossiblyPlating)
 }
 
-// MayBePlating is MayBePlatingOf for a reader with the entries.
-func MayBePlating(item *provenance.Item, part provenance.Part) bool {
-	return isBareGold(part.Matter) && MayBePlatingOf(goodsOf(item), partOf(part))
-}
-
 // MayBePlatingOf reports whether a part is gold without weight and fineness in a piece that also has another metal.
 // The ledger records plating that way, and cannot tell it from solid gold that nobody weighed or assayed.
 func MayBePlatingOf(s *summary.Summary, part summary.Part) bool {
@@ -244,24 +239,6 @@ func mainMetal(m rules.Matter) (main rules.Constituent) {
 	}
 	return main
 }
-
-// Description gives the shape and grades of a part; nil if the record has none.
-func Description(part provenance.Part) *custodyv1.Description { return part.Description() }
-
-// Numbers lists the numbers that others gave an item, its bill lines and what is set in it: GIA 2300000017.
-func Numbers(item *provenance.Item) (numbers []string) {
-	numbers = OwnNumbers(item)
-	for _, line := range item.Lines {
-		numbers = addOnce(numbers, PartNumbers(line)...)
-	}
-	for _, child := range item.Children {
-		numbers = addOnce(numbers, Numbers(child)...)
-	}
-	return numbers
-}
-
-// OwnNumbers is Numbers for the item as a whole, without those of its parts.
-func OwnNumbers(item *provenance.Item) []string { return PartNumbers(provenance.Part{Item: item}) }
 
 // PartNumbers is Numbers for one part.
 func PartNumbers(part provenance.Part) []string { return NumbersOf(part.Numbers()) }

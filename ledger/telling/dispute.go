@@ -19,11 +19,6 @@ func Ground(ground custodyv1.DisputeGround) string {
 	return cmp.Or(groundWords[ground], vocabulary.Word(ground))
 }
 
-// Upheld returns a clause about goods, without the day of the ruling.
-func Upheld(ground custodyv1.DisputeGround) string {
-	return Clause(summary.Concern{Code: summary.DisputeUpheld, Ground: vocabulary.Value(ground)})
-}
-
 // UpheldDisputes returns a sentence for each upheld dispute that counts against an item. It names no business.
 func (n Names) UpheldDisputes(item *provenance.Item) (list []string) {
 	for _, c := range summary.Of(item.Outermost()).Concerns {

@@ -7,9 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// Grading is GradingOf for a reader with the entries.
-func Grading(stone provenance.Part) string { return GradingOf(gradedPart(stone)) }
-
 // Gradings is GradingsOf for a reader with the entries.
 func Gradings(item *provenance.Item) []string {
 	s := &summary.Summary{Matter: item.Matter}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,14 +15,7 @@ func StonesOf(s *summary.Summary) []summary.Part { return stones(s.Parts, summar
 // MetalsOf lists the metal parts of an item, the heaviest first, and last what may be gold plating.
 func MetalsOf(s *summary.Summary) []summary.Part { return metals(s.Parts, summaryMatter) }
 
-// Stones is StonesOf for a reader with the entries.
-func Stones(item *provenance.Item) []provenance.Part { return stones(item.Parts(), recordedMatter) }
-
-// Metals is MetalsOf for a reader with the entries.
-func Metals(item *provenance.Item) []provenance.Part { return metals(item.Parts(), recordedMatter) }
-
-func summaryMatter(p summary.Part) rules.Matter     { return p.Matter }
-func recordedMatter(p provenance.Part) rules.Matter { return p.Matter }
+func summaryMatter(p summary.Part) rules.Matter { return p.Matter }
 
 func stones[P any](all []P, matter func(P) rules.Matter) []P {
 	return ranked(all, matter, func(m rules.Matter) (uint64, bool) { return m.Mass / uint64(max(m.Count, 1)), IsStone(m.Material) })

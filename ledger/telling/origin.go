@@ -12,9 +12,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// OriginSentence is OriginOf for a reader with the entries.
-func OriginSentence(item *provenance.Item) string { return OriginOf(summary.Of(item)) }
-
 // OriginOf tells a customer in one sentence where the stones and metals of an item
 // come from and who says so. What is unknown is said once, at the end.
 func OriginOf(s *summary.Summary) string { return ShopNotes{}.originOf(s) }

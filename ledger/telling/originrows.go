@@ -53,9 +53,6 @@ func BasisLegend(b provenance.Basis) string {
 // TagNameOf is PartNameOf, and marks the total weight of several stones as ctw.
 func TagNameOf(part summary.Part) string { return Tag{Total: true, Scale: true}.PartName(part) }
 
-// OriginRows returns a row for each stone and metal of an item.
-func OriginRows(s *summary.Summary) (rows []OriginRow) { return Tag{Scale: true}.OriginRows(s) }
-
 // OriginRows is like the function OriginRows, with the tag's weights of metal.
 func (t Tag) OriginRows(s *summary.Summary) (rows []OriginRow) {
 	t.Total = true

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -35,11 +33,6 @@ func Named(name string) string {
 		return ""
 	}
 	return name
-}
-
-// ProducerSaysSo is WhoSays for the producer of a component; "" if it has none, or the origin's clause holds for it too.
-func ProducerSaysSo(o provenance.Origin) string {
-	return ProducerSaysSoOf(summary.OriginOf(rules.Matter{}, o))
 }
 
 // ProducerSaysSoOf is ProducerSaysSo for an origin of a summary.

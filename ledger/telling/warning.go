@@ -23,14 +23,6 @@ func (n Names) Warning(w provenance.Warning) string {
 	return text
 }
 
-// ConfirmedBy returns a clause that names the accredited issuers who signed or confirmed a document; "" if none did.
-func ConfirmedBy(a *provenance.Attestation) string {
-	if len(a.Issuers()) == 0 {
-		return ""
-	}
-	return "; " + WhoSays(a.Word())
-}
-
 // Source writes all of an origin: mined in Peru, refined by Example Refinery.
 func (n Names) Source(s rules.Source) string {
 	var words []string
@@ -67,9 +59,4 @@ func (n Names) Earlier(o provenance.Origin) string {
 		names = slices.Insert(names, i, n.Countries(code, ""))
 	}
 	return List(names, "and")
-}
-
-// Issuers names accredited issuers: Example Laboratory, accredited by A and B.
-func Issuers(issuers []provenance.Issuer) string {
-	return accredited(summary.WordOf(provenance.Word{Issuers: issuers}).Issuers)
 }

@@ -17,18 +17,8 @@ const Seller = "the seller"
 // Recorder takes the place of Seller for a late origin. That business registered, added or restated the material.
 const Recorder = "a business that recorded it"
 
-// FirstRecorder is Recorder for goods that no later owner has restated.
-//
-// Deprecated: Use Recorder, which is true of all goods.
-const FirstRecorder = "the business that first recorded it"
-
 // SellerLegend explains Seller to a customer, who would take it for the shop.
 const SellerLegend = "“The seller” is the business that made the statement or filed the document. It may be an earlier supplier."
-
-// SellerNote is SellerLegend for records that no later owner has restated.
-//
-// Deprecated: Use SellerLegend, which is true of all records.
-const SellerNote = "“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier."
 
 // SellerNoteFor returns SellerLegend if one of the texts mentions Seller, and otherwise "".
 func SellerNoteFor(texts ...string) string {
@@ -43,9 +33,6 @@ const documentsMax = 3
 
 // WhoSays is WhoSaysOf for a reader with the entries.
 func WhoSays(w provenance.Word) string { return WhoSaysOf(summary.WordOf(w)) }
-
-// Sayer is SayerOf for a reader with the entries.
-func Sayer(w provenance.Word, seller string) string { return SayerOf(summary.WordOf(w), seller) }
 
 // WhoSaysOf returns the clause that follows a claim in every output (SPEC.md section 19.8); "" if nothing is claimed.
 func WhoSaysOf(w summary.Word) string {
@@ -99,7 +86,7 @@ func filedBy(who string) string {
 	switch who {
 	case "":
 		return ""
-	case Recorder, FirstRecorder:
+	case Recorder:
 		return " filed by " + who
 	}
 	return " that " + who + " filed"
@@ -126,11 +113,6 @@ func DocumentNameOf(d summary.Document) string {
 	}
 	return name
 }
-
-// AnswerNote goes with an origin that rests on a supplier's answer. The record does not say in which form that came.
-//
-// Deprecated: Papers print certificate.AnswerLegend.
-const AnswerNote = "A supplier declaration may be the filer's own note of a telephone call."
 
 // IsFiledAnswer reports whether a claim rests on a supplier declaration that nobody has confirmed.
 func IsFiledAnswer(w summary.Word) bool {

@@ -14,7 +14,6 @@ const (
 	serialBytesMax = 20 // GS1 application identifier 21
 	huidBytes      = 6
 	gtinDigits     = 14
-	glnDigits      = 13
 
 	// IssuerHUID issues India's hallmarking numbers: the Bureau of Indian Standards.
 	IssuerHUID = "BIS"
@@ -78,25 +77,19 @@ func checkCode(field, s string) error {
 
 // CheckGTIN refuses what is not a GTIN-14: 14 digits, the last of which checks the
 // others. A shorter GTIN is filled up with zeroes in front.
-func CheckGTIN(gtin string) error { return checkGS1("GTIN-14", gtin, gtinDigits) }
-
-// CheckGLN refuses what is not a GLN, the GS1 number of a party or place: 13 digits, the
-// last of which checks the others.
-func CheckGLN(gln string) error { return checkGS1("GLN", gln, glnDigits) }
-
-func checkGS1(what, s string, digits int) error {
-	if len(s) != digits || strings.Trim(s, numerals) != "" {
-		return fmt.Errorf("%q is no %s: expected %d digits", s, what, digits)
+func CheckGTIN(gtin string) error {
+	if len(gtin) != gtinDigits || strings.Trim(gtin, numerals) != "" {
+		return fmt.Errorf("%q is no GTIN-14: expected %d digits", gtin, gtinDigits)
 	}
-	if strings.Trim(s, "0") == "" {
-		return fmt.Errorf("%q is no %s: nothing but zeroes", s, what)
+	if strings.Trim(gtin, "0") == "" {
+		return fmt.Errorf("%q is no GTIN-14: nothing but zeroes", gtin)
 	}
-	want, err := GS1CheckDigit(s[:digits-1])
+	want, err := GS1CheckDigit(gtin[:gtinDigits-1])
 	if err != nil {
 		return err
 	}
-	if s[digits-1] != want {
-		return fmt.Errorf("%q is no %s: the check digit should be %c; look for a mistyped digit", s, what, want)
+	if gtin[gtinDigits-1] != want {
+		return fmt.Errorf("%q is no GTIN-14: the check digit should be %c; look for a mistyped digit", gtin, want)
 	}
 	return nil
 }

@@ -80,14 +80,6 @@ func TestGS1CheckDigit(t *testing.T) {
 			t.Errorf("%q has a check digit", bad)
 		}
 	}
-	if err := CheckGLN("6291041500213"); err != nil {
-		t.Error(err)
-	}
-	for _, bad := range []string{"", "6291041500214", "629104150021", "62910415002133", "0000000000000", "629104150021X"} {
-		if CheckGLN(bad) == nil {
-			t.Errorf("%q is a GLN", bad)
-		}
-	}
 }
 
 // One wrong digit is always found.

@@ -108,9 +108,6 @@ func (t Treatment) Disclosure() string {
 	return ""
 }
 
-// MustDisclose tells whether a seller has to say something about the treatment.
-func (t Treatment) MustDisclose() bool { return t.Disclosure() != "" }
-
 // CheckTreatments refuses codes that are not of the list, not ascending, contradict each
 // other or cannot be of such goods. species is as a description has it, "" where there
 // is none. A ruby or sapphire with filled fissures is a composite: most of it may be

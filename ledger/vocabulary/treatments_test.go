@@ -96,7 +96,7 @@ func TestNoTreatmentBesideAnother(t *testing.T) {
 
 func TestDisclosure(t *testing.T) {
 	for _, row := range treatments {
-		if (row.Disclosure() == "") != (row.Code == "N") || row.MustDisclose() != (row.Code != "N") {
+		if (row.Disclosure() == "") != (row.Code == "N") {
 			t.Errorf("%s: %q", row.Code, row.Disclosure())
 		}
 		if row.Fades != strings.Contains(row.Disclosure(), "may not last") {

@@ -3,7 +3,6 @@ package api_test
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -13,8 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -165,19 +162,5 @@ func TestACutOffTellsNothingOfLaterEntries(t *testing.T) {
 	}
 	if later, none := ask(size-1), ask(size+7); later != none || later == ask(0) {
 		t.Errorf("a later entry on the item: %s\nno entry: %s", later, none)
-	}
-}
-
-func TestAnEarlierReleaseOffersNoAdvisories(t *testing.T) {
-	w := apitest.New(t)
-	w.NoAdvisories = true
-	c := w.Client(nil, w.Serve(0, w.Backend, func(c *api.Config) { c.StatementSigner = apitest.StatementSigner{World: w} }))
-	_, signed := c.Advisories(t.Context(), ledger.ItemID{1})
-	_, listed := c.ListAdvisories(t.Context(), ledger.PartyID{})
-	_, traced := c.Trace(t.Context(), client.TraceFrom{Producer: "Example Mining"})
-	for _, err := range []error{signed, listed, traced} {
-		if !errors.Is(err, client.ErrNoAdvisories) {
-			t.Errorf("got %v", err)
-		}
 	}
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -84,7 +85,7 @@ func problemOf(t testing.TB, err error) problem {
 		switch d := d.(type) {
 		case *errdetails.ErrorInfo:
 			p.reason, p.event = d.Reason, d.Metadata[client.MetadataEvent]
-			if o := d.Metadata[client.MetadataOutcome]; o != client.OutcomeValueNone && o != client.OutcomeValueUnknown {
+			if o := d.Metadata[client.MetadataOutcome]; o != contract.OutcomeValueNone && o != client.OutcomeValueUnknown {
 				t.Errorf("%v: outcome %q", err, o)
 			}
 		case *errdetails.BadRequest:

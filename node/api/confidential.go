@@ -22,7 +22,7 @@ import (
 var errConfidential = &fault{
 	code: codes.PermissionDenied, reason: contract.ReasonConfidential,
 	message: "trade on this ledger is confidential, and this would show other businesses' trade; " +
-		"use the signed summary, which older releases cannot read, or ask your association",
+		"use the signed summary, or ask your association",
 }
 
 // restricted reports whether confidential trade limits what a caller sees.

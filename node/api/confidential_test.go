@@ -272,9 +272,10 @@ func TestConfidentialReadsSuffice(t *testing.T) {
 
 	repair := c.advance("stone", "buyer", ledger.EventOf(&custodyv1.Repair{Item: c.named("stone")}))
 	c.advance("stone", "buyer", ledger.EventOf(&custodyv1.Repair{Item: c.named("stone"), HandBack: true}))
-	for who, want := range map[string]error{"buyer": nil, "wholesaler": client.ErrOldCutOff} {
-		if _, err := c.client(who).SummariesSince(t.Context(), map[ledger.ItemID]uint64{c.items["stone"]: repair}); !errors.Is(err, want) {
-			t.Errorf("summary since the repair for %s: %v", who, err)
+	for who, seesRepair := range map[string]bool{"buyer": true, "wholesaler": false} {
+		found, err := c.client(who).Summaries(t.Context(), c.items["stone"])
+		if s := found[c.items["stone"]]; s == nil || (s.CutOff >= repair) != seesRepair {
+			t.Errorf("summary since the repair for %s: %+v, %v", who, s, err)
 		}
 	}
 	ref := c.named("parcel")

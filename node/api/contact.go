@@ -86,3 +86,12 @@ func announcedRelease(ctx context.Context) string {
 	}
 	return match[1]
 }
+
+// isOwnProgram reports whether the caller is custody or custodyd.
+func isOwnProgram(ctx context.Context) bool {
+	return slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, "user-agent"), func(agent string) bool {
+		product, _, _ := strings.Cut(agent, " ")
+		name, _, _ := strings.Cut(product, "/")
+		return name == "custody" || name == "custodyd"
+	})
+}

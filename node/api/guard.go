@@ -213,9 +213,6 @@ func (g *guard) unary(impl any, m grpc.MethodDesc, stream *guardedStream) error 
 	if err != nil {
 		return err
 	}
-	if f := g.mayRead(ctx, answer); f != nil {
-		return f
-	}
 	stream.noteAnswer(answer)
 	// A single message never waits for its reader: the transport keeps it.
 	return stream.ServerStream.SendMsg(answer)
@@ -351,7 +348,8 @@ func (s *guardedStream) receiveOnly(m any) error {
 
 // SendMsg sends an answer; only one call at a time.
 func (s *guardedStream) SendMsg(m any) error {
-	if f := s.guard.mayRead(s.ctx, m); f != nil {
+	// A stream may have begun before the ledger moved on to rules that its reader does not know.
+	if f := s.guard.knowsRules(s.ctx, s.method); f != nil {
 		return f
 	}
 	s.noteAnswer(m)

@@ -76,7 +76,7 @@ func worldly(err error, write bool) (f *fault, logged bool) {
 		}, false
 	case errors.Is(err, consensus.ErrTooLarge):
 		return invalid(ledger.GroupTooLarge, "group", fmt.Sprintf("the events take more than the %d bytes of one Raft entry; send them in smaller groups", consensus.CommandBytesMax)), false
-	case errors.Is(err, contract.ErrNoAdvisories), errors.Is(err, contract.ErrNoSummaries):
+	case errors.Is(err, contract.ErrNoSummaries):
 		return &fault{code: codes.FailedPrecondition, reason: contract.ReasonMethodClosed, message: err.Error()}, false
 	case errors.Is(err, contract.ErrKeyNotLive):
 		return invalid(contract.ReasonInvalidArgument, "declaration.key_id", err.Error()), false

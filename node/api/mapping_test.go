@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // forbidden are codes that say nothing to a client, or that blame it for what
@@ -42,7 +43,7 @@ func TestRefusalOnTheWire(t *testing.T) {
 		if code, _ := reason.Explain(); s.Code() != code || info.Reason != string(reason) || info.Domain != client.ErrorDomain {
 			t.Errorf("%s: %v %v", reason, s.Code(), info)
 		}
-		if info.Metadata[client.MetadataOutcome] != client.OutcomeValueNone || info.Metadata[client.MetadataEvent] != "3" {
+		if info.Metadata[client.MetadataOutcome] != contract.OutcomeValueNone || info.Metadata[client.MetadataEvent] != "3" {
 			t.Errorf("%s: metadata %v", reason, info.Metadata)
 		}
 		if field != "offer.to" || retry {

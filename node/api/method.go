@@ -26,8 +26,6 @@ type method struct {
 	pass bool
 	// anyRules: its answer means the same under every rules version.
 	anyRules bool
-	// bundles: its answer is a bundle, which only a program that knows the rules in force can verify.
-	bundles bool
 }
 
 // methods is every method that is served, by its full name. What stands not
@@ -43,7 +41,7 @@ var methods = map[string]method{
 	custodyv1.LedgerService_ListChanged_FullMethodName:  {shows: access.Items},
 	custodyv1.LedgerService_FindClaim_FullMethodName:    {shows: access.Parties},
 	custodyv1.LedgerService_GetParty_FullMethodName:     {shows: access.Self},
-	custodyv1.LedgerService_GetBundle_FullMethodName:    {shows: access.Items, long: true, bundles: true},
+	custodyv1.LedgerService_GetBundle_FullMethodName:    {shows: access.Items, long: true},
 	custodyv1.LedgerService_GetAbsence_FullMethodName:   {shows: access.Self},
 	custodyv1.LedgerService_Watch_FullMethodName:        {shows: access.Items, long: true},
 	custodyv1.LedgerService_GetStatus_FullMethodName:    {shows: access.Public, anyRules: true},
@@ -51,7 +49,7 @@ var methods = map[string]method{
 	custodyv1.AuditService_GetTreeHead_FullMethodName:         {shows: access.Public},
 	custodyv1.AuditService_GetCheckpoint_FullMethodName:       {shows: access.Public},
 	custodyv1.AuditService_GetPolicy_FullMethodName:           {shows: access.Public},
-	custodyv1.AuditService_GetPolicyProof_FullMethodName:      {shows: access.Public, long: true, bundles: true},
+	custodyv1.AuditService_GetPolicyProof_FullMethodName:      {shows: access.Public, long: true},
 	custodyv1.AuditService_Entries_FullMethodName:             {shows: access.Items, long: true},
 	custodyv1.AuditService_GetInclusionProof_FullMethodName:   {shows: access.Public},
 	custodyv1.AuditService_GetConsistencyProof_FullMethodName: {shows: access.Public},

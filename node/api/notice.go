@@ -75,7 +75,7 @@ func (n *Notice) Stop(ctx context.Context) {
 	n.grpc.GracefulStop()
 }
 
-// refusal uses reasons that every release knows, so that older clients go on to the next node too.
+// refusal says why the node serves nobody. Each of its reasons makes a client go on to the next node.
 func (n *Notice) refusal() *fault {
 	status := n.config.Status()
 	f := &fault{code: codes.Unavailable, reason: contract.ReasonCatchingUp, retry: retrySoon, status: status}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
@@ -145,47 +144,21 @@ func TestLinkFollowsRevisionsAfterSale(t *testing.T) {
 	shows("buyer", c.revise("buyer", nil, "stone", "ring"), "")
 }
 
-func TestCallerOfVersion4IsRefusedOnlyWhatItCannotRead(t *testing.T) {
+func TestCallerOfOlderRulesIsRefused(t *testing.T) {
 	c := chain{newMarket(t, ledgertest.OnVersion5), t}
-	plain, restated := c.register("plain", "maker"), c.register("restated", "maker")
-	index := c.revise("maker", restatedStone(), "restated")
-	c.Finalize()
+	stone := c.register("stone", "maker")
 	server := c.Serve(0, c.Backend, func(config *api.Config) {
 		config.OpenReads = true
 		config.Finality = c.Backend
 		config.Governance = c.Backend.Store.Governance
 	})
-	const (
-		getItem = custodyv1.LedgerService_GetItem_FullMethodName
-		history = custodyv1.LedgerService_ItemHistory_FullMethodName
-		entries = custodyv1.AuditService_Entries_FullMethodName
-	)
-	for _, test := range []struct {
-		agent, version, method string
-		request                proto.Message
-		served                 bool
-	}{
-		{"till", "4", getItem, &custodyv1.GetItemRequest{Item: restated[:]}, true},
-		{"till", "4", getItem, &custodyv1.GetItemRequest{Item: plain[:], Proof: true}, true},
-		{"till", "4", getItem, &custodyv1.GetItemRequest{Item: restated[:], Proof: true}, false},
-		{"till", "4", history, &custodyv1.ItemHistoryRequest{Item: plain[:]}, true},
-		{"till", "4", history, &custodyv1.ItemHistoryRequest{Item: restated[:]}, false},
-		{"till", "5", history, &custodyv1.ItemHistoryRequest{Item: restated[:]}, true},
-		{"till", "4", entries, &custodyv1.EntriesRequest{To: index}, true},
-		{"till", "4", entries, &custodyv1.EntriesRequest{To: index + 1}, false},
-		{"till", "4", custodyv1.LedgerService_Watch_FullMethodName, &custodyv1.WatchRequest{FromIndex: index}, false},
-		{"till", "4", custodyv1.LedgerService_GetBundle_FullMethodName, &custodyv1.GetBundleRequest{Items: [][]byte{plain[:]}}, false},
-		{"till", "3", getItem, &custodyv1.GetItemRequest{Item: plain[:]}, false},
-		{"custody/0.5.0", "4", getItem, &custodyv1.GetItemRequest{Item: plain[:]}, false},
-	} {
-		request, err := proto.Marshal(test.request)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ctx := metadata.AppendToOutgoingContext(t.Context(), contract.RulesVersionHeader, test.version)
-		err = invoke(ctx, connect(t, server, grpc.WithUserAgent(test.agent)), test.method, request)
-		if (err == nil) != test.served || err != nil && problemOf(t, err).reason != string(ledger.RulesUnknown) {
-			t.Errorf("%+v: %v", test, err)
+	request, err := proto.Marshal(&custodyv1.GetItemRequest{Item: stone[:]})
+	c.check(err)
+	for version, isServed := range map[string]bool{"": false, "4": false, "5": true, "6": true} {
+		ctx := metadata.AppendToOutgoingContext(t.Context(), contract.RulesVersionHeader, version)
+		err = invoke(ctx, connect(t, server), custodyv1.LedgerService_GetItem_FullMethodName, request)
+		if (err == nil) != isServed || err != nil && problemOf(t, err).reason != string(ledger.RulesUnknown) {
+			t.Errorf("a caller of version %q: %v", version, err)
 		}
 	}
 }

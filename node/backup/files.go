@@ -20,7 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
-// sumsFile is in the format of sha256sum. It is not part of the manifest, where older releases refuse new fields.
+// sumsFile is in the format of sha256sum. It is not part of the manifest.
 // It can have millions of lines, so it is never in memory as a whole.
 const sumsFile = "SHA256SUMS"
 

@@ -51,7 +51,7 @@ func split(text string) (hostPort, socket string) {
 func (a address) connection(security *tls.Config, userAgent string, more ...grpc.DialOption) (*grpc.ClientConn, error) {
 	options := append([]grpc.DialOption{
 		grpc.WithTransportCredentials(credentials.NewTLS(security)),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(AnswerBytesMax)),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(contract.AnswerBytesMax)),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithUserAgent(userAgent),
 	}, more...)

@@ -15,15 +15,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoAdvisories means that the node, or too many of its peers, run a release without advisories and traces. It
-// says nothing about the goods. An error that matches it is also a [*Refused].
-var ErrNoAdvisories = errors.New("the ledger's nodes do not offer advisories yet")
-
 // Advisories returns the signed list of advisories, such as recalls, for each item. Each list is as of the item's
 // last entry that the caller may see. The client verifies that a quorum of the associations signed it.
 //
-// Any number of items may be named. If the caller may not see one of them, the whole call fails. The error matches
-// [ErrNoAdvisories] if the nodes are too old.
+// Any number of items may be named. If the caller may not see one of them, the whole call fails.
 func (c *Client) Advisories(ctx context.Context, items ...ledger.ItemID) (advisory.Lists, error) {
 	subjects := make([]*custodyv1.AdvisorySubject, len(items))
 	for i := range items {
@@ -65,7 +60,7 @@ func (c *Client) advisories(ctx context.Context, subjects []*custodyv1.AdvisoryS
 			})
 		})
 		if err != nil {
-			return nil, orNoAdvisories(err)
+			return nil, err
 		}
 	}
 	return lists, nil
@@ -151,7 +146,7 @@ type Cause struct {
 // zero id for the whole ledger.
 //
 // The read is [Linearizable], and one node supplies it without proof. Its cost depends on the number of goods with
-// advisories, and not on the size of the stock. The error matches [ErrNoAdvisories] if the node is too old.
+// advisories, and not on the size of the stock.
 func (c *Client) ListAdvisories(ctx context.Context, party ledger.PartyID) ([]Notice, error) {
 	request := &custodyv1.ListAdvisoriesRequest{}
 	if party != (ledger.PartyID{}) {
@@ -189,7 +184,7 @@ func (c *Client) notices(ctx context.Context, request *custodyv1.ListAdvisoriesR
 		})
 	})
 	if err != nil {
-		return nil, orNoAdvisories(err)
+		return nil, err
 	}
 	return notices, nil
 }
@@ -237,11 +232,4 @@ func receiveAll[R any](receive func() (R, error), use func(R) error) error {
 			return err
 		}
 	}
-}
-
-func orNoAdvisories(err error) error {
-	if errors.Is(err, &Refused{Reason: ReasonMethodClosed}) {
-		return fmt.Errorf("%w: %w", ErrNoAdvisories, err)
-	}
-	return err
 }

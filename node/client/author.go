@@ -276,12 +276,6 @@ func (a *Author) PartySuspend(party ledger.PartyID, reason custodyv1.SuspendReas
 	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_PartySuspend{PartySuspend: body}}, nil)
 }
 
-// PartyObject signs an objection to an association's notice that it will replace all keys of a party. Once the
-// objection is recorded, the notice is canceled.
-func (a *Author) PartyObject(party ledger.PartyID) (ledger.SignedEvent, error) {
-	return a.sign(ledger.EventOf(&custodyv1.PartyObject{Party: party[:]}), nil)
-}
-
 func (a *Author) sign(event *custodyv1.Event, private []ledger.Opening) (ledger.SignedEvent, error) {
 	draft, err := a.Draft(event, private)
 	if err != nil {

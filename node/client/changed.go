@@ -21,7 +21,7 @@ type Changes struct {
 // limited number of entries, so call again with [Changes.Next] until that reaches [Changes.Size]. Items that the
 // party may no longer see, such as one whose offer was withdrawn, are left out.
 //
-// The read is [Linearizable], and one node supplies it without proof. Nodes of earlier releases refuse the call.
+// The read is [Linearizable], and one node supplies it without proof.
 func (c *Client) ListChanged(ctx context.Context, party ledger.PartyID, from uint64) (*Changes, error) {
 	var changes *Changes
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {

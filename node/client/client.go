@@ -24,8 +24,8 @@ import (
 const (
 	// PatienceDefault is the default of [Config.Patience].
 	PatienceDefault = 30 * time.Second
-	// AttemptTimeoutDefault is the default of [Config.AttemptTimeout].
-	AttemptTimeoutDefault = 10 * time.Second
+	// attemptTimeoutDefault is the default of [Config.AttemptTimeout].
+	attemptTimeoutDefault = 10 * time.Second
 	// sequenceBytesMax is what a sequence number adds to a request.
 	sequenceBytesMax = 16
 
@@ -64,7 +64,7 @@ type Config struct {
 	// write whose outcome is unknown. Zero means [PatienceDefault].
 	Patience time.Duration
 	// AttemptTimeout is how long one node may take before the next is asked; 0
-	// means AttemptTimeoutDefault.
+	// means ten seconds.
 	AttemptTimeout time.Duration
 	// ToLeader sends writes straight to the Raft leader, which speeds up bulk loads; any other node has to forward
 	// them. Until an entry is final, the client then relies on the leader, which may be a competitor's node. The
@@ -79,7 +79,7 @@ type Config struct {
 	// nil, the client does not log in.
 	Login func(context.Context) (*tls.Certificate, error)
 	// HeadStart is for how long the client waits for one address before it also tries the next. It uses the first
-	// address that answers, for later calls too. Zero means [HeadStartDefault].
+	// address that answers, for later calls too. Zero means 250 ms.
 	HeadStart time.Duration
 	// FinalSeen is a saved result of [Client.FinalSeen]. The client rejects signed statements about a smaller
 	// ledger, so that a node cannot pass off an old state as current.
@@ -157,8 +157,8 @@ func New(config Config) (*Client, error) {
 		id:        ledger.GenesisID(config.Genesis),
 		trust:     trust,
 		patience:  positive(config.Patience, PatienceDefault),
-		attempt:   positive(config.AttemptTimeout, AttemptTimeoutDefault),
-		headStart: positive(config.HeadStart, HeadStartDefault),
+		attempt:   positive(config.AttemptTimeout, attemptTimeoutDefault),
+		headStart: positive(config.HeadStart, headStartDefault),
 		toLeader:  config.ToLeader,
 		leader:    newLeader(),
 		userAgent: config.UserAgent,

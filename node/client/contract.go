@@ -11,17 +11,13 @@ import (
 
 // Limits, error details and reason codes of nodes. Package [contract] describes each.
 const (
-	AnswerBytesMax           = contract.AnswerBytesMax
 	RequestBytesMax          = contract.RequestBytesMax
 	InvitationCodeBytes      = contract.InvitationCodeBytes
 	JoinRandomBytes          = contract.JoinRandomBytes
-	JoinRequestBytesMax      = contract.JoinRequestBytesMax
 	ErrorDomain              = contract.ErrorDomain
 	MetadataOutcome          = contract.MetadataOutcome
 	MetadataLeader           = contract.MetadataLeader
 	MetadataEvent            = contract.MetadataEvent
-	MetadataSize             = contract.MetadataSize
-	OutcomeValueNone         = contract.OutcomeValueNone
 	OutcomeValueUnknown      = contract.OutcomeValueUnknown
 	ReasonNoLeader           = contract.ReasonNoLeader
 	ReasonOutcomeUnknown     = contract.ReasonOutcomeUnknown
@@ -72,10 +68,6 @@ func MatterView(m rules.Matter) *custodyv1.MatterView { return contract.MatterVi
 func ItemOf(s ledger.Statement, made *ledger.Event, registeredAt uint64) (*custodyv1.ItemView, error) {
 	return contract.ItemOf(s, made, registeredAt)
 }
-
-// MadeBy fills in the fields of view that come from the event that made the item. It fails if that event did not
-// make the item.
-func MadeBy(view *custodyv1.ItemView, made *ledger.Event) error { return contract.MadeBy(view, made) }
 
 // InvitationCodeHash returns the hash that a node stores in place of an invitation's code.
 func InvitationCodeHash(code []byte) [sha256.Size]byte { return contract.InvitationCodeHash(code) }

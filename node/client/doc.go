@@ -105,14 +105,14 @@
 //   - Read items and parties: [Client.GetItem], [Client.ListItems], [Client.History], [Client.ProveItem],
 //     [Client.FinalItem], [Client.GetParty], [Client.GetPartyAt], [PartyOf].
 //   - Follow changes: [Client.WatchMine], [Client.Watch], [Client.ListChanged], [Client.ListChangedSummaries].
-//   - Prove origin with a summary: [Client.SummaryFile], [Client.Summaries], [Client.SummariesSince],
+//   - Prove origin with a summary: [Client.SummaryFile], [Client.Summaries],
 //     [Client.SummariesAsOf], [Client.PartSummaries], [Client.LinkedSummary], [Client.BeginIssuance],
 //     [Client.Endorse].
 //   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle],
 //     [Client.BundleAdvisories].
 //   - Look for recalls and thefts: [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice],
 //     [Client.Trace], [Client.FindClaim], [Client.FindLinked].
-//   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke], [Author.PartyObject].
+//   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke].
 //   - Exchange encrypted mail: [Client.CallMail].
 //   - Carry what the client has learned over to the next run: [Client.Members], [Client.RefreshMembers],
 //     [Client.MembersAsked], [Client.Answered], [Client.Learned], [Client.FinalSeen], [Client.SummaryVersion],
@@ -120,13 +120,12 @@
 //
 // For auditors, accredited issuers and associations:
 //
-//   - Audit the log: [Client.Entries], [Client.Entry], [Client.Final], [Client.Checkpoints], [Client.SignedHeads],
+//   - Audit the log: [Client.Entries], [Client.Entry], [Client.Final], [Client.SignedHeads],
 //     [Client.TreeHead], [Client.Inclusion], [Client.Consistency], [Client.ReportLoss].
 //   - Verify who runs the ledger: [Client.AskMembers], [Client.RecentMembers], [Client.TrustMembers],
 //     [Client.PolicyBundle], [Client.TrustPolicy].
 //   - Review documents that were filed in your name: [Client.Copies].
 //   - Admit and look after businesses: [JoinNode], [NewAdmission], [Author.PartyAdmit], [Author.PartySponsor],
 //     [Author.PartySuspend], [Client.ListParties], [Client.ListCases].
-//   - Govern the ledger: [Client.GetPolicy], [Author.PolicyPropose], [Author.PolicyApprove], [Client.Progress],
-//     [Client.SubmitResolution].
+//   - Govern the ledger: [Client.GetPolicy], [Client.Progress], [Client.SubmitResolution].
 package client

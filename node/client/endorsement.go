@@ -39,10 +39,7 @@ func (c *Client) Endorse(ctx context.Context, d signed.Declarant, goods []signed
 	statements, last := []bundle.Statement{first.Statement}, first
 	for _, run := range runs[1:] {
 		// After one run has come at a later size, the rest follow that run, so that sizes never fall.
-		if last, err = c.endorseRun(ctx, run, last.note); err != nil && !isTampered(err) {
-			last, err = c.endorseRun(ctx, run, nil) // nodes before release 0.8.0 refuse a size
-		}
-		if err != nil {
+		if last, err = c.endorseRun(ctx, run, last.note); err != nil {
 			return nil, nil, orNoSummaries(err)
 		}
 		statements = append(statements, last.Statement)

@@ -33,7 +33,7 @@ func genesisAt(ctx context.Context, hostPort string) ([]byte, error) {
 		return nil, err
 	}
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, AttemptTimeoutDefault)
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeoutDefault)
 	defer cancel()
 	status, err := custodyv1.NewLedgerServiceClient(conn).GetStatus(ctx, &custodyv1.GetStatusRequest{Genesis: true})
 	if err != nil {

@@ -63,10 +63,6 @@ func (c *Client) finalItem(ctx context.Context, n *node, item ledger.ItemID, see
 		Item: item[:], Consistency: &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}}, WithoutView: true,
 	}
 	response, err := n.ledger.GetItem(ctx, request)
-	if err != nil && classify(err).reason == ledger.UnknownField { // the node is of a version that always sends the view
-		request.WithoutView = false
-		response, err = n.ledger.GetItem(ctx, request)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -7,46 +7,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// NodeKeys are the new signing keys of one node, for [Author.PolicyPropose].
-type NodeKeys struct {
-	Node                     string
-	Log, Cosigner, Statement sign.PrivateKey
-}
-
-// PolicyPropose signs an association's proposal of a new policy, which says whose signatures make the ledger final.
-// The base is the id of the policy in force, from [Client.GetPolicy]. If keys is not nil, they replace one node's
-// keys, and sign the proposal too.
-func (a *Author) PolicyPropose(base ledger.PolicyID, quorum uint32, keys *NodeKeys) (ledger.SignedEvent, error) {
-	body := &custodyv1.PolicyPropose{Base: base[:], Quorum: quorum}
-	event := &custodyv1.Event{Body: &custodyv1.Event_PolicyPropose{PolicyPropose: body}}
-	if keys == nil {
-		return a.sign(event, nil)
-	}
-	body.Node = &custodyv1.NodeKeys{
-		NodeId: keys.Node, LogKey: keys.Log.Public().Bytes(),
-		CosignerKey: keys.Cosigner.Public().Bytes(), StatementKey: keys.Statement.Public().Bytes(),
-	}
-	draft, err := a.Draft(event, nil, keys.Log.Public(), keys.Cosigner.Public(), keys.Statement.Public())
-	if err != nil {
-		return ledger.SignedEvent{}, err
-	}
-	for _, key := range []sign.PrivateKey{keys.Log, keys.Cosigner, keys.Statement} {
-		if err := draft.Sign(key); err != nil {
-			return ledger.SignedEvent{}, err
-		}
-	}
-	return draft.Signed()
-}
-
-// PolicyApprove signs an association's approval of a proposal, which it names by the id of the proposal's event.
-func (a *Author) PolicyApprove(proposal ledger.EventID) (ledger.SignedEvent, error) {
-	body := &custodyv1.PolicyApprove{Proposal: proposal[:]}
-	return a.sign(&custodyv1.Event{Body: &custodyv1.Event_PolicyApprove{PolicyApprove: body}}, nil)
-}
 
 // PolicyBundle fetches and verifies a bundle without items, which proves every change of policy from the genesis to
 // a final checkpoint. From then on, the client trusts that policy. A node could hide newer changes, so the report

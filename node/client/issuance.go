@@ -117,7 +117,7 @@ func (i *Issuance) membersFor(ctx context.Context, oldest, newest uint64) (verif
 			members = own
 		case isTampered(err) || ctx.Err() != nil:
 			return verifiedBundle{}, err
-		default: // nodes before release 0.8.0 refuse the request
+		default: // no node answered in time, so the earlier proof serves
 			i.mu.Lock()
 			i.hasProofFailed = true
 			i.mu.Unlock()

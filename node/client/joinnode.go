@@ -74,7 +74,7 @@ func (n *JoinNode) Close() error {
 
 // call asks at one address after the other until the node answers, or time is up.
 func (n *JoinNode) call(ctx context.Context, ask func(context.Context, custodyv1.JoinServiceClient) error) error {
-	return n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) error {
+	return n.callConn(ctx, attemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) error {
 		return ask(ctx, custodyv1.NewJoinServiceClient(conn))
 	})
 }

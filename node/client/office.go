@@ -2,17 +2,11 @@ package client
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// ErrNoOfficeLists is wrapped by the errors of [Client.ListParties] and [Client.ListCases] if the node is of an
-// earlier release.
-var ErrNoOfficeLists = errors.New("this node's release has no lists of members and cases; upgrade it, or ask another node")
 
 // ListParties returns one page of the parties other than associations. To get the next page, put nextPage into the
 // request's PageToken; it is empty after the last page. The caller must be an association, or a reader in the
@@ -29,7 +23,7 @@ func (c *Client) ListParties(ctx context.Context, request *custodyv1.ListParties
 		return err
 	})
 	if err != nil {
-		return nil, nil, orNoOfficeLists(err)
+		return nil, nil, err
 	}
 	return parties, nextPage, nil
 }
@@ -60,7 +54,7 @@ func (c *Client) ListCases(ctx context.Context, request *custodyv1.ListCasesRequ
 		return err
 	})
 	if err != nil {
-		return nil, nil, orNoOfficeLists(err)
+		return nil, nil, err
 	}
 	return cases, nextPage, nil
 }
@@ -85,11 +79,4 @@ func (c *Client) caseOf(n *node, m *custodyv1.Case) (Case, error) {
 	found := Case{Entry: entry, Item: m.Item, Associations: m.Associations, Findings: append(notice.Unconfirmed, notice.Advisories...)}
 	copy(found.Lot[:], m.Lot)
 	return found, nil
-}
-
-func orNoOfficeLists(err error) error {
-	if errors.Is(err, &Refused{Reason: ReasonMethodClosed}) {
-		return fmt.Errorf("%w: %w", ErrNoOfficeLists, err)
-	}
-	return err
 }

@@ -11,7 +11,7 @@ import (
 
 // Operations returns the state of the node's backups, public site and e-mail. It needs the association's login.
 func (n *JoinNode) Operations(ctx context.Context) (response *custodyv1.GetOperationsResponse, err error) {
-	err = n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
+	err = n.callConn(ctx, attemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 		response, err = custodyv1.NewOperationsServiceClient(conn).GetOperations(ctx, &custodyv1.GetOperationsRequest{})
 		return err
 	})
@@ -30,7 +30,7 @@ func (n *JoinNode) SendInvitation(ctx context.Context, to, letter string) error 
 // to the given one, such as "2027-01-31", or the latest of all if day is empty. It needs the login of a governance
 // key.
 func (n *JoinNode) Reads(ctx context.Context, day string) (response *custodyv1.ListReadsResponse, err error) {
-	err = n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
+	err = n.callConn(ctx, attemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 		response, err = custodyv1.NewOperationsServiceClient(conn).ListReads(ctx, &custodyv1.ListReadsRequest{Day: day})
 		return err
 	})
@@ -44,7 +44,7 @@ func (n *JoinNode) MemberActivity(ctx context.Context) ([]*custodyv1.MemberActiv
 	var page *custodyv1.ListMemberActivityResponse
 	for page == nil || len(page.NextPageToken) > 0 {
 		request := &custodyv1.ListMemberActivityRequest{PageToken: page.GetNextPageToken()}
-		err := n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
+		err := n.callConn(ctx, attemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 			page, err = custodyv1.NewOperationsServiceClient(conn).ListMemberActivity(ctx, request)
 			return err
 		})
@@ -58,7 +58,7 @@ func (n *JoinNode) MemberActivity(ctx context.Context) ([]*custodyv1.MemberActiv
 
 // NameMember has the node keep the legal name of a member that its association sponsors.
 func (n *JoinNode) NameMember(ctx context.Context, party ledger.PartyID, name string) error {
-	return n.callConn(ctx, AttemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) error {
+	return n.callConn(ctx, attemptTimeoutDefault, func(ctx context.Context, conn grpc.ClientConnInterface) error {
 		_, err := custodyv1.NewOperationsServiceClient(conn).NameMember(ctx, &custodyv1.NameMemberRequest{Party: party[:], Name: name})
 		return err
 	})

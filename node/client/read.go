@@ -96,10 +96,6 @@ func (c *Client) ProveItem(ctx context.Context, item ledger.ItemID, consistency 
 	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
 		request := &custodyv1.GetItemRequest{Item: item[:], Consistency: consistency.message(), Proof: true}
 		response, err = n.ledger.GetItem(ctx, request)
-		if err != nil && classify(err).reason == ledger.UnknownField { // the node is of a version before proofs
-			request.Proof = false
-			response, err = n.ledger.GetItem(ctx, request)
-		}
 		if err == nil {
 			err = checkItem(n, item, response)
 		}
@@ -228,7 +224,7 @@ type ItemQuery struct {
 	OfferedTo *ledger.PartyID
 	// Had selects the items that a party no longer has, each in the state in which it left the party.
 	Had *ledger.PartyID
-	// OmitOwned, with Holder, lets the node leave out the items that Owner lists too. An earlier release still sends them.
+	// OmitOwned, with Holder, lets the node leave out the items that Owner lists too.
 	OmitOwned bool
 }
 
@@ -315,7 +311,7 @@ func (c *Client) FindClaim(ctx context.Context, id *custodyv1.OutsideId, consist
 }
 
 // FindLinked returns whether the goods behind the token of a share link are reported stolen or lost. Claims is 0 if
-// the link shows nothing. One node supplies the answer, without proof. Nodes of earlier releases refuse the call.
+// the link shows nothing. One node supplies the answer, without proof.
 func (c *Client) FindLinked(ctx context.Context, token string, consistency Consistency) (*custodyv1.FindClaimResponse, error) {
 	var response *custodyv1.FindClaimResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {

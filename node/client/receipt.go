@@ -318,24 +318,6 @@ func (c *Client) awaitProof(ctx context.Context, event ledger.SignedEvent, recei
 	return nil, nil
 }
 
-// Checkpoints has a node's last final checkpoint (Final), and the last checkpoint that the node signed itself
-// (Own). Each is an unverified signed note, or nil if the node has none.
-type Checkpoints struct {
-	Final, Own []byte
-	Node       string // address
-}
-
-// Checkpoints is like [Client.SignedHeads], and also says which node answered.
-func (c *Client) Checkpoints(ctx context.Context) (Checkpoints, error) {
-	var checkpoints Checkpoints
-	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
-		response, err := n.audit.GetCheckpoint(ctx, &custodyv1.GetCheckpointRequest{})
-		checkpoints = Checkpoints{Final: response.GetFinal(), Own: response.GetOwn(), Node: n.address}
-		return err
-	})
-	return checkpoints, err
-}
-
 // Final returns a node's last final checkpoint, verified, and the signed note that contains it. Both are nil if
 // there is no final checkpoint yet.
 func (c *Client) Final(ctx context.Context) (final *checkpoint.Final, note []byte, err error) {

@@ -60,8 +60,8 @@ func (m *mixedReleases) withoutLateNews(config *api.Config) {
 }
 
 func (m *mixedReleases) serveWithoutSummaries(node int) *apitest.Server {
-	m.NoAdvisories = true
-	defer func() { m.NoAdvisories = false }()
+	m.NoSummaries = true
+	defer func() { m.NoSummaries = false }()
 	return m.Serve(node, m.Backend, m.current)
 }
 

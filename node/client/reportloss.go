@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"sync"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -16,7 +13,7 @@ import (
 // have raised an alarm over it. note is a signed note, such as the one that ends a receipt. A report never stops a node.
 //
 // The error names the nodes that did not answer, so that the caller can report again later. It is returned beside the
-// count of the others. A node of a release without such reports counts as having answered.
+// count of the others.
 func (c *Client) ReportLoss(ctx context.Context, note []byte) (alarms int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.attempt)
 	defer cancel()
@@ -44,7 +41,7 @@ func (p *place) reportLoss(ctx context.Context, note []byte) (alarmRaised bool, 
 	}
 	defer p.leave(n)
 	response, err := custodyv1.NewAuditServiceClient(n.conn).ReportLoss(ctx, &custodyv1.ReportLossRequest{Checkpoint: note})
-	if err != nil && status.Code(err) != codes.Unimplemented {
+	if err != nil {
 		return false, fmt.Errorf("report a loss to %s: %w", n.address, err)
 	}
 	return response.GetAlarmRaised(), nil

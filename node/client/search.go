@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// HeadStartDefault is the default of [Config.HeadStart]. RFC 8305 recommends this delay.
-	HeadStartDefault = 250 * time.Millisecond
+	// headStartDefault is the default of [Config.HeadStart]. RFC 8305 recommends this delay.
+	headStartDefault = 250 * time.Millisecond
 
 	// witnessHeadStarts is how many of them those have that are to check on a node, before
 	// it is asked itself.

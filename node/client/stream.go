@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// StreamWindowDefault is how many writes of a [Stream] may be unanswered at once, by default.
-	StreamWindowDefault = 512
-	// StreamWindowBytesMax limits the total size of a stream's unanswered writes.
-	StreamWindowBytesMax = 4 << 20
+	// streamWindowDefault is how many writes of a [Stream] may be unanswered at once, by default.
+	streamWindowDefault = 512
+	// streamWindowBytesMax limits the total size of a stream's unanswered writes.
+	streamWindowBytesMax = 4 << 20
 )
 
 // Result is the outcome of one call of [Stream.Send].
@@ -69,13 +69,13 @@ type pendingWrite struct {
 }
 
 // Stream starts a bulk load, which the caller must end with [Stream.Close]. The window is how many writes may be
-// unanswered at once; 0 means [StreamWindowDefault]. Canceling ctx ends the whole stream.
+// unanswered at once; 0 means 512. Canceling ctx ends the whole stream.
 //
 // The stream calls deliver once for each write, one call at a time, in any order. That function should return
 // quickly, and must not call [Stream.Send].
 func (c *Client) Stream(ctx context.Context, window int, deliver func(Result)) *Stream {
 	if window <= 0 {
-		window = StreamWindowDefault
+		window = streamWindowDefault
 	}
 	s := &Stream{
 		client:  c,
@@ -109,7 +109,7 @@ func (s *Stream) Send(writes ...Write) (uint64, error) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.err == nil && !s.closed && len(s.pending) > 0 && (len(s.pending) >= s.window || s.bytes+p.bytes > StreamWindowBytesMax) {
+	for s.err == nil && !s.closed && len(s.pending) > 0 && (len(s.pending) >= s.window || s.bytes+p.bytes > streamWindowBytesMax) {
 		s.room.Wait()
 	}
 	switch {

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -25,16 +23,14 @@ var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 // quorum of the associations signed it.
 //
 // The node chooses each summary's cut-off, which is the entry as of which it describes the item. That should be the
-// last entry that the caller may see or, if the caller is offered a part, that offer. [Client.SummariesSince]
-// checks the cut-off.
+// last entry that the caller may see or, if the caller is offered a part, that offer. Compare it with
+// the last entry that you know to be on the item, such as your own purchase.
 //
 // Any number of items may be named. The result lacks items that the caller may not see, and items whose history is
 // too large to summarize. A missing summary says nothing about the goods.
 //
 // The client asks for the newest version of summaries, and steps down by one while too few nodes sign a version;
 // see [Client.SummaryVersion]. The error matches [ErrNoSummaries] if too few nodes sign any accepted version.
-// Under an [Issuance] it returns version 3 only if some of the goods have laboratory reports, because readers of
-// release 0.7 cannot verify that version.
 func (c *Client) Summaries(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
 	return c.summaries(ctx, namedEntries{}, items)
 }
@@ -48,13 +44,9 @@ func (c *Client) PartSummaries(ctx context.Context, offers map[ledger.ItemID]uin
 
 // SummariesAsOf is like [Client.Summaries], but describes each item as it was after the entry whose index the map
 // gives. Later recalls, thefts and findings still appear. The result lacks an item unless the caller owned or held it
-// after that entry, or gave up its title by that entry. The error matches [ErrNoSummaries] if all nodes are too old.
+// after that entry, or gave up its title by that entry.
 func (c *Client) SummariesAsOf(ctx context.Context, cutOffs map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
-	found, err := c.summaries(ctx, namedEntries{cutOffs: cutOffs}, slices.Collect(maps.Keys(cutOffs)))
-	if errors.Is(err, &Refused{Reason: ledger.UnknownField}) {
-		return nil, fmt.Errorf("%w: %w", ErrNoSummaries, err)
-	}
-	return found, err
+	return c.summaries(ctx, namedEntries{cutOffs: cutOffs}, slices.Collect(maps.Keys(cutOffs)))
 }
 
 // namedEntries has the entries that a request for summaries names, by item. At most one of the maps is set.
@@ -107,19 +99,6 @@ func (c *Client) LinkedSummary(ctx context.Context, token string) ([]byte, *sign
 // item. Try again, or ask another node.
 var ErrOldCutOff = errors.New("the summary is older than the goods' last known entry; try again, or ask another node")
 
-// SummariesSince is like [Client.Summaries], for a caller that knows the index of an entry on each item, such as
-// its own purchase. If a summary ends before that entry, the error wraps [ErrOldCutOff].
-func (c *Client) SummariesSince(ctx context.Context, known map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
-	byEntry := func(a, b ledger.ItemID) int { return cmp.Compare(known[a], known[b]) } // goods of one lot share a batch
-	found, err := c.Summaries(ctx, slices.SortedFunc(maps.Keys(known), byEntry)...)
-	for id, s := range found {
-		if s.CutOff < known[id] {
-			return nil, fmt.Errorf("item %s: %w", id, ErrOldCutOff)
-		}
-	}
-	return found, err
-}
-
 func (c *Client) summaryFile(
 	ctx context.Context, fetch func(context.Context) (map[ledger.ItemID]*signed.Summary, error),
 ) ([]byte, *signed.Report, error) {
@@ -168,7 +147,7 @@ type ChangedSummaries struct {
 // ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such as
 // a late report on the lot that they came from. It examines the entries from the index since on. It covers the
 // goods that the party owns or holds, and those that it sold to non-members. [Client.ListChanged] lists the changes
-// by an item's own entries. The error matches [ErrNoSummaries] if all nodes are too old.
+// by an item's own entries.
 func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID, since uint64) (changed ChangedSummaries, err error) {
 	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
 		request := &custodyv1.ListChangedSummariesRequest{Party: party[:], Since: since}
@@ -188,41 +167,19 @@ func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID,
 // askSummaries is askSummariesOnce, which an Issuance may repeat.
 func (c *Client) askSummaries(ctx context.Context, token string, named namedEntries, items ...ledger.ItemID) (summarized, error) {
 	return untilWitnessed(ctx, c.issuanceOf(ctx), func() (summarized, *checkpoint.Note, error) {
-		ask := func(newest uint8) (summarized, error) { return c.askSummariesOnce(ctx, newest, token, named, items...) }
-		if c.issuanceOf(ctx) == nil || c.SummaryVersion() > signed.Version2 {
-			answer, err := ask(signed.VersionNewest)
-			return answer, answer.stated.Note, err
-		}
-		// A file for others keeps version 2, which older readers can verify, unless version 3 says more.
-		answer, err := ask(signed.Version2)
-		if err != nil || !answer.any((*summary.Summary).MayHaveReports) {
-			return answer, answer.stated.Note, err
-		}
-		newer, err := ask(signed.Version3)
-		if newer.any((*summary.Summary).HasReports) {
-			answer = newer
-		}
+		answer, err := c.askSummariesOnce(ctx, token, named, items...)
 		return answer, answer.stated.Note, err
 	})
-}
-
-func (s summarized) any(holds func(*summary.Summary) bool) bool {
-	for _, one := range s.found {
-		if holds(one.Body) {
-			return true
-		}
-	}
-	return false
 }
 
 // askSummariesOnce makes one request: for items or, if there is a token, for the one item of that link. It asks a node
 // for each version that the client accepts, the newest first, before it turns to the next node.
 func (c *Client) askSummariesOnce(
-	ctx context.Context, newest uint8, token string, named namedEntries, items ...ledger.ItemID,
+	ctx context.Context, token string, named namedEntries, items ...ledger.ItemID,
 ) (answer summarized, err error) {
 	seen := c.FinalSeen()
 	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) (err error) {
-		for version := newest; ; version-- {
+		for version := uint8(signed.VersionNewest); ; version-- {
 			answer, err = c.askVersion(ctx, n, seen, version, token, named, items)
 			if err == nil && len(answer.found) > 0 {
 				c.RequireSummaryVersion(min(version, signed.Version2))

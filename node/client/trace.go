@@ -21,8 +21,7 @@ type TraceFrom struct {
 // or had, as it last saw them, and only if their own history shows the connection. A trace from an item that the
 // dealer may not see is empty.
 //
-// The read is [Linearizable], and one node supplies it without proof. The error matches [ErrNoAdvisories] if the
-// node is too old.
+// The read is [Linearizable], and one node supplies it without proof.
 func (c *Client) Trace(ctx context.Context, from TraceFrom) (traced []*custodyv1.TracedItem, err error) {
 	request := &custodyv1.TraceRequest{}
 	switch from {
@@ -56,7 +55,7 @@ func (c *Client) Trace(ctx context.Context, from TraceFrom) (traced []*custodyv1
 		})
 	})
 	if err != nil {
-		return nil, orNoAdvisories(err)
+		return nil, err
 	}
 	return traced, nil
 }

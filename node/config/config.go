@@ -93,8 +93,7 @@ type Config struct {
 	// Reflection lets gRPC clients list the services without the .proto files.
 	Reflection bool `yaml:"reflection"`
 
-	// OldMetricNames also serves raft's metrics under the names that raft gives them. It is true
-	// where a configuration does not say, so that existing dashboards keep working.
+	// OldMetricNames has no effect. Stored configurations have the key, and unknown keys are refused.
 	OldMetricNames bool `yaml:"old_metric_names"`
 
 	Tracing Tracing `yaml:"tracing"`
@@ -169,15 +168,14 @@ func Default() Config {
 	return Config{
 		WaitForAllPeers: true,
 
-		HTTPListen:     "127.0.0.1:7403",
-		OldMetricNames: true,
-		WitnessWait:    cosign.WitnessWaitDefault,
-		Tracing:        Tracing{SamplePercent: 100},
-		Log:            Log{Level: "info", Format: "text"},
-		Mailbox:        defaultMailbox(),
-		Public:         defaultPublic(),
-		Backups:        defaultBackups(),
-		SMTP:           SMTP{Security: email.StartTLS},
+		HTTPListen:  "127.0.0.1:7403",
+		WitnessWait: cosign.WitnessWaitDefault,
+		Tracing:     Tracing{SamplePercent: 100},
+		Log:         Log{Level: "info", Format: "text"},
+		Mailbox:     defaultMailbox(),
+		Public:      defaultPublic(),
+		Backups:     defaultBackups(),
+		SMTP:        SMTP{Security: email.StartTLS},
 		Raft: Raft{
 			HeartbeatTimeout: 500 * time.Millisecond,
 			WriteTimeout:     5 * time.Second,

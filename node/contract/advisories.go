@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,9 +12,6 @@ import (
 
 // AdvisorySubjectsMax is the number of lists that one request may ask for.
 const AdvisorySubjectsMax = 1000
-
-// ErrNoAdvisories means that too many nodes run a release without advisories for a quorum to sign a list.
-var ErrNoAdvisories = errors.New("too many nodes run a release without advisories; their associations must upgrade them")
 
 // SignedAdvisories converts a list as nodes send it to its form in a file. It demands that a quorum of the policy's
 // nodes is named, each once, but does not verify their signatures.

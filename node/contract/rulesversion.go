@@ -12,11 +12,10 @@ import (
 // RulesVersionHeader is the gRPC metadata key by which a caller names the newest rules
 // version that it knows; 1 if it names none. A ledger under newer rules answers RULES_UNKNOWN
 // with the release to install, since the caller would take its answers for forgeries.
-// Under version 5, a caller that names version 4 is refused only the answers that it could not read.
 const RulesVersionHeader = "custody-rules-version"
 
 // OmitOwnedHeader is the gRPC metadata key by which a caller of ListItems by holder lets the node leave out the items that
-// the list by owner has too. Its value is "true". An earlier release ignores it, whereas it would refuse a new field.
+// the list by owner has too. Its value is "true".
 const OmitOwnedHeader = "custody-omit-owned"
 
 // WithRulesVersion has every call of a connection name the version that this program knows.

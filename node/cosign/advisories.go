@@ -19,7 +19,7 @@ import (
 type Lists func(ctx context.Context, log store.Log, head advisory.List, subjects []*custodyv1.AdvisorySubject) ([][]byte, error)
 
 // Advisories gathers a quorum's signatures on the list of each subject, all at one final size of at least size.
-// Errors are as those of Statements, or contract.ErrNoAdvisories.
+// Errors are as those of Statements.
 func (s *Cosigner) Advisories(ctx context.Context, size uint64, subjects []*custodyv1.AdvisorySubject) (*custodyv1.GetAdvisoriesResponse, error) {
 	note, lists, err := s.gatherBatch(ctx, s.advisoryBatch(subjects), size)
 	if err != nil {
@@ -35,7 +35,7 @@ func (s *Cosigner) SignAdvisories(ctx context.Context, request *custodyv1.SignAd
 
 func (s *Cosigner) advisoryBatch(subjects []*custodyv1.AdvisorySubject) batch {
 	return batch{
-		name: "advisory lists", payloadType: sign.AdvisoriesPayloadType, unsupported: contract.ErrNoAdvisories,
+		name: "advisory lists", payloadType: sign.AdvisoriesPayloadType,
 		compute: func(ctx context.Context, size uint64) ([][]byte, error) {
 			return s.lists(ctx, &custodyv1.SignAdvisoriesRequest{Size: size, Subjects: subjects})
 		},
@@ -52,7 +52,7 @@ func (s *Cosigner) lists(ctx context.Context, request *custodyv1.SignAdvisoriesR
 	}
 	switch {
 	case s.config.Lists == nil:
-		return nil, contract.ErrNoAdvisories
+		return nil, status.Error(codes.Unimplemented, "this signer computes no advisory lists")
 	case len(request.Subjects) > contract.AdvisorySubjectsMax || slices.ContainsFunc(request.Subjects, malformed):
 		return nil, status.Errorf(codes.InvalidArgument, "subjects: expected at most %d items, with cut-offs below the size", contract.AdvisorySubjectsMax)
 	}

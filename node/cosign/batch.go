@@ -32,7 +32,7 @@ type batch struct {
 	name        string // plural
 	payloadType string
 	large       bool  // it may take long to compute
-	unsupported error // for a quorum that runs an older release
+	unsupported error // for a quorum that is not upgraded yet; nil if every node signs this kind of batch
 	// hasFallback means that callers can ask for something that older releases sign. The error is then unsupported too
 	// if the quorum fails for their sake, as while the second of three nodes is being upgraded.
 	hasFallback bool
@@ -199,7 +199,7 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*c
 		select {
 		case a := <-r.answers:
 			r.awaiting--
-			if status.Code(a.err) == codes.Unimplemented {
+			if b.unsupported != nil && status.Code(a.err) == codes.Unimplemented {
 				older++
 			}
 			if a.err != nil {

@@ -150,7 +150,7 @@ func (r *witnessRetry) isDue(lacksWitness bool, sinceLastRound time.Duration) bo
 }
 
 // relay tells the leader what callers of this node wait for, in one call at a time. If
-// that fails, as with a leader of an older version, the next regular round serves them.
+// that fails, the next regular round serves them.
 func (s *Cosigner) relay() {
 	for s.pauseOr(retryPause, s.demand.relay) {
 		size, waiting := s.wanted()

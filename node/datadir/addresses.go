@@ -179,7 +179,7 @@ func (b *AddressBook) exchangeWith(ctx context.Context, calls *peer.Client, id s
 	b.mu.Unlock()
 	known, err := calls.Addresses(ctx, id, &custodyv1.NodeAddress{PeerAddress: own.Peer, ClientAddress: own.Client})
 	if err != nil {
-		return // it is away, or of a version that does not know the question
+		return // the node is away
 	}
 	now := b.clock()
 	for _, address := range known {

@@ -3,7 +3,6 @@ package follower
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,7 +22,7 @@ func (a Advisories) Advisories(ctx context.Context, size uint64, subjects []*cus
 	}
 	request := &custodyv1.GatherAdvisoriesRequest{Subjects: subjects, AtLeastSize: size}
 	if err := relay(ctx, a.Follower, a.Source.GatherAdvisories, request, len(subjects), add); err != nil {
-		return nil, orUnsupported(err, contract.ErrNoAdvisories)
+		return nil, err
 	}
 	return all, nil
 }

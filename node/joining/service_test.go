@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/joining"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -220,7 +221,7 @@ func TestTimeAndRefusal(t *testing.T) {
 func TestLimits(t *testing.T) {
 	o := newOffice(t)
 	code := o.invite(t, "")[0]
-	request := make([]byte, client.JoinRequestBytesMax+1)
+	request := make([]byte, contract.JoinRequestBytesMax+1)
 	refused(t, "too long", o.connect(t, nil).Use(t.Context(), code, request, [32]byte{}), client.ReasonInvalidArgument)
 	request = request[1:]
 	_, err := o.connect(t, nil).Bind(t.Context(), code, client.JoinCommitment(request, [32]byte{}))

@@ -304,8 +304,3 @@ func parseParty(text string) (ledger.PartyID, error) {
 	}
 	return ledger.ParsePartyID(text)
 }
-
-// StrictJSON reads exactly one JSON object that has no field which into does not have.
-//
-// Deprecated: use [strict.JSON].
-func StrictJSON(b []byte, into any) error { return strict.JSON(b, into) }

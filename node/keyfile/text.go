@@ -16,12 +16,12 @@ func ReadText(path string, bytesMax int64) ([]byte, error) {
 	return DecodeText(b), nil
 }
 
-// DecodeText converts UTF-16 to UTF-8, drops a byte order mark, and turns all line ends into LF.
+// DecodeText converts UTF-16 with a byte order mark to UTF-8, drops the mark, and turns all line ends into LF.
 // It leaves other bytes alone, so text that the programs wrote comes back byte for byte.
 func DecodeText(b []byte) []byte {
-	if order, ok := utf16Order(b); ok {
-		// The decoder replaces invalid input and does not fail.
-		b, _ = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder().Bytes(b[:len(b)&^1])
+	if bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) {
+		// The mark decides the byte order. The decoder replaces invalid input and does not fail.
+		b, _ = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(b[:len(b)&^1])
 	}
 	b = bytes.TrimLeft(b, "\ufeff")
 	if bytes.IndexByte(b, '\r') < 0 {
@@ -31,15 +31,6 @@ func DecodeText(b []byte) []byte {
 		b = bytes.ReplaceAll(b, []byte(end), []byte("\n"))
 	}
 	return b
-}
-
-// utf16Order detects UTF-16 by its byte order mark, or by two leading Latin characters.
-func utf16Order(b []byte) (order unicode.Endianness, ok bool) {
-	zeroAt := func(i int) bool { return len(b) >= 4 && b[i] == 0 && b[i+2] == 0 && b[1-i] != 0 }
-	if bytes.HasPrefix(b, []byte("\xff\xfe")) || zeroAt(1) {
-		return unicode.LittleEndian, true
-	}
-	return unicode.BigEndian, bytes.HasPrefix(b, []byte("\xfe\xff")) || zeroAt(0)
 }
 
 func hasByteOrderMark(b []byte) bool {

@@ -58,7 +58,7 @@ func TestAlerts(t *testing.T) {
 	var node *localnet.Node
 	n := start(t, func(net *localnet.Net) {
 		node = net.Nodes()[0]
-		if err := errors.Join(mountSmall(t, node.DataDir(), 512<<20), node.Configure("old_metric_names: false\n")); err != nil {
+		if err := mountSmall(t, node.DataDir(), 512<<20); err != nil {
 			suitetest.Missing(t, "no small file system can be mounted here: %v", err)
 		}
 	})

@@ -31,7 +31,7 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 	})
 	n.holds(r.Size, r.Root)
 	r.again("read")
-	r.contains(r.fetchBundle(n.Nodes()[0], r.Names["link"]), "custody-bundle/v1")
+	r.contains(r.fetchSummary(n.Nodes()[0], r.Names["link"]), "custody-bundle/v1")
 	r.custody("book", "restore", "shop.backup", shop)
 
 	// The supplier returns the release's workbook.

@@ -22,7 +22,7 @@ func (a advice) SignAdvisories(ctx context.Context, request *custodyv1.SignAdvis
 	return &custodyv1.SignAdvisoriesResponse{Signatures: signatures}, err
 }
 
-// SignAdvisories asks a node for its signatures, which are not verified. An earlier release answers UNIMPLEMENTED.
+// SignAdvisories asks a node for its signatures, which are not verified.
 func (c *Client) SignAdvisories(ctx context.Context, node string, request *custodyv1.SignAdvisoriesRequest) ([][]byte, error) {
 	conn, err := c.conn(node)
 	if err != nil {

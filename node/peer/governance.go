@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -45,11 +43,7 @@ func (c *Client) Greet(ctx context.Context, node string) (*custodyv1.GreetRespon
 	if err != nil {
 		return nil, err
 	}
-	response, err := custodyv1.NewPeerGovernanceServiceClient(conn).Greet(ctx, &custodyv1.GreetRequest{})
-	if status.Code(err) == codes.Unimplemented {
-		return &custodyv1.GreetResponse{RulesVersion: ledger.RulesVersion1}, nil
-	}
-	return response, err
+	return custodyv1.NewPeerGovernanceServiceClient(conn).Greet(ctx, &custodyv1.GreetRequest{})
 }
 
 // Activate passes an activation on to a node, if it is the leader.
@@ -60,8 +54,6 @@ func (c *Client) Activate(ctx context.Context, node string, resolution []byte, l
 	}
 	response, err := custodyv1.NewPeerGovernanceServiceClient(conn).Activate(ctx, &custodyv1.ActivateRequest{Resolution: resolution, LeaveBehind: leaveBehind})
 	switch {
-	case status.Code(err) == codes.Unimplemented:
-		return ledger.Reject(contract.ReasonNodesBehind, "node %s leads, and knows only rules version 1; upgrade it first", node), nil
 	case err != nil && ctx.Err() == nil && len(status.Convert(err).Details()) == 0:
 		return nil, fmt.Errorf("%w: %w", consensus.ErrOutcomeUnknown, err)
 	case response.GetReason() != "":

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -22,11 +21,6 @@ const (
 	// statesPatience is longer than a node waits for a final size.
 	statesPatience = 3 * time.Second
 )
-
-// State implements PeerService.
-func (c *calls) State(ctx context.Context, request *custodyv1.StateRequest) (*custodyv1.StateResponse, error) {
-	return c.responder.State(ctx, request)
-}
 
 // States implements PeerService.
 func (c *calls) States(ctx context.Context, request *custodyv1.StatesRequest) (*custodyv1.StatesResponse, error) {
@@ -124,10 +118,6 @@ func ask(ctx context.Context, service custodyv1.PeerServiceClient, questions []*
 		request.Requests = append(request.Requests, q.request)
 	}
 	response, err := service.States(ctx, request)
-	if status.Code(err) == codes.Unimplemented {
-		askEach(ctx, service, questions)
-		return
-	}
 	for i, q := range questions {
 		switch {
 		case err != nil:
@@ -138,17 +128,4 @@ func ask(ctx context.Context, service custodyv1.PeerServiceClient, questions []*
 			q.answered(response.Responses[i], nil)
 		}
 	}
-}
-
-// askEach is ask for a node of an older version.
-func askEach(ctx context.Context, service custodyv1.PeerServiceClient, questions []*question) {
-	var group errgroup.Group
-	group.SetLimit(streamsMax / 4 / statesAtOnce)
-	for _, q := range questions {
-		group.Go(func() error {
-			q.answered(service.State(ctx, q.request))
-			return nil
-		})
-	}
-	_ = group.Wait() // each question has its own error
 }

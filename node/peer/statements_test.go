@@ -20,10 +20,6 @@ type stating struct {
 	states func(*custodyv1.StatesResponse, error) (*custodyv1.StatesResponse, error)
 }
 
-func (s stating) State(ctx context.Context, r *custodyv1.StateRequest, _ ...grpc.CallOption) (*custodyv1.StateResponse, error) {
-	return (&calls{responder: echo{}}).State(ctx, r)
-}
-
 func (s stating) States(ctx context.Context, r *custodyv1.StatesRequest, _ ...grpc.CallOption) (*custodyv1.StatesResponse, error) {
 	return s.states((&calls{responder: echo{}}).States(ctx, r))
 }
@@ -35,7 +31,6 @@ func TestEachQuestionGetsItsOwnStatement(t *testing.T) {
 		want   string
 	}{
 		"a node":          {func(r *response, err error) (*response, error) { return r, err }, "a-c"},
-		"an older node":   {func(*response, error) (*response, error) { return nil, status.Error(codes.Unimplemented, "") }, "a-c"},
 		"too few answers": {func(r *response, err error) (*response, error) { return &response{Responses: r.Responses[:1]}, err }, "a--"},
 		"no node":         {func(*response, error) (*response, error) { return nil, status.Error(codes.Unavailable, "") }, "---"},
 	} {

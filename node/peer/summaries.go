@@ -23,7 +23,8 @@ func (s summaryService) SignSummaries(ctx context.Context, request *custodyv1.Si
 	return &custodyv1.SignSummariesResponse{Signatures: signatures}, err
 }
 
-// SignSummaries asks a node for its signatures, which are not verified. An earlier release answers UNIMPLEMENTED.
+// SignSummaries asks a node for its signatures, which are not verified. A node that is not upgraded to the
+// version of the request yet answers UNIMPLEMENTED.
 func (c *Client) SignSummaries(ctx context.Context, node string, request *custodyv1.SignSummariesRequest) ([][]byte, error) {
 	conn, err := c.conn(node)
 	if err != nil {

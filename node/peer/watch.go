@@ -95,7 +95,7 @@ func (c *Client) Cosign(ctx context.Context, node string, note []byte, applied c
 	return service.Cosign(ctx, &custodyv1.CosignRequest{Note: note, RaftIndex: applied.Index, RaftTerm: applied.Term})
 }
 
-// PrepareCosign tells a node what Cosign is about to ask. Older nodes do not know the call.
+// PrepareCosign tells a node what Cosign is about to ask.
 func (c *Client) PrepareCosign(ctx context.Context, node string, size uint64, applied consensus.EntryID) {
 	if service, err := c.service(node); err == nil {
 		_, _ = service.PrepareCosign(ctx, &custodyv1.PrepareCosignRequest{Size: size, RaftIndex: applied.Index, RaftTerm: applied.Term})

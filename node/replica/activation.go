@@ -95,9 +95,6 @@ func (r *Replica) nodesKnow(ctx context.Context, version uint32, leaveBehind boo
 		switch g := r.greetings.get(node.ID); {
 		case !g.answers:
 			behind = append(behind, node.ID+" does not answer")
-		case g.server == consensus.ServerID{}:
-			// The first release can commit a wrong entry when it refuses a request.
-			return ledger.Reject(contract.ReasonNodesBehind, "node %s runs a release that cannot be left behind safely; upgrade it, or stop it", node.ID)
 		case g.knows < version:
 			behind = append(behind, fmt.Sprintf("%s knows only rules version %d", node.ID, g.knows))
 		case !slices.Contains(servers, consensus.Member{Server: g.server, Voter: true}):

@@ -106,17 +106,6 @@ func (r *Replica) ConsistencyProof(from, to uint64) ([]merkle.Hash, error) {
 	return merkle.ConsistencyProof(snapshot, from, to)
 }
 
-// InclusionProof proves that an entry stands in the tree of a size; ErrOutOfRange
-// unless index < size ≤ the size of this ledger.
-func (r *Replica) InclusionProof(index, size uint64) ([]merkle.Hash, error) {
-	snapshot := r.store.Snapshot()
-	defer snapshot.Close()
-	if index >= size || size > snapshot.Size() {
-		return nil, fmt.Errorf("%w: entry %d at size %d of a ledger of %d entries", ErrOutOfRange, index, size, snapshot.Size())
-	}
-	return merkle.InclusionProof(snapshot, index, size)
-}
-
 // Policy gives the policy in force.
 func (r *Replica) Policy() ledger.Policy { return r.store.Policy() }
 

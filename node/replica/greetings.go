@@ -49,8 +49,7 @@ type greeting struct {
 // isOfCopy reports whether another server of the same node answered. Calls go to a node and not to a server, so a
 // connection that was opened while the node was down can stay with a copy that waits for its place.
 func (g greeting) isOfCopy(of consensus.ServerID) bool {
-	isNamed := g.server != consensus.ServerID{} // the first release does not name its server
-	return g.answers && isNamed && g.server.Node == of.Node && g.server != of
+	return g.answers && g.server.Node == of.Node && g.server != of
 }
 
 // greetings are guarded by mu.

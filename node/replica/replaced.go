@@ -43,18 +43,6 @@ func knowsLaterServers(other *custodyv1.GetStatusResponse, own consensus.Status)
 // ErrOtherServer is wrapped by the refusal to let a server join while the other nodes find another server of its node.
 var ErrOtherServer = errors.New("replica: another server of this node was the last to answer")
 
-// ReachedBy fails unless a node answers, and its last greeting of this node reached this server or none at all.
-func (r *Replica) ReachedBy(ctx context.Context, node string) error {
-	response, err := r.greetNow(ctx, node)
-	for _, reached := range response.GetReached() {
-		server, parseErr := consensus.ParseServerID(reached.ServerId)
-		if parseErr == nil && server.Node == r.self.Node && server != r.self {
-			return fmt.Errorf("%w: node %s reached %s", ErrOtherServer, node, server)
-		}
-	}
-	return err
-}
-
 // reaches fails unless a server answers a new greeting of its node. Calls go to a node and not to a server, so the
 // old server would otherwise answer for its copy.
 func (r *Replica) reaches(ctx context.Context, server consensus.ServerID) error {
@@ -65,8 +53,7 @@ func (r *Replica) reaches(ctx context.Context, server consensus.ServerID) error 
 	if err != nil {
 		return fmt.Errorf("replica: the leader does not reach server %s; check its peer_address and its firewall: %v", server, err)
 	}
-	// The first release does not name its server.
-	if response.ServerId != "" && response.ServerId != server.String() {
+	if response.ServerId != server.String() {
 		return fmt.Errorf("%w: the leader reached %.100s", ErrOtherServer, response.ServerId)
 	}
 	return nil

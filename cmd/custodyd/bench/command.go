@@ -58,8 +58,6 @@ three nodes of etcd run beside them and are loaded in turn.`,
 	flags.StringVar(&config.Only, "only", "", "measure only the loads with this in their names ('a|b' for either), and neither overload nor kills (`text`)")
 	flags.BoolVar(&quick, "quick", false, "a short form that shows that everything runs, not how fast")
 	flags.StringVar(&config.Etcd, "etcd", "", "also measure etcd, in turn, by this program of scripts/etcd (`file`)")
-	flags.String("plain", "", "")
-	flags.MarkDeprecated("plain", "it has no effect; go test -bench . ./ledger/sign measures signatures")
 	flags.BoolVar(&config.Logins, "logins", false, "also measure what login certificates cost: every load with and without, in turn")
 	flags.StringVar(&config.Commit, "commit", "", "what the programs were built from, for the report (`name`); by default what they know themselves")
 	flags.StringVar(&config.Profiles, "profiles", "", "also write each node's CPU profile of each round to this `folder`")

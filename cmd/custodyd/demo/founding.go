@@ -46,7 +46,7 @@ const demoWorkFactor = 10
 func (p *play) founding(ctx context.Context) []story.Detail {
 	net := must(localnet.Run(ctx, localnet.Options{
 		Dir: p.path(nodesDir), Program: p.options.Custodyd,
-		Settings: "old_metric_names: false\n" + p.prepareWitness(),
+		Settings: p.prepareWitness(),
 	}))
 	p.net = net
 	p.writeFiles()

@@ -169,7 +169,7 @@ func (s Survey) ask(ctx context.Context, question Question) Report {
 	report := NewReport(question.Node, status, err)
 	report.Address = cmp.Or(report.Address, c.Answered())
 	if report.Err == nil && isMember {
-		report.Progress, _ = c.Progress(ctx) // an older node has none
+		report.Progress, _ = c.Progress(ctx) // the rest of the report stands without it
 	}
 	return report
 }

@@ -143,7 +143,6 @@ func assessNode(members ledger.Policy, report Report) Node {
 	return node
 }
 
-// stateOf needs only fields that every release fills, except for the states that earlier releases cannot tell.
 func stateOf(report Report) State {
 	status := report.Status
 	switch hindrance := status.GetHindrance(); {

@@ -26,9 +26,6 @@ const (
 	Width = 256
 	// EntryBytesMax is the longest entry that a bundle can hold.
 	EntryBytesMax = 1<<16 - 1
-	// HashesBytesMax and EntriesBytesMax are the longest tiles.
-	HashesBytesMax  = Width * merkle.HashSize
-	EntriesBytesMax = Width * (2 + EntryBytesMax)
 	// LevelMax is the highest level that a log of 64-bit sizes has.
 	LevelMax = 7
 	// IndexMax is the highest index of a tile, of entries or of level 0.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -13,9 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// Facts is FactsOf for a reader with the entries.
-func Facts(item *provenance.Item) look.Facts { return FactsOf(summary.Of(item)) }
 
 // FactsOf describes an item: its main stone in full, then its other parts.
 func FactsOf(s *summary.Summary) (facts look.Facts) { return FactsIn(s, telling.Tag{Scale: true}) }

@@ -34,17 +34,8 @@ type MetalWords interface {
 	PieceOf(s *summary.Summary, own, home string) telling.Piece
 }
 
-// MaterialsOf returns one Material for each part of some goods: the stones, the heaviest first, and then the rest.
-func MaterialsOf(s *summary.Summary, layer telling.Layer) []Material {
-	return MaterialsWith(s, telling.ShopNotes{Gold: layer})
-}
-
-// MaterialsWith is like MaterialsOf with all of a shop's notes. It ends with the platings that the record has no part for.
-func MaterialsWith(s *summary.Summary, notes telling.ShopNotes) []Material {
-	return MaterialsIn(s, notes, notes)
-}
-
-// MaterialsIn is like MaterialsWith, with the given names of metals.
+// MaterialsIn returns one Material for each part of some goods: the stones, the heaviest first, and then the rest. It
+// ends with the platings of a shop's notes that the record has no part for. Words gives the names of metals.
 func MaterialsIn(s *summary.Summary, notes telling.ShopNotes, words MetalWords) []Material {
 	materials := recordedMaterials(s, notes, words)
 	for _, metal := range notes.UnlistedPlatings(s) {

@@ -142,7 +142,7 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 	shows(emerald, disputed, telling.SellerLegend)
 	b.Hides("also names")
 	b.Inspect("check-disputed")
-	if got := telling.OriginSentence(w.Graph().Item(emerald)); !strings.HasSuffix(got, disputed+".") {
+	if got := telling.OriginOf(summary.Of(w.Graph().Item(emerald))); !strings.HasSuffix(got, disputed+".") {
 		t.Errorf("the certificate says %q", got)
 	}
 

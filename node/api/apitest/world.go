@@ -46,12 +46,12 @@ type World struct {
 	Governance []sign.PrivateKey // of the associations, in the genesis's order
 	Nodes      []NodeKeys        // of the nodes, in the genesis's order
 	Backend    *Backend
-	// NoAdvisories makes later servers answer as a release without advisories. Otherwise those with a
-	// StatementSigner offer them.
-	NoAdvisories bool
-	auditor      sign.PrivateKey // whom every server lists as a reader
-	certificate  []tls.Certificate
-	mailRoot     string
+	// NoSummaries makes later servers refuse summaries, as nodes do while too few of them sign a version. Otherwise
+	// servers with a StatementSigner offer summaries.
+	NoSummaries bool
+	auditor     sign.PrivateKey // whom every server lists as a reader
+	certificate []tls.Certificate
+	mailRoot    string
 
 	mu      sync.Mutex
 	random  *mathrand.ChaCha8
@@ -169,10 +169,10 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	if edit != nil {
 		edit(&config)
 	}
-	if signer, ok := config.StatementSigner.(StatementSigner); ok && !w.NoAdvisories {
+	if signer, ok := config.StatementSigner.(StatementSigner); ok && config.AdvisorySigner == nil {
 		config.Advisories = w.advisories()
 		config.AdvisorySigner = advisorySigner{signer, config.Advisories}
-		if config.SummarySigner == nil {
+		if config.SummarySigner == nil && !w.NoSummaries {
 			config.SummarySigner = advisorySigner{signer, config.Advisories}
 		}
 	}

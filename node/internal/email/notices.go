@@ -45,7 +45,7 @@ type subscription struct {
 	Notified uint64 `json:"notified"` // index of the newest offer that a notice was sent for
 	Tried    int64  `json:"tried_ms"`
 
-	// Earlier releases ignore the fields below.
+	// A file that an earlier release stored lacks the fields below.
 	MailTold int64   `json:"mail_told_ms,omitempty"` // messages that were stored until then need no further notice
 	Warned   bool    `json:"warned,omitempty"`       // the notice of a stop or warning is still to be sent
 	Sent     []int64 `json:"sent_ms,omitempty"`      // the times of the last day's notices

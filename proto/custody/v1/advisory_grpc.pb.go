@@ -31,7 +31,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // AdvisoryService reports advisories, which are notices of problems with goods, such as a recall or a forged
-// report. Nodes of earlier releases answer UNIMPLEMENTED.
+// report.
 type AdvisoryServiceClient interface {
 	// GetAdvisories returns the list of advisories of each item. A quorum signs each list, and all lists are as of
 	// the same final checkpoint.
@@ -113,7 +113,7 @@ type AdvisoryService_TraceClient = grpc.ServerStreamingClient[TraceResponse]
 // for forward compatibility.
 //
 // AdvisoryService reports advisories, which are notices of problems with goods, such as a recall or a forged
-// report. Nodes of earlier releases answer UNIMPLEMENTED.
+// report.
 type AdvisoryServiceServer interface {
 	// GetAdvisories returns the list of advisories of each item. A quorum signs each list, and all lists are as of
 	// the same final checkpoint.

@@ -405,7 +405,6 @@ func (x *GetPolicyResponse) GetReadAt() *ReadAt {
 type GetPolicyProofRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A final checkpoint to prove the policy at, in place of the last one, such as the note of a GetSummariesResponse.
-	// Nodes before release 0.8.0 refuse this field as UNKNOWN_FIELD.
 	Note          []byte `protobuf:"bytes,1,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

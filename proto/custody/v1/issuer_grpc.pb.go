@@ -29,7 +29,6 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // IssuerService lets an accredited issuer, such as a laboratory, find documents that others filed in its name.
-// Nodes of earlier releases answer UNIMPLEMENTED.
 type IssuerServiceClient interface {
 	// ListCopies searches one stretch of the log for copies that name the caller as their issuer, are of a kind for
 	// which it is accredited, and are not withdrawn. One node supplies the answer, without proof.
@@ -59,7 +58,6 @@ func (c *issuerServiceClient) ListCopies(ctx context.Context, in *ListCopiesRequ
 // for forward compatibility.
 //
 // IssuerService lets an accredited issuer, such as a laboratory, find documents that others filed in its name.
-// Nodes of earlier releases answer UNIMPLEMENTED.
 type IssuerServiceServer interface {
 	// ListCopies searches one stretch of the log for copies that name the caller as their issuer, are of a kind for
 	// which it is accredited, and are not withdrawn. One node supplies the answer, without proof.

@@ -2252,7 +2252,7 @@ type ItemView struct {
 	// node supplies this without proof, and it is absent with consistency final.
 	Recalled bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
 	// For a former owner, and for a holder without title. Other readers who do not own the item get it if
-	// it has a code. Absent with consistency final, and from nodes of earlier releases.
+	// it has a code. Absent with consistency final.
 	News *ItemNews `protobuf:"bytes,25,opt,name=news,proto3" json:"news,omitempty"`
 	// The goods were at most split, and no other member has owned or held them: see Amend.
 	Amendable bool `protobuf:"varint,26,opt,name=amendable,proto3" json:"amendable,omitempty"`
@@ -4369,7 +4369,7 @@ type GetStatusResponse struct {
 	Hindrance Hindrance `protobuf:"varint,29,opt,name=hindrance,proto3,enum=custody.v1.Hindrance" json:"hindrance,omitempty"`
 	// With HINDRANCE_WAITING: the ids of the peers that the node waits for.
 	WaitsFor []string `protobuf:"bytes,30,rep,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
-	// The node's settings. Absent before release 0.8.0, and at a read-only follower.
+	// The node's settings. Absent at a read-only follower.
 	Settings      *NodeSettings `protobuf:"bytes,31,opt,name=settings,proto3" json:"settings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -30,8 +30,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // OfficeService lists parties and open cases, for associations and for the readers in a node's configuration. One
-// node supplies the answers, without proof. A page may be short or empty and still have a next page. Nodes of
-// earlier releases answer UNIMPLEMENTED.
+// node supplies the answers, without proof. A page may be short or empty and still have a next page.
 type OfficeServiceClient interface {
 	// ListParties lists the parties that are no associations, by id.
 	ListParties(ctx context.Context, in *ListPartiesRequest, opts ...grpc.CallOption) (*ListPartiesResponse, error)
@@ -72,8 +71,7 @@ func (c *officeServiceClient) ListCases(ctx context.Context, in *ListCasesReques
 // for forward compatibility.
 //
 // OfficeService lists parties and open cases, for associations and for the readers in a node's configuration. One
-// node supplies the answers, without proof. A page may be short or empty and still have a next page. Nodes of
-// earlier releases answer UNIMPLEMENTED.
+// node supplies the answers, without proof. A page may be short or empty and still have a next page.
 type OfficeServiceServer interface {
 	// ListParties lists the parties that are no associations, by id.
 	ListParties(context.Context, *ListPartiesRequest) (*ListPartiesResponse, error)

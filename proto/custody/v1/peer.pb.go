@@ -1689,7 +1689,7 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\tresponses\x18\x01 \x03(\v2\x19.custody.v1.StateResponseR\tresponses\"G\n" +
 	"\rStateResponse\x12\x18\n" +
 	"\apayload\x18\x01 \x01(\fR\apayload\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature2\xe1\x06\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature2\xa3\x06\n" +
 	"\vPeerService\x12F\n" +
 	"\aPropose\x12\x1a.custody.v1.ProposeRequest\x1a\x1b.custody.v1.ProposeResponse(\x010\x01\x12H\n" +
 	"\tReadIndex\x12\x1c.custody.v1.ReadIndexRequest\x1a\x1d.custody.v1.ReadIndexResponse\x12P\n" +
@@ -1698,8 +1698,7 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\rPrepareCosign\x12 .custody.v1.PrepareCosignRequest\x1a!.custody.v1.PrepareCosignResponse\x12E\n" +
 	"\bFinalize\x12\x1b.custody.v1.FinalizeRequest\x1a\x1c.custody.v1.FinalizeResponse\x12<\n" +
 	"\x05Heads\x12\x18.custody.v1.HeadsRequest\x1a\x19.custody.v1.HeadsResponse\x12H\n" +
-	"\tProposals\x12\x1c.custody.v1.ProposalsRequest\x1a\x1d.custody.v1.ProposalsResponse\x12<\n" +
-	"\x05State\x12\x18.custody.v1.StateRequest\x1a\x19.custody.v1.StateResponse\x12?\n" +
+	"\tProposals\x12\x1c.custody.v1.ProposalsRequest\x1a\x1d.custody.v1.ProposalsResponse\x12?\n" +
 	"\x06States\x12\x19.custody.v1.StatesRequest\x1a\x1a.custody.v1.StatesResponse\x12H\n" +
 	"\tAddresses\x12\x1c.custody.v1.AddressesRequest\x1a\x1d.custody.v1.AddressesResponse\x12?\n" +
 	"\x06Rejoin\x12\x19.custody.v1.RejoinRequest\x1a\x1a.custody.v1.RejoinResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
@@ -1773,24 +1772,22 @@ var file_custody_v1_peer_proto_depIdxs = []int32{
 	14, // 17: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
 	16, // 18: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
 	22, // 19: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
-	25, // 20: custody.v1.PeerService.State:input_type -> custody.v1.StateRequest
-	26, // 21: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
-	19, // 22: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
-	8,  // 23: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
-	2,  // 24: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
-	4,  // 25: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
-	6,  // 26: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
-	13, // 27: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
-	12, // 28: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
-	15, // 29: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
-	17, // 30: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
-	23, // 31: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
-	28, // 32: custody.v1.PeerService.State:output_type -> custody.v1.StateResponse
-	27, // 33: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
-	20, // 34: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
-	9,  // 35: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
-	24, // [24:36] is the sub-list for method output_type
-	12, // [12:24] is the sub-list for method input_type
+	26, // 20: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
+	19, // 21: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
+	8,  // 22: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
+	2,  // 23: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
+	4,  // 24: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
+	6,  // 25: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
+	13, // 26: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
+	12, // 27: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
+	15, // 28: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
+	17, // 29: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
+	23, // 30: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
+	27, // 31: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
+	20, // 32: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
+	9,  // 33: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
+	23, // [23:34] is the sub-list for method output_type
+	12, // [12:23] is the sub-list for method input_type
 	12, // [12:12] is the sub-list for extension type_name
 	12, // [12:12] is the sub-list for extension extendee
 	0,  // [0:12] is the sub-list for field type_name

@@ -29,7 +29,6 @@ const (
 	PeerService_Finalize_FullMethodName      = "/custody.v1.PeerService/Finalize"
 	PeerService_Heads_FullMethodName         = "/custody.v1.PeerService/Heads"
 	PeerService_Proposals_FullMethodName     = "/custody.v1.PeerService/Proposals"
-	PeerService_State_FullMethodName         = "/custody.v1.PeerService/State"
 	PeerService_States_FullMethodName        = "/custody.v1.PeerService/States"
 	PeerService_Addresses_FullMethodName     = "/custody.v1.PeerService/Addresses"
 	PeerService_Rejoin_FullMethodName        = "/custody.v1.PeerService/Rejoin"
@@ -59,9 +58,7 @@ type PeerServiceClient interface {
 	Heads(ctx context.Context, in *HeadsRequest, opts ...grpc.CallOption) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(ctx context.Context, in *ProposalsRequest, opts ...grpc.CallOption) (*ProposalsResponse, error)
-	// State asks a node to sign an item's state, or an event's absence, at a final checkpoint.
-	State(ctx context.Context, in *StateRequest, opts ...grpc.CallOption) (*StateResponse, error)
-	// States is like State, for several requests at once.
+	// States asks a node to sign, for each request, an item's state or an event's absence at a final checkpoint.
 	States(ctx context.Context, in *StatesRequest, opts ...grpc.CallOption) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.
@@ -170,16 +167,6 @@ func (c *peerServiceClient) Proposals(ctx context.Context, in *ProposalsRequest,
 	return out, nil
 }
 
-func (c *peerServiceClient) State(ctx context.Context, in *StateRequest, opts ...grpc.CallOption) (*StateResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(StateResponse)
-	err := c.cc.Invoke(ctx, PeerService_State_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *peerServiceClient) States(ctx context.Context, in *StatesRequest, opts ...grpc.CallOption) (*StatesResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(StatesResponse)
@@ -234,9 +221,7 @@ type PeerServiceServer interface {
 	Heads(context.Context, *HeadsRequest) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(context.Context, *ProposalsRequest) (*ProposalsResponse, error)
-	// State asks a node to sign an item's state, or an event's absence, at a final checkpoint.
-	State(context.Context, *StateRequest) (*StateResponse, error)
-	// States is like State, for several requests at once.
+	// States asks a node to sign, for each request, an item's state or an event's absence at a final checkpoint.
 	States(context.Context, *StatesRequest) (*StatesResponse, error)
 	// Addresses tells a node where the caller is reached now, and asks it where the
 	// others are.
@@ -276,9 +261,6 @@ func (UnimplementedPeerServiceServer) Heads(context.Context, *HeadsRequest) (*He
 }
 func (UnimplementedPeerServiceServer) Proposals(context.Context, *ProposalsRequest) (*ProposalsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Proposals not implemented")
-}
-func (UnimplementedPeerServiceServer) State(context.Context, *StateRequest) (*StateResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method State not implemented")
 }
 func (UnimplementedPeerServiceServer) States(context.Context, *StatesRequest) (*StatesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method States not implemented")
@@ -436,24 +418,6 @@ func _PeerService_Proposals_Handler(srv interface{}, ctx context.Context, dec fu
 	return interceptor(ctx, in, info, handler)
 }
 
-func _PeerService_State_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(StateRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(PeerServiceServer).State(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: PeerService_State_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(PeerServiceServer).State(ctx, req.(*StateRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _PeerService_States_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(StatesRequest)
 	if err := dec(in); err != nil {
@@ -538,10 +502,6 @@ var PeerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Proposals",
 			Handler:    _PeerService_Proposals_Handler,
-		},
-		{
-			MethodName: "State",
-			Handler:    _PeerService_State_Handler,
 		},
 		{
 			MethodName: "States",

@@ -32,8 +32,7 @@ type GetSummariesRequest struct {
 	// the summary is of that part. Afterward its seller may name the item that the part became.
 	Offers []uint64 `protobuf:"varint,4,rep,name=offers,proto3" json:"offers,omitempty"`
 	// In place of offers: absent, or for each item the cut-off of its summary, or 0 to let the node choose. The item is
-	// left out unless the caller owned or held it after that entry, or gave up its title by that entry. Nodes before
-	// release 0.8.0 refuse this field as UNKNOWN_FIELD.
+	// left out unless the caller owned or held it after that entry, or gave up its title by that entry.
 	CutOffs       []uint64 `protobuf:"varint,5,rep,name=cut_offs,json=cutOffs,proto3" json:"cut_offs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -661,7 +660,7 @@ type GetEndorsementRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Declaration *Declaration           `protobuf:"bytes,1,opt,name=declaration,proto3" json:"declaration,omitempty"`
 	// For a run after the first: the size of the first run. If that size is recent enough, the endorsement has that
-	// size and no note. Nodes before release 0.8.0 refuse this field as UNKNOWN_FIELD.
+	// size and no note.
 	Size          uint64 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

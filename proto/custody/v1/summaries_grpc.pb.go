@@ -31,7 +31,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // SummaryService serves signed summaries, which give an item's origin, documents and concerns without the names of
-// dealers. Nodes of earlier releases answer UNIMPLEMENTED.
+// dealers.
 type SummaryServiceClient interface {
 	// GetSummaries returns summaries that a quorum has signed, all at one final checkpoint that includes everything
 	// recorded before the call. A cut-off is the entry as of which a summary describes its item. The node chooses it,
@@ -98,7 +98,7 @@ func (c *summaryServiceClient) ListChangedSummaries(ctx context.Context, in *Lis
 // for forward compatibility.
 //
 // SummaryService serves signed summaries, which give an item's origin, documents and concerns without the names of
-// dealers. Nodes of earlier releases answer UNIMPLEMENTED.
+// dealers.
 type SummaryServiceServer interface {
 	// GetSummaries returns summaries that a quorum has signed, all at one final checkpoint that includes everything
 	// recorded before the call. A cut-off is the entry as of which a summary describes its item. The node chooses it,

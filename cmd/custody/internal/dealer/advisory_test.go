@@ -36,7 +36,6 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	defer snapshot.Close()
 	closed := Must(advisories.Open(advisories.Config{Genesis: w.Genesis, Ledger: w.Ledger}, snapshot))
 	Must(0, closed.Close())
-	w.NoAdvisories = true
 	failing := serve(func(c *api.Config) { c.Advisories, c.AdvisorySigner = closed, struct{ api.AdvisorySigner }{} }).Open(second)
 	failing.Book = s.Book
 	if !Must(failing.Fresh().Book.AdvisoriesBehind()) || len(Must(failing.Stock.Item(copied.Item)).Raw().Advisories.Counted) > 0 {

@@ -72,10 +72,6 @@ func (s *Service) addCases(ctx context.Context, in *Inbox) {
 		{"Findings on part of a lot", LotFindings, &in.LotFindings},
 	} {
 		list, err := s.cases(ctx, CaseQuery{part.kind, s.Association()}, Page{Size: inboxCases}, name)
-		if errors.Is(err, client.ErrNoOfficeLists) {
-			in.note("Disputes, findings and thefts", client.ErrNoOfficeLists)
-			return
-		}
 		*part.rows = list.Rows
 		if in.note(part.title, err); list.Next != "" {
 			in.Incomplete = append(in.Incomplete, fmt.Sprintf("%s: only the oldest %d are shown here.", part.title, inboxCases))

@@ -40,9 +40,9 @@ func NewMarketWith(tb testing.TB, edit func(*apitest.World, *api.Config), genesi
 	return serve(tb, w, edit)
 }
 
-// WithoutSummaries returns the service with a node that signs neither summaries nor advisories.
+// WithoutSummaries returns the service with a node that signs no summaries.
 func (m Market) WithoutSummaries(s *Shop) *Shop {
-	m.NoAdvisories = true
+	m.NoSummaries = true
 	s = m.Restart(s)
 	s.Client = serve(m.TB, m.World, func(*apitest.World, *api.Config) {}).RestartEmpty(s).Client
 	return s

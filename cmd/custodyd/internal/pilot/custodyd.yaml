@@ -13,7 +13,6 @@ http_listen: {{quote .HTTPListen}}
 # Nobody reads trade without a login, not even on this machine.
 local_reads: false
 open_reads: false
-old_metric_names: false
 
 # The check page behind printed QR codes{{if .Public.Listen}}, and dealers' calls{{end}}.
 public:

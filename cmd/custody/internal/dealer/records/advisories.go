@@ -3,7 +3,6 @@ package records
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -13,16 +12,13 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ListAdvisories returns a node's advisories on a party's goods. It returns nil if the node is too old to have any.
+// ListAdvisories returns a node's advisories on a party's goods.
 func (s *Reader) ListAdvisories(ctx context.Context, party ledger.PartyID) (map[ledger.ItemID]book.Advisories, error) {
 	var notices []client.Notice
 	err := AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
 		notices, err = s.Client.ListAdvisories(ctx, party)
 		return err
 	})
-	if errors.Is(err, client.ErrNoAdvisories) {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}

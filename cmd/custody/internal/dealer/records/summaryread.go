@@ -2,7 +2,6 @@ package records
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -179,8 +178,7 @@ func (s *Reader) ReadPromptly(ctx context.Context, q SummaryQuery) (refused []pr
 	case signsLists:
 		timeout = recordTimeout
 		business.Remember(s.Book, newsTimedOutSetting, "")
-	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) &&
-		!wire.RefusedFor(err, client.ReasonNotPermitted):
+	case !wire.RefusedFor(err, client.ReasonNotFound) && !wire.RefusedFor(err, client.ReasonNotPermitted):
 		return nil, nil
 	}
 

@@ -3,7 +3,6 @@ package stock
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
@@ -109,7 +108,7 @@ func (s *Service) isUpToDate(ctx context.Context) bool {
 func (s *Service) fetchAdvisories(ctx context.Context, item *Item) error {
 	return records.AwaitNews(ctx, s.Book, func(ctx context.Context) error {
 		found, err := s.records.AdvisoriesOf(ctx, item.row.View)
-		if errors.Is(err, client.ErrNoAdvisories) || wire.RefusedFor(err, client.ReasonNotPermitted) {
+		if wire.RefusedFor(err, client.ReasonNotPermitted) {
 			return nil
 		}
 		if err == nil {

@@ -123,7 +123,7 @@ func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 	d = Must(s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Items: []ledger.ItemID{sold}, Sign: true}))
 	WantEqual(t, "relation", Must(d, d.NotSigned).Signature.Relations[sold.String()], "former-owner")
 
-	m = NewMarketWith(t, func(w *apitest.World, _ *api.Config) { w.NoAdvisories = true })
+	m = NewMarketWith(t, func(w *apitest.World, _ *api.Config) { w.NoSummaries = true })
 	s = m.Open(m.Dealer())
 	s.Stone("A-1")
 	_, err := s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true})
