@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -75,7 +76,11 @@ func (s *Service) checkOwned(ctx context.Context, goods *records.Record) error {
 		return err
 	}
 	if !owned {
-		return fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(goods.ID))
+		owner := "its owner"
+		if party := goods.View.GetTitle().GetManagingOwner().GetParty(); len(party) > 0 {
+			owner += ", " + s.core.PartyName(wire.PartyID(party)) + ","
+		}
+		return fault.New(NeverOwned, "", "you have never owned %s; ask %s for a link", s.core.ItemName(goods.ID), owner)
 	}
 	return nil
 }
