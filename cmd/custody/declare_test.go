@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
 // importPieces registers made-up pieces of five parts each.
@@ -65,7 +64,7 @@ func TestPageDeclaresALargeStock(t *testing.T) {
 func TestPageSignsADeclaration(t *testing.T) {
 	t.Parallel()
 	b := browsertest.New(t)
-	n := pageLedgerWith(t, 1, localnet.Options{})
+	n := pageLedger(t, 1)
 	shop := newPageDealer(t, n, 0, "Corner Shop")
 	shop.importPieces(3)
 	shop.open("--passphrase-file=passphrase")

@@ -11,14 +11,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestEveryFrontEndDeclaresASetStoneAsLoose(t *testing.T) {
 	t.Parallel()
 	b := browsertest.New(t)
-	n := pageLedgerWith(t, 1, localnet.Options{})
+	n := pageLedger(t, 1)
 	seller := newPageMember(t, n, 0, "Example Diamonds", "BE", custodyv1.Role_ROLE_DEALER)
 	importer := newPageMember(t, n, 0, "Example Imports", "US", custodyv1.Role_ROLE_DEALER)
 	seller.registers("D-1", `--is "material=diamond nature=natural stage=polished mass=0.69ct origin=BW"`)

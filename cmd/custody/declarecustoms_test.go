@@ -14,13 +14,12 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/localnet"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ringsInTransit plays a made-up chain from the mines to 50 rings that a Thai maker has sent to a US importer.
 func ringsInTransit(t *testing.T) (maker, importer *pageDealer) {
-	n := pageLedgerWith(t, 1, localnet.Options{})
+	n := pageLedger(t, 1)
 	mine := newPageMember(t, n, 0, "Example Mine", "BW", custodyv1.Role_ROLE_MINER)
 	cutter := newPageMember(t, n, 0, "Example Cutters", "IN", custodyv1.Role_ROLE_CUTTER)
 	refiner := newPageMember(t, n, 0, "Example Refinery", "CH", custodyv1.Role_ROLE_REFINER)

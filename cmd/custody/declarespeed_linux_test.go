@@ -27,7 +27,7 @@ func TestLargeDeclaration(t *testing.T) {
 		t.Run(fmt.Sprintf("%d,confidential=%t", count, !options.OpenTrade), func(t *testing.T) {
 			n := pageLedgerWith(t, 3, options)
 			key := sure(sign.GenerateKey(rand.Reader))
-			list := fmt.Sprintf("readers:\n  - name: Front desk\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
+			list := fmt.Sprintf("readers:\n  - name: Front desk\n    role: staff\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
 			sure(0, os.WriteFile(filepath.Join(n.Nodes()[0].Dir(), "readers.yaml"), []byte(list), 0o600))
 			d := newPageDealer(t, n, 0, "Corner Shop")
 			d.importPieces(count)

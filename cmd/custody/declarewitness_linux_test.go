@@ -18,13 +18,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 )
-
-// releaseWithoutOwnSize put an earlier proof of members beside summaries.
-const releaseWithoutOwnSize = "c465554e"
 
 // busyLedger has three nodes, an auditor's witness, a shop with made-up stones, and another dealer who keeps appending.
 type busyLedger struct {
@@ -36,8 +34,8 @@ type busyLedger struct {
 	appended atomic.Int64
 }
 
-func newBusyLedger(t *testing.T, custodyd string, items, eventsPerSecond int) *busyLedger {
-	n := sure(localnet.Found(t.Context(), localnet.Options{Dir: t.TempDir(), Program: custodyd}))
+func newBusyLedger(t *testing.T, items, eventsPerSecond int) *busyLedger {
+	n := sure(localnet.Found(t.Context(), localnet.Options{Dir: t.TempDir(), Program: programtest.Path(t, "custodyd")}))
 	t.Cleanup(n.Close)
 	l := &busyLedger{t: t}
 	l.startWitness(n)
@@ -75,8 +73,10 @@ func (l *busyLedger) await(what string, holds func() bool) {
 func (l *busyLedger) startWitness(n *localnet.Net) {
 	address := sure(localnet.FreeAddress())
 	l.witness = exec.Command(programtest.Path(l.t, "custody-audit"), "watch", "--genesis", n.GenesisPath(), "--state", "state",
-		"--timeout", "10s", "--witness", "audit.example.org", "--witness-listen", address)
+		"--timeout", "10s", "--witness", "audit.example.org", "--witness-listen", address, "--key", "auditor.key", "--passphrase-file", "passphrase")
 	l.witness.Dir = l.t.TempDir()
+	sure(0, os.WriteFile(filepath.Join(l.witness.Dir, "passphrase"), []byte(testPassphrase), 0o600))
+	sure(0, keyfile.Create(filepath.Join(l.witness.Dir, "auditor.key"), keyfile.Key{Private: n.Auditor}, []byte(testPassphrase), keyfile.Options{WorkFactor: 4}))
 	sure(0, l.witness.Start())
 	l.t.Cleanup(l.stopWitness)
 	l.await("the witness's key", func() bool {
@@ -124,7 +124,7 @@ func (l *busyLedger) keepAppending(n *localnet.Net, eventsPerSecond int) {
 }
 
 // declare makes a signed declaration, and reports whether it passes the witness's policy. The shop must have been
-// told exactly if it does not. Without the demand, the declaration must verify, also with the earlier release.
+// told exactly if it does not. Without the demand, the declaration must verify.
 func (l *busyLedger) declare(folder string, flags ...string) (isWitnessed bool) {
 	t := l.t
 	t.Helper()
@@ -146,10 +146,9 @@ func (l *busyLedger) declare(folder string, flags ...string) (isWitnessed bool) 
 	case !isWitnessed && !strings.Contains(string(out), `"code": "not-witnessed"`):
 		t.Errorf("%s: %s", folder, out)
 	}
-	released := exec.Command(programtest.Released(t, releaseWithoutOwnSize, "custody"), "verify", folder, "--genesis", "genesis.json")
-	released.Dir, released.Env = l.shop.home, []string{"HOME=" + t.TempDir()}
-	if out, err := released.CombinedOutput(); err != nil {
-		t.Errorf("%s: the earlier release: %v\n%s", folder, err, out)
+	withoutDemand := newInvocation(t, l.shop.home, []string{"HOME=" + t.TempDir()}, "verify", folder, "--genesis", "genesis.json")
+	if out, err := withoutDemand.CombinedOutput(); err != nil {
+		t.Errorf("%s: without the demand for a witness: %v\n%s", folder, err, out)
 	}
 	return isWitnessed
 }
@@ -172,7 +171,7 @@ func (l *busyLedger) countWitnessed(name string, tries, enough int, flags ...str
 // The goods take two requests for summaries, which have different sizes on a busy ledger.
 func TestDeclarationIsWitnessed(t *testing.T) {
 	suitetest.NeedLong(t)
-	l := newBusyLedger(t, programtest.Path(t, "custodyd"), 510, 40)
+	l := newBusyLedger(t, 510, 40)
 	if l.countWitnessed("summaries", 5, 1, "--for", "US") == 0 || l.countWitnessed("whole-stock", 5, 1) == 0 {
 		t.Error("no declaration passes the witness's policy")
 	}
@@ -184,18 +183,11 @@ func TestDeclarationIsWitnessed(t *testing.T) {
 	}
 }
 
-// Nodes of the earlier release prove the members only at their last size.
-func TestDeclarationAtEarlierNodes(t *testing.T) {
-	suitetest.NeedLong(t)
-	l := newBusyLedger(t, programtest.Released(t, releaseWithoutOwnSize, "custodyd"), 3, 40)
-	l.declare("summaries", "--for", "US")
-}
-
 func TestLargeWitnessedDeclaration(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("declares 4,500 pieces ten times on a busy ledger; set CUSTODY_LARGE_STOCK")
 	}
-	l := newBusyLedger(t, programtest.Path(t, "custodyd"), 4_500, 1_000)
+	l := newBusyLedger(t, 4_500, 1_000)
 	if passed := l.countWitnessed("summaries", 10, 10, "--for", "US"); passed < 9 {
 		t.Errorf("%d of 10 declarations pass the witness's policy, expected 9", passed)
 	}

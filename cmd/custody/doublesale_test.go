@@ -35,7 +35,7 @@ func backUpLedger(t *testing.T, n *localnet.Net) (goBack func()) {
 func TestDoubleSaleIsNamed(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion3)
+	n := pageLedger(t, 1)
 	shop := newPageDealer(t, n, 0, "North Gems")
 	shop.registers("N-10", "--carat 1.05 --nature natural")
 	goBack := backUpLedger(t, n)
@@ -94,7 +94,7 @@ func TestDoubleSaleIsNamed(t *testing.T) {
 func TestDismissedSaleCountsWhenItReturns(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion3)
+	n := pageLedger(t, 1)
 	shop := newPageDealer(t, n, 0, "North Gems")
 	shop.registers("N-10", "--carat 1.05 --nature natural")
 	loseFirstSale := backUpLedger(t, n)
@@ -139,7 +139,7 @@ func TestDismissedSaleCountsWhenItReturns(t *testing.T) {
 func TestWatchAndFeedSayThatTheLedgerWentBack(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion3)
+	n := pageLedger(t, 1)
 	shop := newPageDealer(t, n, 0, "North Gems")
 	goBack := backUpLedger(t, n)
 	shop.registers("N-10", "--carat 1.05 --nature natural")
@@ -173,7 +173,7 @@ func TestWatchAndFeedSayThatTheLedgerWentBack(t *testing.T) {
 func TestOutageIsNoLoss(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
+	n := pageLedger(t, 2)
 	shop, clerk := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0)
 	shop.registers("N-10", "--carat 1.05 --nature natural")
 	clerk.open("--passphrase-file=passphrase", "--timeout=3s")

@@ -10,18 +10,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // The same question is answered through the web API, by flags and on the page. Each answer corrects the one before.
 func TestMatchByHandEverywhere(t *testing.T) {
 	t.Parallel()
 	supplier, _ := serveAlone(t)
-	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}))
-	t.Cleanup(net.Close)
+	net := pageLedger(t, 1)
 	dealer := newPageDealer(t, net, 0, "Example Jewelers")
 	shop := serveMember(t, dealer)
 	for stock, country := range map[string]string{"A-1": "CA", "A-2": "PE"} {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
@@ -51,7 +50,7 @@ func shorthandList(count int) (list string, bills map[string][]string, edits map
 func TestShorthandListByClicks(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	d := newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
+	d := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	b := &counter{Browser: browsertest.New(t), pageDealer: d}
 	d.open("--passphrase-file=passphrase")
 	list, bills, edits := shorthandList(150)

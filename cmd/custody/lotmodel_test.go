@@ -47,21 +47,16 @@ type lotStep struct {
 	// lines are the commands. One with {item} runs for each item that the customer has, and one with {first} for one of them.
 	lines    []string
 	customer string
-	// byID does the same as lines, but names the sale's item by its id.
-	byID  string
-	after lotModel
+	after    lotModel
 }
 
-// lotHistory draws a history. Only this release has partial returns.
-func lotHistory(seed uint64, length int, withPartialReturns bool) (steps []lotStep) {
+// lotHistory draws a history.
+func lotHistory(seed uint64, length int) (steps []lotStep) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	m := &lotModel{}
 	moves := []func(*rand.Rand) *lotStep{
 		m.sell, m.sell, m.sell, m.sellAll, m.pay, m.pay, m.void, m.void, m.takeBack, m.restock,
-		m.offer, m.offer, m.answerOffer, m.answerOffer, m.credit, m.credit, m.lend, m.endMemo, m.endMemo,
-	}
-	if withPartialReturns {
-		moves = append(moves, m.takeBackOne)
+		m.offer, m.offer, m.answerOffer, m.answerOffer, m.credit, m.credit, m.lend, m.endMemo, m.endMemo, m.takeBackOne,
 	}
 	for step := m.deliver(20 + random.IntN(20)); len(steps) < length; step = moves[random.IntN(len(moves))](random) {
 		if step == nil {
@@ -162,7 +157,7 @@ func (m *lotModel) pay(random *rand.Rand) *lotStep {
 		terms += " --sale " + sale.customer
 	}
 	sale.paid += amount
-	return &lotStep{kind: "pay", customer: sale.customer, lines: []string{"pay L " + terms}, byID: "pay {first} " + terms}
+	return &lotStep{kind: "pay", customer: sale.customer, lines: []string{"pay L " + terms}}
 }
 
 func (m *lotModel) void(*rand.Rand) *lotStep {
@@ -173,10 +168,7 @@ func (m *lotModel) void(*rand.Rand) *lotStep {
 	sale.isVoided = true
 	m.inStock += sale.pieces
 	m.mayVoid = false
-	return &lotStep{
-		kind: "void", customer: sale.customer,
-		lines: []string{"undo --sale L --never-left --yes"}, byID: "undo --sale {first} --never-left --yes",
-	}
+	return &lotStep{kind: "void", customer: sale.customer, lines: []string{"undo --sale L --never-left --yes"}}
 }
 
 func (m *lotModel) takeBack(random *rand.Rand) *lotStep {

@@ -44,14 +44,14 @@ func TestLotsAddUp(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	forEachLotSeed(t, suitetest.Size(2, 10), func(t *testing.T, seed uint64) {
-		s := newLotShop(t, *lotProgram)
+		s := newLotShop(t)
 		var played []string
 		defer func() {
 			if t.Failed() {
 				t.Log("the history:\n" + strings.Join(played, "\n"))
 			}
 		}()
-		for _, step := range lotHistory(seed, lotHistorySteps, *lotProgram == "") {
+		for _, step := range lotHistory(seed, lotHistorySteps) {
 			for _, line := range s.expand(step.customer, step.lines...) {
 				played = append(played, line)
 				s.must(line)

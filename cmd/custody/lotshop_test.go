@@ -4,9 +4,7 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"strings"
@@ -15,13 +13,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
-// This file has the business on which the tests of divided lots run. They use only commands, routes and forms, so that
-// they can run any release. All their data is made up.
-
-var lotProgram = flag.String("lot-program", "", "path of another build of custody, which the tests of lots then run")
+// This file has the business on which the tests of divided lots run. They use only commands, routes and forms.
+// All their data is made up.
 
 const (
 	lotNumber   = "L"
@@ -34,16 +29,11 @@ type lotShop struct {
 	t             *testing.T
 	net           *localnet.Net
 	seller, buyer *pageDealer
-	program       string // empty for this build
 }
 
-func newLotShop(t *testing.T, program string) *lotShop {
-	options := localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}
-	net := sure(localnet.Run(t.Context(), options))
-	t.Cleanup(net.Close)
-	s := &lotShop{t: t, net: net, program: program}
+func newLotShop(t *testing.T) *lotShop {
+	net := pageLedger(t, 1)
+	s := &lotShop{t: t, net: net}
 	s.seller = newPageDealer(t, net, 0, "North Gems")
 	s.buyer = newPageDealer(t, net, 0, lotBuyer)
 	s.seller.types("contact", "add", lotBuyer, s.buyer.author.Party().String())
@@ -57,11 +47,9 @@ type lotOutput struct {
 	failed         bool
 }
 
-// invocation returns a command of the program under test.
+// invocation returns a command that can unlock the dealer's key.
 func (s *lotShop) invocation(d *pageDealer, args ...string) invocation {
-	cmd := d.command(append(args, "--passphrase-file=passphrase")...)
-	cmd.Path = cmp.Or(s.program, cmd.Path)
-	return cmd
+	return d.command(append(args, "--passphrase-file=passphrase")...)
 }
 
 // run runs a command line of the seller, or of the buyer if the line begins with "buyer: ".
@@ -77,14 +65,7 @@ func (s *lotShop) run(line string) lotOutput {
 	var stdout, stderr bytes.Buffer
 	cmd := s.invocation(d, args...)
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	run := cmd.Run
-	if s.program != "" {
-		run = cmd.Cmd.Run
-	}
-	err := run()
-	if s.program != "" && cmd.ProcessState == nil { // it could not be started
-		s.t.Fatal(err)
-	}
+	err := cmd.Run()
 	return lotOutput{stdout.String(), stderr.String(), err != nil}
 }
 

@@ -88,7 +88,7 @@ func TestWhatAStockNumberMeans(t *testing.T) {
 	names := slices.Sorted(maps.Keys(lotHistories))
 	for _, name := range suitetest.Size([]string{"part-sold", "voided"}, names) {
 		t.Run(name, func(t *testing.T) {
-			table := &lotTable{lotShop: newLotShop(t, *lotProgram), numbers: map[string]string{}}
+			table := &lotTable{lotShop: newLotShop(t), numbers: map[string]string{}}
 			table.play(append([]string{deliveryOf(12, 1)}, lotHistories[name]...))
 			table.recordCommands()
 			table.recordRoutes()
@@ -206,7 +206,7 @@ func (l *lotTable) recordForms() {
 func TestFormTakesBackSomePieces(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	s := newLotShop(t, "")
+	s := newLotShop(t)
 	s.must(deliveryOf(12, 1))
 	s.must(sellThree)
 	sold := s.salesByCustomer()["Customer"].Sales[0].Item

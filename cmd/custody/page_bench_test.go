@@ -89,7 +89,8 @@ func TestBenchWorkOnThePage(t *testing.T) {
 func TestLossAtASetter(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	for _, version := range []uint32{1, ledger.RulesVersion3} {
+	// The oldest rules cannot say which metal was lost.
+	for _, version := range []uint32{1, ledger.RulesVersionNewest} {
 		shop := newPageDealer(t, pageLedgerOn(t, 1, version), 0, "Corner Shop")
 		refused := func(line string, want ...string) {
 			t.Helper()

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,7 +21,7 @@ type pennyweightShop struct {
 func newPennyweightShop(t *testing.T) pennyweightShop {
 	d := &shopDay{Browser: browsertest.New(t), t: t}
 	d.Audit()
-	d.net = pageLedgerOn(t, 1, ledger.RulesVersion5)
+	d.net = pageLedger(t, 1)
 	shop := newPageMember(t, d.net, 0, "Example Jewelers", "US", custodyv1.Role_ROLE_RETAILER)
 	owner := book.Owner{Ledger: d.net.LedgerID(), Party: shop.author.Party()}
 	private := sure(book.Open(shop.types("book", "path"), owner))

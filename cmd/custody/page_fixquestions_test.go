@@ -3,7 +3,6 @@ package main
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -43,7 +42,7 @@ func TestFixAsksAboutASurplus(t *testing.T) {
 func TestTerminalAsksAgainForTheOriginOfASurplus(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion5)
+	n := pageLedger(t, 1)
 	seller, shop := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 0, "Corner Shop")
 	seller.says("register --carat 10 --pieces 100 --nature natural --origin BW --acquired produced --stock P-1")
 	id := seller.id("P-1")

@@ -6,17 +6,12 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 func TestPageTellsBuyerAndShopWhatTheyHave(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}))
-	t.Cleanup(net.Close)
+	net := pageLedger(t, 1)
 	vendor, shop := newPageDealer(t, net, 0, "North Gems"), newPageDealer(t, net, 0, "Corner Shop")
 	register := func(d *pageDealer, args ...string) string {
 		var goods struct{ Item string }

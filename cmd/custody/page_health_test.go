@@ -60,7 +60,7 @@ func (o observers) disagreement(want []health.Node, finality health.Finality) st
 func TestAllObserversAgreeInIncidents(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerWith(t, 3, localnet.Options{})
+	n := pageLedger(t, 3)
 	a, b, c := n.Nodes()[0], n.Nodes()[1], n.Nodes()[2]
 	dealer, o := newPageDealer(t, n, 1, "North Gems"), observers{t, n, newClerk(t, n, 0)}
 	dealer.registers("D-1", "--carat 1.05 --nature natural --wait final")

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -15,7 +14,7 @@ func TestGoodsComeFirst(t *testing.T) {
 	t.Parallel()
 	b := browsertest.New(t)
 	b.Audit()
-	shop := newPageMember(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Example Jewelers", "US", custodyv1.Role_ROLE_RETAILER)
+	shop := newPageMember(t, pageLedger(t, 1), 0, "Example Jewelers", "US", custodyv1.Role_ROLE_RETAILER)
 	shop.file("list.csv", `SKU,Description,Metal,Metal Wt (g),Dia Wt,Dia Pcs,Supplier,Price
 R-208,Solitaire engagement ring,Pt950,5,1.20,1,Example Imports,9400
 B-103,Comfort fit wedding band 4mm,14KY,5.6,,,Example Findings,895
@@ -82,7 +81,7 @@ H-120,Hoop earrings,sterling,4,,,Example Findings,90
 // All goods are made up.
 func TestStockNamesEachMaterialBeforeItsOrigin(t *testing.T) {
 	t.Parallel()
-	b, shop := browsertest.New(t), newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
+	b, shop := browsertest.New(t), newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	shop.file("list.csv", "SKU,Name,Metal,Stone 1,Stone 1 Origin\nP-1,Vermeil pendant,vermeil,cultured akoya pearl,farmed in Japan\n")
 	shop.says("import list.csv --confirm-materials")
 	shop.open("--passphrase-file=passphrase")

@@ -7,13 +7,12 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
 func TestNonMembersAndOutage(t *testing.T) {
 	t.Parallel()
-	d := &shopDay{Browser: browsertest.New(t), t: t, net: pageLedgerOn(t, 1, ledger.RulesVersion4)}
+	d := &shopDay{Browser: browsertest.New(t), t: t, net: pageLedger(t, 1)}
 	shop := newPageDealer(t, d.net, 0, "North Gems")
 	first, second := shop.stone("A"), shop.stone("B")
 	refused, _ := shop.command("send", "A", "--to=Harbor", "--mode=sale").CombinedOutput()

@@ -52,7 +52,7 @@ func TestOffice(t *testing.T) {
 	t.Parallel()
 	d := &officeDay{shopDay: &shopDay{Browser: browsertest.New(t), t: t}}
 	d.Audit()
-	d.net = pageLedgerOn(t, 2, ledger.RulesVersion3)
+	d.net = pageLedger(t, 2)
 	d.first, d.second = newClerk(t, d.net, 0), newClerk(t, d.net, 1)
 	d.first.open()
 	d.second.open("--passphrase-file=passphrase")

@@ -71,7 +71,7 @@ func custodydOf(t *testing.T, node *localnet.Node, args ...string) {
 func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
+	n := pageLedger(t, 2)
 	north, first, second := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0), newClerk(t, n, 1)
 	a, b, dir := n.Nodes()[0], n.Nodes()[1], t.TempDir()
 	north.registers("D-1", "--carat 1.05 --nature natural")
@@ -157,7 +157,7 @@ func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 func TestOfficeTakesOverMembersByName(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
+	n := pageLedgerOn(t, 2, ledger.RulesVersion4) // so that the page has newer rules to propose
 	north := newPageDealer(t, n, 0, "North Gems").author.Party().String()
 	south := newPageDealer(t, n, 0, "South Gems").author.Party().String()
 	clerk := newClerk(t, n, 1)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
@@ -33,7 +32,7 @@ func TestImportPreviewIsShort(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	b := browsertest.New(t)
-	d := newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
+	d := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	d.open("--passphrase-file=passphrase")
 	wantShort := func(name, text string) {
 		count := len(strings.Fields(text))

@@ -8,7 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -41,7 +40,7 @@ func (d *pageDealer) proposalOn(path string) string {
 func TestProposalsOnThePage(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	net := pageLedgerOn(t, 1, ledger.RulesVersion5)
+	net := pageLedger(t, 1)
 	seller, buyer := newPageDealer(t, net, 0, "North Gems"), newPageDealer(t, net, 0, "Corner Shop")
 	stone := seller.stone("D-1")
 	seller.types("shipment", "send", "D-1=900EUR", "--to", buyer.author.Party().String(), "--number=4411", "--yes")

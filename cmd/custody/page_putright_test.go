@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
@@ -146,7 +145,7 @@ var slips = []struct {
 func TestMistakesPutRight(t *testing.T) {
 	t.Parallel()
 	const clicksMax = 5
-	d := &slipDay{shopDay: &shopDay{Browser: browsertest.New(t), t: t, net: pageLedgerOn(t, 1, ledger.RulesVersion4)}}
+	d := &slipDay{shopDay: &shopDay{Browser: browsertest.New(t), t: t, net: pageLedger(t, 1)}}
 	d.shop = newPageDealer(t, d.net, 0, "Corner Shop")
 	owner := book.Owner{Ledger: d.net.LedgerID(), Party: d.shop.author.Party()}
 	private := sure(book.Open(d.shop.types("book", "path"), owner))

@@ -36,7 +36,7 @@ func (d *pageDealer) replies(job string, answers ...string) (page string) {
 func TestRestockByPageAndCommand(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	d := newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
+	d := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
 	const list = "SKU,Name,Metal,Qty,Gold origin\nC-1,Chain,"
 	imports := func(rows string, flags ...string) string {
 		d.file("made-up.csv", list+rows)
@@ -87,7 +87,7 @@ func TestRestockByPageAndCommand(t *testing.T) {
 func TestPageShowsAllOfADividedSale(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	d := newPageMember(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop", "US", custodyv1.Role_ROLE_RETAILER)
+	d := newPageMember(t, pageLedger(t, 1), 0, "Corner Shop", "US", custodyv1.Role_ROLE_RETAILER)
 	deliver := func(count string, flags ...string) {
 		d.file("made-up.csv", "SKU,Name,Metal,Qty,Gold origin\nC-1,Chain,14K,"+count+",Peru\n")
 		d.types(append([]string{"import", "made-up.csv", "--confirm-materials", "--answer=quantity=each"}, flags...)...)

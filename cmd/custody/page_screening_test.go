@@ -6,18 +6,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // The goods and names are made up.
 func TestScreeningPage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
-	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}))
-	t.Cleanup(net.Close)
+	net := pageLedger(t, 1)
 	shop, north := newPageDealer(t, net, 0, "Corner Shop"), newPageDealer(t, net, 0, "North Gems")
 	register := func(d *pageDealer, stock, origin, producer string) {
 		d.types("register", "--carat=1.1", "--nature=natural", "--acquired=produced", "--stock", stock, "--origin", origin, "--producer", producer)

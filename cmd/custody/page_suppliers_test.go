@@ -16,18 +16,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // The goods and names are made up.
 func TestSuppliersPage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
-	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}))
-	t.Cleanup(net.Close)
+	net := pageLedger(t, 1)
 	d := newPageDealer(t, net, 0, "Corner Shop")
 	const supplier = "Harbour <b>& Sons"
 	importList := func(rows string, flags ...string) {
@@ -96,10 +91,7 @@ func TestSuppliersPage(t *testing.T) {
 func TestCustomersRequestOnThePage(t *testing.T) {
 	t.Parallel()
 	b := &shopDay{Browser: browsertest.New(t), t: t}
-	net := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-	}))
-	t.Cleanup(net.Close)
+	net := pageLedger(t, 1)
 	d := newPageDealer(t, net, 0, "Example Makers")
 	sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), []byte("SKU,Name,Metal,Gross Wt (g)\nR-1,Band,18K,4\nR-2,Band,14K,3\n"), 0o600))
 	d.types("import", "list.csv", "--confirm-materials", "--supplier", "Example Castings", "--invoice", "7")

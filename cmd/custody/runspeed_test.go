@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -16,7 +15,7 @@ func TestLargeRun(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("makes 1,000 rings three times; set CUSTODY_LARGE_STOCK")
 	}
-	n := pageLedgerOn(t, 3, ledger.RulesVersion4)
+	n := pageLedger(t, 3)
 	var times []time.Duration
 	for range 3 {
 		maker := newPageDealer(t, n, 0, "Example Maker")

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -26,7 +25,7 @@ func TestLargeScreening(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("screens 20,000 items; run 'make bench-screen'")
 	}
-	n := pageLedgerOn(t, 3, ledger.RulesVersion3)
+	n := pageLedger(t, 3)
 	d := newPageDealer(t, n, 0, "Corner Shop")
 	other := newPageDealer(t, n, 1, "North Gems")
 	c := sure(n.NewClient(0))

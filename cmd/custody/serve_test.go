@@ -31,7 +31,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -301,7 +300,7 @@ func unzipped(content []byte) (all []byte) {
 // A wholesaler sells to a member and to a shop on its own. The shop's question and the supplier's late answer travel by API.
 func TestAPITrade(t *testing.T) {
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
+	n := pageLedger(t, 1)
 	buying := newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER)
 	seller, buyer := serveMember(t, newPageDealer(t, n, 0, "North Gems")), serveMember(t, buying)
 	shop, _ := serveAlone(t)
@@ -409,7 +408,7 @@ func TestAPIWritesHappenOnce(t *testing.T) {
 	if suitetest.Long() {
 		writes = 1000
 	}
-	s := serveMember(t, newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "North Gems"))
+	s := serveMember(t, newPageDealer(t, pageLedger(t, 1), 0, "North Gems"))
 	cursor := ask[api.EventList](s, "/events?cursor=latest", nil).NextCursor
 	var mu sync.Mutex
 	recorded := map[api.Entry]bool{}

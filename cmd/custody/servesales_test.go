@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -24,7 +23,7 @@ import (
 func TestAPISellsBesideAnOpenShipment(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
+	n := pageLedger(t, 1)
 	buyer := newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER).author.Party().String()
 	s := serveMember(t, newPageDealer(t, n, 0, "North Gems"))
 	ship := func(line object) string {
@@ -79,7 +78,7 @@ func TestAPISellsBesideAnOpenShipment(t *testing.T) {
 func TestAPIReportsAllOfADividedSale(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 1, ledger.RulesVersion4)
+	n := pageLedger(t, 1)
 	buyer := newPageDealer(t, n, 0, "North Gems").author.Party().String()
 	s := serveMember(t, newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER))
 	ask[api.Result](s, "/items", bands("C-1", 300, nil))

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
@@ -62,7 +61,7 @@ func (c *counter) took() int {
 func TestShipments(t *testing.T) {
 	t.Parallel()
 	sellerWindow, buyerWindow := browsertest.New(t), browsertest.New(t)
-	n := pageLedgerOn(t, 3, ledger.RulesVersion3)
+	n := pageLedger(t, 3)
 	seller := &counter{Browser: sellerWindow, pageDealer: newPageDealer(t, n, 0, "North Gems")}
 	buyer := &counter{Browser: buyerWindow, pageDealer: newPageDealer(t, n, 1, "Corner Shop")}
 	stockUp(seller.pageDealer)

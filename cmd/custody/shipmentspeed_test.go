@@ -19,7 +19,7 @@ func TestLargeShipment(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("sends and accepts 1,000 lines three times; set CUSTODY_LARGE_STOCK")
 	}
-	n := pageLedgerOn(t, 3, ledger.RulesVersion3)
+	n := pageLedger(t, 3)
 	seller, buyer := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 1, "Corner Shop")
 	c := sure(n.NewClient(0))
 	defer c.Close()

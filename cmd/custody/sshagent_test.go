@@ -87,7 +87,7 @@ func entriesOf(t *testing.T, n *localnet.Net) (size uint64) {
 func TestSSHAgentSignsAVote(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
+	n := pageLedger(t, 2)
 	north := newPageDealer(t, n, 0, "North Gems")
 	north.registers("D-1", "--carat 1 --nature natural")
 	governance := n.Nodes()[0].Governance
@@ -98,7 +98,7 @@ func TestSSHAgentSignsAVote(t *testing.T) {
 	}
 
 	// No way of failing records an event, posts a draft, or leaves a file.
-	const propose = "gov rules 4 --yes --wait final"
+	const propose = "gov rules 6 v9.0.0 --yes --wait final"
 	recall := "recall " + north.id("D-1") + " --ground origin --second " + n.Nodes()[1].Association
 	before := entriesOf(t, n)
 	wantAllFail := func(code string) {
@@ -175,7 +175,7 @@ func TestSSHAgentKeyReplacesAKeyFile(t *testing.T) {
 	mover.runs("login")
 
 	// Another computer knows only the genesis, which lacks the key.
-	if newAgentUser(t, n, 0, key).runs("gov rules 4 --yes").Event == "" {
+	if newAgentUser(t, n, 0, key).runs("gov rules 6 v9.0.0 --yes").Event == "" {
 		t.Error("the new key has proposed nothing")
 	}
 }
@@ -209,7 +209,7 @@ func TestSSHAgentSignsAnApplication(t *testing.T) {
 func TestSSHAgentSignsOnThePage(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedger(t, 1)
+	n := pageLedgerOn(t, 1, ledger.RulesVersion4) // so that the page has newer rules to propose
 	clerk := newAgentUser(t, n, 0, n.Nodes()[0].Governance)
 
 	// The page opens while the agent is locked, and says so when it needs the key.

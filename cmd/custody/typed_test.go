@@ -260,7 +260,7 @@ func TestTypedWordsAreKeptEverywhere(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	t.Run("shop on its own", func(t *testing.T) { typeIntoShop(newSelfKeptShop(t, "Example Gems")) })
-	n := pageLedgerOn(t, 1, 4)
+	n := pageLedger(t, 1)
 	t.Run("member", func(t *testing.T) { typeIntoShop(newPageDealer(t, n, 0, "Example Gems")) })
 	t.Run("clerk", func(t *testing.T) {
 		y := newTypist(newClerk(t, n, 0))

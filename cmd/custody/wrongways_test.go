@@ -62,7 +62,7 @@ func TestWaysOfGoingWrong(t *testing.T) {
 }
 
 func newWrongWays(t *testing.T) *wrongWays {
-	w := &wrongWays{t: t, browser: browsertest.New(t), net: pageLedgerOn(t, 3, ledger.RulesVersion3)}
+	w := &wrongWays{t: t, browser: browsertest.New(t), net: pageLedger(t, 3)}
 	w.seller, w.buyer = newPageDealer(t, w.net, 0, "North Gems"), newPageDealer(t, w.net, 1, "Corner Shop")
 	w.rival, w.lab = newPageDealer(t, w.net, 2, "South Gems"), newPageDealer(t, w.net, 2, "Example Lab")
 	w.hall = &pageDealer{t: t, home: t.TempDir()}
