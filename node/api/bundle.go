@@ -139,7 +139,10 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 		if len(request.Offer) > 0 {
 			var err error
 			if index, ok := snapshot.EventIndex(ledger.EventID(request.Offer)); ok {
-				if err := s.mayHaveReceipt(ctx, snapshot, index, nil); err != nil {
+				switch err := s.mayHaveReceipt(ctx, snapshot, index, nil); {
+				case errors.Is(err, errConfidential):
+					return notFound("offer", "offer", snapshot) // as for one that does not exist
+				case err != nil:
 					return err
 				}
 			}
