@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -26,6 +27,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
+	"github.com/custodyledger/custodyledger/node/login"
 	"github.com/custodyledger/custodyledger/node/paperkey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -42,6 +44,7 @@ type cluster struct {
 	id       ledger.LedgerID
 	members  []*member
 	verifier *sign.Verifier
+	auditor  sign.PrivateKey // whom every node lists as a reader
 }
 
 // member is a node, running or not.
@@ -57,10 +60,10 @@ func (m *member) id() string { return m.running.server.Node }
 // found makes three nodes with folders and starts none.
 func found(tb testing.TB) *cluster {
 	tb.Helper()
-	return foundOn(tb, ledger.RulesVersion1)
+	return foundOn(tb, ledger.RulesVersionNewest)
 }
 
-// foundOn is found for rules version 1 or 3.
+// foundOn is found for any rules version but 2. Trade is confidential where the rules allow that.
 func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 	tb.Helper()
 	c := &cluster{tb: tb, verifier: sign.NewVerifier(64)}
@@ -75,22 +78,26 @@ func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 		config.Genesis = filepath.Join(dir, "genesis.json")
 		config.PeerListen, config.ClientListen, config.HTTPListen = peer, client, "127.0.0.1:0"
 		config.Raft.HeartbeatTimeout = 200 * time.Millisecond
-		config.OpenReads = true
+		config.Readers = filepath.Join(dir, "readers.yaml")
 		var sheet string
 		if rulesVersion > ledger.RulesVersion1 {
 			sheet = filepath.Join(config.IdentityDir, paperkey.SheetFile)
 		}
 		part, err := identity.Create(config.IdentityDir, identity.Request{
 			ID: fmt.Sprintf("node-%d", i), Association: fmt.Sprintf("guild-%d.example.org", i), Country: "BE",
-			PeerAddress: peer, ClientAddress: client, RecoverySheet: sheet,
+			PeerAddress: peer, ClientAddress: client, RecoverySheet: sheet, RulesVersion: rulesVersion,
 			Passphrase: passphrase, KeyOptions: keyfile.Options{WorkFactor: 2}, Random: rand.Reader, Now: time.Now(),
 		})
 		must(tb, err)
 		parts = append(parts, part)
 		c.members = append(c.members, &member{config: config})
 	}
-	file, err := identity.NewGenesis("trade.example.org/test", time.Now(), 0, parts)
+	file, err := identity.Founding{Name: "trade.example.org/test", Created: time.Now(), Confidential: rulesVersion >= ledger.RulesVersion4}.Genesis(parts)
 	must(tb, err)
+	c.auditor, err = sign.GenerateKey(rand.Reader)
+	must(tb, err)
+	readers := fmt.Appendf(nil, "readers: [{name: Example Audit, key: %q, expires: 2099-12-31}]", ledger.KeyText(c.auditor.Public()))
+	must(tb, os.WriteFile(c.members[0].config.Readers, readers, 0o600))
 	must(tb, os.WriteFile(c.members[0].config.Genesis, file, 0o644))
 	c.genesis, c.id = file, ledger.GenesisID(file)
 	for _, m := range c.members {
@@ -111,10 +118,21 @@ func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 	return c
 }
 
+// auditorLogin is the login of a client that reads every entry.
+func (c *cluster) auditorLogin(context.Context) (*tls.Certificate, error) {
+	certificate, err := login.New(c.id, ledger.PartyID{}, c.auditor, time.Now().Add(login.Lifetime), rand.Reader)
+	return &certificate, err
+}
+
 // serve founds three nodes, starts them and waits until they serve.
 func serve(tb testing.TB) *cluster {
 	tb.Helper()
-	c := found(tb)
+	return serveOn(tb, ledger.RulesVersionNewest)
+}
+
+func serveOn(tb testing.TB, rulesVersion uint32) *cluster {
+	tb.Helper()
+	c := foundOn(tb, rulesVersion)
 	c.start(c.members...)
 	c.awaitReady(c.members...)
 	return c

@@ -18,12 +18,7 @@ import (
 // watches, and none lists anything for it any more.
 func TestRevokedKeyIsCutOffEverywhere(t *testing.T) {
 	t.Parallel()
-	c := found(t)
-	for _, m := range c.members {
-		m.config.OpenReads, m.config.LocalReads = false, false
-	}
-	c.start(c.members...)
-	c.awaitReady(c.members...)
+	c := serve(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 

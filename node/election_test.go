@@ -12,7 +12,7 @@ import (
 // As in the simulation, but over TLS: the node that was away must first learn the newcomer's key.
 func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
 	leader, others := c.leader()
@@ -31,7 +31,7 @@ func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
 // The runbook's way out for a node that reaches none of the members that it knows.
 func TestMembersFileLetsAStaleNodeVote(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	a, b, away := c.members[0], c.members[1], c.members[2]
 	dealer := c.dealer(a, "dealer")
 	c.stop(away)

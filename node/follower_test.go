@@ -47,7 +47,6 @@ func (c *cluster) addFollower(source *member, name string) *member {
 	f := &member{}
 	f.config, err = config.Load(path)
 	must(c.tb, err)
-	f.config.OpenReads, f.config.LocalReads = false, false
 	c.tb.Cleanup(func() { c.stop(f) })
 	return f
 }
@@ -141,8 +140,8 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 // A running follower verifies the signatures of a newcomer, and asks it in place of its leading source.
 func TestFollowerKeepsUpWithMembers(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	t.Run("version 2 by vote", func(t *testing.T) { followerKeepsUp(t, activated(t)) })
-	t.Run("founded on version 3", func(t *testing.T) { followerKeepsUp(t, foundedOnVersion3(t)) })
+	t.Run("version 2 by vote", func(t *testing.T) { followerKeepsUp(t, votedToVersion2(t)) })
+	t.Run("founded on the newest rules", func(t *testing.T) { followerKeepsUp(t, serveInParallel(t)) })
 }
 
 func followerKeepsUp(t *testing.T, c *cluster) {
@@ -263,10 +262,15 @@ func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
 	registration := c.registration(anna)
 	c.record(source, c.submission(registration))
 	item, stone := client.RegisteredItem(registration), trade.Registered(registration)
-	conn, certificate := c.asFollower(c.addFollower(source, "liar"), 0)
+	_, certificate := c.asFollower(c.addFollower(source, "liar"), 0)
+	reader, err := c.auditorLogin(ctx)
+	must(t, err)
+	conn, err := reach.Dial(source.running.genesis.Nodes[0], *reader)
+	must(t, err)
+	defer conn.Close()
 	node := custodyv1.NewLedgerServiceClient(conn)
 	honest, _ := c.dealerAt(source.config.ClientListen, anna, false)
-	_, err := honest.FinalItem(ctx, item)
+	_, err = honest.FinalItem(ctx, item)
 	must(t, err)
 	final := &custodyv1.Consistency{Level: &custodyv1.Consistency_Final{Final: true}}
 	var old *custodyv1.GetItemResponse

@@ -91,9 +91,10 @@ func (c *cluster) resolve(at *member, motion *custodyv1.Motion, leaveBehind bool
 
 var version2 = &custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: 2, Release: "v0.2.0"}}}
 
-func activated(t *testing.T) *cluster {
+// votedToVersion2 founds a ledger on rules version 1, and votes it up.
+func votedToVersion2(t *testing.T) *cluster {
 	t.Parallel()
-	c := serve(t)
+	c := serveOn(t, ledger.RulesVersion1)
 	eventually(t, func() error {
 		if rejection := c.resolve(c.members[0], version2, false, c.members...); rejection != nil {
 			return rejection
@@ -103,12 +104,9 @@ func activated(t *testing.T) *cluster {
 	return c
 }
 
-func foundedOnVersion3(t *testing.T) *cluster {
+func serveInParallel(t *testing.T) *cluster {
 	t.Parallel()
-	c := foundOn(t, ledger.RulesVersion3)
-	c.start(c.members...)
-	c.awaitReady(c.members...)
-	return c
+	return serve(t)
 }
 
 // newMachine makes a node of an association, without a data folder.
@@ -173,7 +171,7 @@ func (c *cluster) awaitSettled(voters int, at ...*member) {
 
 func TestActivationWaitsForAllNodes(t *testing.T) {
 	t.Parallel()
-	c := serve(t)
+	c := serveOn(t, ledger.RulesVersion1)
 	_, others := c.leader()
 	at, away := others[0], others[1]
 	c.stop(away)
@@ -194,7 +192,7 @@ func TestActivationWaitsForAllNodes(t *testing.T) {
 // A founder is away while the members change so much that it knows none of today's keys.
 func TestMembersComeAndGo(t *testing.T) {
 	suitetest.NeedLong(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	a, b, away := c.members[0], c.members[1], c.members[2]
 	longRunning, err := client.Dial(t.Context(), client.Config{Genesis: c.genesis})
 	must(t, err)
@@ -278,7 +276,7 @@ func (c *cluster) awaitAccess(calls *peer.Client, at *member, want bool) {
 // No node is restarted, and a connection that was open under an old key is cut.
 func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	leader, others := c.leader()
 	dealer := c.dealer(leader, "dealer")
 	for _, m := range []*member{leader, others[0]} {
@@ -294,7 +292,7 @@ func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
 // The expelled node keeps its data, its keys and its connections, and never hears of the vote.
 func TestExpelledNodeCountsForNothing(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
 	target, rest := c.members[2], c.members[:2]
@@ -353,7 +351,7 @@ func TestExpelledNodeCountsForNothing(t *testing.T) {
 
 func TestExpelledLeaderGetsNothing(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	target, rest := c.leader()
 	now := uint64(time.Now().UnixMilli())
 	order := &custodyv1.SetAside{NodeId: target.id(), FromMs: now, UntilMs: now + 3_600_000}
@@ -391,7 +389,7 @@ func TestExpelledLeaderGetsNothing(t *testing.T) {
 // With two nodes, and then one, every step needs the very node that it changes.
 func TestChangesOfTheSmallestClusters(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	a, b := c.members[0], c.members[1]
 	c.carry(c.removal(c.members[2]), nil, b, a)
 	c.awaitSettled(2, a, b)
@@ -457,7 +455,7 @@ func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
 // Each mistake is refused with its reason, and neither ledger nor raft changes.
 func TestMistakesOfAnAdministrator(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	a, b := c.members[0], c.members[1]
 	c.awaitSettled(3, c.members...)
 	identity := c.identity(c.newMachine("node-3", "guild-0.example.org", a.key))
@@ -506,7 +504,7 @@ func TestMistakesOfAnAdministrator(t *testing.T) {
 // A machine is lost with its disk and its keys.
 func TestLostMachineIsReplaced(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	lost, rest := c.leader()
 	dealer, old := c.dealer(lost, "dealer"), c.identity(lost).Part.Node
 	c.stop(lost)

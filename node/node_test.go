@@ -56,7 +56,7 @@ func TestClientReachesAnyNode(t *testing.T) {
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	for _, m := range c.members {
-		cl, err := client.New(client.Config{Genesis: c.genesis, Addresses: []string{m.id() + "=" + m.running.Addresses().Client}})
+		cl, err := client.New(client.Config{Genesis: c.genesis, Login: c.auditorLogin, Addresses: []string{m.id() + "=" + m.running.Addresses().Client}})
 		must(t, err)
 		receipt, err := cl.Append(t.Context(), c.registration(dealer))
 		must(t, err)
@@ -65,7 +65,7 @@ func TestClientReachesAnyNode(t *testing.T) {
 		}
 		status, err := cl.Status(t.Context())
 		must(t, err)
-		if status.NodeId != m.id() || !status.OpenReads || len(status.Members) != 3 || status.SoftwareVersion == "" {
+		if status.NodeId != m.id() || status.OpenReads || status.LocalReads || len(status.Members) != 3 || status.SoftwareVersion == "" {
 			t.Errorf("status %v", status)
 		}
 		must(t, cl.Close())
@@ -365,7 +365,8 @@ func TestRejoinKeepsTheLedger(t *testing.T) {
 
 func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 	t.Parallel()
-	c, other := found(t), found(t)
+	// Only on rules version 1 does the genesis name every node that there will ever be.
+	c, other := foundOn(t, ledger.RulesVersion1), found(t)
 	good := c.members[0].config
 	for name, change := range map[string]func(*config.Config){
 		"needs another genesis": func(c *config.Config) { c.Genesis = other.members[0].config.Genesis },

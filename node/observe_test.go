@@ -67,7 +67,8 @@ func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
 
 func TestEveryRefusalToStartNamesACommand(t *testing.T) {
 	t.Parallel()
-	c, other := found(t), found(t)
+	// Only on rules version 1 does the genesis name every node that there will ever be.
+	c, other := foundOn(t, ledger.RulesVersion1), found(t)
 	good := c.members[0].config
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

@@ -230,7 +230,7 @@ func TestAnImageFromBeforeTheFirstStartWaitsToo(t *testing.T) {
 
 // The dead node stays in force until the handover, which needs its replacement.
 func TestAReplacementDoesNotWaitForTheDeadNode(t *testing.T) {
-	c := foundedOnVersion3(t)
+	c := serveInParallel(t)
 	a, b, dead := c.members[0], c.members[1], c.members[2]
 	c.awaitSettled(3, c.members...)
 	c.stop(dead)
@@ -250,7 +250,7 @@ func TestAReplacementDoesNotWaitForTheDeadNode(t *testing.T) {
 // A node must not wait forever for a peer that left while it was away, nor for peers that have voted it out.
 func TestWaitingFollowsChangesOfMembers(t *testing.T) {
 	suitetest.NeedLong(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	leaving, staying, away := c.members[0], c.members[1], c.members[2]
 	c.awaitSettled(3, c.members...)
 	c.stop(away)

@@ -19,21 +19,21 @@ import (
 func TestMostNodesLost(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, nil) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, votedToVersion2(t), found, nil) })
 	}
 }
 
 func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
 	suitetest.NeedLong(t) // the race detector sees the same code in TestMostNodesLost
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
-		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, nil) })
+		t.Run(found, func(t *testing.T) { mostNodesLost(t, serveInParallel(t), found, nil) })
 	}
 }
 
 // The second node took over the cluster's first pointer, and has to pass it on as leader.
 func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 	suitetest.NeedLong(t)
-	mostNodesLost(t, activated(t), "a backup", func(running []*member) {
+	mostNodesLost(t, serveInParallel(t), "a backup", func(running []*member) {
 		eventually(t, func() error {
 			if running[1].running.Replica().Status().State == custodyv1.NodeState_NODE_STATE_LEADER {
 				return nil
@@ -44,7 +44,7 @@ func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 }
 
 func TestRecoveryKeepsALargerQuorum(t *testing.T) {
-	c := foundedOnVersion3(t)
+	c := serveInParallel(t)
 	preparing := c.members[0]
 	c.carry(&custodyv1.MembersPropose{Quorum: 3}, nil, c.members[:2]...)
 	eventually(t, func() error { return atLeast(int(preparing.running.store.Policy().Quorum), 3) })

@@ -26,7 +26,7 @@ type twoHistories struct {
 
 // forkByImage makes two final histories, in each of which so many dealers are admitted. An admission has an opening.
 func forkByImage(t *testing.T, chosenLength, otherLength int) twoHistories {
-	c := activated(t)
+	c := serveInParallel(t)
 	restored := c.members[0]
 	f := twoHistories{cluster: c, chosen: c.members[1], other: c.members[2]}
 	c.awaitSettled(3, c.members...)
@@ -137,7 +137,7 @@ func TestRecoveryAfterForkKeepsOneHistory(t *testing.T) {
 // A node can stop between signing a checkpoint and learning that the checkpoint is final.
 func TestRecoveryAfterForkGoesUpToAReceipt(t *testing.T) {
 	suitetest.NeedLong(t)
-	c := activated(t)
+	c := serveInParallel(t)
 	m := c.members[1]
 	c.awaitSettled(3, c.members...)
 	c.stop(m)

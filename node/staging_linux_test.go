@@ -34,7 +34,6 @@ func TestDataFolderIsAMountPoint(t *testing.T) {
 	c := found(t)
 	for _, m := range c.members {
 		m.config.LocalReads = false
-		m.config.OpenReads = false
 		c.mountEmptyDisk(m)
 		must(t, os.Remove(filepath.Join(m.config.IdentityDir, identity.FoundedFile)))
 		must(t, datadir.Found(m.config))

@@ -26,7 +26,7 @@ func TestBundlesWhileCheckpointsFollowEachOther(t *testing.T) {
 	var sellers errgroup.Group
 	var done atomic.Bool
 	for _, m := range c.members {
-		seller, err := client.New(client.Config{Genesis: c.genesis, Addresses: []string{m.id() + "=" + m.running.Addresses().Client}})
+		seller, err := client.New(client.Config{Genesis: c.genesis, Login: c.auditorLogin, Addresses: []string{m.id() + "=" + m.running.Addresses().Client}})
 		must(t, err)
 		defer seller.Close()
 		sellers.Go(func() error {

@@ -203,7 +203,7 @@ type counter struct {
 
 func (c *counter) GetStatus(context.Context, *custodyv1.GetStatusRequest) (*custodyv1.GetStatusResponse, error) {
 	return &custodyv1.GetStatusResponse{
-		NodeId: c.node, LedgerId: c.id[:], RulesVersion: ledger.RulesVersion1, Size: c.shop.size(),
+		NodeId: c.node, LedgerId: c.id[:], RulesVersion: ledger.RulesVersionNewest, Size: c.shop.size(),
 		State: custodyv1.NodeState_NODE_STATE_FOLLOWER,
 	}, nil
 }

@@ -33,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -74,6 +75,15 @@ type member struct {
 	conn       *grpc.ClientConn // to its client port, whoever answers there
 }
 
+// knowsRules tells a node that the caller knows the newest rules, as every client must.
+type knowsRules struct{}
+
+func (knowsRules) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	return map[string]string{contract.RulesVersionHeader: fmt.Sprint(ledger.RulesVersionNewest)}, nil
+}
+
+func (knowsRules) RequireTransportSecurity() bool { return false }
+
 // found makes three associations with folders and starts no node. A quorum of 0 is a majority.
 func found(t testing.TB, quorum uint32) *network {
 	t.Helper()
@@ -86,10 +96,11 @@ func found(t testing.TB, quorum uint32) *network {
 		config.Genesis = filepath.Join(n.dir, "genesis.json")
 		config.PeerListen, config.ClientListen, config.HTTPListen = freeAddress(t), freeAddress(t), "127.0.0.1:0"
 		config.Raft.HeartbeatTimeout = 600 * time.Millisecond // a liar that leads must not be deposed on a busy machine
-		config.OpenReads = true
+		config.LocalReads = true                              // the tests are about lying nodes, and watch them without a login
 		part, err := identity.Create(config.IdentityDir, identity.Request{
 			ID: name, Association: name + ".example.org", Country: "BE",
 			PeerAddress: config.PeerListen, ClientAddress: config.ClientListen,
+			RecoverySheet: filepath.Join(n.dir, name+".sheet"), RulesVersion: ledger.RulesVersionNewest,
 			Passphrase: passphrase, KeyOptions: keyfile.Options{WorkFactor: 2}, Random: rand.Reader, Now: time.Now(),
 		})
 		n.must(err)
@@ -97,7 +108,7 @@ func found(t testing.TB, quorum uint32) *network {
 		n.members = append(n.members, &member{id: name, config: config})
 	}
 	var err error
-	n.file, err = identity.NewGenesis("adversary.example.org/trade", time.Now(), quorum, parts)
+	n.file, err = identity.Founding{Name: "adversary.example.org/trade", Created: time.Now(), Quorum: quorum, Confidential: true}.Genesis(parts)
 	n.must(err)
 	n.must(os.WriteFile(n.members[0].config.Genesis, n.file, 0o644))
 	n.genesis, err = ledger.DecodeGenesis(n.file)
@@ -117,7 +128,7 @@ func found(t testing.TB, quorum uint32) *network {
 		n.must(err)
 		m.conn, err = grpc.NewClient("passthrough:///"+m.config.ClientListen, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{
 			MinVersion: tls.VersionTLS13, InsecureSkipVerify: true, // whose key it is, these tests do not ask
-		})))
+		})), grpc.WithPerRPCCredentials(knowsRules{}))
 		n.must(err)
 		t.Cleanup(func() { n.must(m.conn.Close()) })
 	}

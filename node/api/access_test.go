@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -43,7 +44,7 @@ type readers map[sign.KeyID]sign.PublicKey
 
 func (r readers) Reader(id sign.KeyID) (api.Reader, bool) {
 	key, ok := r[id]
-	return api.Reader{Public: key, Name: "a reader"}, ok
+	return api.Reader{Public: key, Name: "a reader", Staff: true}, ok
 }
 func (r readers) Version() uint64 { return uint64(len(r)) }
 
@@ -119,7 +120,7 @@ const (
 // TestWhoSeesWhat goes through the table of package access cell by cell, over real
 // connections: every kind of caller, every relation to an item, every method about items.
 func TestWhoSeesWhat(t *testing.T) {
-	m := newMarket(t)
+	m := newMarket(t, ledgertest.OnVersion5) // the table is that of open trade; confidential_test.go has the other
 	m.register("sold", "maker")
 	soldAt := m.pass("sold", "maker", "buyer", sale)
 	m.pass("sold", "buyer", "last", sale)
@@ -393,7 +394,7 @@ func TestRefusedWritesTellNothing(t *testing.T) {
 				return strings.ReplaceAll(fmt.Sprint(err), item.String(), "ITEM")
 			}
 			hidden, absent := send(there), send(missing)
-			if hidden != absent || !strings.Contains(hidden, "ITEM") {
+			if hidden != absent || !strings.Contains(hidden, "code = NotFound") {
 				t.Errorf("%s by a %s:\n%s, where the item is\n%s, where none is", name, who, hidden, absent)
 			}
 		}

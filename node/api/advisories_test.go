@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -30,8 +31,8 @@ func (m *market) clientOf(who string) *client.Client {
 }
 
 // forgedStone has a stone go from maker to buyer to last, which sets it in a ring. Then its report is withdrawn.
-func forgedStone(t *testing.T) (m *market, report, withdrawal ledger.EventID) {
-	m = newMarket(t)
+func forgedStone(t *testing.T, edits ...func(*ledger.Genesis)) (m *market, report, withdrawal ledger.EventID) {
+	m = newMarket(t, edits...)
 	m.register("stone", "maker")
 	report = m.file("stone", "maker", gradingReport, "GIA", madeUpNumber)
 	m.pass("stone", "maker", "buyer", sale)
@@ -109,7 +110,7 @@ func TestAStrangersWithdrawalGoesToTheOwnerAlone(t *testing.T) {
 }
 
 func TestATraceStopsAtADealersOwnSale(t *testing.T) {
-	m, _, _ := forgedStone(t)
+	m, _, _ := forgedStone(t, ledgertest.OnVersion5) // only open trade lets a dealer trace
 	m.sell("ring", "last")
 	type row struct {
 		item  ledger.ItemID
@@ -140,7 +141,7 @@ func TestATraceStopsAtADealersOwnSale(t *testing.T) {
 
 func TestAHolderTracesOnlyDocumentsThatItSees(t *testing.T) {
 	for kind, want := range map[custodyv1.DocumentKind]int{gradingReport: 2, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE: 0} {
-		m := newMarket(t)
+		m := newMarket(t, ledgertest.OnVersion5) // only open trade lets a dealer trace
 		m.register("stone", "maker")
 		m.withdraw("stone", "maker", m.file("stone", "maker", kind, "GIA", madeUpNumber))
 		m.set("stone", "ring", "maker")

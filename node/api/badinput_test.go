@@ -50,11 +50,18 @@ func (c rawCodec) Unmarshal(data mem.BufferSlice, v any) error {
 
 func (rawCodec) Name() string { return proto.Name }
 
-// connect gives a connection that checks nothing and can send anything.
+// connect gives an auditor's connection that checks nothing and can send anything.
 func connect(t testing.TB, server *apitest.Server, options ...grpc.DialOption) *grpc.ClientConn {
 	t.Helper()
+	return connectRaw(t, server, server.AsAuditor(), options...)
+}
+
+var withoutLogin = credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})
+
+func connectRaw(t testing.TB, server *apitest.Server, security credentials.TransportCredentials, options ...grpc.DialOption) *grpc.ClientConn {
+	t.Helper()
 	options = append(options,
-		grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})),
+		grpc.WithTransportCredentials(security),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(rawCodec{encoding.GetCodecV2(proto.Name)})))
 	conn, err := grpc.NewClient("passthrough:///"+server.Address, options...)
 	if err != nil {

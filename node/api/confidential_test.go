@@ -219,7 +219,7 @@ func TestVoteEndsOpenReads(t *testing.T) {
 		c.OpenReads = true
 		c.Governance = m.Backend.Store.Governance
 	})
-	item, stranger := m.register("stone", "maker"), m.Client(nil, open)
+	item, stranger := m.register("stone", "maker"), m.Client(apitest.AsStranger, open)
 	if _, err := stranger.GetItem(t.Context(), item, client.Linearizable); err != nil {
 		t.Fatal(err)
 	}

@@ -11,10 +11,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -174,6 +176,14 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 						t.Errorf("%s has alerts %q, want %s: %v", name, alerts, alert, want)
 					}
 				}
+				// Only the owner learns of a later claim, which does not count against its goods.
+				claimedFirst := func(name, owner string, want bool) {
+					t.Helper()
+					view, err := m.clientOf(owner).GetItem(t.Context(), m.items[name], client.Linearizable)
+					if codes := view.GetItem().GetNews().GetCodes(); err != nil || slices.Contains(codes, "claimed-first") != want {
+						t.Errorf("%s has the news %q, %v; want claimed-first: %v", name, codes, err, want)
+					}
+				}
 				m.register("copy", "rival") // the older item, but the later claim
 				m.register("original", "maker")
 				m.register("bystander", "buyer")
@@ -186,8 +196,8 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 
 				m.report("pendant", "rival", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("ring", "maker", "stolen-number", false)
-				expect("ring", "maker", "claimed-first", first == second && first != ways[2])
-				expect("pendant", "rival", "claimed-first", false)
+				claimedFirst("ring", "maker", first == second && first != ways[2])
+				claimedFirst("pendant", "rival", false)
 				m.report("ring", "maker", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("pendant", "rival", "stolen-number", true)
 				expect("bystander", "buyer", "stolen-number", false)
@@ -199,7 +209,7 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 }
 
 func TestHolderLearnsNoSupplier(t *testing.T) {
-	m := newMarket(t)
+	m := newMarket(t, ledgertest.OnVersion5) // confidential trade shows a holder even less
 	m.register("stone", "maker")
 	m.file("stone", "maker", gradingReport, "GIA", madeUpNumber)
 	m.set("stone", "ring", "maker")

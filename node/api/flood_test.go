@@ -171,7 +171,7 @@ func TestOneAddressCannotTakeEveryPlace(t *testing.T) {
 	inner, err := net.Listen("tcp", "127.0.0.1:0")
 	noError(t, err)
 	listener := &farWhile{Listener: inner}
-	server := w.ServeOn(0, w.Backend, listener, func(c *api.Config) { c.ConnectionsMax, c.LongReadsMax, c.OpenReads = 4, 4, true })
+	server := w.ServeOn(0, w.Backend, listener, func(c *api.Config) { c.ConnectionsMax, c.LongReadsMax = 4, 4 })
 	watch := func() error {
 		return firstOf(custodyv1.NewLedgerServiceClient(connect(t, server)).Watch(t.Context(), &custodyv1.WatchRequest{}))
 	}

@@ -64,7 +64,7 @@ func TestMailNeedsAPartysLiveKey(t *testing.T) {
 type oneReader struct{ key sign.PublicKey }
 
 func (r oneReader) Reader(id sign.KeyID) (api.Reader, bool) {
-	return api.Reader{Public: r.key, Name: "clerk"}, id == r.key.ID()
+	return api.Reader{Public: r.key, Name: "clerk", Staff: true}, id == r.key.ID()
 }
 func (oneReader) Version() uint64 { return 1 }
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -422,7 +423,7 @@ type farConn struct{ net.Conn }
 func (farConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 4711} }
 
 func TestReadPolicy(t *testing.T) {
-	w := apitest.New(t)
+	w := apitest.New(t, ledgertest.OnVersion5) // open reads need open trade
 	listen := func() net.Listener {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -430,9 +431,9 @@ func TestReadPolicy(t *testing.T) {
 		}
 		return fromFar{listener}
 	}
-	far := connect(t, w.ServeOn(0, w.Backend, listen(), nil))
-	open := connect(t, w.ServeOn(1, w.Backend, listen(), func(c *api.Config) { c.OpenReads = true }))
-	near := connect(t, w.Serve(2, w.Backend, nil))
+	far := connectRaw(t, w.ServeOn(0, w.Backend, listen(), func(c *api.Config) { c.LocalReads = true }), withoutLogin)
+	open := connectRaw(t, w.ServeOn(1, w.Backend, listen(), func(c *api.Config) { c.OpenReads = true }), withoutLogin)
+	near := connectRaw(t, w.Serve(2, w.Backend, func(c *api.Config) { c.LocalReads = true }), withoutLogin)
 	closed := map[string]bool{
 		"GetItem": true, "ItemHistory": true, "ListItems": true, "ListChanged": true, "GetParty": true, "Watch": true, "Entries": true,
 		"GetBundle": true, "GetAbsence": true, "FindClaim": true, "GetCheckpoint": false, "GetPolicy": false, "GetPolicyProof": false,

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -35,7 +36,7 @@ func mass(micrograms uint64) *custodyv1.Mass {
 // TestUpstreamAndSet: who owns what was made of an item sees that up to the making, and who
 // owns a piece sees what is set in it; once the piece is sold, as it was then.
 func TestUpstreamAndSet(t *testing.T) {
-	m := newMarket(t)
+	m := newMarket(t, ledgertest.OnVersion5) // only open trade shows what goods were made of
 	parcel := func(micrograms uint64, count uint32) *custodyv1.Output {
 		return &custodyv1.Output{
 			Material: custodyv1.Material_MATERIAL_DIAMOND, Form: custodyv1.Form_FORM_COUNTED_PARCEL, Nature: custodyv1.Nature_NATURE_NATURAL,

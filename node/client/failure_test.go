@@ -405,7 +405,7 @@ func TestReadsClosedIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := w.Client(nil, w.ServeOn(0, w.Backend, far{listener}, func(*api.Config) {}))
+	c := w.Client(apitest.AsStranger, w.ServeOn(0, w.Backend, far{listener}, func(*api.Config) {}))
 	if _, err := c.GetParty(t.Context(), ledger.PartyID{1}, client.Linearizable); !errors.Is(err, &client.Refused{Reason: client.ReasonReadsClosed}) {
 		t.Errorf("%v", err)
 	}

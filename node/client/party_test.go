@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -25,7 +26,7 @@ func as(t *testing.T, w *apitest.World, server *apitest.Server, party ledger.Par
 // TestPartiesSeeTheirTrade sends a stone from one party to the next and on, and has each read
 // what it may.
 func TestPartiesSeeTheirTrade(t *testing.T) {
-	w := apitest.New(t)
+	w := apitest.New(t, ledgertest.OnVersion5) // under open trade, a buyer reads the whole history
 	server := w.Serve(0, w.Backend, func(c *api.Config) { c.Finality = w.Backend })
 	ctx := t.Context()
 	seller, buyer, last := w.Dealer(), w.Dealer(), w.Dealer()
@@ -42,7 +43,7 @@ func TestPartiesSeeTheirTrade(t *testing.T) {
 	}
 	w.Finalize()
 
-	stranger := w.Client(nil, server)
+	stranger := w.Client(apitest.AsStranger, server)
 	if _, err := stranger.GetItem(ctx, item, client.Linearizable); !errors.Is(err, &client.Refused{Reason: client.ReasonReadsClosed}) {
 		t.Errorf("a stranger: %v", err)
 	}

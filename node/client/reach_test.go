@@ -106,7 +106,7 @@ func serveKnowing(t *testing.T, w *apitest.World, at int, listener net.Listener)
 	behind := w.Serve(at, w.Backend, func(c *api.Config) {
 		c.Finality, c.Signer, c.StatementSigner = w.Backend, apitest.Signer{World: w}, apitest.StatementSigner{World: w, Nodes: []int{2, 0}}
 	})
-	conn, err := grpc.NewClient("passthrough:///"+behind.Address, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
+	conn, err := grpc.NewClient("passthrough:///"+behind.Address, grpc.WithTransportCredentials(behind.AsAuditor()))
 	if err != nil {
 		t.Fatal(err)
 	}

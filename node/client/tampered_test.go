@@ -181,7 +181,7 @@ func serveLiar(t *testing.T, w *apitest.World) (honest, lying *apitest.Server, l
 	honest = w.Serve(0, w.Backend, func(c *api.Config) {
 		c.Finality, c.Signer, c.StatementSigner = w.Backend, apitest.Signer{World: w}, apitest.StatementSigner{World: w, Nodes: []int{2, 0}}
 	})
-	conn, err := grpc.NewClient("passthrough:///"+honest.Address, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
+	conn, err := grpc.NewClient("passthrough:///"+honest.Address, grpc.WithTransportCredentials(honest.AsAuditor()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ type office struct {
 type readers struct{ key sign.PublicKey }
 
 func (r readers) Reader(id sign.KeyID) (api.Reader, bool) {
-	return api.Reader{Public: r.key, Name: "front desk"}, id == r.key.ID()
+	return api.Reader{Public: r.key, Name: "front desk", Staff: true}, id == r.key.ID()
 }
 func (r readers) Version() uint64 { return 1 }
 

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/ledger/store"
@@ -346,7 +347,7 @@ func TestBadPaths(t *testing.T) {
 }
 
 func TestEntriesNeedTheRight(t *testing.T) {
-	w := apitest.New(t)
+	w := apitest.New(t, ledgertest.OnVersion5) // open reads need open trade
 	grow(w, w.Dealer(), 5)
 	w.Finalize()
 	closed, open := config(w), config(w)

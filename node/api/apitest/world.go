@@ -19,6 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/credentials"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
@@ -145,6 +147,12 @@ type Server struct {
 	*api.Server
 	Address string // host:port
 	Node    string // id in the genesis
+	world   *World
+}
+
+// AsAuditor returns the credentials of a connection that reads every entry, and does not check the server's key.
+func (s *Server) AsAuditor() credentials.TransportCredentials {
+	return credentials.NewTLS(&tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{*s.world.AuditorLogin()}})
 }
 
 // Serve runs the node at a position of the genesis on a loopback port until the
@@ -189,7 +197,7 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 			w.TB.Errorf("serve: %v", err)
 		}
 	})
-	return &Server{Server: server, Address: listener.Addr().String(), Node: w.Genesis.Nodes[node].ID}
+	return &Server{Server: server, Address: listener.Addr().String(), Node: w.Genesis.Nodes[node].ID, world: w}
 }
 
 // Client makes a client of servers of the world, closed with the test. It logs in as the auditor, unless edit
