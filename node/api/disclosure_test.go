@@ -176,10 +176,10 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 						t.Errorf("%s has alerts %q, want %s: %v", name, alerts, alert, want)
 					}
 				}
-				// Only the owner learns of a later claim, which does not count against its goods.
-				claimedFirst := func(name, owner string, want bool) {
+				// A link does not tell of a later claim, which does not count against the goods.
+				claimedFirst := func(name string, want bool) {
 					t.Helper()
-					view, err := m.clientOf(owner).GetItem(t.Context(), m.items[name], client.Linearizable)
+					view, err := m.clientOf("reader").GetItem(t.Context(), m.items[name], client.Linearizable)
 					if codes := view.GetItem().GetNews().GetCodes(); err != nil || slices.Contains(codes, "claimed-first") != want {
 						t.Errorf("%s has the news %q, %v; want claimed-first: %v", name, codes, err, want)
 					}
@@ -196,8 +196,8 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 
 				m.report("pendant", "rival", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("ring", "maker", "stolen-number", false)
-				claimedFirst("ring", "maker", first == second && first != ways[2])
-				claimedFirst("pendant", "rival", false)
+				claimedFirst("ring", first == second && first != ways[2])
+				claimedFirst("pendant", false)
 				m.report("ring", "maker", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("pendant", "rival", "stolen-number", true)
 				expect("bystander", "buyer", "stolen-number", false)

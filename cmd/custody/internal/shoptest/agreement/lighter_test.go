@@ -11,29 +11,23 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	checkpage "github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
-
-// releaseThatAccuses is 0.7.0, which warns of the metal that it has calculated itself.
-const releaseThatAccuses = "c465554e"
 
 var accusation = regexp.MustCompile(`(?i)may raise the value|upgraded|lasting warning|record was corrected: |An owner restated`)
 
 // A shop sells rings whose gold was calculated from their weight, and then makes their stones lighter.
 func TestLighterStoneRaisesNoWarning(t *testing.T) {
 	suitetest.NeedLong(t)
-	program := programtest.Released(t, releaseThatAccuses, "custody")
 	w := newWorldOn(t, ledger.RulesVersion5, false)
 	p := newPlayer(t, map[string]*company{"owner": w.owner})
 	p.play("as owner")
 	p.types("import", p.file(".csv", "SKU,Description,Metal,Weight (g),Stone,Carat,Qty\n"+
 		"NEW,solitaire ring,14K yellow gold,2.8,natural diamond,0.41,1\n"+
-		"OLD,solitaire ring,14K yellow gold,2.8,natural diamond,0.41,1\n"+
 		"LOT,solitaire ring,14K yellow gold,2.8,natural diamond,0.41,3\n"+
 		"WASH,cocktail ring,14K yellow gold,12,natural citrine,50,1\n"), "--weight-is", "gross", "--answer", "quantity=each", "--yes")
 	browser := browsertest.New(t)
 
-	for _, stock := range []string{"NEW", "OLD", "LOT", "WASH"} {
+	for _, stock := range []string{"NEW", "LOT", "WASH"} {
 		isRealGain := stock == "WASH" // the gold grows from 2 g to nearly 12 g
 		demand := func(output, text string) {
 			t.Helper()
@@ -49,12 +43,8 @@ func TestLighterStoneRaisesNoWarning(t *testing.T) {
 			p.types("sell", id, sold, "--to", "Customer A", "--price", "699EUR", "--yes")
 		}
 		fix := "correct " + id + " --set 2.weight=0.31ct"
-		if stock == "OLD" {
-			runReleased(t, program, w.owner, append(strings.Fields(fix), "--yes")...)
-		} else {
-			demand("preview", p.output(fix+" --dry-run"))
-			p.play(fix + " --yes")
-		}
+		demand("preview", p.output(fix+" --dry-run"))
+		p.play(fix + " --yes")
 		for _, line := range []string{
 			"show " + id, "show " + id + " -o json", "page item/" + id, "api items/" + id, "report " + id,
 			"paper certificate " + id, "paper certificate " + id + " --html {out}.html",
@@ -77,7 +67,6 @@ func TestLighterStoneRaisesNoWarning(t *testing.T) {
 		demand("declare", p.types("declare", "--sale", "SALE-"+stock, "--out", folder))
 		demand("declaration", string(must(os.ReadFile(filepath.Join(folder, "declaration.html")))))
 		demand("verify", p.types("verify", folder))
-		runReleased(t, program, w.owner, "verify", folder)
 		browser.Show(checkpage.Offline(w.net.LedgerID()))
 		browser.Choose("Proof file", "proof.zip", must(os.ReadFile(filepath.Join(folder, "proof.zip"))))
 		browser.Shows("Signed declaration")

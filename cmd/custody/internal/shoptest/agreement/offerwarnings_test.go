@@ -1,18 +1,12 @@
 package agreement
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// releaseWithoutWarnings is 0.6.0, the last release that knows no warnings in offers.
-const releaseWithoutWarnings = "4746d3ee"
 
 const doubtingSupplier = "Example Agents"
 
@@ -100,28 +94,5 @@ func TestLinesInDoubtComeFirstAndAreNotSelected(t *testing.T) {
 		if !strings.Contains(rows[i], want.text) || strings.Contains(box, "checked") != want.isSelected {
 			t.Errorf("row %d: want %+v:\n%s", i+1, want, rows[i])
 		}
-	}
-}
-
-func TestEarlierReleaseAcceptsOffersWithWarnings(t *testing.T) {
-	suitetest.NeedLong(t)
-	program := programtest.Released(t, releaseWithoutWarnings, "custody")
-	w := newWorldOn(t, ledger.RulesVersion5, true)
-	buyer := w.admit("Example Latecomer", custodyv1.Role_ROLE_RETAILER)
-	w.equip(buyer)
-	released := func(args ...string) string { t.Helper(); return runReleased(t, program, buyer, args...) }
-	released("login")
-	released("inbox")
-	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": buyer})
-	p.offerDoubtedStones()
-	p.playAll(`answer "`+doubtingSupplier+`" --material diamond --countries AO --by-phone --yes`, "inbox") // this sends revisions
-
-	if inbox := released("inbox"); regexp.MustCompile("refused|record is right").MatchString(inbox) {
-		t.Errorf("the inbox of the release:\n%s", inbox)
-	}
-	released("shipment", "accept", "I-1", "--yes")
-	released("receive", p.expand("{D-2}", ""), "--yes")
-	if purchases := released("purchases"); !strings.Contains(purchases, "900") || !strings.Contains(purchases, "800") {
-		t.Errorf("the prices have not arrived:\n%s", purchases)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,35 +12,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	checkpage "github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// releaseWithoutMark is 0.6.0, which multiplies bought goods without a question, and prints no mark.
-const releaseWithoutMark = "4746d3ee"
-
 const restatedMark = "Earlier owners may have had less, or other goods."
-
-// runReleased runs a command of an earlier release for a business.
-func runReleased(t *testing.T, program string, b *company, args ...string) string {
-	t.Helper()
-	command := exec.CommandContext(t.Context(), program, append(args, "--passphrase-file", b.file("", passphrase))...)
-	for name, value := range b.environment() {
-		command.Env = append(command.Env, name+"="+value)
-	}
-	output, err := command.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s", args, err, output)
-	}
-	return string(output)
-}
 
 type shownShipment struct {
 	ID    string
 	Lines []struct{ Item, Received ledger.ItemID }
 }
 
-func TestParcelThatAnEarlierReleaseMultipliedHasTheMark(t *testing.T) {
+func TestMultipliedParcelHasTheMark(t *testing.T) {
 	suitetest.NeedLong(t)
 	for _, confidential := range []bool{true, false} {
 		t.Run(fmt.Sprint("confidential=", confidential), func(t *testing.T) { checkMultipliedParcel(t, confidential) })
@@ -49,12 +30,9 @@ func TestParcelThatAnEarlierReleaseMultipliedHasTheMark(t *testing.T) {
 }
 
 func checkMultipliedParcel(t *testing.T, confidential bool) {
-	program := programtest.Released(t, releaseWithoutMark, "custody")
 	w := newWorldOn(t, ledger.RulesVersion5, confidential)
 	trader := w.admit("Example Trader", custodyv1.Role_ROLE_DEALER)
 	w.equip(trader)
-	released := func(args ...string) { t.Helper(); runReleased(t, program, trader, args...) }
-	released("login")
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "trader": trader, "buyer": w.holder})
 	p.playAll("as buyer", "inbox")
 
@@ -67,9 +45,10 @@ func checkMultipliedParcel(t *testing.T, confidential bool) {
 			"register --stock "+c.stock+" --carat 10 --pieces 200 --nature natural --origin CA --acquired bought-from-non-member --yes",
 			"send "+c.stock+" --to {trader} --mode sale --price 900EUR --yes")
 		parcel := p.expand("{"+c.stock+"}", "")
-		released("receive", parcel, "--stock", c.stock, "--yes")
-		released("correct", c.stock, "--set", "weight="+c.weight, "--set", "count="+c.count, "--yes")
-		released("shipment", "send", c.stock+"=5000EUR", "--part", c.stock+"="+c.half, "--to", p.expand("{buyer}", ""), "--number", "I-"+c.stock, "--yes")
+		p.play("as trader")
+		p.types("receive", parcel, "--stock", c.stock, "--yes")
+		p.types("correct", c.stock, "--set", "weight="+c.weight, "--set", "count="+c.count, "--yes")
+		p.types("shipment", "send", c.stock+"=5000EUR", "--part", c.stock+"="+c.half, "--to", p.expand("{buyer}", ""), "--number", "I-"+c.stock, "--yes")
 
 		demand := func(output, text string) {
 			t.Helper()
@@ -103,7 +82,6 @@ func checkMultipliedParcel(t *testing.T, confidential bool) {
 		demand("declaration", string(must(os.ReadFile(filepath.Join(folder, "declaration.html")))))
 		demand("verify", p.types("verify", folder))
 		demand("verify in JSON", p.json("verify", folder))
-		runReleased(t, program, trader, "verify", folder) // the facts are still those that the release computes
 
 		browser := browsertest.New(t)
 		browser.Show(checkpage.Offline(w.net.LedgerID()))

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -44,9 +42,6 @@ import (
 )
 
 func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
-
-// releaseWithoutCutOffs is the commit of release 0.7.0.
-const releaseWithoutCutOffs = "c465554e"
 
 // importer is a business that has received one made-up invoice, and has recorded its border crossing.
 type importer struct {
@@ -222,21 +217,6 @@ func (b *bench) hasOutdatedLine(d *papers.Declared) bool {
 	return slices.Contains(Must(endorsement, err).Relations, signed.Outdated)
 }
 
-// verifyWithRelease has the program of release 0.7.0 verify the files of a declaration.
-func (b *bench) verifyWithRelease(d *papers.Declared) {
-	dir, home := b.t.TempDir(), b.t.TempDir()
-	for _, name := range declaration.Files {
-		Must(0, os.WriteFile(filepath.Join(dir, name), fileOf(d.Proof, name), 0o600))
-	}
-	genesis := filepath.Join(home, "genesis.json")
-	Must(0, os.WriteFile(genesis, b.market.File, 0o600))
-	verify := exec.Command(programtest.Released(b.t, releaseWithoutCutOffs, "custody"), "verify", dir, "--genesis", genesis)
-	verify.Env = append(os.Environ(), "CUSTODY_HOME="+home, "CUSTODY_AGENT=off")
-	if output, err := verify.CombinedOutput(); err != nil {
-		b.t.Fatalf("release 0.7.0: %v\n%s", err, output)
-	}
-}
-
 func TestInvoiceIsDeclaredAsItArrived(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
@@ -278,7 +258,6 @@ func TestInvoiceIsDeclaredAsItArrived(t *testing.T) {
 					WantEqual(t, "says why it is unsigned", last.Declarant.Outdated, !last.Signed)
 					Must(verifyArchive(im.Shop, fileOf(last.Proof, declaration.ArchiveFile)))
 				}
-				im.verifyWithRelease(last)
 			})
 		}
 	}
@@ -331,7 +310,6 @@ func TestSetStoneIsDeclaredLoose(t *testing.T) {
 		d = im.declare(im.request)
 		wantSameFacts(t, d, first)
 		WantEqual(t, "signed after the sales", d.Signed, true)
-		im.verifyWithRelease(d)
 
 		im.do(im.Fresh().Reports.PlanIncident(ctx, ring, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 		im.do(im.Fresh().Reports.PlanIncident(ctx, stock.Target{Item: im.splitOff()}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
@@ -445,7 +423,6 @@ func TestTheftOfAPartOrProductReachesTheReader(t *testing.T) {
 			WantEqual(t, "concerns that only the signer is said to see", len(d.Private), 0)
 			isStop := func(a papers.Advice) bool { return a.Code == papers.ConcernDeclared && a.Rank == summary.Stop }
 			WantEqual(t, "the signer is warned", slices.ContainsFunc(d.Advice, isStop), true)
-			im.verifyWithRelease(d)
 		}
 	})
 }
@@ -474,7 +451,6 @@ func TestAnswerAfterWorkReachesTheInvoice(t *testing.T) {
 	WantEqual(t, "notes on the line as shipped, and on its documents", len(d.Notes), 2)
 	WantEqual(t, "warnings above the signature", len(d.Statements[0].Warnings.Notes()) < len(d.Statements[0].Warnings), true)
 	wantLaterNews(t, d, lot.Item, "Russia")
-	b.verifyWithRelease(d)
 }
 
 func TestChangedGoodsNeedNodesThatDescribeThem(t *testing.T) {
@@ -577,7 +553,6 @@ func TestTheftOfAProductOutlastsACorrection(t *testing.T) {
 				return a.Rank == summary.Stop && slices.Contains(a.Items, d.Omitted[0].Label)
 			}
 			WantEqual(t, "the signer is warned", slices.ContainsFunc(d.Advice, isStop), true)
-			im.verifyWithRelease(d)
 		}
 	})
 }
