@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -113,7 +114,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 
 func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t), t.Context()
+	m, ctx := NewMarket(t, apitest.OnVersion1), t.Context()
 	s := m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	check := func(p *planning.Plan, err error) {

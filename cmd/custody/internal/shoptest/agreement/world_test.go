@@ -73,7 +73,7 @@ type company struct {
 func newWorld(t *testing.T) *world { return newWorldOf(t, false) }
 
 func newWorldOf(t *testing.T, confidential bool) *world {
-	return newWorldOn(t, ledger.RulesVersion4, confidential)
+	return newWorldOn(t, ledger.RulesVersionNewest, confidential)
 }
 
 func newWorldOn(t *testing.T, rulesVersion uint32, confidential bool) *world {

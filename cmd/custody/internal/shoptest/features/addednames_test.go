@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 )
 
@@ -68,7 +67,7 @@ func TestNameThatAnAnswerAddsIsScreened(t *testing.T) {
 }
 
 func TestNameForAWholeInvoiceIsScreenedOnUnlistedGoods(t *testing.T) {
-	b := newBench(t, ledgertest.Confidential)
+	b := newBench(t)
 	buyOnOneInvoice := func(number, is string) ledger.ItemID {
 		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "bought-from-non-member"}))
 		r.Label.Stock, r.Purchase = number, registry.Purchase{Supplier: Castings, Invoice: "INV-1"}

@@ -47,7 +47,7 @@ type joiner struct {
 
 func newJoiner(t *testing.T, edits ...func(*ledger.Genesis)) joiner {
 	t.Parallel()
-	alone := bt.NewMarket(t, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
+	alone := bt.NewMarket(t, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
 	m := bt.NewMarket(t, edits...)
 	m.Dealer() // so that the party ids differ
 	return joiner{t, m, alone.Open(alone.Dealer()), m.Open(m.Dealer())}
@@ -115,10 +115,10 @@ func TestCarryAfterAKill(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	for step, kind := range map[string]func(*ledger.Genesis){
-		"signed": ledgertest.OnVersion4, "sent": ledgertest.Confidential, "settled": ledgertest.OnVersion4,
+		"signed": ledgertest.OnVersion5, "sent": ledgertest.ConfidentialOnVersion5, "settled": ledgertest.OnVersion5,
 	} {
 		t.Run(step, func(t *testing.T) {
-			j := newJoiner(t, ledgertest.OnVersion4, kind)
+			j := newJoiner(t, ledgertest.OnVersion5, kind)
 			old, ctx := j.old, t.Context()
 			bt.Must(old.Settings.SetLetterhead(book.Business{Address: "1 Example Street"}))
 			j.imports(old, list)
@@ -167,7 +167,7 @@ func TestCarryAfterAKill(t *testing.T) {
 }
 
 func TestExpiredDocument(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	ring := stock.Target{Item: j.old.BuyRings(bt.Castings, "R", 1)[0]}
 	j.retract(ring, uint64(j.old.Now().Add(time.Hour).UnixMilli()))
 	j.sendOut(ring)
@@ -200,7 +200,7 @@ func TestVoidedSale(t *testing.T) {
 }
 
 func TestNumbersInUse(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	number := records.ReportNumbers("GIA 2300000017")
 	j.market.Open(j.market.Dealer()).Stone("X", number...)
 	j.old.Stone("A", number...)
@@ -222,7 +222,7 @@ func TestNumbersInUse(t *testing.T) {
 }
 
 func TestDeliveries(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	first := j.old.Stone("D")
 	p := bt.Must(bt.Lot(j.old, "D2", 10))
 	p.Change().Restocks = first.Item
@@ -238,7 +238,7 @@ func (j joiner) item(s *bt.Shop, number string) stock.Target {
 }
 
 func TestSoldGoodsStaySold(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	const chain = "SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Box chain,14K gold,6.0,"
 	j.imports(j.old, list)
 	j.imports(j.old, chain+"1\n")
@@ -260,7 +260,7 @@ func TestSoldGoodsStaySold(t *testing.T) {
 }
 
 func TestInvoicesAndMemos(t *testing.T) {
-	j := newJoiner(t, ledgertest.Confidential)
+	j := newJoiner(t, ledgertest.ConfidentialOnVersion5)
 	old, s, ctx := j.old, j.member, t.Context()
 	ship := func(r shipping.ShipmentRequest, stone string) string {
 		price := money.Stored("100 USD")
@@ -308,7 +308,7 @@ func TestInvoicesAndMemos(t *testing.T) {
 }
 
 func TestCorrectedAndAmendedLots(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	old, ctx := j.old, t.Context()
 	old.Lots(t)
 	old.Do(old.Registry.PlanCorrection(ctx, j.item(old, "M"), registry.Correction{
@@ -328,7 +328,7 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 }
 
 func TestLoweredKaratMovesWithTheShop(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4)
+	j := newJoiner(t)
 	b := &bench{j.old, t, j.market}
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g")})

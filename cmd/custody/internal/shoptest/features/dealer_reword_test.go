@@ -6,12 +6,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 // An earlier release stored the description of uncounted stones as that of one stone.
 func TestStoredDescriptionsOfUncountedStonesAreRenewed(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	loose := b.buy("M-1", Castings, diamond+"form=bulk mass=4ct").Item
 	ring := b.SetInPiece(b.buy("M-2", Castings, diamond+"form=bulk mass=2ct"), "gold 18k 4g").Item
 	single := b.buy("D-1", Castings, botswanaStone).Item

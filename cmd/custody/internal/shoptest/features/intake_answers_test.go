@@ -31,7 +31,7 @@ import (
 // This file tests what a later import does after the shop has changed an answer.
 
 func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin\nO-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
 	answered := func(key, value string) *stockimport.Import {
 		i := s.plan(list)

@@ -71,7 +71,7 @@ func (s store) recordedOrigin(number string) string {
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("C-1,3", "N-1,1", "sent,1", "true,1", "given,1")
 	sold := s.order(1, 1)
 	buyer := s.m.Trader("North Gems")
@@ -148,7 +148,7 @@ func (s store) inboxSection(item ledger.ItemID) stock.Kind {
 
 func TestMisreadGoodsOnOfferWait(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("N-1,1", "N-2,1", "N-3,1")
 	buyer := s.m.Trader("North Gems")
 	withdrawn, accepted := s.item("N-1").ID, s.item("N-2").ID
@@ -175,7 +175,7 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 }
 
 func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.importsMisread("C-1,1")
 	s.order(1, 1)
 	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)
@@ -207,7 +207,7 @@ func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
 }
 
 func TestDeclarationDisownsAnOrigin(t *testing.T) {
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("N-1,1", "given,1")
 	for _, to := range []declaration.Destination{"", declaration.US} {
 		made := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{For: to, Sign: true}))
@@ -248,7 +248,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 }
 
 func TestMisreadRussiaStaysInTheHistory(t *testing.T) {
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.imports("SKU,Qty,Name,Stone Origin\nR-1,1,14K gold ring with non-Russian diamond,Russia\n")
 	item := s.item("R-1").ID
 	Must(0, s.Book.Update(func(t *book.Tx) error {

@@ -50,9 +50,9 @@ type store struct {
 	t *testing.T
 }
 
-func newStore(t *testing.T, rules func(*ledger.Genesis)) store {
+func newStore(t *testing.T, rules ...func(*ledger.Genesis)) store {
 	t.Parallel()
-	m := NewMarket(t, rules)
+	m := NewMarket(t, rules...)
 	s := store{m.Trader("Corner Shop"), m, t}
 	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	return s
@@ -140,7 +140,7 @@ const chains = "SKU,Name,Metal,Gross Wt (g),Qty,Supplier,Gold origin\nC-1,Box ch
 
 func TestRestock(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	const march, april, may = chains + "3,North,Peru\n", chains + "6,South,Canada\n", chains + "4,North,Peru\n"
 	s.imports(march)
 	early := s.order(1, 1)
@@ -198,7 +198,7 @@ func TestRestock(t *testing.T) {
 }
 
 func TestSaleAcrossDeliveriesThatDiffer(t *testing.T) {
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	const list = "SKU,Name,Metal,Stones,Qty\nC-1,"
 	s.imports(list + "Diamond studs,14K gold,diamond 0.5 ct,1")
 	s.imports(list+"Studs,10K gold,lab grown diamond 0.4 ct,4", stockimport.Delivery)
@@ -214,7 +214,7 @@ func TestSaleAcrossDeliveriesThatDiffer(t *testing.T) {
 }
 
 func TestStopOnAnotherDeliveryWarns(t *testing.T) {
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.imports(chains + "1,North,Peru")
 	first := s.item("C-1").ID
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
@@ -225,7 +225,7 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 }
 
 func TestNextListPartByPart(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	const header = "SKU,Name,Metal,Stones,Gross Wt (g),Qty,Supplier\n"
 	march, april, want := header, header, ""
 	for n, c := range [][3]string{
@@ -268,7 +268,7 @@ func TestCorrectionsOnOlderRules(t *testing.T) {
 }
 
 func TestOnlyANewEditIsADifference(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	const list = "SKU,Name,Qty\nP-1,Sterling silver ring,1\n"
 	edited := func(materials string) *stockimport.Import {
 		i := s.plan(list)
@@ -281,7 +281,7 @@ func TestOnlyANewEditIsADifference(t *testing.T) {
 }
 
 func TestRowsWithoutNumbers(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	const list = "Title,Quantity\nSterling silver fern pendant,%d\nSterling silver acorn charm%s,1\n"
 	s.imports(fmt.Sprintf(list, 5, ""))
 	next := fmt.Sprintf(list, 7, " gift for her")
@@ -292,7 +292,7 @@ func TestRowsWithoutNumbers(t *testing.T) {
 }
 
 func TestOwnDescriptionNamesTheItem(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Category,Description,Metal,Gross Wt (dwt),Qty\nWB-1,Band,Comfort fit wedding band 4mm,14KY,3.6,1\n")
 	const want = "Comfort fit wedding band 4mm, 14K yellow · 3.6 dwt"
 	WantEqual(t, "tag", Must(s.Papers.Tags(papers.TagsRequest{}))[0].Name, want)
@@ -304,7 +304,7 @@ func TestOwnDescriptionNamesTheItem(t *testing.T) {
 }
 
 func TestNumbersOfBoughtGoods(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	seller := store{s.m.Trader("North Gems"), s.m, t}
 	s.imports("SKU,Name,Metal,Qty\nWB-1,Band,14K gold,1\n")
 	seller.imports(chains + "9,North,Peru\n")
@@ -324,7 +324,7 @@ func TestNumbersOfBoughtGoods(t *testing.T) {
 }
 
 func TestMeltKeepsSuppliers(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports(chains + "1,North,Peru\nC-2,Chain,14K gold,4,1,South,\n")
 	s.Do(s.Workshop.PlanMelting(t.Context(), workshop.Melting{
 		Supplies: workshop.Supplies{Picks: []workshop.Pick{{Item: s.item("C-1").ID}, {Item: s.item("C-2").ID}}},
@@ -354,7 +354,7 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 	suitetest.NeedLong(t)
 	for second, want := range map[string]bool{"6,South,Canada\n": true, "6,North,Peru\n": false} {
 		t.Run(second, func(t *testing.T) {
-			s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+			s, ctx := newStore(t), t.Context()
 			s.imports(chains + "3,North,Peru\n")
 			s.imports(chains+second, stockimport.Delivery)
 			warns := func() string {
@@ -377,7 +377,7 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 }
 
 func twoNatures(t *testing.T) store {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	const list = "SKU,Name,Metal,Stones,Stone Origin,Qty,Price\nC-1,Studs,14K gold,"
 	s.imports(list + "2 diamonds 0.5 ct,Canada,3,100 USD")
 	s.imports(list+"2 lab grown diamonds 0.5 ct,,5,100 USD", stockimport.Delivery)
@@ -418,7 +418,7 @@ func TestChosenNatureIsSold(t *testing.T) {
 }
 
 func TestPlaceInName(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Name,Metal,Stone Origin\nA,Montana Sapphire Ring,14K,USA\nB,Montana Sapphire Ring,14K,Madagascar")
 	for number, want := range map[string]bool{"A": true, "B": false} {
 		l := s.item(number)

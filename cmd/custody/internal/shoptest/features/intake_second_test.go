@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -26,7 +25,7 @@ const (
 )
 
 func boughtStock(t *testing.T) store {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports(invoiceHeader + boughtBand + boughtChains)
 	return s
 }
@@ -153,7 +152,7 @@ func TestChangedCost(t *testing.T) {
 }
 
 func TestShorthandIsFoundAgain(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Desc,Qty,Metal Wt (g),Vendor,Date Recd\nA-1,14KW LGD STUDS,1,3,Example Makers,11/13/2019\nB-1,14KY DIA PEND,1,3,,\n")
 	s.imports("SKU,Name,Metal,Gross Wt (g),Qty,Stone\nC-1,Jump ring,925,1,300,\n")
 	for text, want := range map[string]string{
@@ -192,7 +191,7 @@ func TestInvoiceIsRecognized(t *testing.T) {
 }
 
 func TestDeliveryIsNotTheWholeStock(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	list := func(rows ...string) string {
 		text := "SKU,Name,Metal,Invoice No\n"
 		for _, row := range rows {

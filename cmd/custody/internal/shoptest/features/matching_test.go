@@ -28,7 +28,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -96,7 +95,7 @@ func TestReleasedHandMatchStaysWithItsInvoice(t *testing.T) {
 }
 
 func TestCounterSaleKeepsItsNumber(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	stone := b.Do(b.Retail.PlanSale(t.Context(), b.Stone("OLD"), Order)).Item
 	for _, number := range []string{"NEW", "NEWER"} {
 		Must(0, b.Fresh().SetLabel(stone, business.Label{Stock: number}))
@@ -116,7 +115,7 @@ func TestCheckOfARequestCountsWhatIsAnswered(t *testing.T) {
 }
 
 func TestWorkbookRowMustStillDescribeItsGoods(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	for n, weight := range []string{"1.52ct", "3.05ct"} {
 		stone := b.buy(fmt.Sprint("D-", n), Castings, diamond+"mass="+weight).Item
 		Must(0, book.SupplierStock.Set(b.Book, stone, fmt.Sprint("C-", n)))

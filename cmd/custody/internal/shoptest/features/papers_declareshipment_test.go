@@ -31,7 +31,7 @@ import (
 
 func onBothLedgers(t *testing.T, test func(*testing.T, Market)) {
 	t.Parallel()
-	for name, genesis := range map[string]func(*ledger.Genesis){"open": ledgertest.OnVersion3, "confidential": ledgertest.Confidential} {
+	for name, genesis := range map[string]func(*ledger.Genesis){"open": ledgertest.OnVersion5, "confidential": ledgertest.ConfidentialOnVersion5} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(t, NewMarket(t, genesis))
@@ -137,7 +137,7 @@ func TestBothSidesDeclareAShipment(t *testing.T) {
 }
 
 func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
-	b := newBench(t, ledgertest.Confidential)
+	b := newBench(t)
 	lot := b.buy("L", Castings, "form=piece count=30", "gold 18k 120g form=part count=30")
 	b.RecordAnswer(b.Fresh().Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{
 		Supplier: Castings, Items: []ledger.ItemID{lot.Item}, Reply: inquiry.Reply{Source: "recycled"}, ByPhone: true,

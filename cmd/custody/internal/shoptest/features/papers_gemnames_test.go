@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 // gemWords finds names, and "stone" where it stands for a gem without one.
@@ -51,7 +50,7 @@ func (s store) printedGems(number string) string {
 }
 
 func TestGemNames(t *testing.T) {
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newStore(t), t.Context()
 	const list = "SKU,Name,Materials,Qty\n" + // made up
 		"A-1,Ring,14K gold 3 g; 1 moissanite 1 ct; 12 moissanite 0.2 ct,1\n" +
 		"B-1,Pendant,sterling 4 g; 1 natural larimar 2 ct; 3 CZ 0.3 ct,1\n" +

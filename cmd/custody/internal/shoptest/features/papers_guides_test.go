@@ -44,7 +44,7 @@ func (s store) registersTyped(number string, fields typedgoods.Fields) {
 }
 
 func TestPapersSayThatAWeightIsApproximate(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Name,Metal,Stones,Gross weight (g)\n" + // made up
 		"A-1,Ring,14K,diamonds 1/2 ctw,4\nA-2,Band,14K,diamonds approx. 0.25 ctw,4\n" +
 		"A-3,Ring size 6 1/2,14K,diamonds 0.50 ctw,4\nA-4,Chain,14K,,approx. 4.2\n")
@@ -60,7 +60,7 @@ func TestPapersSayThatAWeightIsApproximate(t *testing.T) {
 }
 
 func TestPapersGiveTheKaratOfAPlating(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Name,Metal\nA-1,Chain,14K gold filled\nA-2,Ring,18K HGE\nA-3,Cuff,18K gold washed\n" + // made up
 		"A-4,Gold filled chain,14/20 GF\nA-5,Bangle,gold plated\n")
 	s.imports("SKU,Name,Metal,Karat\nB-1,Chain,gold filled,12K\n")
@@ -73,7 +73,7 @@ func TestPapersGiveTheKaratOfAPlating(t *testing.T) {
 }
 
 func TestMisnomersAreNeitherRecordedNorPrinted(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Name,Metal,Stones\nA-1,Green amethyst ring,14K,green amethyst 2 ct\n" + // made up
 		"A-2,Yellow emerald ring,14K,yellow emerald 2 ct\nA-3,14K yellow emerald ring,14K,emerald 2 ct\n")
 	s.imports("SKU,Gem,Color,Carat\nB-1,Green Amethyst,,2\nB-2,Amethyst,Green,3\nB-3,Yellow Emerald,,2\nB-4,Amethyst,Purple,3\n")
@@ -109,7 +109,7 @@ func TestMisnamedStoneOfAnEarlierReleaseIsFoundAgain(t *testing.T) {
 }
 
 func TestUnreadCountNeedsADecision(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	open := func(count string) *stockimport.Import {
 		list := fmt.Sprintf("Lot,Stone,Shape,Left Pcs,Cts\nU-1,Garnet,Oval,%[1]s,9.60\nU-2,Topaz,Pear,%[1]s,4.10\n", count)
 		file := Must(stocklist.Open("made-up.csv", []byte(list), nil))

@@ -14,7 +14,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -85,7 +84,7 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 }
 
 func TestShopifyVariantsOfSeveralKaratsKeepTheirOrigin(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports("SKU,Name,Metal\nA,Band,14K gold\nB,Band,18K gold\n")
 	r := papers.OriginListRequest{NoLinks: true}
 	list := Must(s.Papers.OriginList(t.Context(), r))

@@ -8,12 +8,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestPrivateConcernsWarnWhoeverPrintsAndReachNoBuyer(t *testing.T) {
-	s, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	s, ctx := newBench(t), t.Context()
 	item := s.buy("A-1", Castings, diamond+"mass=1ct").Item
 	s.RecordAnswer(s.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}

@@ -209,7 +209,7 @@ func TestInvoiceLineComesOnceFromTwoLedgers(test *testing.T) {
 	t := newTrade(test)
 	t.shop.Stone("S-1")
 	t.take(t.shop, t.declare(declaration.Customer, t.seller.Stone("S-1").Item), transfer.Registered)
-	t.seller = bt.NewMarket(test, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name += "-joined" }).Trader("Example Gems")
+	t.seller = bt.NewMarket(test, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name += "-joined" }).Trader("Example Gems")
 	files := t.declare(declaration.Customer, t.seller.Stone("S-1").Item, t.seller.Stone("S-2").Item)
 	bt.WantEqual(test, "other signer", t.plan(t.shop, files).OtherSigner, true)
 	t.take(t.shop, files, transfer.Unchanged, transfer.Registered)

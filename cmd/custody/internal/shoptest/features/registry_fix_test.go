@@ -147,7 +147,7 @@ func TestFixOfAPartlySoldLot(t *testing.T) {
 
 func TestFixOnOlderRules(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t), t.Context()
+	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
 	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
 	var photo bytes.Buffer

@@ -172,7 +172,7 @@ func TestListAfterRecountHasNoDoubt(t *testing.T) {
 
 func TestWeighedTotalStays(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	s := newStore(t, ledgertest.ConfidentialOnVersion5)
+	s := newStore(t)
 	b := &bench{s.Shop, t, s.m}
 	s.imports("SKU,Name,Metal,Gross Wt (dwt),Stones,Supplier\nR,Ring,14K gold,2.1,1 diamond 0.71 ct," + Castings + "\n") // made up
 	ring := b.item("R").Item

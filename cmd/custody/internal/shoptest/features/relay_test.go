@@ -59,7 +59,7 @@ func (b *bench) price() string {
 
 // alone opens a shop on its own.
 func alone(t *testing.T, name string) *bench {
-	m := NewMarket(t, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/" + inquiry.SafeName(name) })
+	m := NewMarket(t, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/" + inquiry.SafeName(name) })
 	for range len(name) { // the first dealers of all markets have the same id
 		m.Dealer()
 	}
@@ -582,7 +582,7 @@ func TestMembersSeeTheStateOfTheirRequest(t *testing.T) {
 }
 
 func TestAnswersAsSuppliersGiveThem(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	answer := func(supplier string, reply inquiry.Reply) *origin.Answer {
 		return Must(b.Fresh().Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{Supplier: supplier, Reply: reply, ByPhone: true}))
 	}
@@ -599,7 +599,7 @@ func TestAnswersAsSuppliersGiveThem(t *testing.T) {
 }
 
 func TestMergedSuppliersKeepTheirRequests(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.buy("A", "Example Gems", unknownLot)
 	b.buy("B", "Example Gems", unknownLot)
 	lot := b.buy("C", "Example Gems, Inc.", unknownLot).Item

@@ -13,12 +13,11 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 func TestCheckoutChoosesTheGoods(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	s.imports(chains + "1,North,Peru")
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
 	stone := s.Stone("A-1").Item

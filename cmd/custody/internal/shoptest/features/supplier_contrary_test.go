@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -51,7 +50,7 @@ func (b *bench) freshConcerns(item ledger.ItemID) summary.Concerns {
 
 // One damaged note hides the contrary answers of all goods, so no item may be built as if it had none.
 func TestDamagedNoteNeverLeavesAnItemClean(t *testing.T) {
-	b := newBench(t, ledgertest.Confidential)
+	b := newBench(t)
 	item := b.buy("D-1", Castings, botswanaStone).Item
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 	WantEqual(t, "the warning", Must(b.Fresh().Stock.Item(item)).Concerns.Has(summary.AnswerUnrecorded), true)
@@ -91,7 +90,7 @@ func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
 	for name, place := range places {
 		for want, reply := range answers {
 			t.Run(name+" "+want, func(t *testing.T) {
-				b := newBench(t, ledgertest.Confidential)
+				b := newBench(t)
 				item := place(b, b.buy("D-1", Castings, botswanaStone))
 				a := b.RecordAnswer(b.planAnswer(Castings, reply))
 				WantEqual(t, "recorded and kept", fmt.Sprint(a.Recorded, a.Contrary), "0 1")
@@ -138,7 +137,7 @@ func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
 
 // The lot's number means its rest, which is another item than the stones that were taken from the lot.
 func TestContraryAnswerThatNamesALotReachesWhatWasMadeOfIt(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.buy("LOT", Castings, diamond+"count=40 mass=60ct origin=BW")
 	other := b.buy("OTHER", Castings, botswanaStone).Item
 	b.enter("R", "form=piece", shank)
@@ -160,7 +159,7 @@ func TestContraryAnswerThatNamesALotReachesWhatWasMadeOfIt(t *testing.T) {
 }
 
 func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	known := b.buy("D-1", Castings, botswanaStone).Item
 	vague := b.buy("D-2", Castings, diamond+"mass=1.2ct").Item
 	other := b.buy("D-3", Castings, botswanaStone).Item
@@ -177,7 +176,7 @@ func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
 }
 
 func TestContraryAnswerEnds(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	stone := b.buy("D-1", Castings, botswanaStone)
 	say := func(country string) {
 		b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: country}, stone.Item))
@@ -198,7 +197,7 @@ func TestContraryAnswerEnds(t *testing.T) {
 
 // An earlier release noted only that an answer contradicts the record.
 func TestContraryAnswerWithoutItsCountry(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	stone := b.buy("D-1", Castings, botswanaStone).Item
 	Must(0, book.SupplierSaid.Set(b.Book, stone.String()+" 0", book.SaidContrary))
 	c, _, err := b.Fresh().Papers.Certificate(t.Context(), papers.CertificateRequest{

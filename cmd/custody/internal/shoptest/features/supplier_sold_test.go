@@ -69,8 +69,8 @@ func originsOf(s *summary.Summary) string {
 
 func onOpenAndConfidential(t *testing.T, run func(*bench)) {
 	t.Parallel()
-	t.Run("open", func(t *testing.T) { run(newBench(t, ledgertest.OnVersion4)) })
-	t.Run("confidential", func(t *testing.T) { run(newBench(t, ledgertest.Confidential)) })
+	t.Run("open", func(t *testing.T) { run(newBench(t, ledgertest.OnVersion5)) })
+	t.Run("confidential", func(t *testing.T) { run(newBench(t, ledgertest.ConfidentialOnVersion5)) })
 }
 
 func TestLateOrigin(t *testing.T) {
@@ -160,7 +160,7 @@ func TestAnswerOnSoldGoodsIsUndone(t *testing.T) {
 }
 
 func TestAnswerOnSomeOfALotSaysNothingOfWhatWasSold(t *testing.T) {
-	cutter := newBench(t, ledgertest.Confidential)
+	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)
 	sold := cutter.sellPart(shop, "LOT", "5ct/50")
@@ -178,7 +178,7 @@ func TestAnswerOnSomeOfALotSaysNothingOfWhatWasSold(t *testing.T) {
 }
 
 func TestSortingWarnsOfALostAnswer(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	lots := []ledger.ItemID{b.buy("A", Castings, unknownLot).Item, b.buy("B", "Example Gems", unknownLot+" origin=NA").Item}
 	b.Do(b.Workshop.PlanTransform(t.Context(), workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_MERGE, Items: lots, Out: []string{"mass=40ct count=400"}, Label: business.Label{Stock: "MIX"},
@@ -197,7 +197,7 @@ func TestSortingWarnsOfALostAnswer(t *testing.T) {
 }
 
 func TestWorkbookCoversGoodsSoldSinceTheRequest(t *testing.T) {
-	maker := newBench(t, ledgertest.Confidential)
+	maker := newBench(t)
 	shop := maker.join("Corner Shop")
 	maker.buy("LOT", Castings, unknownLot)
 	before := maker.sellPart(shop, "LOT", "5ct/50")
@@ -212,7 +212,7 @@ func TestWorkbookCoversGoodsSoldSinceTheRequest(t *testing.T) {
 }
 
 func TestAskAboutALotThatIsAllSold(t *testing.T) {
-	maker := newBench(t, ledgertest.Confidential)
+	maker := newBench(t)
 	shop, lot := maker.join("Corner Shop"), maker.buy("LOT", Castings, unknownLot).Item
 	maker.sell(shop, lot)
 	q := Must(maker.Supplier.PlanInquiry(Must(maker.Fresh().Supplier.GapsWithSold(t.Context(), Castings)), ""))
@@ -224,7 +224,7 @@ func TestAskAboutALotThatIsAllSold(t *testing.T) {
 }
 
 func TestCorrectionSaysWhoIsTold(t *testing.T) {
-	cutter := newBench(t, ledgertest.Confidential)
+	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)
 	sold := cutter.sellPart(shop, "LOT", "5ct/50")
@@ -235,7 +235,7 @@ func TestCorrectionSaysWhoIsTold(t *testing.T) {
 }
 
 func TestHigherFinenessKeepsTheAnswer(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	chain := b.buy("C", Castings, "gold 14k 20g form=part")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	fix := Must(b.Registry.PlanFix(t.Context(), chain, registry.Fix{Values: typedgoods.Values{"material": "gold 18k"}}))

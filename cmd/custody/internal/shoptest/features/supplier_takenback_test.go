@@ -14,7 +14,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -57,7 +56,7 @@ func TestCountryNamedAfterTheSaleStays(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cutter := newBench(t, ledgertest.Confidential)
+			cutter := newBench(t)
 			shop := cutter.join("Corner Shop")
 			cutter.buy("LOT", Castings, unknownLot)
 			stones := cutter.sellPart(shop, "LOT", "5ct/50")
@@ -88,7 +87,7 @@ func TestWithdrawnAnswerIsANoteForAll(t *testing.T) {
 }
 
 func TestOwnLateAnswerIsNoStrangers(t *testing.T) {
-	shop := newBench(t, ledgertest.OnVersion4)
+	shop := newBench(t)
 	lot := shop.buy("LOT", Castings, unknownLot)
 	shop.Do(shop.Retail.PlanSale(t.Context(), lot, Order))
 	shop.RecordAnswer(shop.planAnswer(Castings, inquiry.Reply{Countries: "Canada"}))
@@ -98,7 +97,7 @@ func TestOwnLateAnswerIsNoStrangers(t *testing.T) {
 }
 
 func TestAssociationsFindAndDismissLateNews(t *testing.T) {
-	cutter := newBench(t, ledgertest.Confidential)
+	cutter := newBench(t)
 	ctx, shop, first, second := t.Context(), cutter.join("Corner Shop"), cutter.association(0), cutter.association(1)
 	lot := cutter.buy("LOT", Castings, unknownLot).Item
 	stones := cutter.sellPart(shop, "LOT", "5ct/50")

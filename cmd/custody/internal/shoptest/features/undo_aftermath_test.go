@@ -21,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -43,7 +42,7 @@ func (s shop) fixes(number, name, value string) *planning.Batch {
 }
 
 func TestVoidHidesNothingSilently(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	const stone = "material=diamond nature=natural stage=polished mass=0.1ct origin="
 	s.registers("RU", stone+"RU")
 	s.registers("OWNED", stone+"CA producer=Sample_Holding") // only the made-up example rules list it
@@ -66,7 +65,7 @@ func TestVoidHidesNothingSilently(t *testing.T) {
 }
 
 func TestWithdrawnRussiaStaysWithoutRules(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	s.imports("Z,Oval,0.1,F,,," + Castings + "\nA-9,Oval,1,F,,,\nA-10,Oval,2,F,,,\nA-11,Oval,3,F,,,\n")
 	imported := s.last()
 	s.answers("diamond", inquiry.Reply{Countries: "Russia"})
@@ -82,7 +81,7 @@ func TestWithdrawnRussiaStaysWithoutRules(t *testing.T) {
 
 func TestMetalOfAnUndoneRunGoesByWeight(t *testing.T) {
 	suitetest.NeedLong(t)
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	s.registers("G", "gold 14k 600g origin=recycled")
 	for range 2 {
 		run := workshop.Run{Count: 3, Label: business.Label{Stock: "N-1"}}
@@ -95,7 +94,7 @@ func TestMetalOfAnUndoneRunGoesByWeight(t *testing.T) {
 }
 
 func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	rings(s)
 	s.Do(s.Workshop.PlanTakingApart(s.ctx, s.item("R-1"), nil))
 	melt := workshop.Melting{Mass: Must(typedgoods.Weighed("3.9g"))}
@@ -107,7 +106,7 @@ func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
 }
 
 func TestPurchaseKeepsItsQuantity(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	parcel := s.m.Melee(s.Shop, false)
 	Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{parcel}, origin.Bought{Supplier: Castings}))
 	bought := func() string { return Must(s.Fresh().Trades.Purchases(retail.SalesQuery{}))[0].Goods }
@@ -118,7 +117,7 @@ func TestPurchaseKeepsItsQuantity(t *testing.T) {
 }
 
 func TestFixOfALotAndItsBuyers(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	s.registers("E", "form=piece count=5", "gold 18k 10g count=5", "material=diamond nature=natural stage=polished count=5 mass=1ct")
 	early := s.Do(s.sale("E", 1), nil)
 	WantText(t, fmt.Sprint(messages(s.fixes("E", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), "fix on E.1")

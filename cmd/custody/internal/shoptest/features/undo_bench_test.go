@@ -26,7 +26,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -71,7 +70,7 @@ func (b *bench) isCorrected(stock string) bool {
 }
 
 func TestKaratIsLoweredAfterSizing(t *testing.T) {
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	b, ctx := newBench(t), t.Context()
 	b.enter("R", "form=piece", shank, "gold 18k 1g")
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
 	ring := b.item("R")
@@ -107,7 +106,7 @@ func TestKaratIsLoweredAfterSizing(t *testing.T) {
 }
 
 func TestKaratIsLoweredAfterASale(t *testing.T) {
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	b, ctx := newBench(t), t.Context()
 	s := store{b.Shop, b.market, t}
 	sold := b.Do(b.Retail.PlanSale(ctx, b.enter("R", "form=piece", shank, diamond+"mass=1ct"), retail.Sale{Customer: "Customer A"}))
 	done := Must(fix(b.Shop, sold, set("1.material=gold 14k", "2.nature=laboratory-grown")))
@@ -131,7 +130,7 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 
 func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	suitetest.NeedLong(t)
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	b, ctx := newBench(t), t.Context()
 	s := store{b.Shop, b.market, t}
 	lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
 	buyer := b.market.Trader("North Gems")
@@ -198,7 +197,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 }
 
 func TestSizingIsUndone(t *testing.T) {
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	b, ctx := newBench(t), t.Context()
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Size: "6", Mass: mass("3.8g")})
 	other := &bench{b.market.OtherComputer(b.Shop), t, b.market}
@@ -252,7 +251,7 @@ func TestSizingIsUndone(t *testing.T) {
 
 func TestStoneWorkIsUndone(t *testing.T) {
 	suitetest.NeedLong(t)
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	b, ctx := newBench(t), t.Context()
 	ring := b.enter("R", "form=piece", shank, diamond+"mass=1ct origin=CA")
 	asBefore := func() {
 		t.Helper()
@@ -278,7 +277,7 @@ func TestStoneWorkIsUndone(t *testing.T) {
 }
 
 func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	ring := stock.Target{Item: s.BuyRings(Castings, "R", 1)[0]}
 	s.answers("gold", inquiry.Reply{Source: "recycled"})
 	done := Must(fix(s.Shop, ring, set("1.material=gold 22k")))
@@ -292,7 +291,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 	suitetest.NeedLong(t)
 	for _, byUndo := range []bool{true, false} {
 		t.Run(fmt.Sprint("undo=", byUndo), func(t *testing.T) {
-			s := newShop(t, ledgertest.Confidential)
+			s := newShop(t)
 			b := &bench{Shop: s.Shop, t: t}
 			lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
 			Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
@@ -319,7 +318,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 }
 
 func TestFixNamesTheHolder(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
 	ring, holder := b.item("R"), b.market.Trader("North Gems")
@@ -338,7 +337,7 @@ func TestFixNamesTheHolder(t *testing.T) {
 }
 
 func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
-	b := newBench(t, ledgertest.Confidential)
+	b := newBench(t)
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Mass: mass("3.8g")})
 	holder := b.market.Trader("North Gems")

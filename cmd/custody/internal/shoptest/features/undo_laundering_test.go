@@ -19,7 +19,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -69,7 +68,7 @@ func TestNoUndoLaunders(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
-			s := newShop(t, ledgertest.OnVersion4)
+			s := newShop(t)
 			buyer := s.on(s.m.Trader("North Gems"))
 			Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 			var rows string

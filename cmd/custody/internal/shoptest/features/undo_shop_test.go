@@ -34,9 +34,9 @@ type shop struct {
 	ctx context.Context
 }
 
-func newShop(t *testing.T, rules func(*ledger.Genesis)) shop {
+func newShop(t *testing.T, rules ...func(*ledger.Genesis)) shop {
 	t.Parallel()
-	m := NewMarket(t, rules)
+	m := NewMarket(t, rules...)
 	s := shop{m.Trader("Corner Shop"), m, t, t.Context()}
 	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	return s

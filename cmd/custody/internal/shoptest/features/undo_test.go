@@ -85,7 +85,7 @@ func TestUndoRestoresTheShopHoweverItIsInterrupted(t *testing.T) {
 	t.Parallel()
 	for _, c := range mistakes {
 		t.Run(c.name, func(t *testing.T) {
-			s := newShop(t, ledgertest.OnVersion4)
+			s := newShop(t)
 			c.prepare(s)
 			right := s.state()
 			c.slip(s)
@@ -120,7 +120,7 @@ func TestUndoRestoresTheShopHoweverItIsInterrupted(t *testing.T) {
 
 func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
 	suitetest.NeedLong(t)
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	rows := "RU,Round,2.50,G,Russia,,\n"
 	for i := range 260 {
@@ -187,7 +187,7 @@ func TestAnswersOfEarlierReleasesAreUndone(t *testing.T) {
 }
 
 func TestUndoKeepsLaterEditsAndErasedNames(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	items := s.BuyRings(Castings, "R", 2)
 	edit := origin.Bought{Supplier: "Example Gems"}
 	WantEqual(t, "warnings", len(Must(s.Purchases.Overwritten(items, edit))), 1)
@@ -201,7 +201,7 @@ func TestUndoKeepsLaterEditsAndErasedNames(t *testing.T) {
 }
 
 func TestUnweighedMountingStaysInStock(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	stone := s.Stone("D")
 	s.SetInPiece(stone, UnweighedGold)
 	WantEqual(t, "caveats", len(s.reverse(s.last()).Caveats()), 1)
@@ -209,7 +209,7 @@ func TestUnweighedMountingStaysInStock(t *testing.T) {
 }
 
 func TestWithdrawnCountryKeepsTheRecord(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4)
+	s := newShop(t)
 	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	for i, c := range [][2]string{{"Botswana", "map[]"}, {"Russia", "map[A-1:goods-in-doubt]"}} {
 		s.imports(fmt.Sprintf("A-%d,Oval,1.5,F,,,%s\n", i, Castings))

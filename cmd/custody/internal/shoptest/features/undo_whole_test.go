@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -23,7 +22,7 @@ func (b *bench) asOneStep(plan func() (*planning.Batch, error)) *book.Action {
 
 func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	ring := b.buy("R", Castings, "form=piece", "gold 14k 4g")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	answer := Must(b.Undo.Recent(1))[0].ID
@@ -43,7 +42,7 @@ func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 
 func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	ctx := t.Context()
 	isOffered := func(p *planning.Plan, err error) bool {
 		return b.Undo.Reverses(b.asOneStep(func() (*planning.Batch, error) { return planning.One(p, err) }))

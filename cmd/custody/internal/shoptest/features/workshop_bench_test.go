@@ -23,8 +23,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -128,7 +128,7 @@ func (b *bench) run(count uint32, first string, picks ...string) (*planning.Plan
 }
 
 func TestReplaceStoneOfALine(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.enter("R", "form=piece", shank, melee)
 	b.do(b.replace("R", workshop.Kept, "MEL"))
 	b.has("R", "1 4000 recycled", "20 80 CA", "1 2 BW")
@@ -158,7 +158,7 @@ func TestReplaceStoneOfALine(t *testing.T) {
 
 func TestBenchOnTheFirstRules(t *testing.T) {
 	suitetest.NeedLong(t)
-	b := newBench(t)
+	b := newBench(t, apitest.OnVersion1)
 	b.do(b.run(3, "R", "G=3g", "MEL=21"))
 	for i, fate := range []workshop.Fate{workshop.Kept, workshop.Broken, workshop.Lost} {
 		ring := fmt.Sprint("R-", i+1)
@@ -184,7 +184,7 @@ func (b *bench) refine(stock, out string) (*planning.Plan, error) {
 
 func TestBenchWorkOnACustomersPiece(t *testing.T) {
 	suitetest.NeedLong(t)
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.enter("R", "form=piece", shank, melee)
 	b.do(b.run(1, "P", "G=4g", "MEL=21"))
 	for _, number := range []string{"R", "P"} {
@@ -207,7 +207,7 @@ func TestBenchWorkOnACustomersPiece(t *testing.T) {
 }
 
 func TestSizeMeltAndRefine(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	ctx := t.Context()
 	ring := b.enter("R", "form=piece", shank, melee)
 	b.refuses(fault.Invalid)(b.Workshop.PlanSizing(ctx, ring, workshop.Sizing{Mass: mass("4.5g")}))
@@ -252,7 +252,7 @@ func TestCutAndSellLengths(t *testing.T) {
 }
 
 func TestRemovedLineKeepsAnswersInPlace(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	ring := b.enter("R", "form=piece", diamond+"mass=1ct", diamond+"mass=0.5ct", diamond+"mass=0.2ct")
 	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
 	table := b.Ask(Castings)

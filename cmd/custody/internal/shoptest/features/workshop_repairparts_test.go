@@ -15,7 +15,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -25,7 +24,7 @@ import (
 
 // repairWithStone sells the ring R, and sets a stone of the parcel LOT in it during a repair.
 func repairWithStone(t *testing.T) (b *bench, parcel ledger.ItemID) {
-	b = newBench(t, ledgertest.OnVersion4)
+	b = newBench(t)
 	parcel = b.buy("LOT", Castings, unknownLot).Item
 	b.enter("R", "form=piece", shank)
 	b.do(b.Retail.PlanSale(t.Context(), b.item("R"), Order))
@@ -71,7 +70,7 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 }
 
 func TestAnswerOnAStoneOfARepairLeavesTheOtherStonesAlone(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4)
+	b := newBench(t)
 	b.buy("LOT", Castings, diamond+"count=40 mass=4ct origin=BW")
 	ring := b.SetInPiece(b.buy("D-1", "Example Gems", botswanaStone), "gold 18k 4g")
 	b.do(b.Retail.PlanSale(t.Context(), ring, Order))
@@ -116,7 +115,7 @@ func (b *bench) repairNewsOnPapers(piece ledger.ItemID) string {
 func TestPapersOfARepairedPieceNameTheListedCountryOfItsNewStone(t *testing.T) {
 	for country, want := range map[string]string{"RU": "[RU] true true", "CA": "[] false false"} {
 		t.Run(country, func(t *testing.T) {
-			b := newBench(t, ledgertest.OnVersion4)
+			b := newBench(t)
 			b.buy("LOT", Castings, diamond+"count=40 mass=40ct origin="+country)
 			ring := b.SetInPiece(b.buy("D-1", "Example Gems", botswanaStone), "gold 18k 4g")
 			b.do(b.Retail.PlanSale(t.Context(), ring, Order))

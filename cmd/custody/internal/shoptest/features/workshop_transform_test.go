@@ -130,7 +130,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 		Goods: apitest.Stone(), Label: business.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},
 	}))
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
-	WantWarnings(t, Must(s.Returns.PlanTakeBack(ctx, stone, retail.TakingIn{})), business.BecomesStock)
+	WantWarnings(t, Must(s.Returns.PlanTakeBack(ctx, stone, retail.TakingIn{})), retail.SaleStays, business.BecomesStock)
 	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{}))
 	if stock := Must(s.Fresh().Stock.List(stock.Query{})); stock.Totals.Count != 0 {
 		t.Errorf("the stock has %+v", stock.Totals)

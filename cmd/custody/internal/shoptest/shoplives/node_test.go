@@ -30,7 +30,6 @@ type host struct {
 	relay   *relay
 	backup  string // the folder of the latest one
 
-	rulesVersion uint32
 }
 
 func newHost(t *testing.T, confidential bool) *host {
@@ -43,12 +42,9 @@ func newHost(t *testing.T, confidential bool) *host {
 	c.ClientListen = must(localnet.FreeAddress())
 	c.HTTPListen = "127.0.0.1:0"
 	c.Raft = config.Raft{HeartbeatTimeout: 50 * time.Millisecond, WriteTimeout: timeout, ApplyTimeout: timeout}
-	h := &host{t: t, config: c, relay: newRelay(t, c.ClientListen), rulesVersion: ledger.RulesVersion3}
-	if confidential {
-		h.rulesVersion = ledger.RulesVersion4
-	}
+	h := &host{t: t, config: c, relay: newRelay(t, c.ClientListen)}
 	part := must(identity.Create(c.IdentityDir, identity.Request{
-		ID: "node-1", Association: "guild.example.org", Country: "BE", RulesVersion: h.rulesVersion,
+		ID: "node-1", Association: "guild.example.org", Country: "BE", RulesVersion: ledger.RulesVersionNewest,
 		PeerAddress: c.PeerListen, ClientAddress: h.relay.Addr().String(),
 		RecoverySheet: filepath.Join(dir, paperkey.SheetFile), Random: crand.Reader, Now: time.Now(),
 		Passphrase: []byte(passphrase), KeyOptions: keyfile.Options{WorkFactor: keyOptions.WorkFactor},

@@ -18,12 +18,9 @@ import (
 // relayQuestion has a member ask about stones that the shop bought outside the ledger. The supplier replies, and then
 // corrects itself. The shop's computers take the replies twice, out of order and with a kill.
 func (c *computer) relayQuestion() {
-	if c.host.rulesVersion < ledger.RulesVersion4 { // older rules cannot record a reply
-		return
-	}
 	const is = "material=diamond nature=natural stage=polished count=100 mass=5ct"
 	ctx, name, buyer := c.t.Context(), fmt.Sprint("Example Gems ", c.next()), c.partner()
-	supplier := shoptest.NewMarket(c.t, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name += fmt.Sprint("-", c.serial) }).Trader(name)
+	supplier := shoptest.NewMarket(c.t, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name += fmt.Sprint("-", c.serial) }).Trader(name)
 	lot := must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "bought-from-non-member"}))
 	lot.Label, lot.Purchase = c.newLabel(), registry.Purchase{Supplier: shoptest.Castings}
 	sale := shipping.ShipmentRequest{

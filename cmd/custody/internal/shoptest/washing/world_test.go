@@ -100,7 +100,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		seen: map[ledger.ItemID]bool{}, done: map[string]int{},
 	}
 	var m Market
-	open, confidential := ledgertest.OnVersion4, ledgertest.Confidential
+	open, confidential := ledgertest.OnVersion5, ledgertest.ConfidentialOnVersion5
 	if w.revises = seed%7 != 1; w.revises {
 		open, confidential = ledgertest.OnVersion5, ledgertest.ConfidentialOnVersion5
 	}
