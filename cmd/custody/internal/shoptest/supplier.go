@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
 // All goods and names are made up.
@@ -80,7 +79,7 @@ func (s *Shop) RecordAnswer(a *origin.Answer, err error) *origin.Answer {
 }
 
 // NewBuyer returns a market on rules version 3 with one shop.
-func NewBuyer(t *testing.T) (Market, *Shop) {
-	m := NewMarket(t, ledgertest.OnVersion3)
+func NewBuyer(t *testing.T, edits ...func(*ledger.Genesis)) (Market, *Shop) {
+	m := NewMarket(t, edits...)
 	return m, m.Open(m.Dealer())
 }
