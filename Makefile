@@ -203,10 +203,10 @@ generate: $(TOOLS)/.built ## write the Go files of proto/ and docs/reference/grp
 bench: build ## measure three nodes of this machine beside three of etcd, about 12 minutes; figures as JSON in bin/bench.json; without ARGS it updates docs/reference/performance.md
 	@(cd scripts/etcd && $(GO) build -trimpath -o ../../bin/etcd/etcd go.etcd.io/etcd/server/v3 && $(GO) build -trimpath -o ../../bin/etcd/ ./etcdpeer) || \
 		{ rm -rf bin/etcd; echo 'bench: etcd could not be built from scripts/etcd; its rows are left out'; }
-	bin/custody bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish bin && scripts/figures.sh bench)
+	bin/custodyd bench --etcd bin/etcd/etcdpeer --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/bench.json $(or $(ARGS),--publish bin && scripts/figures.sh bench)
 
 bench-growth: build ## fill a ledger with 10 million entries and measure what grows, hours; figures in bin/growth.json; without ARGS it updates docs/reference/performance.md
-	bin/custody bench growth --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/growth.json $(or $(ARGS),--publish bin && scripts/figures.sh growth)
+	bin/custodyd bench growth --commit "$$(git describe --always --dirty 2>/dev/null)" --json bin/growth.json $(or $(ARGS),--publish bin && scripts/figures.sh growth)
 
 fuzz: ## run every fuzz test for FUZZTIME, by default 10s
 	@GO=$(GO) FUZZTIME=$(FUZZTIME) scripts/fuzz.sh

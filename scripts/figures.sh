@@ -1,6 +1,6 @@
 #!/bin/sh
 # Usage: scripts/figures.sh bench|growth|readme
-# bench and growth copy the tables and the plot that `custody bench --publish bin` wrote into their section of the
+# bench and growth copy the tables and the plot that `custodyd bench --publish bin` wrote into their section of the
 # performance page. Every call then rewrites the README's tables, from that page and from scripts/lines.sh.
 set -eu
 page=docs/reference/performance.md

@@ -70,7 +70,6 @@ func commands(a *cli.App) []*cobra.Command {
 		admin.Login(a),
 		cli.KeepsIDs(admin.Profile(a)),
 		admin.Book(a),
-		trade.Item(a),
 		cli.Everyday(trade.Register(a)),
 		cli.Everyday(trade.Void(a)),
 		trade.TakeIn(a),
@@ -158,6 +157,5 @@ func commands(a *cli.App) []*cobra.Command {
 		admin.Health(a),
 		admin.Reads(a),
 		trade.Status(a),
-		cli.Bench(a),
 	}
 }

@@ -26,7 +26,7 @@ import (
 func main() {
 	program := flag.String("etcd", "", "the etcd server to run (`file`); by default the program etcd beside this one")
 	flag.Parse()
-	debug.SetGCPercent(400) // as custody bench
+	debug.SetGCPercent(400) // as custodyd bench
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx, *program, os.Stdin, os.Stdout); err != nil {

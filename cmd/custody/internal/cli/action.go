@@ -35,8 +35,6 @@ type Action struct {
 	Prefer []stock.State
 	// InLot says that the plan finds the right part of a lot itself. Run then warns of the pieces beside that part.
 	InLot bool
-	// Scripted, if set, returns the sentence that released scripts know, with %s for the item's id.
-	Scripted func(*outbox.Result) string
 	// Recorded, if set, may add to the result before it is printed.
 	Recorded func(*outbox.Result, *Written)
 	// Print, if set, prints a result instead.
@@ -290,9 +288,6 @@ func (c *Action) printOne(a *App, result *outbox.Result) error {
 	r := &performed{Duplicates: result.Duplicates, Exposed: result.Exposed, Screening: result.Screening, brief: !a.ShowsIDs()}
 	r.Written = a.Executed(result, result.Text)
 	r.Item = result.Item.String()
-	if !r.brief && c.Scripted != nil {
-		r.Done = strings.Replace(c.Scripted(result), "%s", r.Item, 1)
-	}
 	if result.Separates != "" {
 		r.NewItem = &Separated{Item: ledger.NewItemID(result.Receipt.Event, 0).String(), Is: result.Separates}
 	}

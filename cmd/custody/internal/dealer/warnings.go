@@ -61,7 +61,6 @@ func (s *Core) Warnings(
 			Message: "New recalls and other advisories could not be fetched just now. Look again in a few minutes.",
 		})
 	}
-	warnings = append(warnings, s.Records.LateNewsWarnings()...)
 	for _, at := range s.RecentRecoveries() {
 		warnings = append(warnings, business.Warning{
 			Code: LedgerRecovered,

@@ -141,9 +141,6 @@ func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error
 	if err != nil {
 		return nil, err
 	}
-	if err := o.checkRoleStored(ctx, i.Code[:], r.Role); err != nil {
-		return nil, err
-	}
 	for at, number := range response.Numbers {
 		made[at].Number = number
 		made[at].Expires = response.ExpiresMs

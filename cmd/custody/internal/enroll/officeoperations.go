@@ -11,13 +11,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Operations returns the state of the node's backups, public site and e-mail, or nil if the node is too old to say.
+// Operations returns the state of the node's backups, public site and e-mail.
 func (o *Office) Operations(ctx context.Context) (*custodyv1.GetOperationsResponse, error) {
-	state, err := o.joinNode.Operations(ctx)
-	if errors.Is(err, &client.Refused{Reason: contract.ReasonMethodClosed}) {
-		return nil, nil
-	}
-	return state, err
+	return o.joinNode.Operations(ctx)
 }
 
 // checkCanMail keeps an invitation from being made for a letter that the node cannot send.
@@ -62,7 +58,7 @@ func (o *Office) NameMember(ctx context.Context, party ledger.PartyID, name stri
 
 func orNoRecord(err error) error {
 	if errors.Is(err, &client.Refused{Reason: contract.ReasonMethodClosed}) {
-		return errors.New("your association's node is older than release 0.6.0, or cannot use its file of this record; ask its operator")
+		return errors.New("your association's node cannot use its file of this record; ask its operator")
 	}
 	return err
 }

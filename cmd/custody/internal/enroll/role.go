@@ -2,7 +2,6 @@ package enroll
 
 import (
 	"context"
-	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -47,18 +46,6 @@ func (r *application) checkRole() error {
 			r.Number, words.Of(role)).With("role", words.Of(role))
 	}
 	return nil
-}
-
-// checkRoleStored detects a node of an earlier release, which drops the role of an invitation.
-func (o *Office) checkRoleStored(ctx context.Context, code []byte, role custodyv1.Role) error {
-	if role == custodyv1.Role_ROLE_UNSPECIFIED {
-		return nil
-	}
-	stored, err := o.joinNode.Invitation(ctx, code)
-	if err == nil && stored.Role != role {
-		return errors.New("your node is too old for invitations with a role; have it updated, and invite again")
-	}
-	return err
 }
 
 // checkExpectedRole compares a request with the role that the clerk expects, if any.

@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -34,7 +33,7 @@ const (
 	Thefts   = custodyv1.CaseKind_CASE_KIND_THEFT
 	Findings = custodyv1.CaseKind_CASE_KIND_FINDING // unconfirmed ones
 	Recalls  = custodyv1.CaseKind_CASE_KIND_RECALL
-	// LotFindings are those of accredited issuers on a sold part of a lot. Older nodes list none.
+	// LotFindings are those of accredited issuers on a sold part of a lot.
 	LotFindings = custodyv1.CaseKind_CASE_KIND_LOT_FINDING
 )
 
@@ -84,10 +83,6 @@ func (s *Service) cases(ctx context.Context, q CaseQuery, page Page, name func(l
 	found, err := fill(page, func(token []byte, size uint32) ([]client.Case, []byte, error) {
 		return s.Client.ListCases(ctx, &custodyv1.ListCasesRequest{Kind: q.Kind, Association: optional(q.Association), PageToken: token, PageSize: size})
 	})
-	if refused, ok := errors.AsType[*client.Refused](err); ok && q.Kind == LotFindings &&
-		refused.Reason == contract.ReasonInvalidArgument && refused.Field == "kind" {
-		err = nil // an older node
-	}
 	list := List[Case]{Rows: []Case{}, Next: found.Next}
 	for _, c := range found.Rows {
 		row := s.describe(q.Kind, c, name)

@@ -119,7 +119,7 @@ func preferredStatus(cluster health.Cluster, own *health.Node) *custodyv1.GetSta
 	return nil
 }
 
-// checkWitnesses returns no check for a node that names no witness, as a node of an earlier release never does.
+// checkWitnesses returns no check for a node that names no witness.
 func checkWitnesses(status *custodyv1.GetStatusResponse) []HealthCheck {
 	witnesses := witnessed.Of(status)
 	if len(witnesses) == 0 {

@@ -62,8 +62,6 @@ func operationChecks(o *custodyv1.GetOperationsResponse, err error) []HealthChec
 		why, _ = Outage(err)
 	case err != nil:
 		why = "Your own node could not be asked: " + words.OneLine(err.Error()) + "."
-	case o == nil:
-		why = "Your own node does not tell, because it is of an older release."
 	default:
 		return []HealthCheck{checkBackups(o.Backups), checkSite(o.Site, o.NowMs), checkEmail(o.Email)}
 	}

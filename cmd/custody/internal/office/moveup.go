@@ -2,7 +2,6 @@ package office
 
 import (
 	"context"
-	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -33,10 +32,5 @@ func MoveUp(ctx context.Context, c *client.Client) error {
 	if err != nil {
 		return err
 	}
-	err = c.SubmitResolution(ctx, resolution.Encode(), false)
-	if errors.Is(err, &client.Refused{Reason: ledger.ResolutionInvalid}) { // only an older node asks for a proposal
-		return errors.New("an older release still has your records open, so nothing was changed; " +
-			"close this program everywhere, wait two minutes, and try again")
-	}
-	return err
+	return c.SubmitResolution(ctx, resolution.Encode(), false)
 }

@@ -203,8 +203,6 @@ func (r *answerResult) advice(g origin.AnswerGroup) string {
 		return "The rest of the answer counts, and your book keeps its file."
 	case g.Code == origin.SaysTooFew:
 		return "Ask the supplier for an answer that names every country of the lot."
-	case g.Code == origin.NotPassedOn:
-		return "Enter the answer again then, and tell the buyers meanwhile."
 	case g.Code == origin.LotDiffers:
 		return "Ask the supplier for an answer that names every origin of the lot."
 	case g.Code == origin.Resold:

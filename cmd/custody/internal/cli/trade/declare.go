@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -106,7 +105,7 @@ Your key signs the proof, and the associations confirm that the key is yours.`,
 			a.Omit(d.Omitted)
 			return a.Print(declared{
 				Folder: folder, Files: declaration.Files, Overview: d.Overview, Statements: d.Statements, StandIns: d.StandIns,
-				Objections: d.Objections, Omitted: d.Omitted, Concerns: d.AllConcerns, SignerWarnings: warnings,
+				Omitted: d.Omitted, Concerns: d.AllConcerns, SignerWarnings: warnings,
 				Advice: d.Advice, Screening: d.Screening, Lines: d.Lines, screeningText: d.ScreeningText(),
 			})
 		},
@@ -161,7 +160,6 @@ type declared struct {
 	declaration.Overview
 	Statements []*declaration.Statement `json:"statements"`
 	StandIns   map[string]string        `json:"stand_ins"`
-	Objections []origin.Objection       `json:"supplier_objections"`
 	Omitted    records.Omissions        `json:"omitted,omitempty"`
 	Concerns   telling.ItemConcerns     `json:"concerns"` // with the private ones
 	// SignerWarnings are in no file, unlike the warnings of the Overview.

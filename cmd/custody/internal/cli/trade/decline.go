@@ -4,21 +4,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Decline is 'custody decline'.
 func Decline(a *cli.App) *cobra.Command {
 	reason := custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED
-	action := cli.Action{
-		Prefer:   []stock.State{stock.Waiting},
-		Scripted: func(*outbox.Result) string { return "Item %s is declined (" + words.Of(reason) + ")." },
-	}
+	action := cli.Action{Prefer: []stock.State{stock.Waiting}}
 	cmd := &cobra.Command{
 		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",

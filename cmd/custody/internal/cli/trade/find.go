@@ -46,10 +46,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	list, err := newItemList(a, s, found, bySearch, s.Party)
-	if err != nil {
-		return err
-	}
+	list := newItemList(a, s, found, bySearch, s.Party)
 	r := &searchResult{itemList: list, Parties: s.AddressBook.FindContacts(text)}
 	if len(found.Items)+len(r.Parties) == 0 {
 		if r.Claims, err = s.Claims(ctx, text); err != nil {

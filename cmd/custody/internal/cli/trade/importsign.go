@@ -52,9 +52,6 @@ func (i *listImport) register(ctx context.Context) error {
 	if err := s.Intake.PlanImport(ctx, i.Import, options); err != nil {
 		return err
 	}
-	if i.BookOnly {
-		i.say("The node does not show your stock, so the list is compared with your private book alone.")
-	}
 	i.showPreview()
 	if err := i.decide(ctx, s); err != nil {
 		return err

@@ -112,13 +112,7 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	case export:
 		return exportList(a, s, of, found.Items, f.xlsx, file)
 	}
-	list, err := newItemList(a, s, found, by, of)
-	if err != nil {
-		return err
-	}
-	if len(queries) > 1 {
-		list.title = "held or owned by"
-	}
+	list := newItemList(a, s, found, by, of)
 	if f.query.After != nil && found.More {
 		list.Next = found.Items[len(found.Items)-1].ID.String()
 	}
@@ -183,7 +177,3 @@ const (
 	byStock      = "stock"
 	bySearch     = "search"
 )
-
-var listTitles = map[string]string{
-	byHolder: "held by", byOwner: "owned by", byRegistrant: "registered by", byOffered: "offered to", byHad: "that have left",
-}

@@ -71,32 +71,19 @@ func newListedItem(l *stock.Item, names map[ledger.PartyID]string) listedItem {
 type itemList struct {
 	By     string       `json:"by"`
 	Party  string       `json:"party"`
-	Items  []listedItem `json:"items"` // empty for JSON, which print streams
+	Items  []listedItem `json:"items"` // always empty, since print streams the items
 	Totals stock.Totals `json:"totals"`
 	Next   string       `json:"next_cursor,omitempty"`
 
-	shop     *shop.Service
-	lines    []*stock.Item
-	title    string
-	ids      bool
-	scripted bool // in the layout that scripts know
+	shop  *shop.Service
+	lines []*stock.Item
+	ids   bool
 }
 
-func newItemList(a *cli.App, s *shop.Service, found *stock.List, by string, of ledger.PartyID) (*itemList, error) {
-	l := &itemList{
-		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items, ids: a.IDs || of != s.Party,
+func newItemList(a *cli.App, s *shop.Service, found *stock.List, by string, of ledger.PartyID) *itemList {
+	return &itemList{
+		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items, ids: a.ShowsIDs() || of != s.Party,
 	}
-	l.title = listTitles[by]
-	if l.scripted = a.ShowsIDs() && l.title != "" && a.Output != "json"; l.scripted {
-		if err := s.Describe(l.lines...); err != nil {
-			return nil, err
-		}
-		names := s.Contacts()
-		for _, line := range l.lines {
-			l.Items = append(l.Items, newListedItem(line, names))
-		}
-	}
-	return l, nil
 }
 
 // print prints r, which is l or embeds it.
@@ -120,10 +107,6 @@ func (l *itemList) print(a *cli.App, r cli.Result) error {
 }
 
 func (l *itemList) Text(w io.Writer) {
-	if l.scripted {
-		l.scriptText(w)
-		return
-	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	if len(l.lines) > 0 {
 		fmt.Fprintln(table, "NUMBER\tGOODS\tREPORT\tPRICE\tSTATE")
@@ -172,27 +155,4 @@ func totalsText(t stock.Totals, shown int) string {
 		text += fmt.Sprintf("; the first %d are shown", shown)
 	}
 	return text
-}
-
-func (l *itemList) scriptText(w io.Writer) {
-	for i, r := range l.Items {
-		news := words.Join("; ", l.lines[i].LostSale.Warning(), l.lines[i].Disclosed())
-		goods := words.Join("; ", r.Goods.Exact(), news)
-		switch l.By {
-		case byOffered:
-			fmt.Fprintf(w, "%s  %s\n", r.Item, goods)
-			for _, offer := range r.OffersTo(l.Party) {
-				fmt.Fprintf(w, "  %s\n", offer)
-			}
-		case byHad:
-			fmt.Fprintf(w, "%s  %s\n  as you last saw it, at entry %d: held by %s, owned by %s\n", r.Item, goods, r.LastIndex, r.Holder, r.Owner)
-		default:
-			standing := news
-			if l.Party == l.shop.Party.String() && r.Standing != "in stock" {
-				standing = r.Standing
-			}
-			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", r.Goods.Exact()+r.StateText(), r.Stock, r.Name, r.Report, r.Price, standing)))
-		}
-	}
-	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), l.title, l.Party)
 }

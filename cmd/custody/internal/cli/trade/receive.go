@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -68,7 +67,6 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 		return err
 	}
 	flags.Prefer = []stock.State{stock.Waiting}
-	flags.Scripted = func(*outbox.Result) string { return "Item %s is received." }
 	var last *planning.Plan
 	err = flags.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		if flags.disclosure != "" {

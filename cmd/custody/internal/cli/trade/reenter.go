@@ -5,7 +5,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -15,7 +14,7 @@ import (
 
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
-	action := cli.Action{Scripted: func(*outbox.Result) string { return "Item %s is back with you." }}
+	var action cli.Action
 	flags := TakeBackFlags{TakingIn: retail.TakingIn{Exactly: true}}
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",

@@ -21,7 +21,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Register is 'custody register' and 'custody item register'.
+// Register is 'custody register'.
 func Register(a *cli.App) *cobra.Command {
 	flags := &registerFlags{}
 	cmd := &cobra.Command{
@@ -149,7 +149,6 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 	if err != nil {
 		return err
 	}
-	flags.action.Scripted = func(*outbox.Result) string { return "Item %s is registered: " + format.Goods(r.Goods) + "." }
 	flags.action.Recorded = func(done *outbox.Result, w *cli.Written) {
 		if len(r.Goods.OutsideIds) == 0 {
 			return

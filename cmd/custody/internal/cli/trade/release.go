@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -22,12 +21,6 @@ var releasePurposes = map[string]book.Purpose{"sold": book.ForSale, "memo": book
 func Release(a *cli.App) *cobra.Command {
 	var reason custodyv1.OutsideReason
 	var flags saleFlags
-	flags.Scripted = func(*outbox.Result) string {
-		if flags.Purpose == book.ForReturn || flags.Purpose == book.ForScrap {
-			return "Item %s went to a business outside the ledger (" + string(flags.Purpose) + "), in " + flags.Country + "."
-		}
-		return "Item %s is released (" + words.Of(reason) + ") to somebody outside the ledger, in " + flags.Country + "."
-	}
 	cmd := &cobra.Command{
 		Use:   "release ITEM --to NAME --country FR --reason sold",
 		Short: "Say that an item went to a business that is not on the ledger; for a customer, see sell",

@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -15,8 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -107,9 +104,6 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	flags.TakesPart = terms.SplitOff && terms.Part != nil
 	if err := flags.read(a, &terms); err != nil {
 		return err
-	}
-	flags.Scripted = func(sent *outbox.Result) string {
-		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
 	return flags.Run(ctx, a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) && flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {

@@ -4,17 +4,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Void is 'custody void' and 'custody item void'.
+// Void is 'custody void'.
 func Void(a *cli.App) *cobra.Command {
 	reason := custodyv1.VoidReason_VOID_REASON_MISTAKE
-	action := cli.Action{Scripted: func(*outbox.Result) string { return "The registration of item %s is taken back." }}
+	var action cli.Action
 	var strict bool
 	cmd := &cobra.Command{
 		Use:   "void ITEM",

@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -12,11 +11,7 @@ import (
 
 // Withdraw is 'custody withdraw'.
 func Withdraw(a *cli.App) *cobra.Command {
-	action := cli.Action{
-		Prefer:   []stock.State{stock.Sent},
-		InLot:    true,
-		Scripted: func(*outbox.Result) string { return "Item %s is withdrawn; it stays with you." },
-	}
+	action := cli.Action{Prefer: []stock.State{stock.Sent}, InLot: true}
 	cmd := &cobra.Command{
 		Use:   "withdraw ITEM...",
 		Short: "Take back an item that you sent and that is not received yet",

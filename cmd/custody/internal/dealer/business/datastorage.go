@@ -32,9 +32,6 @@ func (s Storage) HasPending() bool {
 // Version differs after any change to the book.
 func (s Storage) Version() (string, error) { return s.book.Version() }
 
-// Serial differs after a change to the goods.
-func (s Storage) Serial() (uint64, error) { return s.book.Serial() }
-
 // DismissMissing ends the warning about unreadable parts of the backup.
 func (s Storage) DismissMissing() error { return backup.DismissMissing(s.book) }
 

@@ -135,7 +135,7 @@ func warningTravels(c summary.Concern, sentNames []string) string {
 		onPapers = " Your invoice and other papers print the producer or refiner that the answer names."
 	}
 	return " This warning goes to the receiver, " + telling.List(names, "and") + "." + onPapers +
-		" A receiver with an earlier release, or without mail, sees only the record."
+		" A receiver without mail sees only the record."
 }
 
 // receiverAdvice says what the receiver of an offer learns of a concern that only the book has. It returns sentences
@@ -143,7 +143,7 @@ func warningTravels(c summary.Concern, sentNames []string) string {
 func receiverAdvice(c summary.Concern, sentNames []string) string {
 	switch {
 	case c.Corrects() && unrecorded.IsFigure(c.Changes[0]):
-		return " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
+		return " It goes along with the invoice. A receiver without mail sees only the record."
 	case c.Code == summary.SupplierListed:
 		return " " + format.NextStep(c) + warningTravels(c, sentNames)
 	case c.Corrects(), c.IsContraryAnswer():

@@ -8,16 +8,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
 // lateNewsSetting holds a ledger's id and a LateNewsMark.
 const lateNewsSetting book.Setting = "late news"
-
-// NoLateNews is the code of the warning that the nodes sign only summaries of version 1.
-const NoLateNews fault.Code = "no-late-news"
 
 // LateNewsMark says how far the book has followed late news: what earlier owners report about goods after a sale.
 type LateNewsMark struct {
@@ -54,27 +50,6 @@ func (s *Reader) KeepSummaryVersion() {
 		}
 		return nil
 	})
-}
-
-// LateNewsWarnings returns a warning if the nodes sign only summaries without late news.
-func (s *Reader) LateNewsWarnings() []business.Warning {
-	if LateNewsOf(s.Book).Version != signed.Version {
-		return nil
-	}
-	message := "Origins and warnings that earlier owners learn after a sale do not reach your goods yet: " +
-		"too many associations run an older release. Ask yours when it will upgrade."
-	return []business.Warning{{Code: NoLateNews, Message: message}}
-}
-
-// HasSeenLateNews reports whether the nodes are known to pass on late news. It asks no node.
-func (s *Reader) HasSeenLateNews() bool { return LateNewsOf(s.Book).Version >= signed.Version2 }
-
-// PassesLateNews reports whether the nodes sign summaries with late news. To find out, it may fetch item's summary.
-func (s *Reader) PassesLateNews(ctx context.Context, item ledger.ItemID) bool {
-	if s.Client.SummaryVersion() < signed.Version2 {
-		_, _ = proof.SignedSummaries(ctx, s.Client, item) // without an answer, nothing is promised
-	}
-	return s.Client.SummaryVersion() >= signed.Version2
 }
 
 // Silenced is the code of the warning that the business's documents on a lot no longer reach its buyers.

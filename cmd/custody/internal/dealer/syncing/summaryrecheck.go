@@ -15,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
-// Some changes to a summary are not announced: nodes of earlier releases report no late news, and no node reports it
-// for goods that are only offered. Each sync therefore compares a few cached summaries with freshly signed summaries.
+// Some changes to a summary are not announced: no node reports late news for goods that are only offered.
+// Each sync therefore compares a few cached summaries with freshly signed summaries.
 const (
 	rechecksPerSync = 200
 	// A process may recheck recheckBurst summaries at once, and after that one summary per recheckPause.

@@ -153,13 +153,10 @@ func (u *update) findStale(ctx context.Context, from uint64) (listedAll bool, _ 
 }
 
 // findChanges adds the items that entries from an index on have changed to u.stale. It reports false on a first sync,
-// if listing all items is quicker, or if the node is too old to list changes.
+// or if listing all items is quicker.
 func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, err error) {
 	for next := from; next > 0 && len(u.stale) <= changedMax; {
 		changes, err := u.Client.ListChanged(ctx, u.Book.Party, next)
-		if wire.RefusedFor(err, contract.ReasonMethodClosed) {
-			break
-		}
 		if err != nil {
 			return false, err
 		}
@@ -220,9 +217,6 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 	}
 	for _, query := range queries {
 		for view, err := range u.Client.ListItems(ctx, query, client.Linearizable) {
-			if wire.RefusedFor(err, ledger.UnknownField) { // a node of an earlier version lacks this list
-				break
-			}
 			if err != nil {
 				return err
 			}

@@ -184,7 +184,7 @@ func concernsOfChange(c proposal.Change, goods *records.Summary) (concerns summa
 			continue
 		default:
 			// An answer disputes the origin of the parts that its Material names. This answer is not about an origin,
-			// so it names a value instead, which earlier releases also print as it is.
+			// so it names a value instead.
 			answer.Material = c.Subject(name) + " (" + saidOf(c, name) + ")"
 			concerns = append(concerns, answer)
 			continue

@@ -19,7 +19,7 @@ import (
 const LetterFormat = "custody-proposal/v1\n"
 
 // ReplyFile is the file of a reply that has its proposals: a JSON object with a list of Change for each declared item,
-// by its id. Earlier releases ignore the file.
+// by its id.
 const ReplyFile = "proposals.json"
 
 // Limits of what is received.

@@ -180,7 +180,7 @@ func (a *Account) Demand() (Demand, error) {
 	return a.demandOf(ledger.GenesisID(genesis))
 }
 
-// The quorum has a file of its own, so that release 0.7.0 still reads the keys, and demands them all. That file repeats
+// The quorum is stored in a file of its own, beside the keys. That file repeats
 // the keys, and counts only while they are the same. Whatever is wrong with it makes the demand stricter.
 const quorumSuffix = ".quorum"
 

@@ -132,8 +132,6 @@ const (
 	CorrectionsRecorded NoteKind[ledger.ItemID, uint64] = "corrections recorded"
 	// fixed has the item's encoded goods before each fix.
 	fixed NoteKind[ledger.ItemID, [][]byte] = "fixed"
-	// BeforeAdoption is a fingerprint of goods that only earlier releases write and read.
-	BeforeAdoption NoteKind[ledger.ItemID, string] = "before adoption"
 	// ReceivedProposal is a correction that a supplier has proposed.
 	ReceivedProposal FeatureNote[ProposalID] = "proposal received" // unrecorded.Received
 	// DeclinedProposal is the serial of the proposal that the business has declined.
@@ -175,7 +173,7 @@ const (
 	creditFor NoteKind[ledger.EventID, storedReversal] = "credit for"
 	// WaitingSale is a sale of memo goods that waits for the title, under a random id.
 	WaitingSale FeatureNote[ledger.EventID] = "waiting sale" // retail.WaitingSale
-	// QueuedSale is a sale that waits for a node, kept apart because older releases would take a part for the whole lot.
+	// QueuedSale is a sale that waits for a node. Unlike a WaitingSale, it may be of a part of a lot.
 	QueuedSale FeatureNote[ledger.EventID] = "queued sale" // retail.WaitingSale
 	// saleCanceled marks a waiting sale as canceled, in case another computer has recorded it.
 	saleCanceled NoteKind[ledger.EventID, bool] = "sale canceled"

@@ -78,7 +78,7 @@ func (t *Tx) blankEditedCustomers() {
 // VoidNotes returns the notes that take a trade and its payments out of all lists and sums. The rows stay.
 func (r Trade) VoidNotes() []Note {
 	notes := []Note{tradeVoided.Note(r.Event, true)}
-	for _, p := range r.Payments { // for releases that do not know the first note
+	for _, p := range r.Payments { // They stay removed if a voided purchase is entered again.
 		notes = append(notes, p.RemovalNote())
 	}
 	return notes

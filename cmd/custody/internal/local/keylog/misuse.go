@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
@@ -115,7 +114,7 @@ func (l Log) readMisuse(ctx context.Context, node *client.Client, c Change, size
 	m := Misuse{Found: time.Now(), Incomplete: true}
 	addition, _ := l.read(c.Key, added)
 	for entry, err := range node.WatchMine(watching, min(addition.Size, size-1)) {
-		if watching.Err() != nil || errors.Is(err, &client.Refused{Reason: ledger.UnknownField}) || len(m.Acts) > actsMax {
+		if watching.Err() != nil || len(m.Acts) > actsMax {
 			break
 		}
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -44,9 +43,6 @@ func (l Log) vet(ctx context.Context, node *client.Client, own *custodyv1.PartyV
 			continue
 		}
 		addition, err := ownEntry(ctx, node, view.AddedIndex)
-		if errors.Is(err, &client.Refused{Reason: ledger.UnknownField}) { // a node of release 652f64c
-			return nil
-		}
 		if err != nil {
 			return fmt.Errorf("check who let in the computer with key %.8s: %w", ledger.KeyIDText(key), err)
 		}

@@ -170,7 +170,7 @@ func (s *Suppliers) oncePerPurchase(gaps []*Material) []*Material {
 		if m.member != (ledger.PartyID{}) && m.isSplitOffPurchase() {
 			hasListedRest[records.PartPlace{Item: m.purchased, Line: m.stableLine}] = true
 		}
-		whole[m.id()] = (m.ForCustomer || m.Gone) && m.member == ledger.PartyID{} && s.core.Records.HasSeenLateNews()
+		whole[m.id()] = (m.ForCustomer || m.Gone) && m.member == ledger.PartyID{}
 	}
 	return slices.DeleteFunc(slices.Clone(gaps), func(m *Material) bool {
 		if m.ForCustomer && hasListedRest[m.id()] {

@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/hex"
-	"errors"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -48,10 +46,6 @@ func (s *Documents) Copies(ctx context.Context) ([]FiledCopy, error) {
 		return nil, err
 	}
 	copies, err := s.core.Client.Copies(ctx)
-	if errors.Is(err, &client.Refused{Reason: client.ReasonMethodClosed}) {
-		return nil, fault.New(NoSuchFiling, "",
-			"your association's node cannot list copies yet; answer each from its owner's proof file: %w", err)
-	}
 	list := []FiledCopy{}
 	for _, c := range copies {
 		d := c.Document

@@ -76,12 +76,11 @@ type Material struct {
 	shares              []declaration.Share
 	part                *summary.Part // nil until loadParts
 
-	reach         *lineage.Reach // of a filing on its item; nil if that is only the item
-	lot           *lineage.Reach // of the lot that it was split off, if the business registered that
-	lacksLateNews bool           // it is gone, and the nodes pass on no late news
-	refused       string         // see refusedNote
-	resale        *resale        // nil unless it came from a member, and some of that purchase is sold
-	resoldLot     *Material      // the partly sold purchase from a member that it was split off, or nil
+	reach     *lineage.Reach // of a filing on its item; nil if that is only the item
+	lot       *lineage.Reach // of the lot that it was split off, if the business registered that
+	refused   string         // see refusedNote
+	resale    *resale        // nil unless it came from a member, and some of that purchase is sold
+	resoldLot *Material      // the partly sold purchase from a member that it was split off, or nil
 }
 
 // id identifies the material in notes and requests, also after an earlier line is removed.

@@ -1,7 +1,6 @@
 package origin
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -41,40 +40,6 @@ func ReportedOrigins(item ledger.ItemID, found *stock.Summary) (all []ReportedOr
 		all = append(all, ReportedOrigin{place.Item, place.Line, materialName(part.Matter), said.Of(materialName(part.Matter))})
 	}
 	return all
-}
-
-// Objection is an answer of a supplier that is at odds with the record, and that only the book has.
-type Objection struct {
-	Code    string   `json:"code"` // SaysGrown or SaysContrary
-	Message string   `json:"message"`
-	Items   []string `json:"items"` // by their labels
-}
-
-// Objections returns those to some items, by material and kind.
-func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
-	all := []Objection{}
-	said, err := book.SupplierSaid.All(s.book)
-	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), book.IsObjection) { // the usual case needs no look at the goods
-		return all, err
-	}
-	answers, err := s.core.Unrecorded.ContraryAnswers()
-	if err != nil {
-		return nil, err
-	}
-	materials, err := s.materialsOf(slices.DeleteFunc(slices.Clone(ids), func(id ledger.ItemID) bool { return answers[id] == nil })...)
-	var groups answerGroups
-	for _, m := range materials {
-		switch m.Said {
-		case book.SaidGrown:
-			groups.add(m, SaysGrown, "A supplier said that the "+m.Name+" is laboratory-grown, and your record does not.")
-		case book.SaidContrary:
-			groups.add(m, SaysContrary, "A supplier's answer on the origin of the "+m.Name+" contradicts your record or an earlier answer.")
-		}
-	}
-	for _, g := range groups.list {
-		all = append(all, Objection{string(g.Code), g.Text, g.labels()})
-	}
-	return all, err
 }
 
 // LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,

@@ -32,9 +32,8 @@ import (
 
 // Codes of an answer that does not reach sold goods.
 const (
-	NotPassedOn fault.Code = "not-passed-on" // the nodes run an older release
-	LotDiffers  fault.Code = "lot-differs"   // other parts of the lot have another origin
-	Refused     fault.Code = "refused"       // by the ledger
+	LotDiffers fault.Code = "lot-differs" // other parts of the lot have another origin
+	Refused    fault.Code = "refused"     // by the ledger
 )
 
 const refusedText = "the ledger refuses it, as when a later owner has changed the piece"
@@ -64,12 +63,11 @@ func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, suppl
 	if err != nil {
 		return nil, "", err
 	}
-	lateNews := s.core.Records.HasSeenLateNews()
 	for _, m := range materials {
 		if m.Part == (ledger.ItemID{}) {
 			m.reach = reach[m.Item]
 		}
-		if len(m.splits) > 0 && lateNews {
+		if len(m.splits) > 0 {
 			m.lot = reach[m.splits[len(m.splits)-1].From]
 		}
 	}
@@ -143,7 +141,6 @@ func (s *Suppliers) loadGoneParts(ctx context.Context, materials []*Material) er
 			}
 			m.part = &found.Summary.Parts[at]
 			m.current = found.Signed != nil
-			m.lacksLateNews = m.current && !found.Summary.LateNews
 			m.refused = refused[m.id().String()]
 			isOthers := func(o summary.Origin) bool { return o.Recorded != nil && !o.Late && !answered[m.place()] }
 			m.gap = !m.needsNewRules && (LacksOrigin(*m.part) || slices.ContainsFunc(m.part.Origins, isOthers))
@@ -155,8 +152,6 @@ func (s *Suppliers) loadGoneParts(ctx context.Context, materials []*Material) er
 // obstacleToGone says why an origin cannot be filed for goods that are gone. The code is empty if it can.
 func (a *Answer) obstacleToGone(st *Statement, m *Material) (fault.Code, string) {
 	switch {
-	case m.lacksLateNews:
-		return NotPassedOn, "it reaches goods that were sold or worked on only after the associations have upgraded their nodes"
 	case m.refused == st.Origin:
 		return Refused, refusedText
 	case a.divided[m.id()]:
@@ -316,7 +311,7 @@ func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *c
 	if err != nil {
 		return false, err
 	}
-	if told.Items == 0 || !s.core.Records.PassesLateNews(ctx, told.Registered) {
+	if told.Items == 0 {
 		return false, nil
 	}
 	if warning, silenced := s.core.Records.SilencedOn(ctx, told.Registered); silenced {

@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -65,8 +64,6 @@ type Declared struct {
 	Private declaration.Causes
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
-	// Objections has the unrecorded answers among Private in an older form.
-	Objections []origin.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
 	Omitted records.Omissions
 	Advice  []Advice
@@ -231,9 +228,6 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err := s.core.CheckNotCarried(ids...); fault.CodeOf(err) == business.CarriedOver {
 		own.Moved = true
 	} else if err != nil {
-		return nil, err
-	}
-	if d.Objections, err = s.supplier.Objections(ids); err != nil {
 		return nil, err
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {

@@ -31,7 +31,7 @@ func (s *Service) declareLate(ctx context.Context, b *planning.Batch, x *subject
 		return err
 	}
 	isRecorder := len(rows) > 0 && rows[0].View.GetRegistration() != nil && s.core.IsMe(rows[0].View.RegisteredBy)
-	if !isRecorder || registered != x.item && !isOfLot || !s.core.Records.PassesLateNews(ctx, registered) {
+	if !isRecorder || registered != x.item && !isOfLot {
 		return nil
 	}
 	standing, err := s.standingFilings()

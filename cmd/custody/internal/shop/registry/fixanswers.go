@@ -131,7 +131,7 @@ func (s *Service) whoIsTold(ctx context.Context, x *itemFix) error {
 		return nil
 	}
 	told, err := s.core.Lineage.WhoIsTold(x.Item)
-	if told.Items > 0 && s.core.Records.PassesLateNews(ctx, told.Registered) {
+	if told.Items > 0 {
 		x.warn(OwnersTold, "the new origin also counts in the screening of "+told.String()+", and stays on their papers even if you correct it again")
 	}
 	return err

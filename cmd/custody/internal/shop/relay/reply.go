@@ -248,9 +248,6 @@ func filledRows(lines []*line, declared map[ledger.ItemID]*declaration.Item) (ro
 		}
 		if verdict.ByFacts() {
 			row.Remarks = words.Join(" ", row.Remarks, "Without our number, this holds for our goods of this material and quantity.")
-			if len(l.sales) == 1 { // an earlier release would otherwise file all lines of the invoice
-				row.SoldAs = l.sales[0].number
-			}
 		}
 		row.Reference, row.Invoice, row.Date, row.SupplierStock, row.Stock = l.Reference, l.Invoice, l.Date, l.Ours, l.Theirs
 		row.Goods, row.Material, row.Quantity = l.Goods, l.Material, l.Quantity

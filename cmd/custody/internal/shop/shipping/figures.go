@@ -21,7 +21,7 @@ import (
 // lineGoods is what the sender says of a line's goods. A revision may replace it.
 type lineGoods struct {
 	Name string `json:"name,omitzero"`
-	// Figures are the karats and weights that the sender's book corrects. Name then says so, for earlier releases,
+	// Figures are the karats and weights that the sender's book corrects. Name then says so, as in all stored mail,
 	// and PlainName does not.
 	Figures   []book.Figure `json:"figures,omitzero"`
 	PlainName string        `json:"plain_name,omitzero"`

@@ -50,9 +50,9 @@ type manifest struct {
 	Number   string         `json:"number,omitzero"`
 	Sender   book.Business  `json:"sender,omitzero"`
 	Lines    []manifestLine `json:"lines"`
-	// FootText is the sender's standing text for invoices and memos. Earlier releases ignore it.
+	// FootText is the sender's standing text for invoices and memos.
 	FootText string `json:"foot_text,omitzero"`
-	// ReadsRequests announces that the sender takes requests for origins by mail. Earlier releases refuse those.
+	// ReadsRequests is always sent, because release 0.8.0 mails requests for origins only to a member that has sent it.
 	ReadsRequests bool `json:"reads_requests,omitzero"`
 	// Digest, in the receiver's book, is the hash of the letter that it came in.
 	Digest string `json:"digest,omitzero"`
@@ -64,7 +64,7 @@ type manifestLine struct {
 	Openings []manifestOpening `json:"openings,omitzero"` // of all commitments of the offer
 	Stock    string            `json:"stock,omitzero"`
 	lineGoods
-	// Warnings are those of the sender's book. Earlier releases ignore them.
+	// Warnings are those of the sender's book.
 	Warnings []unrecorded.OfferWarning `json:"warnings,omitempty"`
 	// Rate is for the eye. The receiver computes Total from the opened price.
 	Rate  money.Price `json:"rate,omitzero"`
@@ -79,7 +79,7 @@ type manifestLine struct {
 	Position int `json:"position,omitzero"`
 	// First is the line's first offer, if the ledger lost that and the line was recorded again.
 	First ledger.EventID `json:"first,omitzero"`
-	// Reverses is set in a return for credit. Earlier releases ignore it, and see a sale.
+	// Reverses is set in a return for credit.
 	Reverses book.Reversal `json:"reverses,omitzero"`
 }
 
@@ -239,7 +239,6 @@ func (m *manifest) verified(offers []*book.Offer, rows map[ledger.ItemID]*book.R
 		Telephone: shortText(m.Sender.Telephone, numberBytesMax),
 	}}
 	v.FootText = words.Paragraphs(words.CutText(m.FootText))
-	v.ReadsRequests = m.ReadsRequests
 	listed := m.byOffer()
 	for i, o := range offers {
 		line, ok := listed[o.Event.ID]
@@ -290,7 +289,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		total == v.Total {
 		v.Rate = rate
 	}
-	if v.Total.IsZero() { // free text, as released scripts may send it
+	if v.Total.IsZero() { // The price is free text.
 		v.Total = money.Stored(shortText(opened[fieldPrice], numberBytesMax))
 	}
 	for _, f := range l.Files {

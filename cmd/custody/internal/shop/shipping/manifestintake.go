@@ -136,9 +136,7 @@ func (s *Mail) takeManifest(from ledger.PartyID, m *manifest, digest string) (*m
 		if m.hasFigures() || hasAnyFrom(kept, from) {
 			t.SuggestNote(revision{Shipment: m.Shipment, Incoming: true}.note())
 		}
-		if m.ReadsRequests {
-			ReadsRequestsNote(from).Write(t, s.core.Now())
-		}
+		ReadsRequestsNote(from).Write(t, s.core.Now())
 		for _, l := range m.Lines {
 			if l.isCredit() {
 				l.Reverses.Note(l.Offer).Write(t, s.core.Now())

@@ -30,7 +30,7 @@ type revision struct {
 	Shipment string               `json:"shipment"`
 	Serial   int64                `json:"serial"`
 	Lines    map[string]lineGoods `json:"lines,omitempty"` // by offer
-	// Warnings are by offer too. They are apart from Lines, of which an earlier release would say that the record is right.
+	// Warnings are by offer too.
 	Warnings map[string][]unrecorded.OfferWarning `json:"warnings,omitempty"`
 	// Incoming and Received are set in the receiver's book.
 	Incoming bool      `json:"incoming,omitzero"`

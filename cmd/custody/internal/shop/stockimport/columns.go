@@ -93,7 +93,7 @@ func (i *Import) Change(changes dialog.Answers) error {
 	isChanged := func(key string) bool { _, ok := changes[key]; return ok }
 	i.Answers = i.List.Change(before, changes)
 	i.Remembered = slices.DeleteFunc(slices.Clone(remembered), func(key string) bool { return isChanged(key) || i.Answers[key] == "" })
-	hasOtherHeaders := isChanged(dialog.KeySheet) || isChanged(dialog.KeyEncoding)
+	hasOtherHeaders := isChanged(dialog.KeySheet)
 	if hasOtherHeaders {
 		i.Answers = i.Answers.WithoutMapping()
 	}
@@ -162,10 +162,9 @@ func (i *Import) AcquisitionQuestion() *dialog.Question {
 	return nil
 }
 
-// Records of the book, each named by a layout and a suffix. They are apart from the layout's own record, which older
-// releases read too.
+// Records of the book, each named by a layout and a suffix. The layout's own record has the other answers.
 const (
-	mappingSuffix = " mapping"  // the answers that those releases do not know
+	mappingSuffix = " mapping"  // the answers that need a mapping, or hold one
 	oneListSuffix = " one list" // the answers that hold for one file, with its hash under fileKey
 	fileKey       = "file"
 	// mappedLayouts has the headers of each layout with a mapping, one in each line.
@@ -249,7 +248,7 @@ func (i *Import) rememberAnswers() error {
 			ofOneList[key] = answer
 		case key == dialog.KeyAcquired: // a person is asked for each new file, and a script is not
 			general[key], ofOneList[key] = answer, answer
-		case dialog.IsKnownToOlderReleases(key, answer):
+		case !dialog.IsMappingKey(key):
 			general[key] = answer
 		default:
 			mapping[key] = answer

@@ -16,9 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // ImportOptions are optional for PlanImport and CommitImport.
@@ -84,17 +82,16 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (b
 
 func (s *Service) compareImport(ctx context.Context, i *Import, signer business.Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if err := s.core.Syncer.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+	if err := s.core.Syncer.LossCheck.CheckLedger(ctx); err != nil {
 		return err
 	}
 	if err := s.syncOpenOffers(ctx); err != nil {
 		return err
 	}
-	fresh, err := Refresh(ctx, s.core.Client, s.book, i.List)
+	err := s.book.Refresh(ctx, s.core.Client)
 	if err != nil {
 		return err
 	}
-	i.BookOnly = !fresh
 	if i.bookVersion, err = s.book.Version(); err != nil {
 		return err
 	}
@@ -136,10 +133,7 @@ func (s *Service) syncOpenOffers(ctx context.Context) error {
 	if err != nil || len(open) == 0 {
 		return err
 	}
-	if err := s.core.Sync(ctx); !wire.RefusedFor(err, client.ReasonReadsClosed) {
-		return err
-	}
-	return nil
+	return s.core.Sync(ctx)
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.

@@ -223,7 +223,7 @@ func (r GridRow) with(edit Edit) GridRow {
 		answer = dialog.Confirmed
 	}
 	entry := r.With(answer)
-	// The answer names the kind only where the materials alone give another, so that older releases can read most answers.
+	// The answer names the kind only where the materials alone give another.
 	if edit.Kind != "" && entry.Kind != edit.Kind && dialog.IsTyped(typed) {
 		entry = r.With(dialog.WithKind(edit.Kind, typed))
 	}

@@ -71,7 +71,6 @@ type Import struct {
 	Remembered []string // keys of the recalled answers
 	Dropped    []string // recalled answers that do not cover this list, as "key = value"
 	HasMemory  bool     // the book has answers that the request lacks
-	BookOnly   bool     // the node does not show the stock
 	// WasUndone says that the recalled answers are those of an import that was undone, perhaps because of them.
 	WasUndone bool
 	// Voided warns of rows with the stock number of goods that were voided despite a concern.

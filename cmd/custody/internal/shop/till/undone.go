@@ -2,7 +2,7 @@ package till
 
 import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 
-// undoneRecord replaces the note of an orderRecord when its file is undone. Earlier releases fail on an empty one.
+// undoneRecord replaces the note of an orderRecord when its file is undone.
 const undoneRecord = "{}"
 
 // nextRound returns the record with an id that no undone import has used, since a request id is answered only once.

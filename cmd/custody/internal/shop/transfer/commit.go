@@ -37,7 +37,6 @@ type update struct {
 	*match
 	plans []*planning.Plan
 	bytes int
-	alone bool // another update may be about the same piece
 	// retry plans the news for the item as a whole, after a later owner has changed its lines. refused is then noted.
 	retry   func(context.Context) error
 	refused book.Note
@@ -162,13 +161,9 @@ func (s *Service) replan(ctx context.Context, p *Purchase, secret []byte) error 
 func (p *Purchase) groups() (all [][]*update) {
 	total := groupBytes
 	for i, u := range p.updates {
-		size := u.bytes
-		if u.alone {
-			size = groupBytes
-		}
-		if total += size; total > groupBytes || (u.own == nil) != (p.updates[i-1].own == nil) {
+		if total += u.bytes; total > groupBytes || (u.own == nil) != (p.updates[i-1].own == nil) {
 			all = append(all, nil)
-			total = size
+			total = u.bytes
 		}
 		all[len(all)-1] = append(all[len(all)-1], u)
 	}

@@ -185,7 +185,7 @@ func (r *planner) toldPlace(p origin.Purchased, index *lineIndex) (matching.Plac
 	}
 	key := matching.InvoiceKey
 	isCorrectedSince := key(row.SupplierStock) != key(p.SupplierStock) || key(row.Invoice) != key(p.Invoice)
-	// An earlier release applies a match that was made for one delivery to every reorder.
+	// A saved reply of an earlier release may apply the match of one delivery to every reorder.
 	isOtherDelivery := p.Invoice != "" && key(row.SoldOn) != key(p.Invoice) && r.invoices[key(row.SoldOn)]
 	if isCorrectedSince || isOtherDelivery {
 		return matching.Place{}, false

@@ -70,13 +70,12 @@ func (n newest) noteWith(item ledger.ItemID, d *Declaration) book.Note {
 // newsPlanner has what the book knows of the matched goods.
 type newsPlanner struct {
 	*planner
-	reach    map[ledger.ItemID]*lineage.Reach
-	amended  map[ledger.ItemID]bool
-	numbers  book.LineNumbers
-	lateNews bool // the nodes pass it on
-	parts    map[*Line][]*declaredPart
-	said     map[*Line]string // see saidBy
-	sold     map[ledger.ItemID]bool
+	reach   map[ledger.ItemID]*lineage.Reach
+	amended map[ledger.ItemID]bool
+	numbers book.LineNumbers
+	parts   map[*Line][]*declaredPart
+	said    map[*Line]string // see saidBy
+	sold    map[ledger.ItemID]bool
 }
 
 // planNews plans to file what the declared lines add to matched goods, and to withdraw what they no longer say.
@@ -97,7 +96,6 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
-	n.lateNews = r.core.Records.PassesLateNews(ctx, items[0])
 	step := meter.Begin(ctx, "Comparing the declaration with your goods", len(matches))
 	defer step.End()
 	for _, m := range matches {
@@ -239,8 +237,7 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 		return err
 	}
 	for _, row := range targets {
-		inLot := row.ID == m.own.ID || n.lateNews
-		if err := n.planOn(ctx, u, row, inLot && !before.WholeOnly); err != nil {
+		if err := n.planOn(ctx, u, row, !before.WholeOnly); err != nil {
 			return err
 		}
 	}
@@ -249,7 +246,6 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 	}
 	m.mark(ToUpdate)
 	n.countSold(ctx, m)
-	u.alone = !n.lateNews
 	n.updates = append(n.updates, u)
 	return nil
 }
@@ -257,10 +253,6 @@ func (n *newsPlanner) plan(ctx context.Context, m *match) error {
 // countSold adds the sold goods that news on a match reaches, or says why it does not.
 func (n *newsPlanner) countSold(ctx context.Context, m *match) {
 	sold := n.reach[m.own.ID].Sold
-	if len(sold) > 0 && !n.lateNews {
-		m.lines[0].remark("You have sold some of these goods. They get this news only after the associations have upgraded their nodes, so tell the buyers.")
-		return
-	}
 	if len(sold) > 0 && n.filed[m.own.ID] != nil && !n.core.IsSelfKept() {
 		if w, silenced := n.core.Records.SilencedOn(ctx, m.own.ID); silenced {
 			m.lines[0].remark(w.Message)
@@ -272,23 +264,14 @@ func (n *newsPlanner) countSold(ctx context.Context, m *match) {
 	}
 }
 
-// targets returns the items to file on. An amended part of a lot begins anew. Without late news, so does each heir.
+// targets returns the items to file on. An amended part of a lot begins anew.
 func (n *newsPlanner) targets(u *update) ([]*book.Row, error) {
 	others := slices.DeleteFunc(slices.Clone(n.reach[u.own.ID].Lot), func(item ledger.ItemID) bool { return !n.amended[item] })
-	if !n.lateNews {
-		heirs, err := n.core.Lineage.HeirsOf([]ledger.ItemID{u.own.ID})
-		if others = heirs[u.own.ID]; err != nil {
-			return nil, err
-		}
-	}
 	if !slices.ContainsFunc(others, func(item ledger.ItemID) bool { return item != u.own.ID }) {
 		return []*book.Row{u.own}, nil
 	}
 	rows, err := n.book.Rows(book.WithID(others...))
-	rows = slices.DeleteFunc(rows, func(row *book.Row) bool {
-		isOwn := row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && n.core.Owns(row.View) && !slices.Contains(others, wire.ItemID(row.View.Within))
-		return row.ID == u.own.ID || !stands(row) || !n.lateNews && !isOwn
-	})
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.ID == u.own.ID || !stands(row) })
 	return append([]*book.Row{u.own}, rows...), err
 }
 

@@ -369,16 +369,6 @@ func (r *ItemReport) write(w io.Writer, details bool) {
 	}
 }
 
-// OffersTo says of each open offer to a party who made it, how, and until when.
-func (r *ItemReport) OffersTo(party string) (offers []string) {
-	for _, o := range r.Offers {
-		if o.To == party {
-			offers = append(offers, fmt.Sprintf("from %s (%s), %s", o.From, o.modeText, o.state()))
-		}
-	}
-	return offers
-}
-
 func (o offerReport) state() string {
 	var text string
 	switch {

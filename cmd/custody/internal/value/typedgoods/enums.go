@@ -3,14 +3,10 @@ package typedgoods
 import custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
 const (
-	metal = custodyv1.Material_MATERIAL_METAL
 	pearl = custodyv1.Material_MATERIAL_PEARL
 
-	single    = custodyv1.Form_FORM_SINGLE
-	parcel    = custodyv1.Form_FORM_COUNTED_PARCEL
-	bulk      = custodyv1.Form_FORM_BULK
-	component = custodyv1.Form_FORM_PART
-	finished  = custodyv1.Form_FORM_PIECE
+	single = custodyv1.Form_FORM_SINGLE
+	parcel = custodyv1.Form_FORM_COUNTED_PARCEL
 )
 
 const (
@@ -21,6 +17,5 @@ const (
 )
 
 const (
-	rough    = custodyv1.Stage_STAGE_ROUGH
 	polished = custodyv1.Stage_STAGE_POLISHED
 )

@@ -111,7 +111,7 @@ func (l *Line) ownMass() Mass {
 }
 
 // PlainName returns the declarant's name for the item, without the corrected figures and the answers that follow it
-// for earlier releases.
+// in signed declarations.
 func (item *Item) PlainName() string {
 	return item.plainName
 }

@@ -1,9 +1,10 @@
 // Package declaration makes and verifies declarations of origin.
 //
-//	signed summaries, bundle → Source.Extract → Batch ┐
-//	                                        Declarant ┴ New → Proof → Sign → document, workbook, JSON, archive
+//	signed summaries → Batch ┐
+//	               Declarant ┴ New → Proof → Sign → document, workbook, JSON, archive
 //
-// A declaration is a function of verified summaries, of bundles on an open ledger, and of the declarant's own word.
+// A declaration is a function of verified summaries, of the bundles that archives up to release 0.8.0 may have, and
+// of the declarant's own word.
 // The archive holds them all, so Verify computes the declaration again.
 // Its facts must agree; documents in other words must have
 // the hashes in the manifest. Package released renders archives without hashes. Origins, treatments, routes and

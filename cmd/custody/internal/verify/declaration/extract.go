@@ -47,11 +47,6 @@ type Source struct {
 	SummaryFile []byte
 }
 
-// Extract returns the lines of some subjects.
-func (s Source) Extract(ids []ledger.ItemID) (*Batch, error) {
-	return s.extract(ids, func(*provenance.Item, *summary.Summary) {})
-}
-
 // Visitor gets an item of a bundle, and its summary with the news of the signed one beside the bundle.
 type Visitor func(*provenance.Item, *summary.Summary)
 

@@ -19,8 +19,8 @@ import (
 // advisoriesTimeout bounds the wait for a quorum, which a bundle without statements does not need.
 const advisoriesTimeout = 15 * time.Second
 
-// FetchAdvisories returns the verified lists of a bundle's subjects. They are nil if no quorum signs them, as on
-// nodes of an earlier release; readers then say that the goods were not checked. A false answer is an error.
+// FetchAdvisories returns the verified lists of a bundle's subjects. They are nil if no quorum signs them;
+// readers then say that the goods were not checked. A false answer is an error.
 func FetchAdvisories(ctx context.Context, c *client.Client, proved *bundle.Report) (advisory.Lists, error) {
 	if len(proved.Items) == 0 {
 		return nil, nil

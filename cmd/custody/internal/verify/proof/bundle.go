@@ -117,7 +117,7 @@ func (w WithUpstream) widen(ctx context.Context, c *client.Client, ids []ledger.
 		return w, nil
 	}
 	file, proved, err := c.Bundle(ctx, ids[:fitting]...)
-	if refusesItem(err) { // too large, or an older node does not find the way from a large lot to the caller
+	if refusesItem(err) { // The wider bundle is too large.
 		return w, nil
 	}
 	return WithUpstream{file, proved, len(ids) - fitting}, err

@@ -41,7 +41,6 @@ type importPreview struct {
 	Acquisition *dialog.Question // is answered with the signature
 
 	ToRegister, Unchanged int
-	BookOnly              bool
 	Partial               bool
 	GoneCount, LeftCount  int
 	Changes               []stockimport.Change
@@ -112,7 +111,6 @@ func (p *importPreview) offer(r *readout.Remedy) {
 func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.ToRegister = i.Plan.ToRegister()
 	p.Unchanged = i.Plan.Unchanged
-	p.BookOnly = i.BookOnly
 	p.Gone = site.FirstOf(i.Plan.Gone, listedMax)
 	p.Left = site.FirstOf(i.Plan.Left, listedMax)
 	p.GoneCount, p.LeftCount = len(i.Plan.Gone), len(i.Plan.Left)

@@ -95,15 +95,6 @@ func IsColumnKey(key string) bool {
 	return prefix == meaningPrefix || prefix == unitPrefix || prefix == groupPrefix || prefix == HeaderPrefix
 }
 
-// IsKnownToOlderReleases reports whether releases without mappings accept an answer. They may share the shop's book,
-// and refuse a list for which the book remembers any other answer.
-func IsKnownToOlderReleases(key, answer string) bool {
-	isUsed := func(meaning string) bool {
-		return answer == meaning || strings.HasPrefix(key, meaning+":") || strings.HasPrefix(key, meaning+".")
-	}
-	return !IsMappingKey(key) && !slices.ContainsFunc([]string{"shipped", "quantity-unit", "stones-per-carat", "total-carat"}, isUsed)
-}
-
 // Outranks reports whether the answers say something that a part of a remembered Mapping would otherwise overrule.
 func (a Answers) Outranks(key, remembered string) bool {
 	switch prefix, subject := cutKey(key); {

@@ -24,7 +24,7 @@ import (
 // This file has the questions that keep a column of origins from being dropped. Each is asked once for the column.
 
 // answerAboutOrigin returns the answer to a question about a column of origins. If there is none, it returns "" and the
-// question. The key has the form of an answer about a cell, because older releases share the book and refuse other keys.
+// question. The key has the form of an answer about a cell, and books store it in that form.
 func (r originReader) answerAboutOrigin(c *table.Column, subject, text string, choices ...string) (string, *dialog.Question) {
 	key := "origin:" + subject + " under " + strings.ToLower(c.Name())
 	choices = append(choices, dialog.OriginPrivate)
@@ -234,7 +234,7 @@ func (r originReader) askWhichOrigin(rivals []*table.Column, nature custodyv1.Na
 		names = append(names, name)
 	}
 
-	// The key has the form of an answer about a cell, because older releases share the book and refuse other keys.
+	// The key has the form of an answer about a cell, and books store it in that form.
 	key := "origin:" + strings.ToLower(strings.Join(names, " or "))
 	answer := r.List.Answers[key]
 	if at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, answer) }); at >= 0 {
