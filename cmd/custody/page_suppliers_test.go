@@ -129,7 +129,7 @@ func TestCustomersRequestOnThePage(t *testing.T) {
 	if len(rows) != 2 || rows[0].State != inquiry.StateAnswered || rows[0].Source != "recycled" || rows[1].SoldAs != "R-2" {
 		t.Errorf("the reply has %+v", rows)
 	}
-	if d := transfer.ReadContents(book.File{Data: reply}).Enclosures[0].Declaration; !d.IsReply() || !d.Signed || len(d.Items) != 2 {
+	if d := transfer.ReadContents(book.File{Data: reply}, "").Enclosures[0].Declaration; !d.IsReply() || !d.Signed || len(d.Items) != 2 {
 		t.Errorf("the reply declares %d items", len(d.Items))
 	}
 	b.Open(d.Address)

@@ -33,7 +33,7 @@ var enrollAdvice = advice{
 		"Run the same 'custody recover' again; that is always safe.",
 
 	enroll.NotAssociation:     "; say --key FILE",
-	enroll.UnsureEncoding:     "; if that is right, say --encoding $encoding. Else save the list as \"CSV UTF-8\"",
+	enroll.UnsureEncoding:     "; if it is right, say --encoding $encoding",
 	enroll.NoNameColumn:       "; say --name-column \"HEADER\"",
 	enroll.UnknownRequest:     "; nor is there a file of that name; 'custody party requests' lists them",
 	enroll.InvitationUnused:   "Ask the dealer to run 'custody join' with it.",

@@ -29,11 +29,11 @@ var screeningAdvice = advice{
 
 // ScreenFlags choose the rules and lists of one screening.
 type ScreenFlags struct {
-	policy, listDay string
-	lists           []string
+	policy, listDay, encoding string
+	lists                     []string
 }
 
-// Add adds --rules, its older name --policy, --list and --list-date.
+// Add adds --rules, its other name --policy, and the flags of AddLists.
 func (f *ScreenFlags) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.policy, "rules", "", "`rules` to screen by: a built-in name or a file; default: those of 'custody sanctions rules'")
 	cmd.Flags().StringVar(&f.policy, "policy", "", "another name for --`rules`")
@@ -41,10 +41,11 @@ func (f *ScreenFlags) Add(cmd *cobra.Command) {
 	f.AddLists(cmd)
 }
 
-// AddLists adds --list and --list-date.
+// AddLists adds --list, --list-date and --encoding.
 func (f *ScreenFlags) AddLists(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.lists, "list", nil, "`file` or folder of a sanctions list, for this time only; may be repeated")
 	cmd.Flags().StringVar(&f.listDay, "list-date", "", "`day` on which the --list was published")
+	EncodingFlag(cmd, &f.encoding)
 }
 
 // Read reads the files that the flags name.
@@ -61,7 +62,7 @@ func (f *ScreenFlags) Read(a *App, cmd *cobra.Command) (o screening.ScreenOption
 			return o, err
 		}
 	}
-	if o.Lists, err = a.ReadLists(f.lists, sanctions.Source{Day: f.listDay}); err != nil {
+	if o.Lists, err = a.ReadLists(f.lists, sanctions.Source{Day: f.listDay, Encoding: f.encoding}); err != nil {
 		return o, err
 	}
 	for _, l := range o.Lists {

@@ -72,9 +72,8 @@ func ReadMemberList(content []byte, options MemberListOptions) (*MemberList, err
 	switch {
 	case header.Filled() == 0:
 		return nil, errors.New("the list is empty, or a quotation mark in its header is not closed")
-	case s.Unsure != "":
-		return nil, fault.New(UnsureEncoding, "", "the list is not in UTF-8. As %s it reads %q", s.Format.Encoding, s.Unsure).
-			With("encoding", s.Format.Encoding)
+	case s.EncodingNote != "" && options.Encoding == "": // Nobody sees the legal names before the invitations are made.
+		return nil, fault.New(UnsureEncoding, "", "the list is not in Unicode, and was %s", s.EncodingNote).With("encoding", s.Format.Encoding)
 	case name < 0:
 		return nil, noHeader(header.Cells, options.NameColumn)
 	case place < 0 && options.CountryColumn != "":

@@ -64,7 +64,7 @@ func TestMemberListRefused(t *testing.T) {
 		"PK\x03\x04":               "damaged workbook",
 		"name,country\n":           "nobody in the list",
 		"id,mail\n1,a@example.org": "The list has id, mail",
-		"name\nSoci\xe9t\xe9\n":    `the list is not in UTF-8. As windows-1252 it reads "Société"`,
+		"name\nSoci\xe9t\xe9\n":    `read as windows-1252; if "Société" is wrong`,
 		"name,country\n,BE\nA,Atlantis\nB,BE\nC,Utopia\n": "line 2: the name is missing in \"BE\"\nline 3 (A): \"Atlantis\" is not a country that this program knows; write its English name or its two letters\nline 5 (C): \"Utopia\"",
 		"name\nA\n```\n":               "line 3: the name is missing",
 		"name,country\nA,BE\n\"B,BE\n": "quotation mark",

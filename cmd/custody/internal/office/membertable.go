@@ -57,11 +57,11 @@ func activityCells(m Member) []string {
 }
 
 // ReadMembers reads the column Party of a table, and the column Name if there is one. It sets no other field.
-func ReadMembers(content []byte) ([]Member, error) {
+func ReadMembers(content []byte, encoding string) ([]Member, error) {
 	isParty := func(cell string) bool { return strings.EqualFold(words.OneLine(cell), "party") }
 	isName := func(cell string) bool { return strings.EqualFold(words.OneLine(cell), "name") }
 	isHeader := func(cell string) bool { return isParty(cell) || isName(cell) }
-	sheets, err := sheet.Read(content, sheet.Format{}, isHeader)
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: encoding}, isHeader)
 	if err != nil {
 		return nil, err
 	}
@@ -71,8 +71,8 @@ func ReadMembers(content []byte) ([]Member, error) {
 	switch {
 	case partyColumn < 0:
 		return nil, errors.New(`the list has no column "Party"; ask the members' association to export its list of members`)
-	case table.Unsure != "":
-		return nil, errors.New("the list is not in UTF-8, so names could be misread; save it as CSV UTF-8")
+	case table.EncodingNote != "" && encoding == "": // Nobody sees the names before they are stored.
+		return nil, fmt.Errorf("the list is not in Unicode, and was %s; if it is right, say --encoding %s", table.EncodingNote, table.Format.Encoding)
 	}
 	var members []Member
 	for row := range table.Rows {

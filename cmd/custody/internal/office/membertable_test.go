@@ -15,7 +15,7 @@ func TestTableKeepsNamesAsText(t *testing.T) {
 			t.Fatal(err)
 		}
 		hasFormula := bytes.Contains(table.Bytes(), []byte(",=")) || bytes.Contains(table.Bytes(), []byte(",@"))
-		read, err := ReadMembers(table.Bytes())
+		read, err := ReadMembers(table.Bytes(), "")
 		if err != nil || hasFormula || read[0].Name != name || read[0].Party != (ledger.PartyID{1}) {
 			t.Errorf("%q was written as %q and read as %v; %v", name, &table, read, err)
 		}
@@ -27,7 +27,7 @@ func FuzzReadMembers(f *testing.F) {
 	f.Add([]byte("Party\n\""))
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, content []byte) {
-		if members, err := ReadMembers(content); (err == nil) != (len(members) > 0) {
+		if members, err := ReadMembers(content, ""); (err == nil) != (len(members) > 0) {
 			t.Errorf("%d members, and the error %v", len(members), err)
 		}
 	})

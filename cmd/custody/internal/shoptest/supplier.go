@@ -70,7 +70,7 @@ func (s *Shop) PlanTable(r RequestTable) (*origin.Answer, error) {
 	}
 	var content bytes.Buffer
 	Must(0, sheet.Write(&content, sheet.Format{}, columns, r[1:]))
-	return s.Fresh().Supplier.PlanReturned(context.Background(), Must(origin.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()})))
+	return s.Fresh().Supplier.PlanReturned(context.Background(), Must(origin.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()}, "")))
 }
 
 // RecordAnswer records a supplier's answer.

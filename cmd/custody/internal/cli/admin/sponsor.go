@@ -13,7 +13,7 @@ import (
 )
 
 func sponsorCommand(a *cli.App) *cobra.Command {
-	var name, table string
+	var name, table, encoding string
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "sponsor [PARTY...]",
@@ -33,7 +33,7 @@ you decide on each of them. After an interruption, run the same command again.`,
 			case name != "":
 				return cli.Usage(cmd, "--name is for one party; write NAME=ID for each, or use --csv")
 			}
-			wanted, err := wantedMembers(a, args, table)
+			wanted, err := wantedMembers(a, args, table, encoding)
 			if err != nil {
 				return err
 			}
@@ -42,6 +42,7 @@ you decide on each of them. After an interruption, run the same command again.`,
 	}
 	cmd.Flags().StringVar(&name, "name", "", "its legal `name`, for your list of members; the ledger has none")
 	cmd.Flags().StringVar(&table, "csv", "", "`file` with the columns Party and Name: sponsor everybody in it")
+	cmd.Flags().StringVar(&encoding, "encoding", "", "with --csv: its `encoding`, such as windows-1252; default: Unicode")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask before sponsoring several parties")
 	a.RecordsOne(cmd)
 	return cmd

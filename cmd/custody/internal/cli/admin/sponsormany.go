@@ -16,13 +16,13 @@ import (
 )
 
 // wantedMembers reads the members to sponsor from a file or, without one, from the arguments.
-func wantedMembers(a *cli.App, args []string, table string) (wanted []office.Member, err error) {
+func wantedMembers(a *cli.App, args []string, table, encoding string) (wanted []office.Member, err error) {
 	if table != "" {
 		content, err := keyfile.ReadLimited(table, enroll.MemberListBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if wanted, err = office.ReadMembers(content); err != nil {
+		if wanted, err = office.ReadMembers(content, encoding); err != nil {
 			return nil, fmt.Errorf("%s: %w", table, err)
 		}
 	}

@@ -58,6 +58,7 @@ results otherwise say that it is not stated.`,
 	}
 	cmd.Flags().StringVar(&source.Day, "date", "", "`day` on which the list was published, such as 2026-03-01")
 	cmd.Flags().StringVar(&source.Name, "name", "", "`name` of the list; default: OFAC, OFAC non-SDN, UN, or the name of a table's file")
+	cli.EncodingFlag(cmd, &source.Encoding)
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "load a list even if it drops many names or looks cut off")
 	return cmd
 }

@@ -77,7 +77,7 @@ func (l copyList) writeTable(w io.Writer) error {
 }
 
 func answerCopiesCommand(a *cli.App) *cobra.Command {
-	var folder string
+	var folder, encoding string
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "answer [TABLE] [--files FOLDER]",
@@ -95,7 +95,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			if len(args) == 0 && folder == "" {
 				return cli.Usage(cmd, "give a table of your records, or --files")
 			}
-			records, err := readRecords(a, args, folder)
+			records, err := readRecords(a, args, encoding, folder)
 			if err != nil {
 				return err
 			}
@@ -125,18 +125,19 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 		}),
 	}
 	cmd.Flags().StringVar(&folder, "files", "", "`folder` of your own documents, each named by its number")
+	cli.EncodingFlag(cmd, &encoding)
 	a.DryRunFlag(cmd)
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask")
 	return cli.Everyday(cmd)
 }
 
-func readRecords(a *cli.App, tables []string, folder string) (records []origin.IssuerRecord, err error) {
+func readRecords(a *cli.App, tables []string, encoding, folder string) (records []origin.IssuerRecord, err error) {
 	for _, path := range tables {
-		content, err := keyfile.ReadLimited(path, recordsBytesMax)
+		content, err := a.ReadTable(path, encoding, recordsBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if records, err = origin.ReadIssuerRecords(content); err != nil {
+		if records, err = origin.ReadIssuerRecords(content, encoding); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}

@@ -145,7 +145,7 @@ func (i *listImport) run(ctx context.Context, path string, answers dialog.Answer
 	if err != nil {
 		return err
 	}
-	if contents := transfer.ReadContents(book.File{Name: path, Data: content}); len(contents.Enclosures) > 0 {
+	if contents := transfer.ReadContents(book.File{Name: path, Data: content}, i.flags.encoding); len(contents.Enclosures) > 0 {
 		return i.takeContents(contents)
 	}
 	if err := i.flags.bought.read(); err != nil {
@@ -236,7 +236,7 @@ func (i *listImport) request(
 	r.Purchase = readout.Purchase{Supplier: f.bought.Supplier, Invoice: f.bought.Invoice}
 	r.Purchase.Day, _ = retail.ParseDay(f.bought.Day) // register reports a bad one
 	r.Mapped = f.mapped
-	if err := f.addEdits(answers); err != nil {
+	if err := f.addEdits(i.app, answers); err != nil {
 		return r, err
 	}
 	if r.File, err = stocklist.Open(path, content, answers); err != nil {

@@ -26,9 +26,9 @@ func (i *listImport) confirmColumns(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Sheet and encoding decide which columns there are.
+	// The sheet decides which columns there are.
 	for _, q := range i.ListQuestions() {
-		if q.Key != dialog.KeySheet && q.Key != dialog.KeyEncoding {
+		if q.Key != dialog.KeySheet {
 			continue
 		}
 		if err := i.ask(ctx, &stockimport.ImportQuestion{Question: q.Question}); err != nil {

@@ -67,7 +67,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.StringVar(&f.metal, "metal", "", "of lines that do not say it, such as gold or 'gold 585'")
 	s.StringVar(&f.sheet, "sheet", "", "`name` of the sheet to read, or all")
 	s.StringVar(&f.separator, "separator", "", "what separates the columns, \"tab\" for a tab; default: found out")
-	s.StringVar(&f.encoding, "encoding", "", "of a text that is not Unicode, such as windows-1251; default: found out")
+	cli.EncodingFlag(cmd, &f.encoding)
 	s.StringArrayVar(&f.columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'carat=Net Wt'")
 	s.StringArrayVar(&f.ignore, "ignore-column", nil, "`HEADER` of a column that is neither read nor kept")
 	s.StringArrayVar(&f.answers, "answer", nil, "`KEY=VALUE`: the answer to a question that the list raises, as in 'origin:SL=Sri Lanka'")
@@ -210,6 +210,6 @@ func flagFor(q *dialog.Question, value string) string {
 }
 
 var keysWithFlags = []string{
-	dialog.KeyNature, dialog.KeyCurrency, dialog.KeySheet, dialog.KeyEncoding, dialog.KeySpecies, dialog.KeyStage, dialog.KeyAcquired,
+	dialog.KeyNature, dialog.KeyCurrency, dialog.KeySheet, dialog.KeySpecies, dialog.KeyStage, dialog.KeyAcquired,
 	dialog.KeyWeighs, dialog.KeyMetalUnit, dialog.KeyMetal,
 }

@@ -17,15 +17,15 @@ import (
 )
 
 // addEdits adds the answers in the workbook of --edits.
-func (f *importFlags) addEdits(answers dialog.Answers) error {
+func (f *importFlags) addEdits(a *cli.App, answers dialog.Answers) error {
 	if f.edits == "" {
 		return nil
 	}
-	content, err := keyfile.ReadLimited(f.edits, stocklist.FileBytesMax)
+	content, err := a.ReadTable(f.edits, f.encoding, stocklist.FileBytesMax)
 	if err != nil {
 		return err
 	}
-	edits, err := stockimport.ReadWorkbook(content)
+	edits, err := stockimport.ReadWorkbook(content, f.encoding)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.edits, err)
 	}

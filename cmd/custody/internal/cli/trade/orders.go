@@ -74,6 +74,7 @@ line and do not change the exit code.`,
 	cmd.Flags().StringArrayVar(&options.Columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'status=Stage' or 'ignore=Notes'")
 	cmd.Flags().StringArrayVar(&options.Completed, "completed", nil, "a further `status` that means a completed sale; may be repeated")
 	cli.Parsed(cmd, &options.Dates, orderfile.ParseDates, "dates", "`order` of a date such as 3/4/2027: day-first or month-first")
+	cli.EncodingFlag(cmd, &options.Encoding)
 	cli.StrictFlag(cmd, &strict)
 	return cmd
 }

@@ -47,6 +47,7 @@ On a product page that is everybody, and a link cannot be taken back: see --no-l
 	}
 	cmd.Flags().StringVar(&f.out, "out", "", "new `file` that ends in .csv, .xlsx or .json; default: print")
 	cmd.Flags().StringVar(&f.shopify, "shopify", "", "Shopify's product export, a CSV `file`")
+	cli.EncodingFlag(cmd, &f.encoding)
 	cmd.Flags().BoolVar(&f.NoLinks, "no-links", false, "give the sentences only")
 	f.links.add(cmd, papers.LabelDays)
 	return cli.KeepsIDs(cmd)
@@ -54,18 +55,18 @@ On a product page that is everybody, and a link cannot be taken back: see --no-l
 
 type originsFlags struct {
 	papers.OriginListRequest
-	links            linkFlags
-	out, as, shopify string
+	links                      linkFlags
+	out, as, shopify, encoding string
 }
 
 func (f *originsFlags) run(a *cli.App) error {
 	var products *orderfile.Products
 	if f.shopify != "" {
-		content, err := readExport(f.shopify)
+		content, err := a.ReadTable(f.shopify, f.encoding, orderfile.FileBytesMax)
 		if err != nil {
 			return err
 		}
-		if products, err = orderfile.ReadProducts(content); err != nil {
+		if products, err = orderfile.ReadProducts(content, f.encoding); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 type shipmentSendFlags struct {
@@ -28,6 +27,7 @@ type shipmentSendFlags struct {
 	kind, list, price    string
 	parts, with, without []string
 	split                splitFlag
+	encoding             string
 }
 
 func shipmentSend(a *cli.App) *cobra.Command {
@@ -78,6 +78,7 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 	f.StringVar(&flags.request.Number, "number", "", "your `number` of the invoice or memo; default: the next one")
 	cli.Parsed(cmd, &flags.request.Until, a.DueDate, "until", "last `day` of a memo or service, such as 2027-01-31, or 5d")
 	f.StringVar(&flags.list, "list", "", "CSV `file` or workbook with a line in each row")
+	cli.EncodingFlag(cmd, &flags.encoding)
 	f.StringVar(&flags.price, "price", "", "`price` of each line that has none, such as 900USD/ct")
 	f.StringArrayVar(&flags.parts, "part", nil, "`ITEM=PART`: only this much goes, such as 2.5ct/10, or 2 of equal pieces; may be repeated. Weigh the part: if it is split off, its weight is signed as weighed")
 	flags.split.add(cmd, "unless the lot is named by its id")
@@ -106,11 +107,11 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string)
 		typed = append(typed, shipping.TypedLine{Item: item, Price: price})
 	}
 	if flags.list != "" {
-		content, err := keyfile.ReadLimited(flags.list, shipping.LineListBytesMax)
+		content, err := a.ReadTable(flags.list, flags.encoding, shipping.LineListBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		listed, err := shipping.ReadLineList(content)
+		listed, err := shipping.ReadLineList(content, flags.encoding)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", flags.list, err)
 		}

@@ -24,7 +24,7 @@ func TestMergedAnswerCountsForEachRow(t *testing.T) {
 	if err := errors.Join(append(problems, err)...); err != nil {
 		t.Fatal(err)
 	}
-	table, err := ReadTable(file.Bytes())
+	table, err := ReadTable(file.Bytes(), "")
 	if err != nil || len(table.Rows) != 2 || table.Rows[1].Countries != "Canada" {
 		t.Errorf("got %+v, %v", table.Rows, err)
 	}

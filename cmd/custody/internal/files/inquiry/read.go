@@ -1,6 +1,7 @@
 package inquiry
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,7 +27,7 @@ func (a Answered) HasReply() bool { return a.Reply != Reply{} }
 // Read returns the rows of a returned request that have a reply, a remark or a state. content is a workbook, delimited
 // text, or an e-mail with either attached. Rows of all sheets and attachments are returned, hidden ones too.
 func Read(content []byte) ([]Answered, error) {
-	t, err := ReadTable(content)
+	t, err := ReadTable(content, "")
 	return t.Filled(), err
 }
 
@@ -37,6 +38,8 @@ type Table struct {
 	Damaged []Answered
 	// Askers has what the title may give as the asker's name, since a name can have the word "to" in it.
 	Askers []string
+	// EncodingNote is that of a sheet that is not Unicode. The user must get to see it.
+	EncodingNote string
 }
 
 // Filled returns the rows that have a reply, a remark or a state.
@@ -46,21 +49,22 @@ func (t Table) Filled() []Answered {
 
 func (a Answered) isFilled() bool { return a.HasReply() || a.Remarks != "" || a.State != "" }
 
-// ReadTable is like Read, but also returns the rows that have only a reference.
-func ReadTable(content []byte) (t Table, err error) {
+// ReadTable is like Read, but also returns the rows that have only a reference. encoding may be empty.
+func ReadTable(content []byte, encoding string) (t Table, err error) {
 	files := parse.Attachments(content)
 	if files == nil {
 		files = [][]byte{content}
 	}
 	found := false
 	for _, file := range files {
-		sheets, err := sheet.Read(file, sheet.Format{}, isHeader)
+		sheets, err := sheet.Read(file, sheet.Format{Encoding: encoding}, isHeader)
 		if errors.Is(err, sheet.ErrTooLarge) { // the reader of stock lists reports other errors
 			return Table{}, err
 		}
 		for _, s := range sheets {
 			if err := t.addSheet(s); err == nil {
 				found = true
+				t.EncodingNote = cmp.Or(t.EncodingNote, s.EncodingNote)
 			} else if !errors.Is(err, ErrNotAnswer) {
 				return Table{}, err
 			}

@@ -29,6 +29,7 @@ type Options struct {
 	Dates     parse.DayOrder // unless the file proves it; by default month first in the US
 	Columns   []string       // as MEANING=HEADER
 	Completed []string       // further statuses of a completed sale
+	Encoding  string         // of a text that is not Unicode; see sheet.Format
 }
 
 // ParseDates reads "day-first" or "month-first". Empty text leaves the order open.
@@ -101,7 +102,7 @@ type File struct {
 
 // Read reads an export as CSV or workbook. A row that cannot be read becomes an Unclear line.
 func Read(content []byte, o Options) (*File, error) {
-	t, err := findTable(content, orderColumns, o.Columns...)
+	t, err := findTable(content, o.Encoding, orderColumns, o.Columns...)
 	if err != nil {
 		return nil, err
 	}
@@ -125,6 +126,9 @@ func Read(content []byte, o Options) (*File, error) {
 	read := r.tillOrder
 	if t.profile.OrderTotals {
 		read = r.shopifyOrder
+	}
+	if note := t.sheet.EncodingNote; note != "" {
+		r.assume("The file was " + note + ".")
 	}
 	if t.profile.Caveat != "" {
 		r.assume(t.profile.Caveat)

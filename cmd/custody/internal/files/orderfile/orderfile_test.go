@@ -110,7 +110,7 @@ const products = "Handle,Title,Option1 Name,Option1 Value,Variant SKU,Variant Pr
 	"band,Band,Size,6,D,5,\nband,,,7,E,5,\nbox,Box,Title,Default Title,F,5,\n"
 
 func TestProductsKeepTheirVariants(t *testing.T) {
-	p, err := ReadProducts([]byte(products))
+	p, err := ReadProducts([]byte(products), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +145,7 @@ func FuzzRead(f *testing.F) {
 		f.Add([]byte(c.file))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		if p, err := ReadProducts(content); err == nil {
+		if p, err := ReadProducts(content, ""); err == nil {
 			if _, _, _, err := p.Update(map[string]Origin{"A": {"a", "1"}}); err != nil {
 				t.Fatal(err)
 			}
@@ -164,7 +164,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func TestProductsWithFormulasAreLeftOut(t *testing.T) {
-	p, err := ReadProducts([]byte(products + "cuff,Cuff,Size,6,G,5,\ncuff,,,'=2+5,H,5,\n"))
+	p, err := ReadProducts([]byte(products+"cuff,Cuff,Size,6,G,5,\ncuff,,,'=2+5,H,5,\n"), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,8 +56,8 @@ type Value struct{ Handle, Text string }
 func (p *Products) ShowsOrigins() bool { return p.has(colOrigin) }
 
 // ReadProducts reads Shopify's product export.
-func ReadProducts(content []byte) (*Products, error) {
-	t, err := findTable(content, productColumns)
+func ReadProducts(content []byte, encoding string) (*Products, error) {
+	t, err := findTable(content, encoding, productColumns)
 	if err != nil {
 		return nil, err
 	}

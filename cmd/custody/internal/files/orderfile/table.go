@@ -50,7 +50,7 @@ func (r record) at(index int) string {
 }
 
 // findTable finds the sheet that has most of the columns, counting those of the choices NAME=HEADER.
-func findTable(content []byte, columns map[column]string, choices ...string) (*table, error) {
+func findTable(content []byte, encoding string, columns map[column]string, choices ...string) (*table, error) {
 	if len(content) > FileBytesMax {
 		return nil, fault.New(fault.Invalid, "file", "it is larger than %d MB; export less at a time", FileBytesMax>>20)
 	}
@@ -65,7 +65,7 @@ func findTable(content []byte, columns map[column]string, choices ...string) (*t
 		headers[parse.Key(header)] = true
 	}
 	known := func(header string) bool { return headers[parse.Key(header)] }
-	sheets, err := sheet.Read(content, sheet.Format{}, known)
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: encoding}, known)
 	if err != nil {
 		return nil, fault.At("file", err)
 	}

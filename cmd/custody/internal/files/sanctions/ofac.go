@@ -28,9 +28,9 @@ const (
 )
 
 // readOFAC returns nil if a file is not one of OFAC's.
-func readOFAC(data []byte) (*Part, error) {
+func readOFAC(data []byte, encoding string) (*Part, error) {
 	for _, separator := range []string{",", ";", "\t", "|"} {
-		sheets, err := sheet.Read(data, sheet.Format{Separator: separator}, func(string) bool { return false })
+		sheets, err := sheet.Read(data, sheet.Format{Separator: separator, Encoding: encoding}, func(string) bool { return false })
 		if errors.Is(err, sheet.ErrTooLarge) {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -47,6 +48,8 @@ type Source struct {
 	Files []File
 	Name  string // of the list; default: that of a published list, or the name of a table's file
 	Day   string // on which the list was published, as 2026-03-01; may be empty
+	// Encoding is that of a text that is not Unicode; see sheet.Format.
+	Encoding string
 }
 
 // Open reads files, and the files in folders.
@@ -84,10 +87,11 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 	}
 	var ofac []ofacFile
 	var others []File
+	encodingNotes := map[*Part]string{}
 	for _, f := range source.Files {
 		var part *Part
 		if f.Data, err = unpack(f.Data); err == nil {
-			part, err = readOFAC(f.Data)
+			part, err = readOFAC(f.Data, source.Encoding)
 		}
 		switch {
 		case err != nil:
@@ -97,6 +101,7 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 		default:
 			part.Day = source.Day
 			ofac = append(ofac, ofacFile{f.Name, part})
+			encodingNotes[part] = sheet.EncodingNote(f.Data, source.Encoding)
 		}
 	}
 	named := func(defaultName string) *List {
@@ -114,6 +119,9 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 		}
 		l := named(name)
 		l.add(*f.Part)
+		if note := encodingNotes[f.Part]; note != "" {
+			l.Notes = append(l.Notes, f.name+" was "+note+".")
+		}
 		if f.Unterminated {
 			l.Notes = append(l.Notes, f.name+" lacks the mark with which OFAC ends its files, so it may be cut off. "+
 				"Download it again, and load it unchanged.")
@@ -122,7 +130,7 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 	for _, f := range others {
 		if f.InFolder && len(ofac) > 0 && !isUN(f.Data) {
 			skipped = append(skipped, f.Name)
-		} else if err := addTable(f, source.Day, named); err != nil {
+		} else if err := addTable(f, source, named); err != nil {
 			return nil, nil, fault.New(fault.Invalid, "file", "%s: %w", f.Name, err)
 		}
 	}
@@ -130,7 +138,7 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 }
 
 // addTable adds a file that is not OFAC's to the list that named returns.
-func addTable(f File, day string, named func(string) *List) (err error) {
+func addTable(f File, source Source, named func(string) *List) (err error) {
 	var l *List
 	var rows []Row
 	var notes []string
@@ -139,7 +147,7 @@ func addTable(f File, day string, named func(string) *List) (err error) {
 		rows, err = readUN(f.Data)
 	} else {
 		l = named(tableName(f.Name))
-		rows, notes, err = readTable(f.Data)
+		rows, notes, err = readTable(f.Data, source.Encoding)
 	}
 	switch {
 	case len(l.Parts) > 0 && l.part(Table) == nil:
@@ -149,7 +157,7 @@ func addTable(f File, day string, named func(string) *List) (err error) {
 	case err != nil:
 		return err
 	}
-	l.add(Part{Kind: Table, Day: day, Rows: rows})
+	l.add(Part{Kind: Table, Day: source.Day, Rows: rows})
 	l.Notes = append(l.Notes, notes...)
 	return nil
 }

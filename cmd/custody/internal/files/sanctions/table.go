@@ -85,12 +85,15 @@ func (l *List) FirstNames(n int) (names []string) {
 }
 
 // readTable reads the names of all sheets, hidden ones too. The notes say what it used and what it left out.
-func readTable(data []byte) (rows []Row, notes []string, err error) {
-	sheets, err := sheet.Read(data, sheet.Format{}, isHeader)
+func readTable(data []byte, encoding string) (rows []Row, notes []string, err error) {
+	sheets, err := sheet.Read(data, sheet.Format{Encoding: encoding}, isHeader)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, s := range sheets {
+		if s.EncodingNote != "" {
+			notes = append(notes, "The file was "+s.EncodingNote+".")
+		}
 		header := headerOf(s)
 		if header.Filled() <= 1 && len(header.Cells) <= 1 && !s.Format.Workbook { // a comma is part of the name
 			if s, err = wholeLines(data, s.Format.Encoding, header.Line > 0); err != nil {

@@ -1,10 +1,11 @@
 package sheet
 
 import (
-	"math"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/xuri/excelize/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
@@ -45,13 +46,8 @@ func isDateCode(code string) bool {
 	return false
 }
 
-const (
-	secondsPerDay = 24 * 60 * 60
-	// daysMax is the count of the first day of the year 10000, which no spreadsheet program shows.
-	daysMax = 2_958_466
-	// falseLeapDay is the count of 29 February 1900, a day that exists only in the 1900 date system.
-	falseLeapDay = 60
-)
+// daysMax is the count of the first day of the year 10000, which no spreadsheet program shows.
+const daysMax = 2_958_466
 
 // dateText returns a stored count of days as "2026-12-03", or as "2026-12-03 14:30:00" if it has a time.
 // A count below 1 is a time alone. A number that is no date stays as it is stored.
@@ -60,19 +56,12 @@ func dateText(stored string, date1904 bool) string {
 	if isDate := err == nil && days > 0 && days < daysMax; !isDate {
 		return stored
 	}
-	start := time.Date(1899, time.December, 30, 0, 0, 0, 0, time.UTC)
+	moment, _ := excelize.ExcelDateToTime(days, date1904) // It fails only for a negative count.
+	moment = moment.Round(time.Second)
 	switch {
-	case date1904:
-		start = time.Date(1904, time.January, 1, 0, 0, 0, 0, time.UTC)
-	case days < falseLeapDay:
-		start = start.AddDate(0, 0, 1)
-	}
-	seconds := int64(math.Round(days * secondsPerDay))
-	moment := time.Unix(start.Unix()+seconds, 0).UTC()
-	switch {
-	case seconds < secondsPerDay:
+	case days < 1:
 		return moment.Format(time.TimeOnly)
-	case seconds%secondsPerDay == 0:
+	case moment.Equal(moment.Truncate(24 * time.Hour)):
 		return moment.Format(time.DateOnly)
 	}
 	return moment.Format(time.DateTime)

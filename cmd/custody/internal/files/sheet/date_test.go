@@ -1,9 +1,7 @@
 package sheet
 
 import (
-	"fmt"
 	"testing"
-	"time"
 
 	"github.com/xuri/excelize/v2"
 )
@@ -67,14 +65,6 @@ func TestDateText(t *testing.T) {
 	} {
 		if got := dateText(stored, false); got != want {
 			t.Errorf("%s: got %q, want %q", stored, got, want)
-		}
-	}
-	for days := 25_000; days < 75_000; days += 97 {
-		for _, date1904 := range []bool{false, true} {
-			want, _ := excelize.ExcelDateToTime(float64(days), date1904)
-			if got := dateText(fmt.Sprint(days), date1904); got != want.Format(time.DateOnly) {
-				t.Errorf("%d (1904: %t): got %s, but excelize has %s", days, date1904, got, want)
-			}
 		}
 	}
 }

@@ -2,68 +2,86 @@ package sheet
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/net/html/charset"
 )
 
-// CodePages are the encodings that are tried on text that is not Unicode, the commonest first.
-var CodePages = []string{"windows-1252", "gb18030", "big5", "shift_jis", "euc-kr", "windows-1251", "windows-1255", "windows-874", "windows-1256", "windows-1254", "windows-1250", "macintosh"}
+// sampleBytes is how much of a text charset.DetermineEncoding looks at.
+const sampleBytes = 1024
 
-// encodings lists what a text may be in. Unicode shows itself, and so overrules what is stated.
-func encodings(content []byte, stated string) []string {
-	var zeroes [2]int
-	head := content[:min(len(content), 400)]
-	for i, b := range head {
-		if b == 0 {
-			zeroes[i%2]++
-		}
+func isNotASCII(r rune) bool { return r >= utf8.RuneSelf }
+
+// encodingOf returns the name of a text's encoding. A text that shows itself to be Unicode overrules the named
+// encoding, which may be remembered from another file.
+func encodingOf(content []byte, named string) string {
+	start := bytes.IndexFunc(content, isNotASCII)
+	if start < 0 {
+		return cmp.Or(named, "utf-8")
 	}
-	switch {
-	case bytes.HasPrefix(head, []byte("\xff\xfe")), zeroes[1] > len(head)/4:
-		return []string{"utf-16le"}
-	case bytes.HasPrefix(head, []byte("\xfe\xff")), zeroes[0] > len(head)/4:
-		return []string{"utf-16be"}
-	case utf8.Valid(content):
-		return []string{"utf-8"}
-	case stated != "":
-		return []string{stated}
+	// The library would obey a meta tag in a product's description, and would ignore a character that ends the file.
+	sample := bytes.ReplaceAll(content[start:min(start+sampleBytes, len(content))], []byte("<"), []byte(" "))
+	_, found, hasByteOrderMark := charset.DetermineEncoding(append(sample, '\n'), "")
+	if named == "" || hasByteOrderMark || utf8.Valid(content) {
+		return found
 	}
-	return CodePages
+	return named
 }
 
-// decode gives text in UTF-8 with line ends of LF or CRLF.
-func decode(text []byte, encoding string) ([]byte, error) {
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	if encoding != "utf-8" || !utf8.Valid(text) {
-		known, err := htmlindex.Get(encoding)
-		if err != nil {
-			return nil, fmt.Errorf("the encoding %q is not known; choose another: common ones are %v", encoding, CodePages)
-		}
-		if text, err = known.NewDecoder().Bytes(text); err != nil {
-			return nil, err
+// decode returns text in UTF-8 with line ends of LF or CRLF, and the standard name of the encoding.
+func decode(content []byte, label string) (text []byte, name string, err error) {
+	encoding, name := charset.Lookup(label)
+	if encoding == nil {
+		return nil, "", fmt.Errorf("the encoding %q is not known; name it as browsers do, such as windows-1251, gbk or shift_jis", label)
+	}
+	text = content
+	isUTF8 := name == "utf-8" && utf8.Valid(content)
+	if !isUTF8 { // A large list in UTF-8 needs no copy.
+		if text, err = encoding.NewDecoder().Bytes(content); err != nil {
+			return nil, "", err
 		}
 	}
 	text = bytes.TrimRight(bytes.TrimPrefix(text, []byte("\ufeff")), "\x00\x1a")
 	if bytes.IndexByte(text, 0) >= 0 {
-		return nil, errors.New(`this file has zero bytes in it, so it is damaged or no table; save the list as .xlsx or "CSV UTF-8"`)
+		return nil, "", errors.New("this file has zero bytes in it, so it is damaged, no table, or UTF-16 without a byte order mark; " +
+			`save it as .xlsx or "CSV UTF-8", or name its encoding, such as utf-16le`)
+	}
+	// A decoder puts U+FFFD in place of bytes that the encoding does not have.
+	if before, _, isReplaced := bytes.Cut(text, []byte("\ufffd")); isReplaced && !isUTF8 {
+		line := 1 + bytes.Count(before, []byte("\n"))
+		return nil, "", fmt.Errorf(`line %d is not valid %s; name the file's encoding, or save it as "CSV UTF-8"`, line, name)
 	}
 	if bytes.Count(text, []byte("\r")) != bytes.Count(text, []byte("\r\n")) {
 		for _, end := range []string{"\r\r\n", "\r\n", "\r"} {
 			text = bytes.ReplaceAll(text, []byte(end), []byte("\n"))
 		}
 	}
-	return text, nil
+	return text, name, nil
 }
 
-// firstNotASCII gives the text around the first character that depends on the encoding.
-func firstNotASCII(text []byte) string {
+// noteOn names any encoding but Unicode, and quotes the text around the first character that depends on it.
+func noteOn(text []byte, encoding string) string {
+	if strings.HasPrefix(encoding, "utf-") {
+		return ""
+	}
 	for line := range bytes.Lines(text) {
-		if at := bytes.IndexFunc(line, func(r rune) bool { return r >= utf8.RuneSelf }); at >= 0 {
-			return fmt.Sprintf("%.40s", bytes.TrimSpace(line[max(at-15, 0):]))
+		if at := bytes.IndexFunc(line, isNotASCII); at >= 0 {
+			return fmt.Sprintf(`read as %s; if %.40q is wrong, name the file's encoding, or save it as "CSV UTF-8"`,
+				encoding, bytes.TrimSpace(line[max(at-15, 0):]))
 		}
 	}
 	return ""
+}
+
+// EncodingNote returns the Sheet.EncodingNote of a file, or "" if the file cannot be read.
+func EncodingNote(content []byte, encoding string) string {
+	if checkIsTable(content) != nil || isWorkbook(content) {
+		return ""
+	}
+	text, name, _ := decode(content, encodingOf(content, encoding)) // The reader of the table reports the error.
+	return noteOn(text, name)
 }

@@ -27,9 +27,9 @@ type Sheet struct {
 	Name   string // empty for a text file
 	Hidden bool
 	Format Format
-	// Unsure is a line that another encoding would read differently, if nothing in the file
-	// shows which encoding is right.
-	Unsure string
+	// EncodingNote names the encoding of a text that is not Unicode, with a sample. The user must get to see it,
+	// because nothing in such a file shows whether the encoding is right.
+	EncodingNote string
 	// Rows gives the rows that are not blank, the same ones each time.
 	Rows iter.Seq[Row]
 }
@@ -78,33 +78,44 @@ const outlookStream = "_\x00_\x00s\x00u\x00b\x00s\x00t\x00g\x00"
 
 var errOutlook = errors.New("this is an Outlook message (.msg); open it, save its attachment, and use that file")
 
-// Read finds the sheets of a file, whose content must not change afterwards. What format
-// leaves empty is chosen so that most cells of one row are known headers.
+// Read finds the sheets of a file, whose content must not change afterward. If format has no separator, Read chooses
+// the separator under which most cells of one row are known headers.
 func Read(content []byte, format Format, known func(header string) bool) ([]*Sheet, error) {
-	const advice = `; open it in your spreadsheet program and save it as .xlsx or "CSV UTF-8"`
-	head := content[:min(len(content), 200)]
-	switch start := strings.ToLower(trim(string(head))); {
-	case bytes.Contains(head, []byte("application/vnd.oasis.opendocument")):
-		return nil, errors.New("this is an OpenDocument file (.ods)" + advice)
-	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
+	if err := checkIsTable(content); err != nil {
+		return nil, err
+	}
+	if isWorkbook(content) {
 		return readWorkbook(content)
-	case bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0")):
-		if bytes.Contains(content, []byte(outlookStream)) {
-			return nil, errOutlook
-		}
-		return nil, errors.New("this is an old Excel file (.xls), or one with a password" + advice)
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return nil, errors.New("this file is compressed with gzip; unpack it first")
-	case strings.HasPrefix(start, "%pdf"):
-		return nil, errors.New("this is a PDF; ask for the list as .xlsx or CSV")
-	case strings.HasPrefix(start, "<"):
-		return nil, errors.New("this is a web page or XML" + advice)
 	}
 	s, err := readText(content, format, known)
 	if err != nil {
 		return nil, err
 	}
 	return []*Sheet{s}, nil
+}
+
+func isWorkbook(content []byte) bool { return bytes.HasPrefix(content, []byte("PK\x03\x04")) }
+
+// checkIsTable returns an error for the kinds of files that people mistake for a table.
+func checkIsTable(content []byte) error {
+	const advice = `; open it in your spreadsheet program and save it as .xlsx or "CSV UTF-8"`
+	head := content[:min(len(content), 200)]
+	switch start := strings.ToLower(trim(string(head))); {
+	case bytes.Contains(head, []byte("application/vnd.oasis.opendocument")):
+		return errors.New("this is an OpenDocument file (.ods)" + advice)
+	case bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0")):
+		if bytes.Contains(content, []byte(outlookStream)) {
+			return errOutlook
+		}
+		return errors.New("this is an old Excel file (.xls), or one with a password" + advice)
+	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
+		return errors.New("this file is compressed with gzip; unpack it first")
+	case strings.HasPrefix(start, "%pdf"):
+		return errors.New("this is a PDF; ask for the list as .xlsx or CSV")
+	case strings.HasPrefix(start, "<"):
+		return errors.New("this is a web page or XML" + advice)
+	}
+	return nil
 }
 
 // Header finds the first row with the most known headers, and counts those. If none is

@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/cellguard"
 )
 
-// trialBytes is how much of a text is read to choose encoding and separator.
+// trialBytes is how much of a text is read to choose the separator.
 const trialBytes = 64 << 10
 
 var (
@@ -24,44 +24,32 @@ var (
 )
 
 func readText(content []byte, stated Format, known func(string) bool) (*Sheet, error) {
-	s := &Sheet{}
-	best, ties := -1, 0
-	for _, encoding := range encodings(content, stated.Encoding) {
-		head, err := decode(content[:min(len(content), trialBytes)], encoding)
-		if err != nil {
-			return nil, err
-		}
-		separator, count := findSeparator(head, stated.Separator, known)
-		if count > best {
-			s.Format, best, ties = Format{Separator: separator, Encoding: encoding}, count, 0
-		} else if count == best {
-			ties++
-		}
+	text, encoding, err := decode(content, encodingOf(content, stated.Encoding))
+	if err != nil {
+		return nil, err
 	}
-	text, err := decode(content, s.Format.Encoding)
-	if ties > 0 {
-		s.Unsure = firstNotASCII(text)
-	}
-	s.Rows = textRows(text, s.Format.Separator)
-	return s, err
+	separator := findSeparator(text[:min(len(text), trialBytes)], stated.Separator, known)
+	return &Sheet{
+		Format: Format{Separator: separator, Encoding: encoding}, EncodingNote: noteOn(text, encoding), Rows: textRows(text, separator),
+	}, nil
 }
 
-// findSeparator gives the separator under which most headers are known, and how many.
-func findSeparator(text []byte, stated string, known func(string) bool) (separator string, count int) {
+// findSeparator gives the separator under which most headers are known.
+func findSeparator(text []byte, stated string, known func(string) bool) (separator string) {
 	candidates := separators
 	if stated != "" {
 		candidates = []string{stated}
 	} else if m := separatorLine.FindSubmatch(text); m != nil {
 		candidates = []string{string(m[1])}
 	}
-	width := -1
+	count, width := 0, -1
 	for _, candidate := range candidates {
 		header, n := (&Sheet{Rows: textRows(text, candidate)}).Header(known)
 		if cmp.Or(n-count, len(header.Cells)-width) > 0 {
 			separator, count, width = candidate, n, len(header.Cells)
 		}
 	}
-	return separator, count
+	return separator
 }
 
 // textRows goes on with the next line after a stray quotation mark, which would otherwise

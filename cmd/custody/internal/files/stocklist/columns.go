@@ -251,6 +251,9 @@ func (l *List) FactsOfList() []*dialog.Question {
 func (l *List) describeColumns() {
 	l.Preview.Format = l.tables[0].Source.Format
 	l.Preview.Format.DecimalComma = l.tables[0].Decimal == parse.Comma
+	if note := l.tables[0].Source.EncodingNote; note != "" {
+		l.Preview.Warn(readout.Place{}, note, "")
+	}
 	for _, t := range l.tables {
 		if t.Shop != nil {
 			t.DescribeProfile()

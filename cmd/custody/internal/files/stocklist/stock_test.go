@@ -324,7 +324,7 @@ func TestRowsThatAreNoStones(t *testing.T) {
 
 func TestEncodingsAndSeparators(t *testing.T) {
 	for encoding, list := range map[string]string{
-		"utf-8": "\ufeffsku,ct\nÉ1,1.5", "utf-16le": "\ufeffsku,ct\nÉ1,1.5", "utf-16be": "sku,ct\nÉ1,1.5", "windows-1252": "Référence,Poids\nÉ1,1.5",
+		"utf-8": "\ufeffsku,ct\nÉ1,1.5", "utf-16le": "\ufeffsku,ct\nÉ1,1.5", "utf-16be": "\ufeffsku,ct\nÉ1,1.5", "windows-1252": "Référence,Poids\nÉ1,1.5",
 		"gbk": "货号,重量\n钻1,1.5", "big5": "貨號,重量\n鑽1,1.5", "shift_jis": "品番,カラット\n石1,1.5", "euc-kr": "재고번호,중량\n가1,1.5",
 		"windows-1251": "Артикул,Вес\nЯ1,1.5", "windows-1255": "מספר מלאי,משקל\nא1,1.5", "windows-874": "รหัสสินค้า,น้ำหนัก\nก1,1.5",
 	} {
@@ -335,7 +335,14 @@ func TestEncodingsAndSeparators(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			expectation{encoding + separator, strings.Replace(row, ",1.5", " 1.50", 1), ""}.check(t, content)
+			want := expectation{encoding + separator, strings.Replace(row, ",1.5", " 1.50", 1), ""}
+			if !strings.HasPrefix(encoding, "utf-") {
+				want.says = "read as " + encoding
+			}
+			want.check(t, content, "encoding="+encoding)
+			if encoding == "windows-1252" || want.says == "" {
+				want.check(t, content)
+			}
 		}
 	}
 }

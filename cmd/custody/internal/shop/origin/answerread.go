@@ -29,11 +29,11 @@ type Returned struct {
 
 // ReadReturned reads a workbook, a text table, or an e-mail with either attached. It needs neither book nor node.
 // It returns nil and no error for a file that is no request, such as a stock list.
-func ReadReturned(f book.File) (*Returned, error) {
+func ReadReturned(f book.File, encoding string) (*Returned, error) {
 	if len(f.Data) > book.FileBytesMax {
 		return nil, nil
 	}
-	table, err := inquiry.ReadTable(f.Data)
+	table, err := inquiry.ReadTable(f.Data, encoding)
 	name := book.BaseNamed(f).Name
 	switch {
 	case errors.Is(err, inquiry.ErrNotAnswer) && strings.HasSuffix(strings.ToLower(name), ".eml"):

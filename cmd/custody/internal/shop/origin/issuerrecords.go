@@ -32,8 +32,8 @@ var spreadsheetNumber = lazyregexp.New(`^\d+([.,]0{1,2}|([.,]\d+)?[eE]\+\d+)$`)
 
 // ReadIssuerRecords reads the visible rows of a CSV file or workbook with the column verdict, and number or event.
 // The columns sha256 and countries are optional. A row without a verdict is left out.
-func ReadIssuerRecords(content []byte) (records []IssuerRecord, err error) {
-	sheets, err := sheet.Read(content, sheet.Format{}, func(header string) bool { return recordColumns[parse.Key(header)] != "" })
+func ReadIssuerRecords(content []byte, encoding string) (records []IssuerRecord, err error) {
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: encoding}, func(header string) bool { return recordColumns[parse.Key(header)] != "" })
 	if err != nil {
 		return nil, err
 	}

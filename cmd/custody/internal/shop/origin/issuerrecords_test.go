@@ -30,7 +30,7 @@ func TestRecordsAnswerOnlyWhatTheyBearOut(t *testing.T) {
 		{",,,confirm," + event.String(), denied, confirmed},
 		{",,,deny," + event.String(), denied, 0},
 	} {
-		records, err := ReadIssuerRecords([]byte("number,sha256,countries,verdict,event\n" + c.rows))
+		records, err := ReadIssuerRecords([]byte("number,sha256,countries,verdict,event\n"+c.rows), "")
 		answered, _ := Judge([]FiledCopy{{Number: "A1", Copy: client.Copy{Event: event, Document: document, Outcome: c.before}}}, records)
 		var got custodyv1.ReviewOutcome
 		if len(answered) > 0 {
@@ -47,7 +47,7 @@ func TestUnclearRecordsAreRefused(t *testing.T) {
 		"number\n1", "number,verdict\n1,maybe", "number,verdict\n,deny", "number,verdict\n2.14E+09,deny", "number,verdict\n101.0,deny",
 		"number,verdict,sha256\n1,confirm,abc", "number,report,verdict\n1,2,deny", "number,verdict,countries\n1,confirm,Atlantis",
 	} {
-		if records, err := ReadIssuerRecords([]byte(table)); err == nil {
+		if records, err := ReadIssuerRecords([]byte(table), ""); err == nil {
 			t.Errorf("%q gives %v", table, records)
 		}
 	}
@@ -56,7 +56,7 @@ func TestUnclearRecordsAreRefused(t *testing.T) {
 func FuzzIssuerRecords(f *testing.F) {
 	f.Add([]byte("number;countries;verdict\n102;MZ;confirm\n"))
 	f.Fuzz(func(t *testing.T, content []byte) {
-		records, _ := ReadIssuerRecords(content)
+		records, _ := ReadIssuerRecords(content, "")
 		for _, r := range records {
 			if r.Outcome == 0 || r.Number == "" && r.Event == (ledger.EventID{}) {
 				t.Errorf("a record that answers nothing: %+v", r)

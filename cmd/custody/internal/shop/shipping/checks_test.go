@@ -34,7 +34,7 @@ func TestLineListLeavesNoAmountUnread(t *testing.T) {
 		"Stock,Price,Currency\nA,9 USD/ct,EUR",
 		"Stock,Part,Quantity\nA,2ct,10",
 	} {
-		lines, err := shipping.ReadLineList([]byte(list))
+		lines, err := shipping.ReadLineList([]byte(list), "")
 		if refused, ok := errors.AsType[*fault.Error](err); !ok || refused.Code != fault.Invalid || refused.Field != "list" || lines != nil {
 			t.Errorf("%q: %v, %v; want a refusal", list, lines, err)
 		}
@@ -44,7 +44,7 @@ func TestLineListLeavesNoAmountUnread(t *testing.T) {
 		"Stock,Price,Currency\nA,9 USD each,$":                             "9 USD each",
 		"#,Stock,Report No,Length mm,Clar,Price\n1,A,2300017,6.4,VS1,9EUR": "9EUR",
 	} {
-		lines, err := shipping.ReadLineList([]byte(list))
+		lines, err := shipping.ReadLineList([]byte(list), "")
 		if want := []shipping.TypedLine{{Row: 2, Item: "A", Price: price}}; err != nil || !slices.Equal(lines, want) {
 			t.Errorf("%q: %v, %v; want %v", list, lines, err, want)
 		}

@@ -65,9 +65,9 @@ func lineColumn(header string) string {
 
 // ReadLineList reads the lines of a shipment from a CSV file or workbook. It refuses a column that it does not
 // know if that may be a price or a part, since the line would then be signed with other values.
-func ReadLineList(content []byte) (lines []TypedLine, err error) {
+func ReadLineList(content []byte, encoding string) (lines []TypedLine, err error) {
 	known := func(header string) bool { return lineColumn(header) != "" }
-	sheets, err := sheet.Read(content, sheet.Format{}, known)
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: encoding}, known)
 	if err != nil {
 		return nil, err
 	}

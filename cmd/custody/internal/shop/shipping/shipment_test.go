@@ -345,7 +345,7 @@ func TestReadLineList(t *testing.T) {
 		"Stock,Price\nA-1,1,200 EUR\nB,1 EUR":                  "",
 		"Stock\n" + strings.Repeat("A\n", planning.PlansMax+1): "",
 	} {
-		if got, err := shipping.ReadLineList([]byte(list)); (err == nil) != (want != "") || err == nil && fmt.Sprint(got) != want {
+		if got, err := shipping.ReadLineList([]byte(list), ""); (err == nil) != (want != "") || err == nil && fmt.Sprint(got) != want {
 			t.Errorf("%.60q: %v, %v", list, got, err)
 		}
 	}

@@ -111,14 +111,14 @@ func TestWorkbookSurvivesASpreadsheet(t *testing.T) {
 	rows[2][0] = "7"
 	rows[2][3] = "18K gold"
 	var got []string
-	for row := range read(madeUp, must(ReadWorkbook(asText(rows[0], rows[2], rows[1])))).Rows() {
+	for row := range read(madeUp, must(ReadWorkbook(asText(rows[0], rows[2], rows[1]), ""))).Rows() {
 		got = append(got, row.Materials.Text)
 	}
 	if want := []string{"gold 750", "gold 585; diamond", "gold 585; other parts unknown"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	rows[1][5], rows[2][5] = rows[2][5], rows[1][5]
-	if _, err := ReadWorkbook(asText(rows...)); err == nil {
+	if _, err := ReadWorkbook(asText(rows...), ""); err == nil {
 		t.Error("accepted rows that were sorted without their codes")
 	}
 }
@@ -127,7 +127,7 @@ func FuzzWorkbook(f *testing.F) {
 	f.Add(asText(workbookRows()...))
 	row := rowsOf(read(madeUp, nil))[0]
 	f.Fuzz(func(t *testing.T, content []byte) {
-		answers, _ := ReadWorkbook(content)
+		answers, _ := ReadWorkbook(content, "")
 		must(0, answers.Validate())
 		for _, text := range answers {
 			if r := row.with(EditOf(text)); r.Problem != "" {

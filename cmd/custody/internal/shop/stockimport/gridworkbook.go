@@ -83,10 +83,10 @@ func columnOf(headers []string, header string) int {
 func IsWorkbook(headers []string) bool { return columnOf(headers, codeHeader) >= 0 }
 
 // ReadWorkbook returns the answers in a workbook, which may have been saved as text. An untouched row is confirmed.
-func ReadWorkbook(content []byte) (dialog.Answers, error) {
+func ReadWorkbook(content []byte, encoding string) (dialog.Answers, error) {
 	needed := []string{sourceHeader, materialsHeader, codeHeader}
 	known := func(header string) bool { return columnOf(needed, header) >= 0 }
-	sheets, err := sheet.Read(content, sheet.Format{}, known)
+	sheets, err := sheet.Read(content, sheet.Format{Encoding: encoding}, known)
 	if err != nil {
 		return nil, err
 	}

@@ -35,17 +35,18 @@ type Contents struct {
 	LeftOut []string
 }
 
-// ReadContents reads a file to import. It needs neither book nor node.
-func ReadContents(f book.File) Contents {
+// ReadContents reads a file to import. It needs neither book nor node. encoding is that of tables that are not
+// Unicode, and may be empty.
+func ReadContents(f book.File, encoding string) Contents {
 	var unpacked unpacker
 	if mail := parse.ReadMail(f.Data); mail != nil {
 		unpacked.addMail(mail, 0)
 	} else if zippedAttachments(f.Data) != nil {
 		unpacked.add(parse.MailPart{Content: f.Data, Message: &parse.Message{Content: f.Data}}, 0)
 	} else {
-		return contentsOfFile(f)
+		return contentsOfFile(f, encoding)
 	}
-	r := &mailReader{file: f}
+	r := &mailReader{file: f, encoding: encoding}
 	r.readParts(unpacked.parts)
 	r.addTables()
 	if r.Enclosures == nil && unpacked.damage == nil {
@@ -54,7 +55,7 @@ func ReadContents(f book.File) Contents {
 				return Contents{Enclosures: []Enclosure{{Name: r.fileOf(part).Name, Err: err}}}
 			}
 		}
-		return contentsOfFile(f) // The reader of requests says what the e-mail lacks.
+		return contentsOfFile(f, encoding) // The reader of requests says what the e-mail lacks.
 	}
 	// A later answer replaces an earlier one, and some mailboxes have the newest message first.
 	if !slices.ContainsFunc(r.Enclosures, func(e Enclosure) bool { return e.message.Sent.IsZero() }) {
@@ -68,14 +69,14 @@ func ReadContents(f book.File) Contents {
 	return r.Contents
 }
 
-func contentsOfFile(f book.File) Contents {
+func contentsOfFile(f book.File, encoding string) Contents {
 	e := Enclosure{Name: book.BaseNamed(f).Name, Err: checkNotOutlook(f)}
 	if e.Err != nil {
 		return Contents{Enclosures: []Enclosure{e}}
 	}
 	e.Declaration, e.Err = ReadDeclaration(f)
 	if e.Declaration == nil && e.Err == nil {
-		e.Returned, e.Err = origin.ReadReturned(f)
+		e.Returned, e.Err = origin.ReadReturned(f, encoding)
 		if e.Returned == nil && e.Err == nil {
 			return Contents{}
 		}
@@ -97,8 +98,13 @@ func (c Contents) Title(index int) string {
 	return fmt.Sprintf("answer %d of %d (%.100q)", index+1, len(c.Enclosures), c.Enclosures[index].Name)
 }
 
-// Notices returns a sentence for each attachment that is left out.
+// Notices returns a sentence for each attachment that is left out, and for each table that is not Unicode.
 func (c Contents) Notices() (notices []string) {
+	for _, e := range c.Enclosures {
+		if e.Returned != nil && e.Returned.EncodingNote != "" {
+			notices = append(notices, fmt.Sprintf("The file %.100q was %s.", e.Name, e.Returned.EncodingNote))
+		}
+	}
 	for _, name := range c.LeftOut {
 		notices = append(notices, fmt.Sprintf("The attachment %.100q was not imported. If it has news on origins, save it and import it by itself.", name))
 	}
@@ -108,8 +114,9 @@ func (c Contents) Notices() (notices []string) {
 // mailReader sorts the parts of an e-mail or mailbox.
 type mailReader struct {
 	Contents
-	file   book.File
-	tables []attachedTable
+	file     book.File
+	encoding string
+	tables   []attachedTable
 }
 
 // attachedTable is a part with the table of a request.
@@ -151,7 +158,7 @@ func (r *mailReader) readParts(parts []parse.MailPart) {
 			r.Enclosures = append(r.Enclosures, Enclosure{Name: file.Name, Declaration: d, Err: err, message: part.Message})
 			continue
 		}
-		table, err := inquiry.ReadTable(part.Content)
+		table, err := inquiry.ReadTable(part.Content, r.encoding)
 		if errors.Is(err, inquiry.ErrNotAnswer) {
 			r.leaveOut(part)
 			continue
@@ -206,6 +213,7 @@ func (r *mailReader) addTables() {
 			whole.Rows = append(whole.Rows, table.Rows...)
 			whole.Damaged = append(whole.Damaged, table.Damaged...)
 			whole.Askers = append(whole.Askers, table.Askers...)
+			whole.EncodingNote = cmp.Or(whole.EncodingNote, table.EncodingNote)
 		}
 		returned, err := origin.NewReturned(whole, evidence)
 		r.Enclosures = append(r.Enclosures, Enclosure{Name: r.fileOf(first).Name, Returned: returned, Err: err, message: first.Message})

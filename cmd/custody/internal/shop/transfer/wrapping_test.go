@@ -63,7 +63,7 @@ func TestWrappings(t *testing.T) {
 		"too many files":       {zipOf(t, slices.Concat(filler, []string{"empty", "", "a.csv", madeUpAnswer(1)})...), []fault.Code{CutShort}, 1},
 		"too large":            {zipOf(t, "a.csv", strings.Repeat(" ", unpackedBytesMax+1)), []fault.Code{CutShort}, 0},
 	} {
-		contents := ReadContents(book.File{Name: "file", Data: []byte(test.content)})
+		contents := ReadContents(book.File{Name: "file", Data: []byte(test.content)}, "")
 		var got []fault.Code
 		for _, e := range contents.Enclosures {
 			if e.Returned != nil {

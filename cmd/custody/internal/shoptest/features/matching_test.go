@@ -108,7 +108,7 @@ func TestCheckOfARequestCountsWhatIsAnswered(t *testing.T) {
 	p.shop.typeIn("Example Gems", "K-560", "S", "007")
 	request := p.shop.request("Example Gems")
 	p.supplier.Fresh().DryRun = true
-	checked := Must(p.supplier.Relay.Open(t.Context(), Must(inquiry.ReadTable(request)), "Corner Shop"))
+	checked := Must(p.supplier.Relay.Open(t.Context(), Must(inquiry.ReadTable(request, "")), "Corner Shop"))
 	p.supplier.DryRun = false
 	WantEqual(t, "kept", len(p.supplier.waiting()), 0)
 	WantEqual(t, "states", fmt.Sprint(checked.Lines), fmt.Sprint(p.supplier.open(request).Lines))

@@ -128,7 +128,7 @@ func TestAnswerOnResoldGoodsKeepsItsRank(t *testing.T) {
 func TestDamagedRowOfARequestIsReported(t *testing.T) {
 	const intact = "Our number,Material,Source,Country of mining,Request row\n,gold,,,Q-7K3M-4F09A1C2-1\nS-1,gold,,,Q-7K3M-4F09A1C2-2\n"
 	for row, want := range map[string]int{"": 0, "S-2,gold,,,Q-7K3M-4F0": 1, "S-2,gold,,,": 1, "S-2,,,,Q-7K3M-4F09A1C2-3": 1} {
-		e := transfer.ReadContents(book.File{Name: "request.csv", Data: []byte(intact + row)}).Enclosures[0]
+		e := transfer.ReadContents(book.File{Name: "request.csv", Data: []byte(intact + row)}, "").Enclosures[0]
 		WantEqual(t, "warnings with "+row, len(relay.LeftOut(Must(e.Returned, e.Err).Table)), want)
 	}
 }

@@ -72,7 +72,7 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 		r.Search = c.search
 		export := fmt.Appendf(nil, "Handle,Title,Option1 Name,Option1 Value,Variant SKU,Made (product.metafields.custom.origin),"+
 			"Link (product.metafields.custom.origin_link)\nring,Ring,Size,6,%s,%q,%s\n", c.sku, c.text, c.link)
-		file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts(export))))
+		file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts(export, ""))))
 		var got []string
 		for _, row := range Must(csv.NewReader(bytes.NewReader(file)).ReadAll())[1:] {
 			got = row[5:]
@@ -90,7 +90,7 @@ func TestShopifyVariantsOfSeveralKaratsKeepTheirOrigin(t *testing.T) {
 	list := Must(s.Papers.OriginList(t.Context(), r))
 	WantText(t, list.Products[0].Text, "14K gold")
 	const export = "Handle,Title,Option1 Name,Option1 Value,Variant SKU\nband,Band,Karat,14,A\nband,,,18,B\n"
-	file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts([]byte(export)))))
+	file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts([]byte(export), ""))))
 	WantText(t, string(file), list.Products[0].Origin)
 	WantEqual(t, "names one karat", bytes.Contains(file, []byte("K gold")), false)
 }

@@ -104,7 +104,7 @@ func (b *bench) request(supplier string) []byte {
 
 // open imports a request under the name in its title.
 func (b *bench) open(request []byte) *relay.Customer {
-	r := Must(origin.ReadReturned(book.File{Name: "request.eml", Data: request}))
+	r := Must(origin.ReadReturned(book.File{Name: "request.eml", Data: request}, ""))
 	WantEqual(b.t, "is a customer's", Must(b.Fresh().Supplier.IsCustomers(r)), true)
 	name, _, err := b.Relay.Asker(r.Table)
 	c := Must(b.Relay.Open(b.t.Context(), r.Table, Must(name, err)))
@@ -119,7 +119,7 @@ func (b *bench) reply(customer string) []byte {
 }
 
 func (b *bench) planReply(reply []byte) *transfer.Purchase {
-	e := transfer.ReadContents(book.File{Name: "reply.eml", Data: reply}).Enclosures[0]
+	e := transfer.ReadContents(book.File{Name: "reply.eml", Data: reply}, "").Enclosures[0]
 	return Must(b.Received.Plan(b.t.Context(), Must(e.Declaration, e.Err), origin.Bought{}))
 }
 
@@ -394,7 +394,7 @@ func TestLinesThatFitSeveralSalesOrNone(t *testing.T) {
 	WantEqual(t, "after the match", originsOf(p.shop.summaryOf(own[2])), "[BW MZ recycled]")
 	WantEqual(t, "stock", Must(p.shop.Stock.List(stock.Query{})).Totals.Count, 3)
 
-	_, err := origin.ReadReturned(book.File{Name: "reply.xlsx", Data: parse.Attachments(reply)[1]})
+	_, err := origin.ReadReturned(book.File{Name: "reply.xlsx", Data: parse.Attachments(reply)[1]}, "")
 	WantEqual(t, "the workbook alone", fault.CodeOf(err), origin.LacksDeclaration)
 }
 
@@ -433,7 +433,7 @@ func TestRefusedReplyNamesItsBadNews(t *testing.T) {
 
 	size := shop.size()
 	for name, file := range map[string][]byte{"reply": reply, "declaration": archive.Bytes()} {
-		enclosure := transfer.ReadContents(book.File{Name: name, Data: file}).Enclosures[0]
+		enclosure := transfer.ReadContents(book.File{Name: name, Data: file}, "").Enclosures[0]
 		_, err := shop.Received.Plan(t.Context(), Must(enclosure.Declaration, enclosure.Err), origin.Bought{})
 		WantEqual(t, name, fault.CodeOf(err), transfer.SameLedger)
 		differences, _ := errors.AsType[transfer.Differences](err)

@@ -285,7 +285,7 @@ func (w *world) ask(buyer, seller *trader) {
 	}
 	q := Must(buyer.Supplier.PlanInquiry(Must(gaps, err), ""))
 	Must(0, buyer.Supplier.KeepInquiries(q))
-	customer := Must(seller.Fresh().Relay.Open(w.t.Context(), Must(inquiry.ReadTable(q.Workbook)), buyer.name))
+	customer := Must(seller.Fresh().Relay.Open(w.t.Context(), Must(inquiry.ReadTable(q.Workbook, "")), buyer.name))
 	if !w.oneIn(3) { // otherwise the seller leaves the questions to the buyer
 		w.answerAsSeller(seller, buyer, customer)
 	}

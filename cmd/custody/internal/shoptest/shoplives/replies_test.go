@@ -46,7 +46,7 @@ func (c *computer) relayQuestion() {
 
 	var replies [][]byte
 	for _, country := range []string{"CA", "BW"} {
-		must(supplier.Fresh().Relay.Open(ctx, must(inquiry.ReadTable(q.Draft)), "Shop"))
+		must(supplier.Fresh().Relay.Open(ctx, must(inquiry.ReadTable(q.Draft, "")), "Shop"))
 		for _, earlier := range must(supplier.Undo.Answers()) {
 			noError(supplier.Undo.Commit(ctx, must(supplier.Undo.Plan(ctx, earlier.ID)), true))
 		}
@@ -62,7 +62,7 @@ func (c *computer) relayQuestion() {
 		at := pick(c.world, c.computers)
 		take := func() {
 			at.open().request(func() {
-				e := transfer.ReadContents(book.File{Data: replies[i%2]}).Enclosures[0]
+				e := transfer.ReadContents(book.File{Data: replies[i%2]}, "").Enclosures[0]
 				p := must(at.Received.Plan(at.ctx, must(e.Declaration, e.Err), origin.Bought{}))
 				at.log("reply %d: %s", i%2+1, p.Lines[0].Outcome)
 				noError(at.Received.Commit(at.ctx, p, false))

@@ -9,7 +9,7 @@ import (
 
 // takeAnswerFile records every answer, reply and declaration in the file of a request.
 func takeAnswerFile(c *call, in AnswerRequest) (r AnswerResult, err error) {
-	contents := transfer.ReadContents(in.File.file())
+	contents := transfer.ReadContents(in.File.file(), "")
 	switch count := len(contents.Enclosures); {
 	case count == 0:
 		return r, invalid("file", errNoRequest)

@@ -1,18 +1,14 @@
 package api
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
-	"strconv"
-	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -46,42 +42,16 @@ func unmarshalWholeNumbers(body []byte, value any) error {
 	return json.Unmarshal(plain, value)
 }
 
-// escapeBytes is the length of an escape such as \u00e9.
-const escapeBytes = 6
-
 // checkUnicode returns an error if JSON text is not UTF-8, or has an escape for half of a surrogate pair.
 func checkUnicode(body []byte) error {
 	if !utf8.Valid(body) {
 		return errors.New("the text is not UTF-8; encode it as UTF-8, whatever charset the request names")
 	}
-	for rest := body; ; {
-		backslash := bytes.IndexByte(rest, '\\')
-		if backslash < 0 {
-			return nil
-		}
-		rest = rest[backslash:]
-		first := escapedRune(rest)
-		switch {
-		case !utf16.IsSurrogate(first):
-			rest = rest[min(2, len(rest)):] // The second byte may be a backslash, which starts no escape.
-		case utf16.DecodeRune(first, escapedRune(rest[escapeBytes:])) == unicode.ReplacementChar:
-			return fmt.Errorf("%s at byte %d is half of a surrogate pair; send whole characters", rest[:escapeBytes], len(body)-len(rest))
-		default:
-			rest = rest[2*escapeBytes:]
-		}
+	// The library calls half of a pair a syntax error. Package json words the other syntax errors.
+	if !jsontext.Value(body).IsValid(jsontext.AllowDuplicateNames(true)) && json.Valid(body) {
+		return errors.New("the text has an escape for half of a surrogate pair; send whole characters")
 	}
-}
-
-// escapedRune returns the value of the \u escape that text starts with, or 0 if it starts with something else.
-func escapedRune(text []byte) rune {
-	if len(text) < escapeBytes || !bytes.HasPrefix(text, []byte(`\u`)) {
-		return 0
-	}
-	value, err := strconv.ParseUint(string(text[2:escapeBytes]), 16, 16)
-	if err != nil {
-		return 0
-	}
-	return rune(value)
+	return nil
 }
 
 // checkURL returns a problem unless the path and the query are UTF-8 once they are unescaped.

@@ -188,7 +188,7 @@ var errNoRequest = errors.New("this is no request for origins, and no answer to 
 
 // readRequest returns the one request in a customer's file.
 func readRequest(f book.File) (*origin.Returned, error) {
-	enclosures := transfer.ReadContents(f).Enclosures
+	enclosures := transfer.ReadContents(f, "").Enclosures
 	for _, e := range enclosures {
 		if e.Err != nil {
 			return nil, e.Err

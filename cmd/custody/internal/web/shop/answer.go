@@ -26,7 +26,7 @@ type answerReview struct {
 
 // takeOriginFile imports the declarations, replies, answers and customers' requests in a file. It reports whether the file has any.
 func (t *task) takeOriginFile(field string) (bool, error) {
-	contents := transfer.ReadContents(t.file(field))
+	contents := transfer.ReadContents(t.file(field), "")
 	t.Notices = append(t.Notices, contents.Notices()...)
 	switch len(contents.Enclosures) {
 	case 0:

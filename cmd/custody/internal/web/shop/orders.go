@@ -7,10 +7,12 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -100,7 +102,8 @@ func exportOrigins(t *task) (err error) {
 		if len(t.Upload) == 0 {
 			return fault.New(fault.Missing, "file", "export your products in Shopify, and choose that file here")
 		}
-		if products, err = orderfile.ReadProducts(t.Upload); err != nil {
+		t.noteEncoding()
+		if products, err = orderfile.ReadProducts(t.Upload, ""); err != nil {
 			return err
 		}
 		as = "csv"
@@ -117,4 +120,11 @@ func exportOrigins(t *task) (err error) {
 	t.Unprinted = list.Private
 	t.Download, t.Notices = &site.Download{Name: "origins." + as, Content: file}, append(t.Notices, list.Notes...)
 	return nil
+}
+
+// noteEncoding tells the person if an uploaded table is in any encoding but Unicode.
+func (t *task) noteEncoding() {
+	if note := sheet.EncodingNote(t.Upload, ""); note != "" {
+		t.Notices = words.AppendOnce(t.Notices, "The file was "+note+".")
+	}
 }

@@ -201,7 +201,8 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 	}
 	t.Outgoing = r.NonMember != nil
 	if t.Values["list"] != "" {
-		typed, err := shipping.ReadLineList(t.Upload)
+		t.noteEncoding()
+		typed, err := shipping.ReadLineList(t.Upload, "")
 		if err != nil {
 			return r, fault.At("list", err)
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
@@ -23,7 +22,6 @@ func Prepare(t *table.Table) {
 	surveyKinds(t)
 	findCaptions(t)
 	checkAbove(t)
-	checkEncoding(t)
 }
 
 // columnSetter gives a table's columns the fields and roles that their uses in the mapping stand for.
@@ -208,20 +206,6 @@ func surveyKinds(t *table.Table) {
 	t.NamesGems = t.Column("name") != nil && t.Column("name").Share(terms.NamesOtherStone) > 0
 	t.HasRoughHeader = t.HasHeader(parse.Stage)
 	t.HasDiamonds = t.Column("color") != nil && t.Column("color").Share(terms.IsDiamondColour) >= 50
-}
-
-// notWestern matches what other scripts look like in a Western code page.
-var notWestern = lazyregexp.New(`[^[:ascii:]]{2}`)
-
-// checkEncoding never blocks: a garbled grade is an error anyway, so only private text is at stake.
-func checkEncoding(t *table.Table) {
-	sample, encoding := t.Source.Unsure, t.Source.Format.Encoding
-	if notWestern.MatchString(sample) {
-		text := fmt.Sprintf("The file does not name its encoding. As %s it reads %q. Which encoding is it?", encoding, sample)
-		t.List.Preview.Ask(&dialog.Question{Key: dialog.KeyEncoding, Text: text, Choices: sheet.CodePages, Optional: true})
-	} else if sample != "" {
-		t.List.Preview.Warn(readout.Place{}, fmt.Sprintf(`read as %s; if %q is wrong, save the list as "CSV UTF-8"`, encoding, sample), "")
-	}
 }
 
 // checkAbove names the rows above the header, and refuses the list if stones are among them.
