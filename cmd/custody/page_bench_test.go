@@ -56,7 +56,7 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	wantText(t, submit("rework", "R-1", "add=gold 18k 0.2g"), "Added gold 18k 0.2g to R-1")
 	wantText(t, submit("hand-back", "R-1"), "Handed R-1")
 
-	wantText(t, submit("add-metal", "", "is=gold 14k 60g", "origin=recycled", "stock=G", "acquired=bought-from-non-member"), ">Done<")
+	wantText(t, submit("add?kind=metal", "", "is=gold 14k 60g", "origin=recycled", "stock=G", "acquired=bought-from-non-member"), ">Done<")
 	wantText(t, submit("sell", "G", "pieces=18in"), `name="spool"`)
 	wantText(t, submit("sell", "G", "pieces=18in", "spool=30ft"), "Sold G.1", "57.00 g")
 	wantText(t, submit("cut-length", "G", "length=6in"), "56.00 g")
@@ -79,9 +79,9 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	wantText(t, shop.says("list"), "laboratory-grown", "0.501 ct G VS1")
 
 	ring := []string{"name=old ring", "metal=gold 14k", "stones=Sapphire", "stock=T-1", "earlier=" + shop.id("R-1")}
-	wantText(t, submit("take-in-piece", "", ring...), "or choose unknown")
-	wantText(t, submit("take-in-piece", "", append(ring, "nature=unknown")...), ">Done<", "sapphire")
-	wantText(t, submit("add-piece", "", "metal=gold 14k 3.9g", "mass=4.05g", "stones=diamonds", "nature=laboratory-grown", "pieces=19", "carat=0.75",
+	wantText(t, submit("add?kind=jewelry&acquired=trade-in", "", ring...), "or choose unknown")
+	wantText(t, submit("add?kind=jewelry&acquired=trade-in", "", append(ring, "nature=unknown")...), ">Done<", "sapphire")
+	wantText(t, submit("add?kind=jewelry", "", "metal=gold 14k 3.9g", "mass=4.05g", "stones=diamonds", "nature=laboratory-grown", "pieces=19", "carat=0.75",
 		"acquired=stock-before-joining"), ">Done<", "19 laboratory-grown diamonds 0.75 ct")
 }
 

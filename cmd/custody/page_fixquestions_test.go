@@ -60,8 +60,8 @@ func TestFixAsksWhichInputOfAMeltWasWrong(t *testing.T) {
 	t.Parallel()
 	d := newPennyweightShop(t)
 	const bought = "&acquired=bought-from-non-member"
-	d.shop.signs("add-metal", "is=gold+14k+10g&origin=recycled&stock=S-1"+bought)
-	d.shop.signs("add-metal", "is=gold+14k+20g&stock=S-2"+bought)
+	d.shop.signs("add?kind=metal", "is=gold+14k+10g&origin=recycled&stock=S-1"+bought)
+	d.shop.signs("add?kind=metal", "is=gold+14k+20g&stock=S-2"+bought)
 	d.shop.signs("melt", "parts=S-2&mass=30g&stock=BAR&item="+d.shop.id("S-1"))
 
 	d.opensFix("BAR")

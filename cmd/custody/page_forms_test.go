@@ -199,7 +199,7 @@ func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
 	d.open()
 	const metal = "is=gold+18k+4g&request-id="
 	for _, id := range []string{"first", "second"} {
-		job, page := d.post("do/take-in-metal", metal+id)
+		job, page := d.post("do/add?kind=metal&acquired=trade-in", metal+id)
 		if !strings.Contains(page, "Passphrase") {
 			t.Fatalf("the %s form needs no passphrase: %.900s", id, page)
 		}
@@ -208,7 +208,7 @@ func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
 	for id := range 40 { // the page forgets its oldest jobs
 		d.post("do/contact", fmt.Sprint("request-id=", id))
 	}
-	if _, page := d.post("do/take-in-metal", metal+"first"); !strings.Contains(page, ">Done<") {
+	if _, page := d.post("do/add?kind=metal&acquired=trade-in", metal+"first"); !strings.Contains(page, ">Done<") {
 		t.Errorf("the repeated form: %.900s", page)
 	}
 	if _, page := pageGet(d.Address); !strings.Contains(page, "2 items in stock") {

@@ -50,11 +50,11 @@ func TestPageOfAJeweler(t *testing.T) {
 	}
 	const own = "&acquired=stock-before-joining"
 	const ring = "metal=gold+14k&mass=2.2dwt&stones=diamond&nature=natural&pieces=1&carat=1.01"
-	wantNoText(t, shop.signs("add-piece", ring+"&stock=R-1"+own), "weight unknown")
-	wantNoText(t, shop.signs("add-piece", "metal=gold+14k&mass=3.1+dwt&stock=B-1"+own), "weight unknown")
-	wantText(t, shop.signs("add-piece", "metal=gold+14k&mass=2dwt&bill-incomplete=true"+own), "weight unknown")
-	shop.signs("register", "carat=1&nature=natural&pieces=1&stock=D-1"+own)
-	shop.signs("register", "carat=1&nature=natural&pieces=2&stock=P-1"+own)
+	wantNoText(t, shop.signs("add?kind=jewelry", ring+"&stock=R-1"+own), "weight unknown")
+	wantNoText(t, shop.signs("add?kind=jewelry", "metal=gold+14k&mass=3.1+dwt&stock=B-1"+own), "weight unknown")
+	wantText(t, shop.signs("add?kind=jewelry", "metal=gold+14k&mass=2dwt&bill-incomplete=true"+own), "weight unknown")
+	shop.signs("add?kind=stone", "carat=1&nature=natural&pieces=1&stock=D-1"+own)
+	shop.signs("add?kind=stone", "carat=1&nature=natural&pieces=2&stock=P-1"+own)
 	shop.signs("take", "take=1&item="+shop.id("P-1"))
 
 	band, stone := shop.id("B-1"), shop.id("D-1")
@@ -76,13 +76,13 @@ func TestPageOfAJeweler(t *testing.T) {
 	earlier := "&earlier=" + url.QueryEscape(link)
 	const other = "metal=gold+18k&mass=5dwt&stones=diamond&nature=laboratory-grown&pieces=1&carat=3.01"
 	for _, id := range []string{"a", "b"} {
-		wantText(t, asks(rival, "take-in-piece", other+earlier+"&request-id="+id), "verified record describes", "14K gold", "1.01 ct",
+		wantText(t, asks(rival, "add?kind=jewelry&acquired=trade-in", other+earlier+"&request-id="+id), "verified record describes", "14K gold", "1.01 ct",
 			"You sign, for good", "in metal, weight, stones and whether the stones are natural")
 	}
 	if page := rival.shows(""); strings.Count(page, `href="job/`) != 1 {
 		t.Errorf("expected one preview:\n%s", page)
 	}
-	same := asks(rival, "take-in-piece", ring+earlier)
+	same := asks(rival, "add?kind=jewelry&acquired=trade-in", ring+earlier)
 	wantText(t, same, "verified record describes")
 	wantNoText(t, same, "differs")
 }
@@ -99,7 +99,7 @@ func TestPageOfACounter(t *testing.T) {
 	wantNoText(t, shop.shows("")+shop.shows("stock")+shop.shows("item/"+item),
 		"do/add", "do/import", "do/void", "do/assemble", "do/document")
 	const refusal = "This computer may only receive, send and sell; ask the owner."
-	wantText(t, shop.shows("do/add-piece"), refusal)
+	wantText(t, shop.shows("do/add?kind=jewelry"), refusal)
 	_, page := shop.post("do/void", "item="+item)
 	wantText(t, page, refusal)
 	shop.signs("sell", "item="+item)

@@ -78,7 +78,7 @@ func TestOpenPageOutlastsItsLogin(t *testing.T) {
 	shop.says("lock")
 	sure(0, os.RemoveAll(filepath.Join(shop.home, "logins")))
 	shop.open()
-	b.Open(shop.Address + "do/register")
+	b.Open(shop.Address + "do/add?kind=stone")
 	b.Fill("Carat", "0.72")
 	becomes(t, b, hasText("current", "Your key is locked"))
 	shop.types("login")

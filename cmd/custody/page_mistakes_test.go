@@ -59,8 +59,8 @@ func TestPageCatchesMistakes(t *testing.T) {
 	sure(0, os.WriteFile(filepath.Join(shop.home, "proof.custody"), []byte(proof), 0o600))
 	wantText(t, shop.types("verify", "proof.custody"), "The bundle verifies", "1 association of 1", "ends at the change of owner")
 
-	post("take-in-metal", "is=gold+18k+4g&request-id=b", ">Done<")
-	post("take-in-metal", "is=gold+18k+5g&request-id=b", "sent this form before")
+	post("add?kind=metal&acquired=trade-in", "is=gold+18k+4g&request-id=b", ">Done<")
+	post("add?kind=metal&acquired=trade-in", "is=gold+18k+5g&request-id=b", "sent this form before")
 	d.Click("Purchases", "Add cost")
 	d.fill("Cost", "200 USD", "Invoice", "S-17")
 	d.Click("Save", "Purchases")
@@ -68,7 +68,7 @@ func TestPageCatchesMistakes(t *testing.T) {
 	d.Hides("5.00 g")
 
 	d.net.Close()
-	post("take-in-metal", "is=gold+18k+6g", "Nothing was recorded")
+	post("add?kind=metal&acquired=trade-in", "is=gold+18k+6g", "Nothing was recorded")
 }
 
 func TestCorrectionsSurviveMerges(t *testing.T) {

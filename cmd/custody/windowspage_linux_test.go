@@ -64,7 +64,7 @@ func TestWindowsPage(t *testing.T) {
 	page.finds("", "Next step")
 
 	const stone = "carat=0.72&nature=natural&acquired=stock-before-joining&stock="
-	job, _ := page.post("do/register", stone+"W-1") // the page has kept the key
+	job, _ := page.post("do/add?kind=stone", stone+"W-1") // the page has kept the key
 	job, shown := page.post("do/sell", "price=4500USD&to=A+Customer&item="+page.finds(job, `href="item/(\w+)"`))
 	if question := regexp.MustCompile(`name="question" value="(\w+)"`).FindStringSubmatch(shown); question != nil {
 		page.post(job, "choice=yes&question="+question[1])
@@ -77,7 +77,7 @@ func TestWindowsPage(t *testing.T) {
 		t.Errorf("a second launch ended with %v at %s, and the page is at %s", err, same.Address, page.Address)
 	}
 	pc.run(0, "", "lock")
-	job, _ = page.post("do/register", stone+"W-2")
+	job, _ = page.post("do/add?kind=stone", stone+"W-2")
 	page.finds(job, "Passphrase of your key")
 
 	sure(http.PostForm(page.Address+"start/quit", nil)).Body.Close()
