@@ -1,5 +1,5 @@
 // Package lazyregexp compiles a regular expression at its first use. A command needs few of the program's patterns, and
-// compiling all of them would take most of its start. It also skips the search of a short text that lacks the pattern's words.
+// compiling all of them would take most of its start.
 package lazyregexp
 
 import (
@@ -12,17 +12,13 @@ import (
 // Regexp has the methods of [regexp.Regexp] that the program uses. It is safe for concurrent use.
 type Regexp struct {
 	compiled func() *regexp.Regexp
-	filter   func() filter
 }
 
 var inTest = len(os.Args) > 0 && strings.HasSuffix(strings.TrimSuffix(os.Args[0], ".exe"), ".test")
 
 // New is like [regexp.MustCompile]. In a test it compiles at once, so that no bad pattern waits for a user.
 func New(pattern string) *Regexp {
-	r := &Regexp{
-		compiled: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) }),
-		filter:   sync.OnceValue(func() filter { return newFilter(pattern) }),
-	}
+	r := &Regexp{compiled: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })}
 	if inTest {
 		r.compiled()
 	}
@@ -38,9 +34,6 @@ func (r *Regexp) FindAllStringIndex(s string, n int) [][]int {
 }
 
 func (r *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
-	if !r.mayMatch(s) {
-		return nil
-	}
 	return r.compiled().FindAllStringSubmatch(s, n)
 }
 
@@ -58,12 +51,9 @@ func (r *Regexp) FindSubmatch(b []byte) [][]byte { return r.compiled().FindSubma
 
 func (r *Regexp) Match(b []byte) bool { return r.compiled().Match(b) }
 
-func (r *Regexp) MatchString(s string) bool { return r.mayMatch(s) && r.compiled().MatchString(s) }
+func (r *Regexp) MatchString(s string) bool { return r.compiled().MatchString(s) }
 
 func (r *Regexp) ReplaceAllString(src, repl string) string {
-	if !r.mayMatch(src) {
-		return src
-	}
 	return r.compiled().ReplaceAllString(src, repl)
 }
 
