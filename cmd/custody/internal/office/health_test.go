@@ -49,7 +49,6 @@ func TestHealthClaimsOnlyWhatTheNodeReports(t *testing.T) {
 		{checkSite(&custodyv1.SiteState{CheckedMs: now, CertificateExpiresMs: now + day}, now), HealthProblem, "certificate"},
 		{checkSite(&custodyv1.SiteState{CheckedMs: now, CertificateExpiresMs: now + 30*day}, now), HealthGood, "can open"},
 		{checkEmail(&custodyv1.EmailState{Problem: "550"}), HealthProblem, "550"},
-		{operationChecks(nil, nil)[0], HealthUnknown, "older release"},
 		{operationChecks(nil, &client.Unreachable{})[0], HealthUnknown, "does not answer"},
 		{operationChecks(nil, loginEnded)[0], HealthUnknown, loginEnded.Message},
 		{checkNodes(alone, loginProblem(loginEnded)), HealthProblem, "clock"},

@@ -66,7 +66,7 @@ func TestImportCountsItsProgress(t *testing.T) {
 	}
 }
 
-// Older releases share the book. Their answers must hold in a mapping, and they must find none that they refuse.
+// Answers that releases without mappings have stored must hold in a mapping, which is stored apart from them.
 func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
 	w := apitest.New(t)
 	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), nil)}
@@ -87,7 +87,7 @@ func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
 	Must(0, s.Intake.PlanImport(t.Context(), first, stockimport.ImportOptions{}))
 	Must(s.Intake.CommitImport(t.Context(), first, stockimport.ImportOptions{}))
 	if kept := Must(s.Book.Answers(layout)); !maps.Equal(kept, older) {
-		t.Errorf("older releases find %v", kept)
+		t.Errorf("the layout's own record has %v", kept)
 	}
 
 	next := read("A-2,Round,G,50,Canada\n")
