@@ -22,7 +22,6 @@ func (s *Service) Operations(ctx context.Context) *custodyv1.GetOperationsRespon
 	return operations
 }
 
-// askOperations returns nil and no error if the node is of a release that does not tell.
 func (s *Service) askOperations(ctx context.Context) (*custodyv1.GetOperationsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, ProofTimeout)
 	defer cancel()
