@@ -171,7 +171,8 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	numbered := map[ledger.ItemID]int{}
 	run := Importer{Client: s.core.Client, Author: signer.Author, Book: s.book, OpeningsFile: o.OpeningsFile}
-	_, run.Action = s.core.Planner.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
+	inAction, action := s.core.Planner.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
+	run.Action = action
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
 	run.Done = func(row *readout.Row, item ledger.ItemID, isNew bool) {
@@ -186,7 +187,8 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	r.Result, err = run.Run(ctx, i.Plan)
 	if err == nil {
-		err = s.commitCorrections(ctx, i, run.Action, &r.Result)
+		// The corrections are steps of the import, so that one undo takes back all of them.
+		err = s.commitCorrections(inAction, i, action, &r.Result)
 	}
 	if err == nil && r.Corrected+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
 		err = s.book.Refresh(ctx, s.core.Client) // for the next Compare
