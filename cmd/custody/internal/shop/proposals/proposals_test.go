@@ -339,7 +339,7 @@ func sellToCorner(
 
 func TestReplyWarnsUnderOlderRules(t *testing.T) {
 	suitetest.NeedLong(t)
-	m := NewMarket(t, ledgertest.OnVersion4)
+	m := NewMarket(t)
 	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
 	ring := maker.sell(dealer, maker.ring())
 	corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion4)

@@ -175,7 +175,7 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 }
 
 func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
-	s := newStore(t)
+	s := newStore(t, ledgertest.OnVersion4) // which cannot amend sold goods
 	s.importsMisread("C-1,1")
 	s.order(1, 1)
 	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)

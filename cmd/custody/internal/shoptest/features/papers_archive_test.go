@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -110,7 +111,7 @@ func checkEveryMemberCounts(t *testing.T, s *Shop, p *declaration.Proof, count i
 func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	m := NewMarket(t)
+	m := NewMarket(t, ledgertest.OnVersion5)
 	s := m.Open(m.Dealer())
 	s.Stone("A-1")
 	d := Must(s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true}))

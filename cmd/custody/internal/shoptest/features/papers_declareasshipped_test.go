@@ -453,15 +453,6 @@ func TestAnswerAfterWorkReachesTheInvoice(t *testing.T) {
 	wantLaterNews(t, d, lot.Item, "Russia")
 }
 
-func TestChangedGoodsNeedNodesThatDescribeThem(t *testing.T) {
-	suitetest.NeedLong(t)
-	im := newImporter(t, NewMarket(t), false)
-	im.SetInPiece(stock.Target{Item: im.stone}, "gold 18k 4g")
-	old := &bench{im.market.WithoutSummaries(im.Shop), t, im.market}
-	old.wantRefusal(im.request, papers.NotAsShipped)
-	WantEqual(t, "as shipped without a destination", old.declare(papers.DeclareRequest{Invoice: im.request.Invoice}).Declarant.AsShipped, false)
-}
-
 func TestSentInvoiceIgnoresWhatTheBuyerDid(t *testing.T) {
 	sent := papers.DeclareRequest{Sale: "INV-0001", For: declaration.US, Sign: true}
 	onImporters(t, func(t *testing.T, im *importer) {

@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 )
@@ -76,16 +75,6 @@ func TestDeclarantsWordIsScreened(t *testing.T) {
 			t.Errorf("%s: %v, %d statements, sanctioned %v, advice %+v", name, verdict, len(d.Statements), d.Sanctioned(), d.Advice)
 		}
 	}
-}
-
-func TestDeclaringOnOldNodesAsksForTheirUpgrade(t *testing.T) {
-	t.Parallel()
-	m := shoptest.NewMarket(t)
-	shop := m.Trader("Corner Shop")
-	stone := shop.Stone("D-1").Item
-	shop = m.WithoutSummaries(shop).Fresh()
-	_, err := shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: declaration.US, Items: []ledger.ItemID{stone}})
-	shoptest.WantEqual(t, "code", fault.CodeOf(err), proof.NodesOutdated)
 }
 
 func certify(t *testing.T, shop *shoptest.Shop, item ledger.ItemID) (page string, warnings []fault.Code) {

@@ -78,7 +78,7 @@ func valuesOf(s *Shop, item stock.Target) typedgoods.Values {
 
 func TestFixPicksTheMildestEvents(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t)
+	m := NewMarket(t, ledgertest.OnVersion4) // which has no restatement for every fix
 	s := m.Open(m.Dealer())
 	for changes, want := range map[string]string{
 		"colour=red;origin=Mozambique/Tanzania":     "Correct",
@@ -108,7 +108,7 @@ func TestFixPicksTheMildestEvents(t *testing.T) {
 
 func TestFixOfAPartlySoldLot(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t), t.Context()
+	m, ctx := NewMarket(t, ledgertest.OnVersion4), t.Context() // which cannot fix sold goods
 	s := m.Open(m.Dealer())
 	r := Must(registry.ParseRegistration(
 		typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced", "processed-in": "IT"}, silverOfFive, stonesOfFive, silverOfFive))

@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -291,7 +292,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 	suitetest.NeedLong(t)
 	for _, byUndo := range []bool{true, false} {
 		t.Run(fmt.Sprint("undo=", byUndo), func(t *testing.T) {
-			s := newShop(t)
+			s := newShop(t, ledgertest.Confidential) // on rules version 4, a fix files the answer again
 			b := &bench{Shop: s.Shop, t: t}
 			lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
 			Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
@@ -337,7 +338,7 @@ func TestFixNamesTheHolder(t *testing.T) {
 }
 
 func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
-	b := newBench(t)
+	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Mass: mass("3.8g")})
 	holder := b.market.Trader("North Gems")

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -22,7 +23,7 @@ func (b *bench) asOneStep(plan func() (*planning.Batch, error)) *book.Action {
 
 func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	b := newBench(t)
+	b := newBench(t, ledgertest.OnVersion4) // on which a fix files the answer again
 	ring := b.buy("R", Castings, "form=piece", "gold 14k 4g")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	answer := Must(b.Undo.Recent(1))[0].ID
