@@ -200,7 +200,7 @@ func TestInvoicesKeepTheSellersWord(t *testing.T) {
 	ring, file, folder := p.expand("{SIZED}", ""), p.path(".html"), p.path("")
 	p.types("paper", "certificate", ring, p.siteFlag(), "--html", file)
 	wantRow(t, []string{textOfPaper(read(file))}, "Certificate", "4 natural diamonds", "natural 4")
-	wantRow(t, []string{p.play("page do/certificate?item={SIZED}")}, "QR code", "confidential", "open ledger")
+	wantRow(t, []string{p.play("page do/certificate?item={SIZED}")}, "QR code", "owners by role and country")
 	p.types("declare", ring, "--for=US", "--out", folder)
 	wantRow(t, tableRows(read(folder, "declaration.html"), "materials"), "other metal", "not known separately", "seller")
 	wantRow(t, tableRows(read(folder, "declaration.html"), "goods"), "gold", "peru", "other metal")
