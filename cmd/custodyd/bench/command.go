@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Command is 'custodyd bench', which 'custody bench' starts.
+// Command is 'custodyd bench'.
 func Command() *cobra.Command {
 	var config Config
 	var out output
@@ -64,7 +63,6 @@ three nodes of etcd run beside them and are loaded in turn.`,
 	flags.StringVar(&out.jsonPath, "json", "", "also write the figures as JSON to this `file`")
 	flags.StringVar(&out.folder, "publish", "", "also write the tables to bench.md and headlines.md, and a plot to bench.svg, in this `folder`")
 	cmd.PersistentFlags().StringP("output", "o", "text", "text or json")
-	cmd.PersistentFlags().Bool("until-end-of-input", false, "stop when standard input ends, as it does when the calling program ends")
 	cmd.AddCommand(growthCommand())
 	return cmd
 }
@@ -92,14 +90,6 @@ func shorten(config *Config, asked func(string) bool) {
 func (c *Config) complete(cmd *cobra.Command) (err error) {
 	if format := cmd.Flag("output").Value.String(); format != "text" && format != "json" {
 		return fmt.Errorf("--output %q: expected text or json", format)
-	}
-	if cmd.Flag("until-end-of-input").Changed {
-		ctx, cancel := context.WithCancel(cmd.Context())
-		cmd.SetContext(ctx)
-		go func() {
-			defer cancel()
-			io.Copy(io.Discard, cmd.InOrStdin())
-		}()
 	}
 	c.Step = func(step string) { cmd.PrintErrln(step) }
 	if c.Program, err = os.Executable(); err == nil && c.Etcd != "" {
