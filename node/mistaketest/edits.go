@@ -12,6 +12,7 @@ var (
 	UnknownAsRefused   = Edit{"consensus/propose.go", "case errors.Is(err, raft.ErrNotLeader),",
 		"case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),"}
 	LogFilesUnchecked   = Edit{"consensus/raftlog/walfiles.go", "f.check(info); err != nil", "f.check(info); false"}
+	OpeningsUncounted   = Edit{"node/peer/server.go", "bytes += proto.Size(next)", "bytes += min(len(entry), proto.Size(next))"}
 	UnboundedAppends    = Edit{"consensus/config.go", "appendBytesTarget = 1 << 20", "appendBytesTarget = 1 << 30"}
 	WatchdogCountsPause = Edit{"consensus/watchdog.go", "watchdogTicks = 10", "watchdogTicks = 1"}
 )
