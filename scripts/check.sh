@@ -48,8 +48,8 @@ step 'no conflict markers' merged
 step 'go vet' "$go" vet ./...
 step 'staticcheck' "$tools/staticcheck" ./...
 step 'generated code and reference are current' "$tools/protogen" -root proto -plugins "$tools" -reference docs/reference/grpc.md -check
-step 'protos and Go API match the releases' scripts/compatible.sh
-step 'layout, import order and new exported names' "$go" test -count=1 ./scripts/layout
+step 'protos and web API match the previous release' scripts/compatible.sh
+step 'layout, import order and the released Go examples' "$go" test -count=1 ./scripts/layout
 step 'go mod verify' "$go" mod verify
 step 'go mod tidy' tidy
 step 'the module of the tools' module scripts/tools

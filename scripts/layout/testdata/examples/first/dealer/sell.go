@@ -1,0 +1,51 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// sell registers and offers each stone of a list, whose lines have a stock number, a comma and a weight in carats.
+func sell(ctx context.Context, dealer *client.Dealer, box *outbox, buyer ledger.PartyID, listPath string) error {
+	list, err := os.ReadFile(listPath)
+	if err != nil {
+		return err
+	}
+	for line := range strings.Lines(string(list)) {
+		if strings.TrimSpace(line) == "" {
+			continue
+		}
+		number, carats, hasComma := strings.Cut(line, ",")
+		if !hasComma {
+			return fmt.Errorf("%s: expected a line such as A-17,1.01, got %q", listPath, line)
+		}
+		err := sellStone(ctx, dealer, box, buyer, strings.TrimSpace(number), strings.TrimSpace(carats))
+		if err := box.skipRefusal(err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func sellStone(ctx context.Context, dealer *client.Dealer, box *outbox, buyer ledger.PartyID, number, carats string) error {
+	goods, err := dealer.NaturalDiamond(number, carats)
+	if err != nil {
+		return fmt.Errorf("stone %q: %w", number, err)
+	}
+	// A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
+	stone, err := box.record(ctx, fmt.Sprintf("register-%s-%sct", number, carats), func() (ledger.SignedEvent, error) {
+		return dealer.Register(goods)
+	})
+	if err != nil {
+		return err
+	}
+	_, err = box.record(ctx, fmt.Sprintf("offer-%s-to-%s", number, buyer), func() (ledger.SignedEvent, error) {
+		return dealer.Offer(client.RegisteredRef(stone), client.Sale(buyer))
+	})
+	return err
+}
