@@ -12,13 +12,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // A promise becomes evidence once its deadline has passed, and only if it was not kept.
 func TestAbsence(t *testing.T) {
 	suitetest.NeedLong(t)
 	n := start(t, nil)
-	dealer := &released{t: t, dir: t.TempDir()}
+	dealer := &released{t: t, dir: t.TempDir(), env: []string{"CUSTODY_KEY=dealer.key"}}
+	n.must(os.WriteFile(dealer.path("passphrase"), []byte("made up"), 0o600))
+	own := keyfile.Key{Private: n.dealers[0].Key, Party: n.dealers[0].Party()}
+	n.must(keyfile.Create(dealer.path("dealer.key"), own, []byte("made up"), keyfile.Options{WorkFactor: 2}))
 	n.must(os.WriteFile(dealer.path("genesis.json"), n.Genesis(), 0o600))
 	identity, err := identity.Load(n.Nodes()[1].IdentityDir())
 	n.must(err)

@@ -162,7 +162,7 @@ func (n *network) amendAcrossVote() {
 func (r *released) verifyAgain() {
 	for _, result := range r.Results.Results {
 		if result.Kind == "file" && result.Arguments[0] == "verify" {
-			r.says(string(result.Output), result.Arguments...)
+			r.says(correctedOutput(result.Output, result.Arguments), result.Arguments...)
 		}
 	}
 }

@@ -165,8 +165,7 @@ func TestDoctorAndWatch(t *testing.T) {
 			}
 		}
 	}
-	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy",
-		"warning +rules .*version 1.*custody gov activate")
+	expect(true, "ok +clock", "disk speed", "disk space", "ok +ports", "ok +peers", "ok +certificate", "ok +policy", "ok +rules", "ok +trade")
 
 	watched := c.background(programtest.Path(t, "custodyd"), "status", "--watch", "--interval", "100ms", "--genesis", c.GenesisPath())
 	c.await("--watch shows no leader", func() bool { return strings.Contains(watched(), "leader") })

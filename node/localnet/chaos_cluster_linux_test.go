@@ -32,7 +32,7 @@ type setup struct {
 	nodes      int
 	smallDisks bool   // a file system in memory for each node, which can be filled
 	mixed      bool   // the first node begins with the released build
-	rules      uint32 // the version that the ledger is founded on; default 1
+	rules      uint32 // the version that the ledger is founded on; default the newest
 }
 
 // cluster is a network under a paced load, whose nodes reach each other through proxies.
@@ -87,10 +87,7 @@ func (c *cluster) prepare() {
 			c.must(err)
 			lines += fmt.Sprintf("  %s: %s\n", to.Member.Node, address)
 		}
-		// The released build refuses keys that it does not know; this one states a default.
-		config, err := os.ReadFile(node.ConfigPath())
-		c.must(err)
-		c.must(os.WriteFile(node.ConfigPath(), []byte(string(config)+lines), 0o600))
+		c.must(node.Configure(lines))
 		c.smallDisks = c.smallDisks && mountSmall(c.t, node.DataDir(), smallDiskBytes) == nil
 	}
 	if c.mixed {
@@ -98,29 +95,12 @@ func (c *cluster) prepare() {
 	}
 }
 
-// The releases that today's build must run beside, by the newest rules version that they know.
-const (
-	releaseOfVersion1 = "652f64c"
-	releaseOfVersion2 = "4e1d08d"
-	releaseOfVersion3 = "c7ac53a6"
-	releaseOfVersion4 = "db0827aa"
-)
-
-// releaseOfSummaries1 is the last release that signs only summaries of version 1.
-const releaseOfSummaries1 = "350d5ede"
-
-// releasedProgram is programOf the first release.
+// releasedProgram builds the custodyd of the previous release from the repository's history.
 func releasedProgram(t testing.TB) string {
-	t.Helper()
-	return programOf(t, releaseOfVersion1)
-}
-
-// programOf builds a released custodyd from the repository's history.
-func programOf(t testing.TB, commit string) string {
 	t.Helper()
 	skipUnlessWholeNodes(t)
 	suitetest.NeedLong(t)
-	return programtest.Released(t, commit, "custodyd")
+	return programtest.ReleasedNode(t)
 }
 
 // keepLogs saves the logs of a run that failed, and shows how they end.

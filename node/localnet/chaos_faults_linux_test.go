@@ -1,13 +1,10 @@
 package localnet_test
 
 import (
-	"errors"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
@@ -17,21 +14,19 @@ type fault struct {
 	inject func(*cluster)
 	// missing says what the fault needs and the cluster lacks; nil or "" for nothing.
 	missing func(*cluster) string
-	// mixed faults are those that the released build survives, too.
-	mixed bool
 }
 
 var faults = []fault{
 	{name: "kill-leader", inject: (*cluster).killLeaders},
-	{name: "kill-minority", inject: (*cluster).killMinority, mixed: true},
-	{name: "kill-all", inject: (*cluster).killAll, mixed: true},
-	{name: "swap-builds", inject: (*cluster).swapBuilds, missing: needsMixed, mixed: true},
-	{name: "activate", inject: (*cluster).activateAllRules, missing: needsMixed, mixed: true},
+	{name: "kill-minority", inject: (*cluster).killMinority},
+	{name: "kill-all", inject: (*cluster).killAll},
+	{name: "swap-builds", inject: (*cluster).swapBuilds, missing: needsMixed},
+	{name: "activate", inject: (*cluster).activateAllRules, missing: needsFirstRules},
 	{name: "pause-leader", inject: (*cluster).pauseLeader},
 	{name: "pause-all", inject: (*cluster).pauseAll},
 	{name: "low-memory", inject: (*cluster).lowMemory},
 	{name: "slow-processor", inject: (*cluster).slowProcessor},
-	{name: "partition", inject: (*cluster).partition, mixed: true},
+	{name: "partition", inject: (*cluster).partition},
 	{name: "flapping-links", inject: (*cluster).flapLinks},
 	{name: "slow-link", inject: (*cluster).catchUpOverSlowLink},
 	{name: "long-absence", inject: (*cluster).longAbsence},
@@ -48,6 +43,13 @@ func needsMixed(c *cluster) string {
 		return ""
 	}
 	return "mixed builds"
+}
+
+func needsFirstRules(c *cluster) string {
+	if c.rules == ledger.RulesVersion1 {
+		return ""
+	}
+	return "a ledger on rules version 1"
 }
 
 // killLeaders kills one leader after the other, and times a write that is sent right after each.
@@ -262,82 +264,11 @@ func (c *cluster) longAbsence() {
 	c.start(node)
 }
 
-// activateAllRules goes from rules version 1 to 3, each time beside the release before.
+// activateAllRules votes a ledger from rules version 1 to the newest, one version after the other.
 func (c *cluster) activateAllRules() {
-	c.activateBesideOldNodes()
-	c.activateBesideOldNode(ledger.RulesVersion3, releaseOfVersion2)
-}
-
-// activateBesideOldNodes tries to activate rules version 2 beside a majority of released nodes,
-// then beside one, as follower and as leader. Last it is done while that one is down, which
-// must stand still when it is back. The cluster ends with today's build everywhere.
-func (c *cluster) activateBesideOldNodes() {
-	votes, old, current := c.activation(), c.Nodes()[0], c.Nodes()[c.nodes-1]
-	install := func(released int) {
-		for i, node := range c.Nodes() {
-			program := ""
-			if i < released {
-				program = releasedProgram(c.t)
-			}
-			if node.Program != program {
-				c.kill(node)
-				node.Program = program
-				c.start(node)
-				c.settle()
-			}
-		}
+	c.activateWhenReady(c.activation())
+	for c.rules = ledger.RulesVersion2; c.rules < ledger.RulesVersionNewest; c.rules++ {
+		c.settle()
+		c.activateWhenReady(c.adoptRules(c.client, c.rules+1))
 	}
-	refused := func() {
-		// Until the leader has dialed a node anew, that counts as down, and may be left behind.
-		c.await("the leader does not reach a released node", func() bool {
-			err := c.clientOf(current).SubmitResolution(c.ctx, votes, false)
-			if err == nil {
-				c.t.Fatal("activation beside a released node")
-			}
-			return strings.Contains(err.Error(), "upgrade it")
-		})
-		err := c.clientOf(current).SubmitResolution(c.ctx, votes, true)
-		if !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), "upgrade") {
-			c.t.Fatalf("activation beside a released node: %v", err)
-		}
-	}
-	install(c.nodes - 1)
-	refused()
-	install(1)
-	for _, leads := range []bool{false, true} {
-		c.await("the wrong build leads", func() bool {
-			leader := c.leader()
-			if (leader == old) == leads {
-				return true
-			}
-			// A leader that hands on its office may choose the same successor for ever. Nodes that
-			// have missed a write cannot win an election.
-			behind := c.others(leader, old)[:(c.nodes-1)/2]
-			c.kill(behind...)
-			c.write()
-			c.kill(leader)
-			c.start(behind...)
-			c.leader()
-			c.start(leader)
-			c.settle()
-			return false
-		})
-		refused()
-	}
-	c.kill(old)
-	c.write()
-	before := c.history.reached(0)
-	c.must(c.clientOf(current).SubmitResolution(c.ctx, votes, true))
-	c.start(old)
-	for range 2 { // a new leader must know as much as the one that activated
-		c.hold(2*time.Second, 3*time.Second)
-		if _, ready := get(old, "/readyz"); ready || c.status(old).GetSize() >= before {
-			c.t.Errorf("the released node goes on: ready %t, %d entries", ready, c.status(old).GetSize())
-		}
-		c.kill(c.others(old)...)
-		c.start(c.others(old)...)
-		c.write()
-	}
-	install(0)
-	c.mixed = false
 }

@@ -40,9 +40,9 @@ func TestChaos(t *testing.T) {
 	s := &search{until: time.Now().Add(*chaosTime), injected: map[string]int{}}
 	for seed := cmp.Or(*chaosSeed, 1+rand.Uint64N(1e9)); len(s.seeds) == 0 || time.Now().Before(s.until) && ctx.Err() == nil; seed++ {
 		s.seeds = append(s.seeds, seed)
-		cluster := setup{seed: seed, nodes: 3 + int(seed%3), smallDisks: seed%2 == 1, mixed: seed%4 == 0 && slices.ContainsFunc(chosen, fault.isMixed)}
+		cluster := setup{seed: seed, nodes: 3 + int(seed%3), smallDisks: seed%2 == 1, mixed: seed%4 == 0 && slices.ContainsFunc(chosen, fault.swapsBuilds)}
 		if seed%4 == 1 {
-			cluster.rules = ledger.RulesVersion3
+			cluster.rules = ledger.RulesVersion1
 		}
 		if !t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { s.run(ctx, counting{t, ctx, &s.violations}, cluster, chosen) }) {
 			t.Logf("to repeat: make chaos-processes ARGS='-seed %d -faults=%s'", seed, *chaosFaults)
@@ -51,7 +51,7 @@ func TestChaos(t *testing.T) {
 	s.report(t, chosen)
 }
 
-func (f fault) isMixed() bool { return f.mixed }
+func (f fault) swapsBuilds() bool { return f.name == "swap-builds" }
 
 func chooseFaults(t testing.TB, names string) (chosen []fault) {
 	if names == "" {
@@ -87,9 +87,6 @@ func (s *search) run(ctx context.Context, t testing.TB, setup setup, chosen []fa
 	t.Logf("%+v", c.setup)
 	for _, i := range c.random.Perm(len(chosen)) {
 		f := chosen[i]
-		if c.mixed && !f.mixed {
-			continue
-		}
 		if missing := f.lacks(c); missing != "" {
 			t.Logf("%s is left out: it needs %s", f.name, missing)
 			continue

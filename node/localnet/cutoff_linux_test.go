@@ -2,14 +2,11 @@ package localnet_test
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"testing"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -34,8 +31,9 @@ func (n *network) awaitNoLeader(node *localnet.Node, cut func()) {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.ctx, recoveryTimeout/4)
 	defer cancel()
-	anyKey := credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})
-	conn, err := grpc.NewClient(node.ClientAddress, grpc.WithTransportCredentials(anyKey), contract.WithRulesVersion())
+	login, err := n.AuditorLogin(ctx)
+	n.must(err)
+	conn, err := dial(node.ClientAddress, login)
 	n.must(err)
 	defer conn.Close()
 	stream, err := custodyv1.NewLedgerServiceClient(conn).Watch(ctx, &custodyv1.WatchRequest{})
@@ -106,7 +104,7 @@ func TestFollowerWithoutItsSourceEndsItsWatches(t *testing.T) {
 // A firewall blocks only the connections that a follower opens, so the leader still sends it entries.
 func TestNodeThatCannotCallItsLeaderIsNotReady(t *testing.T) {
 	t.Parallel()
-	withEitherLeader(t, "", func(t *testing.T, n mixedNetwork) {
+	withEitherLeader(t, func(t *testing.T, n mixedNetwork) {
 		var firewall link
 		n.route(n.today, &firewall, n.leader, n.other)
 		n.must(errors.Join(n.today.Stop(n.ctx), n.today.Restart(n.ctx)))

@@ -2,7 +2,6 @@ package localnet_test
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
@@ -18,12 +17,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -33,7 +30,7 @@ const (
 )
 
 // TestDealerPrograms takes the complete programs in scripts/first through a timeout, a dead node and SIGKILL, under
-// confidential trade. TestAgainstTheDemo runs them under open trade.
+// confidential trade.
 func TestDealerPrograms(t *testing.T) {
 	needOperations(t)
 	for _, language := range []string{"Go", "TypeScript", "Python"} {
@@ -211,15 +208,7 @@ func (m *market) checkRecordedOnce() {
 
 // readLog returns the entries from firstIndex on, as an auditor reads them.
 func (m *market) readLog() (entries [][]byte) {
-	auditor, err := sign.GenerateKey(rand.Reader)
-	m.must(err)
-	readers := fmt.Appendf(nil, "readers: [{name: Example Audit, role: auditor, key: %q, expires: 2099-12-31}]", ledger.KeyText(auditor.Public()))
-	for _, node := range m.Nodes() {
-		m.must(keyfile.Write(filepath.Join(node.Dir(), "readers.yaml"), readers, 0o600))
-	}
-	certificate, err := login.New(m.LedgerID(), ledger.PartyID{}, auditor, time.Now().Add(time.Hour), rand.Reader)
-	m.must(err)
-	reader, err := m.NewClientAs(1, &certificate)
+	reader, err := m.NewClient(1)
 	m.must(err)
 	defer reader.Close()
 	head, err := reader.TreeHead(m.ctx, 0, client.Linearizable)

@@ -1,7 +1,6 @@
 package localnet_test
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -38,8 +37,8 @@ const (
 // auditing is the auditor of a life: its watch with a witness, and its single audits and reports of the same nodes.
 type auditing struct {
 	*auditorWitness
-	singleSources string // the flags --node of an audit or a report
-	isLying       atomic.Bool
+	singleFlags string // the login and the nodes of an audit or a report
+	isLying     atomic.Bool
 	// The answers that were cut short.
 	liesToWatch, liesToSingle atomic.Int64
 
@@ -89,6 +88,7 @@ func (a *auditing) restart(flags ...string) {
 func (l *life) startAuditor() {
 	a := &l.auditing
 	a.auditorWitness = &auditorWitness{network: l.network, dir: l.t.TempDir()}
+	a.singleFlags = " " + strings.Join(l.auditorFlags(), " ")
 	for _, at := range l.plan.audited {
 		node := l.Nodes()[at]
 		forWatch, forSingle := node.ClientAddress, node.ClientAddress
@@ -96,7 +96,7 @@ func (l *life) startAuditor() {
 			forWatch, forSingle = l.standIn(node, &a.liesToWatch), l.standIn(node, &a.liesToSingle)
 		}
 		a.sources = append(a.sources, "--node", forWatch)
-		a.singleSources += " --node " + forSingle
+		a.singleFlags += " --node " + forSingle
 	}
 	a.prepare()
 }
@@ -112,7 +112,7 @@ func (l *life) standIn(node *localnet.Node, lies *atomic.Int64) (address string)
 			lies.Add(1)
 			return nil
 		}
-		return relayCall(caller, method, node.ClientAddress)
+		return l.relayCall(caller, method, node.ClientAddress)
 	}
 	server := grpc.NewServer(grpc.Creds(credentials.NewServerTLSFromCert(&keys.TLS)), grpc.UnknownServiceHandler(relay))
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -122,9 +122,13 @@ func (l *life) standIn(node *localnet.Node, lies *atomic.Int64) (address string)
 	return listener.Addr().String()
 }
 
-// relayCall passes on a call with one request. An empty message keeps all fields as unknown ones.
-func relayCall(caller grpc.ServerStream, method, address string) error {
-	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
+// relayCall passes on a call with one request, under the auditor's login. An empty message keeps all fields as unknown ones.
+func (l *life) relayCall(caller grpc.ServerStream, method, address string) error {
+	login, err := l.AuditorLogin(caller.Context())
+	if err != nil {
+		return err
+	}
+	conn, err := dial(address, login)
 	if err != nil {
 		return err
 	}
@@ -200,7 +204,7 @@ func (l *life) checkVerdicts() {
 	a := &l.auditing
 	judge := func(command string) int {
 		liesBefore := a.liesToSingle.Load()
-		code, printed := l.run(fmt.Sprintf("custody-audit %s --genesis %s --timeout 1s%s", command, l.GenesisPath(), a.singleSources))
+		code, printed := l.run(fmt.Sprintf("custody-audit %s --genesis %s --timeout 1s%s", command, l.GenesisPath(), a.singleFlags))
 		wasLiedTo := a.liesToSingle.Load() > liesBefore
 		mayAccuse := wasLiedTo || l.hasLossToShow() || a.liesToWatch.Load() > 0 || l.showsTwoSigners(printed+a.printed())
 		if wasLiedTo && code != exitFault || code == exitFault && !mayAccuse || code == exitLocal {

@@ -115,7 +115,7 @@ func (l *life) admitBuyer() {
 
 // dealerAt returns a client that remembers nothing, and so follows whatever history the nodes have.
 func (l *life) dealerAt(nodes ...*localnet.Node) *client.Client {
-	config := client.Config{Genesis: l.Genesis(), Patience: patienceOfDealer, AttemptTimeout: patienceOfDealer}
+	config := client.Config{Genesis: l.Genesis(), Login: l.AuditorLogin, Patience: patienceOfDealer, AttemptTimeout: patienceOfDealer}
 	for _, node := range nodes {
 		config.Addresses = append(config.Addresses, node.ClientAddress)
 	}

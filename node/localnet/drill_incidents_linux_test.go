@@ -41,7 +41,7 @@ type incident struct {
 const takesAVoter = "takes a voter"
 
 var incidents = []*incident{
-	{name: "upgrade", isFirst: true, needs: func(t testing.TB) { programOf(t, previousRelease) },
+	{name: "upgrade", isFirst: true, needs: func(t testing.TB) { releasedProgram(t) },
 		install: (*life).installPreviousRelease, prepare: (*life).upgradeAllButOne, inject: (*life).upgradeTheLast},
 	{name: "new-keys", prepare: (*life).proposeKeys, inject: (*life).approve},
 	{name: "leave", group: takesAVoter, prepare: (*life).proposeToLeave, inject: (*life).approve},
@@ -165,7 +165,7 @@ func (l *life) restartUnlessAway(node *localnet.Node) {
 
 func (l *life) installPreviousRelease(nodes []*localnet.Node) {
 	for _, node := range nodes {
-		node.Program = programOf(l.t, previousRelease)
+		node.Program = releasedProgram(l.t)
 	}
 }
 

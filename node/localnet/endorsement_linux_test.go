@@ -53,10 +53,9 @@ func (n *network) endorseWhileGrowing(at *localnet.Node, trustFollowers bool) *s
 	return endorsed
 }
 
-// A follower passes on the size of later runs, and proves the members under the checkpoint that the client gives. Nodes
-// of the previous release refuse both fields, so the client falls back to growing sizes and an earlier proof of members.
+// A follower passes on the size of later runs, and proves the members under the checkpoint that the client gives.
 func TestEndorsementThroughAnyServer(t *testing.T) {
-	released, today := programOf(t, previousRelease), programtest.Path(t, "custodyd")
+	released, today := releasedProgram(t), programtest.Path(t, "custodyd")
 	for name, c := range map[string]struct{ nodes, follower string }{
 		"today's follower of today's nodes":  {today, today},
 		"today's follower of released nodes": {released, today},
@@ -81,7 +80,7 @@ func TestEndorsementThroughAnyServer(t *testing.T) {
 				endorsed := n.endorseWhileGrowing(at, trustFollowers)
 				members := endorsed.Members.Checkpoint.Size
 				t.Logf("the proof of members has %d entries, and the last run has %d", members, endorsed.Size)
-				if members > endorsed.Size || c.nodes == today && members != endorsed.Size {
+				if members != endorsed.Size {
 					t.Errorf("the sizes do not fit; the follower is trusted: %t", trustFollowers)
 				}
 			}

@@ -34,7 +34,7 @@ func TestFaults(t *testing.T) {
 }
 
 // Under load every node is upgraded and downgraded, and each build leads the other. Each build
-// also arrives at the same ledger from the first entry on. Then the rules change.
+// also arrives at the same ledger from the first entry on.
 func TestUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t.Context(), t, setup{seed: 1, nodes: 3, mixed: true})
@@ -46,7 +46,6 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 		c.replaceDisk(alone)
 		c.settle()
 	}
-	c.activateBesideOldNodes()
 	c.check()
 }
 
@@ -205,6 +204,7 @@ func TestRollbackOfAllIsNotSilent(t *testing.T) {
 func TestFailedRestoreEndsTheProcess(t *testing.T) {
 	suitetest.NeedLong(t)
 	n := start(t, nil)
+	t.Cleanup(n.keepLogs)
 	node := n.Nodes()[0]
 	if missing := needsStrace(&cluster{network: n}); missing != "" {
 		suitetest.Missing(t, "needs %s", missing)

@@ -86,7 +86,6 @@ func (n *network) signRecovery(node *localnet.Node, record string) string {
 func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 	n := start(t, nil)
 	n.ctx = t.Context()
-	n.activateWhenReady(n.activation())
 	restored, signer, laggard := n.Nodes()[0], n.Nodes()[1], n.Nodes()[2]
 	n.finalStone()
 	n.verify()

@@ -37,7 +37,6 @@ func TestFutureDateHaltsTwoNodesUntilARecovery(t *testing.T) {
 		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program, Members: localnet.MadeUp()[:2]})
 	}, nil)
 	n.admit()
-	n.activateWhenReady(n.activation())
 	wrong, right := n.Nodes()[0], n.Nodes()[1]
 	stone := n.finalStone()
 	isStuck := func() bool {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,10 +17,15 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -352,14 +358,38 @@ func (n *network) findAcknowledged(entries [][]byte) {
 	}
 }
 
+// dial opens a plain gRPC connection to a node, with a login that may be nil.
+func dial(address string, login *tls.Certificate) (*grpc.ClientConn, error) {
+	anyKey := &tls.Config{InsecureSkipVerify: true}
+	if login != nil {
+		anyKey.Certificates = []tls.Certificate{*login}
+	}
+	return grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(credentials.NewTLS(anyKey)), contract.WithRulesVersion())
+}
+
+// auditorFlags returns the flags by which a program logs in as the ledger's Auditor, if the ledger has one.
+func (n *network) auditorFlags() []string {
+	if n.Auditor.IsZero() {
+		return nil
+	}
+	dir := n.t.TempDir()
+	key, passphrase := filepath.Join(dir, "auditor.key"), filepath.Join(dir, "passphrase")
+	n.must(os.WriteFile(passphrase, []byte("made up"), 0o600))
+	n.must(keyfile.Create(key, keyfile.Key{Private: n.Auditor}, []byte("made up"), keyfile.Options{WorkFactor: 2}))
+	return []string{"--key", key, "--passphrase-file", passphrase}
+}
+
 // audit has the program custody verify every node from the first entry on.
 func (n *network) audit(size uint64) {
 	n.t.Helper()
-	arguments := []string{"audit", "--genesis", n.GenesisPath()}
+	arguments := append([]string{"audit", "--genesis", n.GenesisPath()}, n.auditorFlags()...)
 	for _, node := range n.Nodes() {
 		arguments = append(arguments, "--node", node.Member.Node+"="+node.ClientAddress)
 	}
-	output, err := exec.CommandContext(n.ctx, programtest.Path(n.t, "custody"), append(arguments, "-o", "json")...).Output()
+	command := exec.CommandContext(n.ctx, programtest.Path(n.t, "custody"), append(arguments, "-o", "json")...)
+	// Several tests go on from one released ledger. An audit that remembered another test would see a fork.
+	command.Env = append(os.Environ(), "CUSTODY_HOME="+n.t.TempDir())
+	output, err := command.Output()
 	var verdict struct {
 		OK   bool   `json:"ok"`
 		Size uint64 `json:"size"`

@@ -84,7 +84,7 @@ func (o Options) withDefaults() Options {
 
 // Net is a founded ledger with its nodes.
 type Net struct {
-	// Auditor is the key of a reader whom Found lists at every node. The clients of NewClient and Node.Client log in
+	// Auditor is the key of a reader whom every node and follower lists. The clients of NewClient and Node.Client log in
 	// with this key. It is zero with Options.LocalReads, and after Open.
 	Auditor sign.PrivateKey
 
@@ -183,6 +183,9 @@ func (n *Net) AddFollower(ctx context.Context, name string, source *Node, addres
 	_, err = n.custodyd(ctx, "follower", "add", name, "--config", source.ConfigPath(), "--dir", follower.Dir(),
 		"--follow", address, "--client-listen", follower.ClientAddress, "--http-listen", follower.HTTPAddress)
 	if err != nil {
+		return nil, err
+	}
+	if err := n.listAuditor(follower); err != nil {
 		return nil, err
 	}
 	return follower, follower.Restart(ctx)

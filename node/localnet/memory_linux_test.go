@@ -2,7 +2,6 @@ package localnet_test
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 	"os"
 	"regexp"
@@ -11,9 +10,7 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -40,7 +37,7 @@ func TestAFloodIsRefusedBeforeMemoryRunsOut(t *testing.T) {
 	var refused, recorded atomic.Int64
 	leader := n.leader()
 	for range connections {
-		conn, err := grpc.NewClient("passthrough:///"+leader.ClientAddress, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{InsecureSkipVerify: true})))
+		conn, err := dial(leader.ClientAddress, nil)
 		n.must(err)
 		defer conn.Close()
 		for range callsEach {

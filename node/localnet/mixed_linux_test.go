@@ -8,9 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
-// previousRelease is the commit of release 0.7.0.
-const previousRelease = "c465554e"
-
 // mixedNetwork has two nodes of today's build and one of the previous release.
 type mixedNetwork struct {
 	*network
@@ -20,23 +17,21 @@ type mixedNetwork struct {
 }
 
 // withEitherLeader runs a test on two mixed networks: one led by the previous release, and one by today's build.
-// The settings are lines for every node's configuration. The dealers are admitted.
-func withEitherLeader(t *testing.T, settings string, test func(*testing.T, mixedNetwork)) {
-	released := programOf(t, previousRelease)
+// The dealers are admitted.
+func withEitherLeader(t *testing.T, test func(*testing.T, mixedNetwork)) {
+	released := releasedProgram(t)
 	for name, leads := range map[string]string{"released leader": released, "today's leader": programtest.Path(t, "custodyd")} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test(t, startMixed(t, released, leads, settings))
+			test(t, startMixed(t, released, leads))
 		})
 	}
 }
 
 // startMixed starts a mixed network whose leader runs the program leads.
-func startMixed(t *testing.T, released, leads, settings string) mixedNetwork {
+func startMixed(t *testing.T, released, leads string) mixedNetwork {
 	n := launch(t, func(ctx context.Context, _ string) (*localnet.Net, error) {
-		return localnet.Found(ctx, localnet.Options{
-			Dir: dataFolder(t), Program: programtest.Path(t, "custodyd"), Settings: settings,
-		})
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: programtest.Path(t, "custodyd")})
 	}, func(net *localnet.Net) {
 		for _, node := range net.Nodes() {
 			node.Program = leads

@@ -37,6 +37,7 @@ func TestReleased(t *testing.T) {
 	}
 	t.Run(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
 	t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
+	t.Run(commit+"/shop", func(t *testing.T) { releasedShopOnFirstRules(t, commit) })
 	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
 	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
 	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
@@ -186,13 +187,24 @@ func (r *released) again(kind string) {
 	count := 0
 	for _, result := range r.Results.Results {
 		if result.Kind == kind {
-			r.says(string(result.Output), result.Arguments...)
+			r.says(correctedOutput(result.Output, result.Arguments), result.Arguments...)
 			count++
 		}
 	}
 	if count == 0 {
 		r.t.Errorf("no results of kind %q", kind)
 	}
+}
+
+var evidenceOfTwoHeads = regexp.MustCompile(`^evidence/(forked|two-heads|went-back)-`)
+
+// correctedOutput corrects a wrong result of the releases, which convicted the signers of two heads with only the genesis
+// at hand. A recovery that the genesis does not show may excuse those signers, so they are answerable.
+func correctedOutput(output []byte, arguments []string) string {
+	if !slices.ContainsFunc(arguments, evidenceOfTwoHeads.MatchString) {
+		return string(output)
+	}
+	return strings.Replace(string(output), `"convicted"`, `"answerable"`, 1)
 }
 
 // releasedFiles opens everything that needs no node.
@@ -286,6 +298,15 @@ func (r *released) serve(prepare func(*localnet.Net)) *network {
 	return n
 }
 
+// openLocalReads takes the upgrade step of an operator whose scripts read without a login.
+func (r *released) openLocalReads(net *localnet.Net) {
+	for _, node := range net.Nodes() {
+		if err := node.Configure("local_reads: true\n"); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
 // holds demands that the ledger has just the entries it had.
 func (n *network) holds(size uint64, root string) {
 	n.t.Helper()
@@ -316,6 +337,7 @@ func releasedLedger(t *testing.T, commit string) {
 		for _, node := range net.Nodes() {
 			r.pointer(node)
 		}
+		r.openLocalReads(net)
 	})
 	n.holds(r.Size, r.Root)
 	r.again("read")
@@ -357,6 +379,28 @@ func releasedLedger(t *testing.T, commit string) {
 	r.activate(n)
 }
 
+// releasedShopOnFirstRules has a shop read its stock and trade on a ledger that never voted, at nodes whose
+// configurations nobody has changed.
+func releasedShopOnFirstRules(t *testing.T, commit string) {
+	const shop, supplier = "--key=shop.key", "--key=ravi.key"
+	r := unpack(t, commit, releasedtest.Ledger)
+	r.serve(nil)
+	r.says(`{"rules_version": 1}`, "gov", "show")
+	stone := r.Names["stone"]
+	r.contains(r.custody("list", "--holder", "--ids", shop), stone)
+	r.custody("send", stone, "--mode", "return", shop)
+	r.custody("receive", stone, supplier)
+	r.says(fmt.Sprintf(`{"holder": %q}`, r.Names["ravi"]), "show", stone, supplier)
+
+	r.custody("send", stone, "--to", r.Names["shop"], "--mode", "sale", supplier)
+	r.custody("receive", stone, shop)
+	r.contains(r.custody("list", "--ids", shop), stone)
+	r.custody("sell", stone, "--yes", "--wait", "final", shop)
+	if stock := r.custody("list", "--ids", shop); strings.Contains(stock, stone) {
+		t.Errorf("the sold stone is still in stock:\n%s", stock)
+	}
+}
+
 // releasedKilled goes on after a crash in the middle of an import: with entries that
 // no store has, only the log of raft, and a journal that knows of no answer to them.
 func releasedKilled(t *testing.T, commit string) {
@@ -370,6 +414,7 @@ func releasedKilled(t *testing.T, commit string) {
 		for i, node := range net.Nodes() {
 			r.says(fmt.Sprintf(`{"size": %d}`, r.Killed.Stored[i]), "audit", "--data", node.DataDir())
 		}
+		r.openLocalReads(net)
 	})
 	n.holds(r.Killed.Size, r.Killed.Root)
 

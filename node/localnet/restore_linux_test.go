@@ -57,7 +57,7 @@ func (n *network) awaitAlarm(node *localnet.Node, kind string, count int) {
 // node says so, and the step that it names brings it back.
 func TestCopyNeverDisplacesALiveNode(t *testing.T) {
 	t.Parallel()
-	withEitherLeader(t, "", func(t *testing.T, n mixedNetwork) {
+	withEitherLeader(t, func(t *testing.T, n mixedNetwork) {
 		live, copied := n.today, n.spareFor(n.today)
 		backup, server := n.backupOf(live), n.voterOf(live, n.leader)
 		n.awaitCosignature(live)
@@ -108,27 +108,6 @@ func TestCopyNeverDisplacesALiveNode(t *testing.T) {
 	})
 }
 
-// The previous release checks nothing before it asks for a node's vote, so today's leader must.
-func TestLeaderRefusesTheCopyOfAReleasedNode(t *testing.T) {
-	t.Parallel()
-	released := programOf(t, previousRelease)
-	n := startMixed(t, released, programtest.Path(t, "custodyd"), "")
-	live, copied := n.other, n.spareFor(n.other)
-	backup, server := n.backupOf(live), n.voterOf(live, n.leader)
-	n.awaitCosignature(live)
-	n.shell(fmt.Sprintf("%s restore --config %s --from %s", released, copied.config, backup))
-	printed := n.background(released, "run", "--config", copied.config)
-	n.awaitAnswerOfLeader(printed)
-	if got := n.voterOf(live, n.leader); got != server {
-		t.Fatalf("the vote of the live server %s went to %q", server, got)
-	}
-
-	n.must(live.Stop(n.ctx))
-	n.await("the copy does not get the vote of the stopped node", func() bool {
-		return !slices.Contains([]string{"", server}, n.voterOf(live, n.leader))
-	})
-}
-
 // awaitCosignature appends until a node has cosigned a receipt, which shows that the leader's calls reach that node.
 // For up to a second after a node's restart they do not, and the leader takes the node for stopped.
 func (n mixedNetwork) awaitCosignature(node *localnet.Node) {
@@ -152,11 +131,12 @@ func (n mixedNetwork) awaitAnswerOfLeader(printed func() string) {
 // An auditor watches only the node that is restored, from a backup that lacks final entries.
 func TestRestoreGivesTheAuditorNoFinding(t *testing.T) {
 	t.Parallel()
-	withEitherLeader(t, "", func(t *testing.T, n mixedNetwork) {
+	withEitherLeader(t, func(t *testing.T, n mixedNetwork) {
 		restored := n.today
 		backup := n.backupOf(restored)
-		printed := n.background("env", "CUSTODY_HOME="+t.TempDir(), programtest.Path(t, "custody"), "audit", "--watch", "--genesis", n.GenesisPath(),
-			"--node", restored.Member.Node+"="+restored.ClientAddress, "--state", filepath.Join(t.TempDir(), "state"))
+		watch := []string{"env", "CUSTODY_HOME=" + t.TempDir(), programtest.Path(t, "custody"), "audit", "--watch", "--genesis", n.GenesisPath(),
+			"--node", restored.Member.Node + "=" + restored.ClientAddress, "--state", filepath.Join(t.TempDir(), "state")}
+		printed := n.background(append(watch, n.auditorFlags()...)...)
 		awaitAudit := func() {
 			t.Helper()
 			n.finalStone()
@@ -185,7 +165,7 @@ func TestRestoreGivesTheAuditorNoFinding(t *testing.T) {
 				t.Errorf("%s is served before the node has joined: %q", path, page)
 			}
 		}
-		audit := fmt.Sprintf("custody audit --genesis %s --node %s --timeout 1s", n.GenesisPath(), restored.ClientAddress)
+		audit := fmt.Sprintf("custody audit --genesis %s --node %s --timeout 1s %s", n.GenesisPath(), restored.ClientAddress, strings.Join(n.auditorFlags(), " "))
 		if output, err := shell(t, audit); err == nil {
 			t.Errorf("the node is audited before it has joined:\n%s", output)
 		}

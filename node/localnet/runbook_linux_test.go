@@ -134,8 +134,7 @@ func (o *operator) prepare() {
 		key := keyfile.Key{Private: node.Governance, Party: ledger.NewPartyID(node.Governance.Public().ID())}
 		o.must(keyfile.Create(fmt.Sprintf("%s/%d.key", o.dir, i), key, passphrase, keyfile.Options{WorkFactor: 2}))
 	}
-	// The released build does not know local_reads.
-	o.shell("cd " + o.node.Dir() + "; rm -r data identity/founded; sed -i /local_reads/d custodyd.yaml")
+	o.shell("cd " + o.node.Dir() + "; rm -r data identity/founded")
 	if err := mountSmall(o.t, o.node.Dir(), 1<<30); err != nil {
 		suitetest.Missing(o.t, "no small file system can be mounted here: %v", err)
 	}
@@ -249,7 +248,9 @@ func TestRunbook(t *testing.T) {
 
 // clientAt gives a client that knows one node or follower.
 func (n *network) clientAt(node *localnet.Node, trustFollowers bool) *client.Client {
-	c, err := client.New(client.Config{Genesis: n.Genesis(), Addresses: []string{node.ClientAddress}, TrustFollowers: trustFollowers})
+	c, err := client.New(client.Config{
+		Genesis: n.Genesis(), Addresses: []string{node.ClientAddress}, TrustFollowers: trustFollowers, Login: n.AuditorLogin,
+	})
 	n.must(err)
 	n.t.Cleanup(func() { c.Close() })
 	return c
@@ -294,7 +295,7 @@ func (n *network) fork(node *localnet.Node) {
 	position := after.Position()
 	n.must(errors.Join(after.Close(), os.RemoveAll(node.LedgerDir()), os.CopyFS(node.LedgerDir(), os.DirFS(before))))
 
-	event, _ := ledger.DecodeEvent(ledger.RulesVersion1, n.stone())
+	event, _ := ledger.DecodeEvent(ledger.RulesVersionNewest, n.stone())
 	verified, _ := ledger.Verify(sign.NewVerifier(1), []*ledger.Event{event})
 	forked, err := store.Open(node.LedgerDir(), store.Options{})
 	n.must(err)

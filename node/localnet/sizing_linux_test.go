@@ -191,6 +191,7 @@ func TestSizingReads(t *testing.T) {
 	c.pace(c.client, stones, 1e6)
 	item := func(i int) ledger.ItemID { return client.RegisteredItem(stones[i%len(stones)]) }
 	fmt.Println("| read | at | µs: leader | the other nodes | follower |")
+	login := strings.Join(c.auditorFlags(), " ")
 	for _, kind := range []string{"item", "item, follower trusted", "bundle, each stone once", "custody show"} {
 		var own time.Duration
 		for _, at := range []*localnet.Node{leader, near, far} {
@@ -203,7 +204,7 @@ func TestSizingReads(t *testing.T) {
 				count, read = len(stones), func(i int) error { _, _, err := reader.Bundle(c.ctx, item(i)); return err }
 			case "custody show":
 				count, read = 100, func(i int) error {
-					_, err := shell(t, fmt.Sprintf("custody show %s --genesis %s --node %s", item(i), c.GenesisPath(), at.ClientAddress))
+					_, err := shell(t, fmt.Sprintf("custody show %s --genesis %s --node %s %s", item(i), c.GenesisPath(), at.ClientAddress, login))
 					return err
 				}
 			}

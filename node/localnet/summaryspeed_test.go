@@ -1,6 +1,7 @@
 package localnet_test
 
 import (
+	"crypto/sha256"
 	"os"
 	"slices"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // TestSummarySpeed logs the figures of 'make bench-summaries'.
@@ -87,5 +89,61 @@ func (n *network) writesDuring(work func()) time.Duration {
 			slices.Sort(took)
 			return took[len(took)*99/100]
 		}
+	}
+}
+
+// TestLateNewsSpeed logs the figures of 'make bench-summaries'.
+func TestLateNewsSpeed(t *testing.T) {
+	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
+		t.Skip("run 'make bench-summaries'")
+	}
+	n := start(t, nil)
+	n.ctx = t.Context()
+	lot, rings := n.castRings(func(f pt.Foundry) []ledger.ItemID { return f.RingsOfOneLot(10_000, 100) })
+	maker, ring := n.dealers[0], rings[len(rings)-1]
+	for tries := 1; ; tries++ { // the nodes may still be indexing
+		_, err := n.client.Summaries(n.ctx, ring)
+		if err == nil {
+			break
+		} else if tries == 5 {
+			t.Fatal(err)
+		}
+	}
+	changed := func(since uint64, want int) (size uint64, took time.Duration) {
+		began := time.Now()
+		found, err := n.client.ListChangedSummaries(n.ctx, maker.Party(), since)
+		if err != nil || len(found.Items) < want || want == 0 && len(found.Items) > 0 {
+			t.Fatalf("%d changed summaries, want %d: %v", len(found.Items), want, err)
+		}
+		return found.Size, time.Since(began)
+	}
+	size, _ := changed(0, 0)
+	n.finish(n.trade(5))
+	size, quiet := changed(size, 0)
+	t.Logf("listing no changes: %v", quiet)
+	for _, country := range []string{"RU", "MM", "VE"} {
+		answer, err := maker.Attest(lot, answerOf(lot, country))
+		n.must(err)
+		began := time.Now()
+		_, err = n.client.Append(n.ctx, answer)
+		n.must(err)
+		found, err := n.client.Summaries(n.ctx, ring)
+		n.must(err)
+		signing := time.Since(began)
+		if !slices.Contains(found[ring].Body.Parts[0].LateCountries(), country) {
+			t.Fatalf("the summary lacks %s", country)
+		}
+		var listing time.Duration
+		size, listing = changed(size, len(rings))
+		t.Logf("from filing to a signed summary: %v; listing %d changed rings: %v", signing, len(rings), listing)
+	}
+}
+
+// answerOf returns a supplier's declaration of one country.
+func answerOf(item ledger.ItemID, country string) *custodyv1.Attest {
+	file := sha256.Sum256(append(item[:], country...))
+	return &custodyv1.Attest{
+		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Issuer: "Example Supplies", Number: "1", DocumentSha256: file[:],
+		Countries: []string{country}, Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: custodyv1.Evidence_EVIDENCE_STATED}},
 	}
 }

@@ -24,7 +24,7 @@ func (n *network) conditionsAt(today *localnet.Node) map[string]string {
 // One node is away while a node of today's build restarts. The leader must not count the waiting node as a voter.
 func TestWaitAmongTwoReleases(t *testing.T) {
 	t.Parallel()
-	withEitherLeader(t, "", func(t *testing.T, n mixedNetwork) {
+	withEitherLeader(t, func(t *testing.T, n mixedNetwork) {
 		await := func(want ...string) {
 			t.Helper()
 			n.await("the nodes' states are not as expected", func() bool {

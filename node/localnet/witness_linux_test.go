@@ -86,7 +86,7 @@ func (w *auditorWitness) start(more ...string) {
 		"watch", "--genesis", w.GenesisPath(), "--state", "state", "--evidence", "evidence", "--timeout", "2s",
 		"--witness", "audit.example.org", "--witness-listen", w.address,
 	}
-	w.process = exec.Command(programtest.Path(w.t, "custody-audit"), slices.Concat(arguments, w.sources, more)...)
+	w.process = exec.Command(programtest.Path(w.t, "custody-audit"), slices.Concat(arguments, w.auditorFlags(), w.sources, more)...)
 	w.process.Dir, w.process.Stdout, w.process.Stderr = w.dir, log, log
 	w.must(w.process.Start())
 }
@@ -207,7 +207,7 @@ func TestWitnessAgainstADishonestLeader(t *testing.T) {
 // convictedInReport returns the associations that a report on the witness's journal convicts.
 func (w *auditorWitness) convictedInReport() (convicted []string) {
 	arguments := []string{"report", "--genesis", w.GenesisPath(), "--auditor", "Example Audit", "--state", "state", "-o", "json"}
-	report := exec.Command(programtest.Path(w.t, "custody-audit"), append(arguments, w.sources...)...)
+	report := exec.Command(programtest.Path(w.t, "custody-audit"), slices.Concat(arguments, w.auditorFlags(), w.sources)...)
 	report.Dir = w.dir
 	output, _ := report.Output() // a fork gives exit code 5
 	var facts struct {
@@ -254,8 +254,9 @@ func TestWitnessReturns(t *testing.T) {
 	n, w := witnessed(t)
 	nodes := n.Nodes()
 	dealer := n.demanding(w, nodes[0])
+	shop := n.shopOf(n.dealers[0])
 	atDesk := func(command string) string {
-		return n.shell(fmt.Sprintf("custody %s --genesis %s --node %s -o json", command, n.GenesisPath(), nodes[0].ClientAddress), "CUSTODY_HOME="+w.dir+"/dealer")
+		return shop.custody(append(strings.Fields(command), "--node", nodes[0].ClientAddress, "-o", "json")...)
 	}
 	wantCosigned := func(want bool, event ledger.SignedEvent) {
 		t.Helper()

@@ -11,30 +11,29 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
-// releasedSteps has a func() error for each step of building a release, which takes that step once for all tests.
-var releasedSteps sync.Map
+// previousRelease is the commit of release 0.8.0, from which a rolling upgrade must work.
+const previousRelease = "ec4d47ed"
 
-// Released returns the path of "custody" or "custodyd" as a commit in the repository's history has it. The first call
-// builds the program.
-func Released(tb testing.TB, commit, program string) string {
+// ReleasedNode returns the path of the previous release's custodyd. The first call builds that program from the
+// repository's history.
+func ReleasedNode(tb testing.TB) string {
 	tb.Helper()
-	if run(workDir, "git", "cat-file", "-e", commit) != nil {
-		suitetest.Missing(tb, "mixed builds need git, and commit %s in the history", commit)
+	if run(workDir, "git", "cat-file", "-e", previousRelease) != nil {
+		suitetest.Missing(tb, "mixed builds need git, and commit %s in the history", previousRelease)
 	}
 	dir := Dir(tb)
-	once := func(name string, step func() error) {
-		tb.Helper()
-		known, _ := releasedSteps.LoadOrStore(name, sync.OnceValue(step))
-		if err := known.(func() error)(); err != nil {
-			tb.Fatal(err)
-		}
+	if err := buildReleased(); err != nil {
+		tb.Fatal(err)
 	}
-	once(commit, func() error { return unpack(commit, dir) })
-	once(commit+" "+program, func() error {
-		return run(filepath.Join(dir, commit), "go", "build", "-trimpath", "-buildvcs=false", "-o", ".", "./cmd/"+program)
-	})
-	return filepath.Join(dir, commit, program)
+	return filepath.Join(dir, previousRelease, "custodyd")
 }
+
+var buildReleased = sync.OnceValue(func() error {
+	if err := unpack(previousRelease, folder); err != nil {
+		return err
+	}
+	return run(filepath.Join(folder, previousRelease), "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", ".", "./cmd/custodyd")
+})
 
 // unpack writes the files of a commit into a folder of that name below dir.
 func unpack(commit, dir string) error {
