@@ -112,8 +112,8 @@ bench-import: ## time 'custody import' with up to 100,000 rows, beside the same 
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)
 
-members: build ## take a ledger of release 652f64c through docs/association/members.md, under load, in network namespaces; needs root and git
-	rm -rf bin/.released && mkdir bin/.released && git archive 652f64c | tar -x -C bin/.released
+members: build ## take a ledger of the previous release through docs/association/members.md, under load, in network namespaces; needs root and git
+	rm -rf bin/.released && mkdir bin/.released && git archive ec4d47ed | tar -x -C bin/.released
 	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
 	rm -rf bin/.released
 	$(GO) run ./scripts/lan members bin bin/released docs/association
@@ -126,7 +126,7 @@ test: ## run the quick tests
 test-all: ## run test-long, then test-concurrency
 	@$(MAKE) --no-print-directory -j 1 test-long test-concurrency
 
-test-long: ## run the quick and the long tests, old releases included
+test-long: ## run the quick and the long tests, the upgrade from the previous release included
 	@$(MAKE) --no-print-directory test TEST_FIRST='$(if $(TEST_FIRST),./cmd/custody ./scripts/manual $(TEST_FIRST))'
 
 test-concurrency: ## run the quick tests of test-race, and test-simulation

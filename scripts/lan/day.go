@@ -27,8 +27,6 @@ identity_dir: identity
 genesis: genesis.json
 peer_listen: 0.0.0.0:7401
 client_listen: 0.0.0.0:7402
-local_reads: false
-open_reads: false
 `
 
 func (d *day) run() error {
@@ -164,12 +162,12 @@ func (d *day) trade() error {
 // prove makes a file that convinces anybody.
 func (d *day) prove() error {
 	d.tell("He holds the proof of it in a file, which needs no node.")
-	if _, err := d.types(d.ravi, 0, fmt.Sprintf("custody bundle %s -o stone.custody", d.item)); err != nil {
+	if _, err := d.types(d.ravi, 0, fmt.Sprintf("custody bundle %s --summary -o stone.summary", d.item)); err != nil {
 		return err
 	}
-	out, err := d.types(d.ravi, 0, "custody verify stone.custody")
-	if err == nil && !strings.Contains(out, "The bundle verifies") {
-		err = errors.New("the bundle does not verify")
+	out, err := d.types(d.ravi, 0, "custody verify stone.summary")
+	if err == nil && !strings.Contains(out, "The summary verifies") {
+		err = errors.New("the summary does not verify")
 	}
 	return err
 }

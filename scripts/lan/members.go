@@ -23,7 +23,7 @@ import (
 // pauseMax is for how long a change of members may hold up writes.
 const pauseMax = 2 * time.Second
 
-// life is that of one ledger, from its founding by the first release to its recovery.
+// life is that of one ledger, from its founding by the previous release to its recovery.
 type life struct {
 	*drill
 	members  []*host
@@ -48,8 +48,9 @@ func runMembers(ctx context.Context, programs, released, guides string) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// The drill founds with the first release, which has no --rules.
-	runbook := strings.ReplaceAll(string(found), " --rules 5", "") + string(members)
+	// Release 0.8.0 founds the ledger, and needs flags for the rules and the confidential trade that are defaults today.
+	runbook := strings.NewReplacer("init node", "init node --rules 5", "init genesis", "init genesis --confidential").Replace(string(found))
+	runbook += string(members)
 	l := &life{drill: &drill{day: &day{ctx: ctx, out: os.Stdout}, network: n, runbook: runbook, values: map[string]string{}}}
 	l.foundWith(released)
 	for _, chapter := range []func(){l.startLoad, l.upgrade, l.grow, l.shrink, l.rotate, l.relocate, l.serveNewcomers, l.loseMost, l.rollBackAll, l.endLoad} {
@@ -66,14 +67,13 @@ func runMembers(ctx context.Context, programs, released, guides string) error {
 
 func (l *life) newHost(node, association string) *host {
 	h := &host{l.newMachine(node), node, association}
-	known, _, _ := strings.Cut(nodeConfiguration, "local_reads") // to the first release
-	l.check(errors.Join(h.write("custodyd.yaml", known), h.write("readers.yaml", l.readers)))
+	l.check(errors.Join(h.write("custodyd.yaml", nodeConfiguration), h.write("readers.yaml", l.readers)))
 	l.values["NEW"] = node
 	return h
 }
 
 func (l *life) foundWith(released string) {
-	l.tell("Three associations found a ledger with the first release, and admit a dealer.")
+	l.tell("Three associations found a ledger with the previous release, and admit a dealer.")
 	l.auditor, l.anna = l.newMachine("auditor"), l.newMachine("anna")
 	key := l.newKey()
 	l.writeKey(l.auditor, "auditor.key", keyfile.Key{Private: key})
@@ -171,16 +171,11 @@ func (l *life) leader(not ...*host) (leader *host) {
 
 func (l *life) upgrade() {
 	l.step("Upgrade, one node at a time", func() {
-		for i, h := range l.members {
-			if i == 2 { // the last old node holds the activation up
-				l.do(l.members[0].machine, "custody gov activate mail/early.txt --key governance.key --yes")
-				l.expect(l.members[1].machine, 2, "custody gov activate mail/early.txt --key governance.key --yes", `(?i)upgrade`)
-			}
+		for _, h := range l.members {
 			h.programs = ""
 			l.systemctl(h, "restart")
 		}
 	})
-	l.step("Activate rules version 2", func() { l.follow("Activate", cast{"one": l.members[:1], "rest": l.members[1:]}) })
 }
 
 func (l *life) grow() {

@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 go=${GO:-go}
-previous=652f64c
+previous=ec4d47ed
 
 [ "$(id -u)" = 0 ] || { echo 'install-test: needs root, for chroot' >&2; exit 1; }
 for tool in debootstrap umoci ip; do

@@ -20,8 +20,9 @@ await() {
 	"$@"
 }
 
+# found FLAG... passes its flags to init node.
 found() {
-	runuser -u custodyd -- custodyd init node "${identity[@]}"
+	runuser -u custodyd -- custodyd init node "${identity[@]}" "$@"
 	rm -f /var/lib/custodyd/identity/recovery-sheet.txt # printed
 	custodyd init genesis --name ledger.example.org/trade --out /etc/custodyd/genesis.json /var/lib/custodyd/identity/part.json
 	runuser -u custodyd -- custodyd init found --config /etc/custodyd/custodyd.yaml
@@ -84,7 +85,8 @@ CUSTODY_HOME=/srv/anna register
 
 echo '== an auditor verifies the ledger'
 reader=$(custody-audit key auditor.key | sed -n 's/^public key: //p')
-echo "readers: [{name: Example Audit, role: auditor, key: '$reader', expires: 2099-12-31}]" >/etc/custodyd/readers.yaml
+readers="readers: [{name: Example Audit, role: auditor, key: '$reader', expires: 2099-12-31}]"
+echo "$readers" >/etc/custodyd/readers.yaml
 await custody-audit audit --genesis /etc/custodyd/genesis.json --key auditor.key
 stop
 
@@ -96,14 +98,15 @@ rm -r /var/lib/custodyd/* /etc/custodyd/*
 echo '== the previous release, installed by hand'
 install previous/custody{,d} /usr/local/bin
 cp previous/association.yaml /etc/custodyd/custodyd.yaml
+echo "$readers" >/etc/custodyd/readers.yaml
 hash -r
-found
+found --rules 5 # a script of release 0.8.0 must name the rules
 start previous/custodyd.service
 export CUSTODY_GENESIS=/etc/custodyd/genesis.json
 custody party request ravi.request --name 'Ravi Example Ltd' --country IN --association guild-a.example.org --key ravi.key >>setup.log 2>&1
 custody party admit ravi.request --yes "${association[@]}" >>setup.log 2>&1
 stone=$(register --key ravi.key)
-custody bundle "$stone" -o before.custody >>setup.log
+custody bundle "$stone" -o before.custody --key ravi.key >>setup.log
 before=$(head_of_ledger)
 sha256sum /etc/custodyd/* /var/lib/custodyd/identity/* >kept.sha256
 stop
@@ -118,7 +121,7 @@ sha256sum --check --quiet kept.sha256
 custody verify before.custody >>setup.log
 custody show "$stone" --key ravi.key >>setup.log
 stone=$(register --key ravi.key)
-custody audit
+custody audit --key auditor.key
 before=$(head_of_ledger)
 stop
 
@@ -127,9 +130,9 @@ install previous/custody{,d} /usr/local/bin
 hash -r
 start previous/custodyd.service
 [ "$(head_of_ledger)" = "$before" ]
-custody show "$stone" >>setup.log
+custody show "$stone" --key ravi.key >>setup.log
 register --key ravi.key
-custody audit
+custody audit --key auditor.key
 stop
 
 echo '== the image serves in a chroot'
