@@ -47,8 +47,7 @@ var printAdvice = advice{
 	declaration.Ended:         "; leave it out, or declare what was made of it",
 	declaration.TooLarge:      "; declare the goods in several parts, with --list or --supplier",
 
-	proof.NodesOutdated: "Ask your association to upgrade its node. Until then, declare without --for.",
-	proof.NoSummary:     "The goods are not checked, because too few associations sign summaries just now. Try again later.",
+	proof.NoSummary: "The goods are not checked, because too few associations sign summaries just now. Try again later.",
 	proof.Confidential: "'custody show ITEM' has the origin and the earlier owners by role, and 'custody bundle ITEM --summary -o FILE' saves that " +
 		"as the associations signed it. For the full history, ask your association.",
 	proof.OwnersProve: "You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: ${owners:text}.",

@@ -286,9 +286,5 @@ func (s shippedGoods) summariesAsOf(ctx context.Context, c *selection, cutOffs m
 		return found, err
 	}
 	names := s.lineNames(c, slices.Collect(maps.Keys(cutOffs)))
-	if errors.Is(err, client.ErrNoSummaries) {
-		return nil, fault.New(NotAsShipped, "", "the record of %s has changed since the shipment, and the nodes run a release "+
-			"that cannot describe goods as they were; ask your association to upgrade, or, %s", names, declareTodaysGoods)
-	}
 	return nil, fault.New(proof.NoSummary, "", "too few associations sign a summary of %s as shipped just now: %w", names, err)
 }

@@ -128,7 +128,7 @@ func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 	s = m.Open(m.Dealer())
 	s.Stone("A-1")
 	_, err := s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{Sign: true})
-	WantEqual(t, "code without summaries", fault.CodeOf(err), proof.NodesOutdated)
+	WantEqual(t, "code without summaries", fault.CodeOf(err), proof.NoSummary)
 }
 
 func TestSignedDeclaration(t *testing.T) {

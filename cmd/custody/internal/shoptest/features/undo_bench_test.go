@@ -319,7 +319,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 }
 
 func TestFixNamesTheHolder(t *testing.T) {
-	b := newBench(t)
+	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
 	ring, holder := b.item("R"), b.market.Trader("North Gems")

@@ -150,10 +150,7 @@ func SignedSummariesAsOf(ctx context.Context, c *client.Client, cutOffs map[ledg
 func CheckSigning(ctx context.Context, c *client.Client, item ledger.ItemID) error {
 	limited, cancel := context.WithTimeout(ctx, summariesTimeout)
 	defer cancel()
-	switch _, err := c.Summaries(limited, item); {
-	case errors.Is(err, client.ErrNoSummaries):
-		return fault.New(NodesOutdated, "", "this needs summaries that the associations sign, and too many of them run an older release: %w", err)
-	case err != nil:
+	if _, err := c.Summaries(limited, item); err != nil {
 		return fault.New(NoSummary, "", "too few associations sign summaries just now: %w", err)
 	}
 	return nil

@@ -8,11 +8,10 @@ import (
 
 // Codes of errors.
 const (
-	NoTrust       fault.Code = "no-trust"
-	NoSummary     fault.Code = "no-summary"
-	NodesOutdated fault.Code = "nodes-outdated"
-	Confidential  fault.Code = "confidential" // only associations and auditors get the entries
-	OwnersProve   fault.Code = "owners-prove" // only the owners get a proof; value "owners"
+	NoTrust      fault.Code = "no-trust"
+	NoSummary    fault.Code = "no-summary"
+	Confidential fault.Code = "confidential" // only associations and auditors get the entries
+	OwnersProve  fault.Code = "owners-prove" // only the owners get a proof; value "owners"
 )
 
 // NewTrust reads the policy file, or the account's genesis if there is none.

@@ -61,8 +61,6 @@ func ProblemOf(reader words.Reader, err error) Problem {
 		return Problem{
 			Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings.",
 		}
-	case fault.CodeOf(err) == proof.NodesOutdated:
-		return Problem{Text: "Too many associations run an older release for this.", Next: "Ask yours to upgrade. Until then, declare without a destination."}
 	case fault.CodeOf(err) == proof.NoSummary:
 		cause := reader.Choose("too few associations answer", "your records cannot be read")
 		return Problem{Text: "The goods are not checked, because " + cause + " just now.", Next: "Try again later."}
