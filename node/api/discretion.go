@@ -97,7 +97,12 @@ func namesUnknownItem(snapshot *store.Snapshot, submission ledger.Submission) bo
 func (s *ledgerService) hiddenFrom(snapshot *store.Snapshot, submission ledger.Submission) (map[ledger.ItemID]bool, error) {
 	hidden := map[ledger.ItemID]bool{}
 	for _, candidate := range submission {
+		party, _ := snapshot.Party(candidate.Party)
+		isAssociation := party.Association && party.Left == 0
 		for _, id := range candidate.Names() {
+			if isAssociation && awaitsDecision(snapshot, id) { // the association may read the item's whole history
+				continue
+			}
 			item, ok := snapshot.Item(id)
 			// Whether a document fits would tell a prospect or a former owner how much is left.
 			if _, files := candidate.Body.(*custodyv1.Attest); files && ok && snapshot.ConfidentialFrom() != 0 &&

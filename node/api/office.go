@@ -28,19 +28,24 @@ type officeService struct {
 	node *ledgerService
 }
 
-// withOversightOf is withOversight for an item that associations may have to decide on: one that is disputed, held,
-// stolen or contested, or set in such a piece.
+// withOversightOf is withOversight for an item that awaits a decision.
 func withOversightOf(ctx context.Context, snapshot *store.Snapshot, id ledger.ItemID) context.Context {
-	if !callerOf(ctx).association {
-		return ctx
+	if callerOf(ctx).association && awaitsDecision(snapshot, id) {
+		return withOversight(ctx)
 	}
+	return ctx
+}
+
+// awaitsDecision reports whether associations may have to decide on an item: one that is disputed, held, stolen or
+// contested, or set in such a piece.
+func awaitsDecision(snapshot *store.Snapshot, id ledger.ItemID) bool {
 	for item, ok := snapshot.Item(id); ok; item, ok = snapshot.Item(item.Within) {
 		contested, _ := snapshot.Contested(item) // a failed read opens nothing
 		if contested || item.Stolen || len(item.Disputes)+len(item.Holds) > 0 {
-			return withOversight(ctx)
+			return true
 		}
 	}
-	return ctx
+	return false
 }
 
 // officePage checks the fields that both lists have, and returns the page's size and position.
