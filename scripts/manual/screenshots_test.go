@@ -34,7 +34,7 @@ func (s *stage) screenshots(t *testing.T) {
 	checkPage := "http://" + s.net.Nodes()[0].HTTPAddress + regexp.MustCompile(`/C/\S+`).FindString(link)
 	takeShots(t,
 		shot{"shop", s.openShopPage(t) + "stock", "R-1", 1280, 620},
-		shot{"report", "file://" + s.path("ring-origin.html"), "Canada", 900, 880},
+		shot{"report", "file://" + s.path("ring-origin.html"), "Botswana", 900, 880},
 		shot{"us-statement", "file://" + s.path("ring-us.html"), "Corner Shop", 760, 790},
 		shot{"check", checkPage, "Canada", 420, 630},
 	)

@@ -40,7 +40,7 @@ type stage struct {
 	values map[string]string // of the placeholders
 }
 
-// newStage starts three nodes under rules version 4. The clerk works for the first node's association.
+// newStage starts three nodes of a new ledger. The clerk works for the first node's association.
 func newStage(t *testing.T) *stage {
 	members := localnet.MadeUp()
 	slices.Reverse(members)
