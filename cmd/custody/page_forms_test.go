@@ -153,7 +153,7 @@ func TestPageRecordsOriginAndSells(t *testing.T) {
 	d.Fill("Day", "2020-02-03")
 	d.Click("Continue", "No, go back", "Continue")
 	d.Inspect("shop-warning")
-	d.Click("Sell to a dealer", "Sign and send", "Yes")
+	d.Click("Sell to a dealer", "Sign and send")
 	d.Shows("Sent R-1", "to Corner Shop as a sale for 4500 EUR")
 }
 

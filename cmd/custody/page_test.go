@@ -231,7 +231,7 @@ func (d *shopDay) trade() {
 	defer d.Scripts(true)
 	d.Click("Oval", "Sell to a dealer")
 	d.Fill("Dealer", "Corner Shop")
-	d.Click("Sign and send", "Yes", "Back to today", "Stock", "Round", "Send on memo")
+	d.Click("Sign and send", "Back to today", "Stock", "Round", "Send on memo")
 	d.Fill("Dealer", "Corner Shop")
 	d.Fill("Due back", time.Now().AddDate(0, 0, 5).Format(time.DateOnly))
 	d.Click("Sign and send")
@@ -338,7 +338,7 @@ func (d *shopDay) salesRecords() {
 func (d *shopDay) undo() {
 	d.Click("Oval", "Buy back", "Sign", "Sell to a dealer")
 	d.Fill("Dealer", "North")
-	d.Click("Sign and send", "Yes")
+	d.Click("Sign and send")
 	d.north.looksFor(d.Browser, "as a sale")
 	d.corner.types("withdraw", "2300000017")
 	d.corner.types("memo", "2300000017", "--to", "North", "--until", "3d")
