@@ -61,8 +61,8 @@ func TestSoldPiece(t *testing.T) {
 	b.Click("Report found", "Sign")
 	b.Shows("is reported recovered")
 	b.Open(d.Address + "item/" + item)
-	b.Click("Buy back", "Sign")
-	b.Shows("back into your stock")
+	b.Click("Buy back", "Sign", "Yes")
+	b.Shows("Took S-1", "back into your stock")
 
 	d.types("sell", "S-1", "--yes")
 	link = field("link", "share-link S-1 --site http://"+node.HTTPAddress)

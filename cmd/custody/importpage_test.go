@@ -67,7 +67,8 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	}
 	answerImport(b.Browser, "column.5", "metal")
 	b.Click("Continue", "Continue")
-	b.Shows("1 bad line", "needs rules version 3") // the gold has no weight
+	b.Shows("R-1", "weight unknown") // the gold has no weight
+	b.Hides("bad line")
 }
 
 func TestImportGrid(t *testing.T) {

@@ -336,7 +336,7 @@ func (d *shopDay) salesRecords() {
 }
 
 func (d *shopDay) undo() {
-	d.Click("Oval", "Buy back", "Sign", "Sell to a dealer")
+	d.Click("Oval", "Buy back", "Sign", "Yes", "Sell to a dealer")
 	d.Fill("Dealer", "North")
 	d.Click("Sign and send")
 	d.north.looksFor(d.Browser, "as a sale")

@@ -119,7 +119,8 @@ func tradeInvoice(t *testing.T, seller, buyer *counter) {
 	buyer.looksFor(buyer.Browser, "Invoice INV-0001 from North Gems")
 	buyer.Inspect("shipment-today")
 	buyer.click("Look and answer")
-	buyer.Shows("2100.33 USD/ct", "ined in Botswana, according to the seller", "document.pdf is the grading report on the ledger", "<b>bold</b> oval")
+	buyer.Shows("2100.33 USD/ct", "ined in Botswana, according to the seller", ".pdf is the grading report on the ledger", "<b>bold</b> oval")
+	buyer.Hides("document.pdf") // a file's own name could name the seller's supplier
 	buyer.Inspect("shipment-incoming")
 	buyer.tick("S-40")
 	buyer.click("Accept the selected lines", "Yes")
