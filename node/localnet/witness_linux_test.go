@@ -3,6 +3,8 @@ package localnet_test
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/login"
 )
 
 // auditorWitness is 'custody-audit watch --witness' in a process of its own.
@@ -117,8 +120,12 @@ func (w *auditorWitness) awaitWitnessed(node *localnet.Node, after string) {
 
 // demanding returns the client of a dealer at a node, who demands the witness.
 func (n *network) demanding(w *auditorWitness, node *localnet.Node) *client.Client {
+	dealer := n.dealers[0]
+	shown, err := login.New(n.LedgerID(), dealer.Party(), dealer.Key, time.Now().Add(time.Hour), rand.Reader)
+	n.must(err)
 	c, err := client.New(client.Config{
 		Genesis: n.Genesis(), Addresses: []string{node.ClientAddress}, Witnesses: []checkpoint.Key{w.key}, Patience: testTimeout,
+		Login: func(context.Context) (*tls.Certificate, error) { return &shown, nil },
 	})
 	n.must(err)
 	n.t.Cleanup(func() { c.Close() })
