@@ -28,16 +28,24 @@ func Country(text string) (code string, ok bool) {
 	if code, ok := others[upper]; ok {
 		return code, true
 	}
-	text = strings.ToLower(text)
-	if code = english()[text]; code == "" { // most say it in English, and the others are many
-		code = elsewhere()[text]
+	if code = english()[asTyped(text)]; code == "" { // most say it in English, and the others are many
+		code = elsewhere()[strings.ToLower(text)]
 	}
 	return code, code != ""
 }
 
-// english and elsewhere give codes by names in small letters.
+// asTyped spells a name as an English keyboard does, such as "cote d'ivoire".
+func asTyped(name string) string { return strings.ReplaceAll(withoutAccents(name), "’", "'") }
+
+// english gives codes by names as they are typed, and elsewhere by names in small letters.
 var (
-	english   = sync.OnceValue(func() map[string]string { return namesIn(language.English) })
+	english = sync.OnceValue(func() map[string]string {
+		typed := map[string]string{}
+		for name, code := range namesIn(language.English) {
+			typed[asTyped(name)] = code
+		}
+		return typed
+	})
 	elsewhere = sync.OnceValue(func() map[string]string {
 		all := map[string]string{}
 		for _, tag := range display.Supported.Tags() {

@@ -84,14 +84,19 @@ func Entries(text string) iter.Seq2[string, []string] {
 	}
 }
 
-// Words splits text into runs of letters and digits, in lower case and without accents.
-func Words(text string) []string {
-	text = strings.Map(func(r rune) rune {
+// withoutAccents returns text in lower case and without accents.
+func withoutAccents(text string) string {
+	return strings.Map(func(r rune) rune {
 		if r >= 0x300 && r <= 0x36f {
 			return -1
 		}
 		return unicode.ToLower(r)
 	}, norm.NFKD.String(text))
+}
+
+// Words splits text into runs of letters and digits, in lower case and without accents.
+func Words(text string) []string {
+	text = withoutAccents(text)
 	return strings.FieldsFunc(text, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && (r < 0x300 || !unicode.IsMark(r))
 	})
