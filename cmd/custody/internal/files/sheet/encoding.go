@@ -70,7 +70,7 @@ func noteOn(text []byte, encoding string) string {
 	}
 	for line := range bytes.Lines(text) {
 		if at := bytes.IndexFunc(line, isNotASCII); at >= 0 {
-			return fmt.Sprintf(`read as %s; if %.40q is wrong, name the file's encoding, or save it as "CSV UTF-8"`,
+			return fmt.Sprintf(`read as %s; if %.40q is wrong, save the file as "CSV UTF-8", and try again`,
 				encoding, bytes.TrimSpace(line[max(at-15, 0):]))
 		}
 	}

@@ -163,7 +163,8 @@ func (i *Import) recall() error {
 		delete(last, dialog.KeySpecies)
 	}
 	for _, key := range slices.Sorted(maps.Keys(last)) {
-		if _, stated := i.Answers[key]; stated || key == dialog.KeySeparator {
+		isOfOneFile := key == dialog.KeySeparator || key == dialog.KeyEncoding // the next file may be saved in another way
+		if _, stated := i.Answers[key]; stated || isOfOneFile {
 			continue
 		}
 		i.HasMemory = true

@@ -3,6 +3,7 @@ package features
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -97,4 +98,14 @@ func TestMappingBesideAnswersOfOlderReleases(t *testing.T) {
 	if goods := next.Rows(1)[0].Goods; goods["carat"] != "0.50" || goods["origin"] != "Canada" {
 		t.Errorf("the next list has %v", goods)
 	}
+}
+
+func TestEncodingOfOneFileIsNotRemembered(t *testing.T) {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Supplier\nA-1,Oval,1.00,M\xfcller\n"), nil))
+	Must(0, s.Book.Remember(file.Layout, map[string]string{dialog.KeyEncoding: "windows-1251", dialog.KeyNature: "natural"}, sheet.Format{}))
+	next := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Recall: true}))
+	WantEqual(t, "remembered", strings.Join(next.Remembered, " "), dialog.KeyNature)
+	WantEqual(t, "encoding", next.Answers[dialog.KeyEncoding], "")
 }

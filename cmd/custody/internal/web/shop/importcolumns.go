@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
@@ -24,7 +25,9 @@ type columnsPrompt struct {
 	File   string
 	Error  string
 	Notice string
-	Known  bool // the list is an export of known software, whose columns are folded away
+	// EncodingNote comes before the columns, because a wrong encoding garbles them.
+	EncodingNote string
+	Known        bool // the list is an export of known software, whose columns are folded away
 
 	Kinds     []kindChoice
 	Rows      dialog.RowKind
@@ -78,6 +81,7 @@ func (t *task) confirmColumns(i *stockimport.Import) error {
 	for problem := ""; ; {
 		p := newColumnsPrompt(i)
 		p.Error, problem = problem, ""
+		p.EncodingNote = sheet.EncodingNote(t.Upload, "")
 		form, err := t.ask(t.Ctx, prompt{Columns: p})
 		if err != nil {
 			return err
