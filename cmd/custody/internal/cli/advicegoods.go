@@ -37,7 +37,7 @@ var goodsAdvice = advice{
 	retail.WhichMetal:        "Give its number to --lost-of.",
 	retail.LossNeedsRules:    "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
 	registry.OwnEarlierItem:  "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
-	origin.NeedsPublicIssuer: "; leave out the level, or say --publish",
+	origin.NeedsPublicIssuer: " with --publish",
 	origin.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",
 	origin.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",
 	origin.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",

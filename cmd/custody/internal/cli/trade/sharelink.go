@@ -19,7 +19,7 @@ func ShareLink(a *cli.App) *cobra.Command {
 		Use:   "share-link ITEM [--until DAY]",
 		Short: "Make a link with which anybody can check a piece in a browser",
 		Long: `Make a link to the record of a piece that you own or have sold. Whoever has the link
-sees its history, your name, and whether it has been reported lost, stolen or disputed since.
+sees its summary, your name, and whether it has been reported lost, stolen or disputed since.
 
 ` + format.LinkReveals + `
 
