@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -36,7 +37,7 @@ import (
 
 func onBothLedgers(t *testing.T, test func(t *testing.T, m Market, confidential bool)) {
 	t.Parallel()
-	t.Run("open", func(t *testing.T) { test(t, NewMarket(t), false) })
+	t.Run("open", func(t *testing.T) { test(t, NewMarket(t, ledgertest.OnVersion5), false) })
 	t.Run("confidential", func(t *testing.T) { test(t, NewMarket(t), true) })
 }
 

@@ -2,6 +2,7 @@ package dealer_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -47,7 +48,7 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 		if text := shop.Attention(); !strings.Contains(text, word+" a dispute about the title") {
 			t.Errorf("the owner reads %q", text)
 		}
-		if end, recorded, err := rival.Client.DisputeEnd(ctx, dispute); end != nil || !recorded || err != nil {
+		if end, recorded, err := rival.Client.DisputeEnd(ctx, dispute); end != nil || !errors.Is(err, &client.Refused{Reason: client.ReasonConfidential}) {
 			t.Errorf("a third party learns %v, %v, %v", end, recorded, err)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -24,7 +25,7 @@ func TestHistoryWarns(t *testing.T) {
 		_, stderr := c.must(0, command, item)
 		shoptest.WantText(t, stderr, warnings[0].Message, "--summary")
 	}
-	open := shoptest.NewMarket(t)
+	open := shoptest.NewMarket(t, ledgertest.OnVersion5)
 	if got := papers.HistoryWarnings(t.Context(), open.Open(open.Dealer()).Client); got != nil {
 		t.Errorf("warnings on an open ledger: %+v", got)
 	}
