@@ -196,5 +196,5 @@ func forkAndSettle(t *testing.T, firstStones, secondStones int) {
 	}
 
 	// The export of the chosen history is the beginning of the recovered ledger.
-	n.shell(fmt.Sprintf("custody export --genesis %s --node %s %s/%s", n.GenesisPath(), restored.ClientAddress, dir, signer.Member.Node))
+	n.shell(fmt.Sprintf("custody export --genesis %s --node %s %s/%s %s", n.GenesisPath(), restored.ClientAddress, dir, signer.Member.Node, strings.Join(n.auditorFlags(), " ")))
 }
