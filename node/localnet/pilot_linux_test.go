@@ -86,6 +86,8 @@ func TestPilot(t *testing.T) {
 	})
 
 	// The data folder is lost once a backup has everything. The node then needs no new certificate.
+	newest := north("register", "--carat", "0.4", "--nature", "natural", "--acquired", "stock-before-joining", "--wait", "final", "-o", "json")
+	north("receipt", p.field(newest, "event"), "--proof", "newest.tlog-proof")
 	shop("book", "sync")
 	since := len(node.lines("backup verified"))
 	p.await("no backup follows", func() bool { return len(node.lines("backup verified")) >= since+2 })
@@ -99,7 +101,7 @@ func TestPilot(t *testing.T) {
 	if err == nil || named == nil {
 		t.Fatalf("restore names no recovery: %v\n%s", err, refusal)
 	}
-	p.operator("custodyd", append(strings.Fields(named[1]), "--checkpoint", "piece.custody")...)
+	p.operator("custodyd", append(strings.Fields(named[1]), "--checkpoint", "newest.tlog-proof")...)
 	p.operator("custody", append(clerk, "gov", "sign", "recovery.txt", "--yes")...)
 	p.operator("custodyd", "recover", "begin", "recovery.txt", config)
 	node = p.operatorStarts("custodyd", "run", config)
