@@ -163,7 +163,12 @@ func (c Change) applyToGoods(tx *book.Tx, item ledger.ItemID, receipt ledger.Rec
 		tx.Invalidate(item, receipt.Index)
 	}
 	if !c.Taken.Empty() {
-		c.Taken.Write(tx, ledger.NewItemID(receipt.Event, TakenOutput))
+		taken := ledger.NewItemID(receipt.Event, TakenOutput)
+		c.Taken.Write(tx, taken)
+		if c.Sealed != "" { // both parts of a lot have its grades
+			book.Sealed.Put(tx, taken, c.Sealed)
+			tx.Invalidate(taken, receipt.Index)
+		}
 	}
 	for i, label := range c.Labels {
 		if !label.Empty() {

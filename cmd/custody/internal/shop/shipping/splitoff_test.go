@@ -16,6 +16,8 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,17 +87,24 @@ func TestNumberOfASoldLotMeansTheSoldGoods(t *testing.T) {
 }
 
 func TestSplitPartOfAParcelKeepsItsGrades(t *testing.T) {
-	for _, discreet := range []bool{false, true} {
-		m := NewMarket(t)
+	for _, c := range []struct {
+		trade              func(*ledger.Genesis)
+		discreet, isLocked bool
+	}{
+		{ledgertest.ConfidentialOnVersion5, false, false},
+		{ledgertest.ConfidentialOnVersion5, true, false},
+		{ledgertest.OnVersion5, true, true}, // the buyer checks the description against the whole lot
+	} {
+		m := NewMarket(t, c.trade)
 		seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
-		line := PartOf(m.Melee(seller, discreet), "2.37ct/118")
+		line := PartOf(m.Melee(seller, c.discreet), "2.37ct/118")
 		line.SplitOff = true
 		request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line}}
 		plan := Must(seller.Shipping.PlanShipment(t.Context(), request))
-		WantEqual(t, "warned", slices.Contains(plan.Codes(), shipping.LotLocked), discreet)
+		WantEqual(t, "warned", slices.Contains(plan.Codes(), shipping.LotLocked), c.isLocked)
 		id := seller.CarryOut(plan, nil).Shipment
 		rest := Must(seller.Stock.Item(Must(seller.Fresh().Holdings.ResolveItem(t.Context(), "MEL"))))
-		WantEqual(t, "locked", rest.State == stock.Sent, discreet)
+		WantEqual(t, "locked", rest.State == stock.Sent, c.isLocked)
 		WantEqual(t, "asking price", rest.Price.String(), "400 USD/ct")
 		bought := buyer.AcceptAll(id)
 		WantEqual(t, "goods", bought.Lines[0].Goods, "118 round diamonds 2.37 ct G VS2")
