@@ -77,7 +77,7 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 	want("inbox without a demand", seller.says("inbox -o json"), code, false)
 
 	buyer.open("--passphrase-file=passphrase")
-	want("the page of the inbox", buyer.shows(""), "receipt of NEW", true)
+	l.await("the warning on the page of the inbox", func() bool { return strings.Contains(buyer.shows(""), "receipt of NEW") })
 	member := seller.author.Party().String()
 	for stock, isWarned := range map[string]bool{"OLD": false, "NEW": true} {
 		for _, command := range []string{

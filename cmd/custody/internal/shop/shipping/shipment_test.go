@@ -127,7 +127,8 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	second.Do(second.Shipping.PlanOffer(ctx, stock.Target{Item: line.Item}, sale))
 	third.Do(third.Fresh().Receiving.PlanReceipt(ctx, stock.Target{Item: line.Item}, shipping.Receipt{}))
 	sh := Must(third.Fresh().Shipments.Shipments(0))
-	if want := []shipping.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 ||
+	neutralName := "grading-report-" + report.SHA256()[:8] + ".pdf" // a file's own name could tell who filed it
+	if want := []shipping.ShipmentFile{{report.SHA256(), neutralName, "grading-report", true}}; len(sh) != 1 ||
 		!slices.Equal(sh[0].Lines[0].Files, want) {
 		t.Errorf("the third owner has %+v", sh[0].Lines[0])
 	}
