@@ -255,7 +255,7 @@ func recordedSheetChange(a *account.Account) *backup.SheetChange {
 func (r *NewSheet) Notes() []string {
 	var notes []string
 	if r.Backup != "" {
-		notes = append(notes, "The new sheet opens the backup "+words.OneLine(r.Backup)+", and all later ones.")
+		notes = append(notes, "The new sheet opens the backup "+words.OneLine(filepath.Base(r.Backup))+", and all later ones.")
 	} else {
 		notes = append(notes, "The new sheet opens no backup yet, because writing one failed: "+words.OneLine(r.BackupProblem)+
 			". Put that right now, or choose another backup folder.")
