@@ -246,7 +246,7 @@ func (d *shopDay) trade() {
 
 	d.Open(d.corner.Address)
 	d.Click("Round")
-	d.Shows("Only its owner can see its history")
+	d.Shows("Earlier trade is confidential")
 	d.Click("Send back", "Sign and send")
 	d.north.looksFor(d.Browser, "as a return")
 	d.Click("Accept", "Back to today")

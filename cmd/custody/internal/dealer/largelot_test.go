@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -30,7 +31,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	} else if os.Getenv("CUSTODY_LARGE_STOCK") != "" {
 		count = 1000
 	}
-	m, ctx := NewMarket(t), t.Context()
+	m, ctx := NewMarket(t, ledgertest.OnVersion5), t.Context() // only open trade gives a buyer the lot's entries
 	maker, shop, rival := m.Trader("Example Maker"), m.Trader("Corner Shop"), m.Trader("Rival Shop")
 	parcel := maker.Do(Lot(maker, "MEL", 10_000)).Item
 	rings, rest := makeRings(ctx, maker, parcel, count)

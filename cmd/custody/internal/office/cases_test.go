@@ -284,13 +284,13 @@ func TestDraftOutlastsOneNode(t *testing.T) {
 	}
 }
 
-func TestOlderNodesAreNamed(t *testing.T) {
-	d, ctx := newDesks(t, func(_ int, c *api.Config) { c.Mail, c.StatementSigner = nil, nil }), t.Context()
+func TestNodeWithoutAMailboxIsNamed(t *testing.T) {
+	d, ctx := newDesks(t, func(_ int, c *api.Config) { c.Mail = nil }), t.Context()
 	_, err := d.first.Submit(ctx, outbox.AcceptAll, valueOf(d.planRecall("Example Mining")))
 	if fault.CodeOf(err) != outbox.DraftNotPosted || !strings.Contains(err.Error(), "antwerp.example.org keeps no drafts") {
 		t.Errorf("posting: %v", err)
 	}
-	if said := strings.Join(valueOf(d.first.Inbox(ctx)).Incomplete, " "); !strings.Contains(said, "keeps no drafts") || !strings.Contains(said, "has no lists") {
+	if said := strings.Join(valueOf(d.first.Inbox(ctx)).Incomplete, " "); !strings.Contains(said, "keeps no drafts") {
 		t.Errorf("the inbox says %q", said)
 	}
 	if _, warnings, err := d.open(d.Dealer()).Dealer.Drafts.DraftInbox(ctx); len(warnings) > 0 || err != nil {

@@ -63,6 +63,7 @@ func demands(t *testing.T, text string, phrases ...string) {
 func TestBundleVerifyPolicy(t *testing.T) {
 	w := apitest.New(t)
 	server := w.Serve(0, w.Backend, func(c *api.Config) {
+		c.LocalReads = true // the test is about the files, and its commands have no key
 		c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 	})
 	dealer, buyer := w.Dealer(), w.Dealer()

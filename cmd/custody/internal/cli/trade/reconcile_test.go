@@ -10,8 +10,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -166,7 +168,7 @@ func TestBooksAreTheSame(t *testing.T) {
 	suitetest.NeedLong(t)
 	kinds := map[string]int{}
 	for seed := range uint64(6) {
-		w := apitest.New(t)
+		w := apitest.New(t, ledgertest.OnVersion5) // a dealer's own books need the entries of open trade
 		m := newMarket(w, seed)
 		m.noMemos = seed%3 == 2
 		for range 150 {
@@ -176,7 +178,7 @@ func TestBooksAreTheSame(t *testing.T) {
 		for kind, n := range m.kinds {
 			kinds[kind] += n
 		}
-		closed, open := discreet(w, 0), w.Serve(1, w.Backend, nil)
+		closed, open := discreet(w, 0), w.Serve(1, w.Backend, func(c *api.Config) { c.LocalReads = true })
 		for n, dealer := range m.dealers {
 			books := func(nodes *apitest.Server, from string, args ...string) map[string]any {
 				t.Helper()

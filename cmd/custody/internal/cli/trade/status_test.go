@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -46,10 +47,11 @@ func TestStatusAsAnswersCome(t *testing.T) {
 
 // TestStatusReaders: JSON has all nodes in the order of the command line, and who may read.
 func TestStatusReaders(t *testing.T) {
-	w := apitest.New(t)
+	w := apitest.New(t, ledgertest.OnVersion5) // open reads need open trade
 	dealer := w.Dealer()
-	open := w.Serve(1, w.Backend, func(c *api.Config) { c.OpenReads = true })
-	shop := newShop(t, w, dealer.Party(), w.KeyOf(dealer.Party()), w.Serve(0, w.Backend, nil), open, discreet(w, 2))
+	local := w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = true })
+	open := w.Serve(1, w.Backend, func(c *api.Config) { c.OpenReads, c.LocalReads = true, true })
+	shop := newShop(t, w, dealer.Party(), w.KeyOf(dealer.Party()), local, open, discreet(w, 2))
 	stdout, _ := shop.must(cli.ExitDone, "status", "-o", "json")
 	var r statusResult
 	if err := json.Unmarshal([]byte(stdout), &r); err != nil {
