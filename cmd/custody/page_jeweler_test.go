@@ -65,8 +65,8 @@ func TestPageOfAJeweler(t *testing.T) {
 	wantText(t, shop.shows("item/"+band), "do/void?item="+band)
 	wantText(t, shop.shows("do/certificate?item="+band), "tags?item="+band)
 	shop.signs("reweigh", "mass=3.1dwt&item="+band)
-	wantText(t, asks(shop, "fix", "1.material=steel&item="+band), "steel", "Sign")
-	wantText(t, asks(shop, "fix", "origin=Canada&item="+stone), "it gets a new record")
+	wantText(t, asks(shop, "fix", "1.material=steel&item="+band), "It becomes: piece of 3.1 dwt with base metal")
+	wantText(t, asks(shop, "fix", "origin=Canada&item="+stone), "now Canada", "adds no warning")
 	wantText(t, shop.shows("do/share?item="+stone), `value="`+time.Now().AddDate(0, 0, 90).Format("2006-01-"))
 	shop.signs("sell", "pieces=1&item="+stone)
 

@@ -14,7 +14,7 @@ import (
 func TestClosedNodeIsUnread(t *testing.T) {
 	w := apitest.New(t)
 	w.Dealer()
-	closed := w.Client(nil, w.Serve(0, w.Backend, nil))
+	closed := w.Client(apitest.AsStranger, w.Serve(0, w.Backend, nil))
 	open := w.Client(nil, w.Serve(1, w.Backend, nil))
 	s := &nodeSource{}
 	wantAccess := func(at *client.Client, want error) {
