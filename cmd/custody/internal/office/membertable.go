@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -72,7 +74,7 @@ func ReadMembers(content []byte, encoding string) ([]Member, error) {
 	case partyColumn < 0:
 		return nil, errors.New(`the list has no column "Party"; ask the members' association to export its list of members`)
 	case table.EncodingNote != "" && encoding == "": // Nobody sees the names before they are stored.
-		return nil, fmt.Errorf("the list is not in Unicode, and was %s; if it is right, say --encoding %s", table.EncodingNote, table.Format.Encoding)
+		return nil, fault.New(enroll.UnsureEncoding, "", "the list is not in Unicode, and was %s", table.EncodingNote).With("encoding", table.Format.Encoding)
 	}
 	var members []Member
 	for row := range table.Rows {
