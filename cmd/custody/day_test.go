@@ -171,7 +171,7 @@ AL-103,oval,0.72,F,VS2,GIA,2300000019
 	}
 	shown := shop.types("custody import stock.csv --nature natural --yes", "registered 3")
 	shown += timed(`custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
-		`ledger is open.*\n.*yes or no => y`, `Sent AL-101 \(round.* to North Gems BV as a sale for 5252 EUR`)
+		`Sent AL-101 \(round.* to North Gems BV as a sale for 5252 EUR`)
 	shown += timed(`custody memo 2300000018 --to north --until 5d`, `Sent AL-102 .* on memo until`)
 	north.types("custody", `1  GIA 2300000018 .* on memo until .* answer by`, `2  GIA 2300000017`)
 	north.types("custody receive 1 2", "name of the business.*: => Example Jewels")

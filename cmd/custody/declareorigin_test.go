@@ -61,6 +61,8 @@ func answerRequest(workbook []byte, inFull bool) []byte {
 		case material == "gold":
 			set("Source", "recycled")
 			set("Refiner", "Example Refinery")
+		case inFull && strings.Contains(material, "pearl"):
+			set("Country of mining", "China")
 		case inFull:
 			set("Country of mining", map[string]string{"diamond": "Botswana", "sapphire": "Sri Lanka", "platinum": "South Africa", "silver": "Mexico"}[material])
 		}

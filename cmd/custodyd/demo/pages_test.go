@@ -81,7 +81,7 @@ func clickThrough(t *testing.T, dir, said string) {
 	b.Shows("Waiting for you 2 items", "On memo with North Gems")
 	b.Inspect("demo-day")
 	b.Click("Accept", "Sales", "Ring")
-	b.Shows("Who had it", "Ring Makers")
+	b.Shows("Who had it", "Earlier trade is confidential")
 	b.Inspect("demo-ring")
 	b.Click("Certificate", "Make it", "Open", "Open the record")
 	b.Shows("This record is genuine", "Ring, ")
