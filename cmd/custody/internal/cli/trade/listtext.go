@@ -81,8 +81,10 @@ type itemList struct {
 }
 
 func newItemList(a *cli.App, s *shop.Service, found *stock.List, by string, of ledger.PartyID) *itemList {
+	isByNumber := by == byStock || by == bySearch // these lists have the same text for scripts
 	return &itemList{
-		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items, ids: a.ShowsIDs() || of != s.Party,
+		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items,
+		ids: a.IDs || of != s.Party || a.ShowsIDs() && !isByNumber,
 	}
 }
 
