@@ -213,7 +213,7 @@ func keyIsLocked(shop *desktop) {
 	const signs = "custody register --carat 0.3 --nature natural --acquired produced"
 	shop.types("custody lock", "Locked")
 	for _, wrong := range []string{
-		"transform assemble AL-102 --add gold", "sell AL-999", "key new stock.csv", "key restore stock.csv",
+		"transform assemble AL-102 --add nothing-known", "sell AL-999", "key new stock.csv", "key restore stock.csv",
 		"key add stock.csv --scopes all", "party admit stock.csv", "gov propose --identity nowhere",
 	} {
 		shop.start("custody "+wrong).ends(1, "^custody: ") // and no prompt before it

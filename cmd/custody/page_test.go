@@ -256,7 +256,7 @@ func (d *shopDay) trade() {
 func (d *shopDay) sellByPhone() {
 	d.Open(d.corner.Phone)
 	d.Click("Stock", "Oval")
-	d.Shows("Mined in Botswana", "Seller's statement", "North Gems")
+	d.Shows("Mined in Botswana", "Seller's statement", "Earlier trade is confidential")
 	d.Inspect("shop-stone")
 	d.Click("Sell")
 	for label, value := range map[string]string{"Price": "€10.400", "Customer": browsertest.Hostile, "Paid by": "cash", "Amount": "2000 EUR"} {

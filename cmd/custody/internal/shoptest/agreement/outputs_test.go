@@ -37,7 +37,8 @@ func TestOutputsAgree(t *testing.T) {
 					suitetest.NeedLong(t)
 				}
 				t.Parallel()
-				outputsAgree(t, newWorldOf(t, confidential))
+				// The table has corrections that only a book keeps. TestEverySlip has the fixes of rules version 5.
+				outputsAgree(t, newWorldOn(t, ledger.RulesVersion4, confidential))
 			})
 		}
 	}

@@ -26,7 +26,7 @@ import (
 func TestPapersAgreeWithTheRecord(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	w := newWorld(t)
+	w := newWorldOn(t, ledger.RulesVersion4, false) // on which papers must add the corrections that only the book keeps
 	b := w.holder
 	t.Run("owners and routes", func(t *testing.T) { try(t, "a ring with a new stone", func() { checkOwnersAndRoutes(t, w) }) })
 	count := 6

@@ -328,7 +328,7 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 }
 
 func TestLoweredKaratMovesWithTheShop(t *testing.T) {
-	j := newJoiner(t)
+	j := newJoiner(t, ledgertest.OnVersion4) // on which only the book has the fix
 	b := &bench{j.old, t, j.market}
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g")})

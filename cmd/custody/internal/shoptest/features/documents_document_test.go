@@ -38,8 +38,9 @@ func TestSupplierStaysPrivate(t *testing.T) {
 	s := m.Open(m.Dealer())
 	metal := s.Do(s.PlanGoods("gold 18k 4g"))
 	private := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_TRANSFER_DOCUMENT, "Example Supplier", "CA")
-	published, drawn := private, private
+	published := private
 	published.Publish = true
+	drawn := published
 	drawn.Quantity, drawn.Drawn = Must(typedgoods.Portion("9g")), Must(typedgoods.Portion("4g"))
 	for _, test := range []struct {
 		origin.Document

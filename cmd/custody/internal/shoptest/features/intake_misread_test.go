@@ -71,7 +71,7 @@ func (s store) recordedOrigin(number string) string {
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t), t.Context()
+	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context() // which cannot amend sold goods
 	s.importsMisread("C-1,3", "N-1,1", "sent,1", "true,1", "given,1")
 	sold := s.order(1, 1)
 	buyer := s.m.Trader("North Gems")

@@ -2,6 +2,7 @@ package features
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -15,9 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -68,23 +67,23 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	voided := shop.Do(shop.Registry.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item
 
 	d := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: append(items, voided)}))
-	WantEqual(t, "declared", d.Counts.Items, 3)
+	WantEqual(t, "declared", d.Counts.Items, 4) // a holder declares from the signed summary too
 	reasons := map[string]ledger.Reason{}
 	for _, o := range d.Omitted {
 		reasons[o.Item] = o.Reason
 	}
-	want := map[string]ledger.Reason{lent.String(): client.ReasonNotPermitted, foreign.String(): client.ReasonNotFound, voided.String(): ""}
+	want := map[string]ledger.Reason{foreign.String(): client.ReasonNotFound, voided.String(): ""}
 	if !maps.Equal(reasons, want) || d.Omitted.Err() == nil {
 		t.Errorf("omitted %v, expected %v", reasons, want)
 	}
 	for _, name := range []string{declaration.JSONFile, declaration.DocumentFile} {
 		var file strings.Builder
 		Must(0, d.Write(&file, name))
-		if !strings.Contains(file.String(), shop.ItemName(lent)) || !strings.Contains(file.String(), foreign.String()) {
+		if !strings.Contains(file.String(), foreign.String()) {
 			t.Errorf("%s does not name what it leaves out", name)
 		}
 	}
-	if _, err := shop.Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{lent}}); fault.CodeOf(err) != proof.OwnersProve {
+	if _, err := shop.Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{foreign}}); !errors.Is(err, &client.Refused{Reason: client.ReasonNotFound}) {
 		t.Errorf("a declaration of nothing: %v", err)
 	}
 

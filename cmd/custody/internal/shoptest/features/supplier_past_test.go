@@ -13,8 +13,8 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 func newBuyerOnVersion4(t *testing.T) *Shop {
@@ -70,7 +70,7 @@ func TestAnswerGivesThePast(t *testing.T) {
 
 func TestOldRulesSayWhatIsNotRecorded(t *testing.T) {
 	t.Parallel()
-	_, s := NewBuyer(t, apitest.OnVersion1)
+	_, s := NewBuyer(t, ledgertest.OnVersion3)
 	brooch := buyBrooch(t, s)
 	table := s.Ask(Castings).Set(3, "Country of mining", "Peru")
 	WantEqual(t, "rows", len(table), 5)

@@ -235,7 +235,7 @@ func TestCorrectionSaysWhoIsTold(t *testing.T) {
 }
 
 func TestHigherFinenessKeepsTheAnswer(t *testing.T) {
-	b := newBench(t)
+	b := newBench(t, ledgertest.OnVersion4) // on which a fix files the answer again
 	chain := b.buy("C", Castings, "gold 14k 20g form=part")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	fix := Must(b.Registry.PlanFix(t.Context(), chain, registry.Fix{Values: typedgoods.Values{"material": "gold 18k"}}))

@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -117,7 +118,7 @@ func TestPurchaseKeepsItsQuantity(t *testing.T) {
 }
 
 func TestFixOfALotAndItsBuyers(t *testing.T) {
-	s := newShop(t)
+	s := newShop(t, ledgertest.OnVersion4) // on which only the book has the fix
 	s.registers("E", "form=piece count=5", "gold 18k 10g count=5", "material=diamond nature=natural stage=polished count=5 mass=1ct")
 	early := s.Do(s.sale("E", 1), nil)
 	WantText(t, fmt.Sprint(messages(s.fixes("E", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), "fix on E.1")

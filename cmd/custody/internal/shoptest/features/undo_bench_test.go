@@ -71,7 +71,7 @@ func (b *bench) isCorrected(stock string) bool {
 }
 
 func TestKaratIsLoweredAfterSizing(t *testing.T) {
-	b, ctx := newBench(t), t.Context()
+	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
 	b.enter("R", "form=piece", shank, "gold 18k 1g")
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
 	ring := b.item("R")
@@ -107,7 +107,7 @@ func TestKaratIsLoweredAfterSizing(t *testing.T) {
 }
 
 func TestKaratIsLoweredAfterASale(t *testing.T) {
-	b, ctx := newBench(t), t.Context()
+	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
 	s := store{b.Shop, b.market, t}
 	sold := b.Do(b.Retail.PlanSale(ctx, b.enter("R", "form=piece", shank, diamond+"mass=1ct"), retail.Sale{Customer: "Customer A"}))
 	done := Must(fix(b.Shop, sold, set("1.material=gold 14k", "2.nature=laboratory-grown")))
@@ -131,7 +131,7 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 
 func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	suitetest.NeedLong(t)
-	b, ctx := newBench(t), t.Context()
+	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
 	s := store{b.Shop, b.market, t}
 	lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
 	buyer := b.market.Trader("North Gems")
@@ -278,7 +278,7 @@ func TestStoneWorkIsUndone(t *testing.T) {
 }
 
 func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
-	s := newShop(t)
+	s := newShop(t, ledgertest.OnVersion4) // on which a fix files the answer again
 	ring := stock.Target{Item: s.BuyRings(Castings, "R", 1)[0]}
 	s.answers("gold", inquiry.Reply{Source: "recycled"})
 	done := Must(fix(s.Shop, ring, set("1.material=gold 22k")))

@@ -29,7 +29,7 @@ var mistakes = []struct {
 		{File: "node/api/sight.go", Old: "c.kind != access.Member || len(items) < 2", New: "true"},
 		{
 			File: "cmd/custody/internal/verify/proof/bundle.go",
-			Old:  "if refusesItem(err) { // too large", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
+			Old:  "if refusesItem(err) { // The wider", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
 		},
 	}},
 	{"a restore leaves the earlier records in use", "alone", `replaced records still`, []mistaketest.Edit{
