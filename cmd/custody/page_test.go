@@ -374,7 +374,8 @@ func (d *shopDay) otherForms() {
 	for _, line := range []string{
 		"label", "report", "transfer", "warranty", "us-grandfathered",
 		"share until=2099-01-01", "memo-sold price=7000EUR",
-		"take-in carat=2&nature=laboratory-grown&material=gem&species=ruby&pieces=3", "take-in-metal is=gold+18k+4.2g&note=worn&photo=/no/such/file",
+		"add?kind=stone&acquired=trade-in carat=2&nature=laboratory-grown&material=gem&species=ruby&pieces=3",
+		"add?kind=metal&acquired=trade-in is=gold+18k+4.2g&note=worn&photo=/no/such/file",
 		"business telephone=555-0100",
 	} {
 		form, values, _ := strings.Cut(line, " ")
