@@ -264,10 +264,14 @@ func (p *premises) imageWaits() {
 		return regexp.MustCompile(`waiting for peers.*=\[?b\b`).Match(log)
 	})
 	p.start("b")
-	p.awaitReady("a", "c")
+	p.awaitReady("c")
+	p.await("node a stops as an old copy", func() bool {
+		log, _ := os.ReadFile(p.dir + "/a.log")
+		return bytes.Contains(log, []byte("the data folder is an older copy"))
+	})
 	p.do(registerStone + "--key mine.key --carat 1.20")
 	p.has(p.do("custody list --key mine.key"), "1.10 ct")
-	p.do("custody-audit audit --genesis genesis.json --key auditor.key")
+	p.do("custody-audit audit --genesis genesis.json --key auditor.key --node " + p.nodes["b"].client + " --node " + p.nodes["c"].client)
 }
 
 func (p *premises) papersHideSupplier() {
