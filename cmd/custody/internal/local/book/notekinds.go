@@ -132,6 +132,8 @@ const (
 	CorrectionsRecorded NoteKind[ledger.ItemID, uint64] = "corrections recorded"
 	// fixed has the item's encoded goods before each fix.
 	fixed NoteKind[ledger.ItemID, [][]byte] = "fixed"
+	// BeforeAdoption is a fingerprint of goods that stored books may have. Nothing reads it, but its name stays taken.
+	BeforeAdoption NoteKind[ledger.ItemID, string] = "before adoption"
 	// ReceivedProposal is a correction that a supplier has proposed.
 	ReceivedProposal FeatureNote[ProposalID] = "proposal received" // unrecorded.Received
 	// DeclinedProposal is the serial of the proposal that the business has declined.
