@@ -124,15 +124,6 @@ func (s *Suppliers) loadParts(ctx context.Context, materials []*Material) error 
 	return s.loadGoneParts(ctx, gone)
 }
 
-// materialsOf returns the materials of some items, whoever owns them now, without their purchases.
-func (s *Suppliers) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
-	noted, err := s.core.Unrecorded.NotedConcerns()
-	if err != nil {
-		return nil, err
-	}
-	return (&materialLister{Suppliers: s, noted: noted}).list(items, false)
-}
-
 // materialLister works materials out from the book.
 type materialLister struct {
 	*Suppliers
