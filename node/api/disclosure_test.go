@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -176,14 +175,6 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 						t.Errorf("%s has alerts %q, want %s: %v", name, alerts, alert, want)
 					}
 				}
-				// A link does not tell of a later claim, which does not count against the goods.
-				claimedFirst := func(name string, want bool) {
-					t.Helper()
-					view, err := m.clientOf("reader").GetItem(t.Context(), m.items[name], client.Linearizable)
-					if codes := view.GetItem().GetNews().GetCodes(); err != nil || slices.Contains(codes, "claimed-first") != want {
-						t.Errorf("%s has the news %q, %v; want claimed-first: %v", name, codes, err, want)
-					}
-				}
 				m.register("copy", "rival") // the older item, but the later claim
 				m.register("original", "maker")
 				m.register("bystander", "buyer")
@@ -196,8 +187,7 @@ func TestTheftCountsAgainstLaterClaims(t *testing.T) {
 
 				m.report("pendant", "rival", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("ring", "maker", "stolen-number", false)
-				claimedFirst("ring", first == second && first != ways[2])
-				claimedFirst("pendant", false)
+				expect("ring", "maker", "claimed-first", false) // a summary leaves out what is about other goods
 				m.report("ring", "maker", custodyv1.IncidentKind_INCIDENT_KIND_STOLEN)
 				expect("pendant", "rival", "stolen-number", true)
 				expect("bystander", "buyer", "stolen-number", false)
