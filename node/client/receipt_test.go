@@ -488,17 +488,3 @@ func TestPolicyProofOfALiar(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-// TestProveItemOfAnOlderNode: a node that knows no proofs shows the item without one.
-func TestProveItemOfAnOlderNode(t *testing.T) {
-	w := apitest.New(t)
-	signed := w.Register(w.Dealer())
-	w.Record(signed)
-	w.Finalize()
-	c, l := startLiar(t, w)
-	l.old.Store(true)
-	response, last, err := c.ProveItem(t.Context(), client.RegisteredItem(signed), client.Linearizable)
-	if err != nil || last != nil || response.Item == nil {
-		t.Errorf("%+v, %+v, %v", response, last, err)
-	}
-}

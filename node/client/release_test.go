@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -119,10 +120,16 @@ func TestANodeWithoutSummariesStopsNoPapers(t *testing.T) {
 	}
 }
 
+// noReaders is a list of readers that names nobody.
+type noReaders struct{ api.Readers }
+
+func (noReaders) Reader(sign.KeyID) (reader api.Reader, ok bool) { return reader, false }
+
 func TestNoNodeSignsTheVersion(t *testing.T) {
 	m := newMixedReleases(t)
 	closed := func(config *api.Config) {
 		m.current(config)
+		config.Readers = noReaders{config.Readers}
 	}
 	c := m.clientOf(t, m.Serve(0, m.Backend, m.withoutLateNews), m.Serve(1, m.Backend, m.withoutLateNews), m.Serve(2, m.Backend, closed))
 	c.RequireSummaryVersion(signed.Version2)

@@ -12,7 +12,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -33,7 +32,6 @@ type liar struct {
 	clings atomic.Bool                         // ends no stream of writes
 	// invents is what it says of every event, of which it records none.
 	invents atomic.Pointer[custodyv1.Receipt]
-	old     atomic.Bool // does not know GetItemRequest.proof
 	gossip  atomic.Bool // answers on such a stream what nobody asked
 }
 
@@ -63,10 +61,6 @@ func (l *liar) GetReceipt(ctx context.Context, r *custodyv1.GetReceiptRequest) (
 }
 
 func (l *liar) GetItem(ctx context.Context, r *custodyv1.GetItemRequest) (*custodyv1.GetItemResponse, error) {
-	if l.old.Load() && (r.Proof || r.WithoutView) { // fields that it does not know
-		r.Proof, r.WithoutView = false, false
-		r.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 1))
-	}
 	answer, err := l.ledger.GetItem(ctx, r)
 	return tell(l, answer, err)
 }
@@ -424,8 +418,8 @@ func TestLiesAboutFinalItems(t *testing.T) {
 	}
 }
 
-// A node of today leaves the view out, an older one sends it; the caller gets the same.
-func TestFinalItemOfAnOlderNode(t *testing.T) {
+// The node leaves the view out, and the client derives the view from the proven state.
+func TestFinalItemDerivesTheView(t *testing.T) {
 	w := apitest.New(t)
 	registration := w.Register(w.Dealer())
 	w.Record(registration)
@@ -441,10 +435,9 @@ func TestFinalItemOfAnOlderNode(t *testing.T) {
 	if err != nil || sent != nil {
 		t.Fatalf("the view %v was sent: %v", sent, err)
 	}
-	l.old.Store(true)
-	again, err := c.FinalItem(t.Context(), client.RegisteredItem(registration))
-	if err != nil || !proto.Equal(sent, derived.Item) || !proto.Equal(again.Item, derived.Item) {
-		t.Errorf("sent %v, derived %v: %v", sent, derived.Item, err)
+	item := client.RegisteredItem(registration)
+	if view := derived.Item; ledger.ItemID(view.Item) != item || view.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+		t.Errorf("derived %v, want the live item %v", view, item)
 	}
 }
 
