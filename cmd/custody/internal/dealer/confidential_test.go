@@ -95,7 +95,7 @@ func TestWhileNoQuorumSignsSummaries(t *testing.T) {
 		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "1ct/50")).Item
 		wholesaler.Stone("any later entry")
 		shop = m.WithoutSummaries(shop).Fresh()
-		WantEqual(t, "listed as not checked", Must(shop.Stock.Item(item)).Concerns.Has(summary.NotChecked), confidential)
+		WantEqual(t, "listed as not checked, though advisories are signed", Must(shop.Stock.Item(item)).Concerns.Has(summary.NotChecked), false)
 		c, err := certify(t, shop, item)
 		r, screenErr := shop.Screening.ScreenItem(t.Context(), Must(shop.Screening.Screener(screening.ScreenOptions{})), item, false)
 		if confidential {

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -79,7 +80,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 
 func TestAccreditationReviewAndRecall(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t), t.Context()
+	m, ctx := NewMarket(t, ledgertest.OnVersion5), t.Context()
 	s, lab := m.Open(m.Dealer()), m.Open(m.Dealer())
 	first, second := m.Open(m.Association(0)), m.Open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
