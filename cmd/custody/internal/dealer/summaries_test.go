@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -36,7 +37,7 @@ func checkCached(t *testing.T, s *Shop, item ledger.ItemID) *records.Summary {
 
 func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t)
+	m := NewMarket(t, ledgertest.OnVersion5) // only open trade gives a buyer the entries
 	seller, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
 	stone := seller.Stone("A-1")
 	if !checkCached(t, seller, stone.Item).At.IsZero() {
