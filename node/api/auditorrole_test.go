@@ -57,7 +57,7 @@ func TestListedAuditorGetsNoOwnRecords(t *testing.T) {
 
 	const activity = "custody.v1.OperationsService/ListMemberActivity"
 	if got := refusal(serve(false, false), activity, new(emptypb.Empty)); got != "" {
-		t.Errorf("a reader without a role lost its access: %s", got)
+		t.Errorf("a member of the staff has no access: %s", got)
 	}
 	forInvited := []string{"GetInvitation", "BindInvitation", "UseInvitation"} // they need an invitation's secret, and no login
 	for _, localReads := range []bool{false, true} {

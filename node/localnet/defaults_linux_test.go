@@ -30,6 +30,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
+	"github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -50,9 +51,7 @@ func TestDefaults(t *testing.T) {
 			p.exits(1, "custodyd init node --rules 4 --id d --association d.example.org --country US --peer-address 127.0.0.1:1 --client-address 127.0.0.1:2 --dir d")
 		})
 		p.run("a stranger on the machine reads no trade", p.strangerReadsNothing)
-		p.run("a reader without a role gets no legal name", func() {
-			p.lacks(p.do("custody party list --key auditor.key"), "Example mine")
-		})
+		p.run("a reader without a role gets no record of the association", p.readerIsAuditor)
 		p.run("only its owner reads an export", func() {
 			p.do("umask 022; custody-audit export copy --genesis genesis.json --key auditor.key")
 			p.has(p.do("stat -c mode=%a copy"), "mode=700")
@@ -215,6 +214,23 @@ func (p *premises) strangerReadsNothing() {
 			p.t.Errorf("%s answers a request for entries with status %d", id, status)
 		}
 	}
+}
+
+func (p *premises) readerIsAuditor() {
+	file, err := keyfile.Read(p.dir + "/auditor.key")
+	p.must(err)
+	key, err := file.Open([]byte("a made-up passphrase"))
+	p.must(err)
+	id := ledger.GenesisID([]byte(p.do("cat genesis.json")))
+	certificate, err := login.New(id, ledger.PartyID{}, key.Private, time.Now().Add(time.Hour), rand.Reader)
+	p.must(err)
+	config := &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{certificate}}
+	conn, err := grpc.NewClient(p.nodes["a"].client, grpc.WithTransportCredentials(credentials.NewTLS(config)))
+	p.must(err)
+	defer conn.Close()
+	ctx := metadata.AppendToOutgoingContext(p.t.Context(), "custody-rules-version", fmt.Sprint(ledger.RulesVersionNewest))
+	_, err = custodyv1.NewOperationsServiceClient(conn).ListMemberActivity(ctx, &custodyv1.ListMemberActivityRequest{})
+	p.has(fmt.Sprint(err), "role: staff")
 }
 
 // openingIsDropped calls a node without our library, which would not send the opening.
