@@ -227,11 +227,11 @@ func TestOldProgramsStandStill(t *testing.T) {
 			m.old.Store(old)
 			m.kill(errKilled)
 		}
-		refused := func(when string) {
+		refused := func(when string, leaveBehind bool) {
 			for range 4 { // under old and new leaders
 				c.leader().kill(errKilled)
 				c.recoverAndCheck()
-				if reason := c.activate(true); reason != contract.ReasonNodesBehind {
+				if reason := c.activate(leaveBehind); reason != contract.ReasonNodesBehind {
 					c.violation("activation: %s: %q", when, reason)
 				}
 			}
@@ -239,9 +239,9 @@ func TestOldProgramsStandStill(t *testing.T) {
 		old := c.members[0]
 		install(old, true)
 		install(c.members[1], true)
-		refused("two old nodes")
+		refused("two old nodes", true)
 		install(c.members[1], false)
-		refused("one old node")
+		refused("one old node", false)
 		release := old.keepDown(errKilled)
 		c.until("activation", func() bool { return c.activate(true) == "" })
 		release()
