@@ -35,7 +35,9 @@ func (a *auditRun) proveWithRecalled(ctx context.Context) {
 	}
 	var suspects []*SourceReport
 	for i := range a.report.Sources {
-		if r := &a.report.Sources[i]; a.State.allMayLag && r.Behind && r.Finding == nil && r.Err == nil {
+		r := &a.report.Sources[i]
+		isOnlyBehind := r.Behind && r.Finding == nil && r.Err == nil
+		if a.State.allMayLag && isOnlyBehind {
 			r.Finding = find(r.Head.Size, SizeShrunk, "the head is smaller than the ledger that was verified before").against(a.earlier.note.Size, r.Head.Size)
 			r.Finding.Source = r.Name
 			suspects = append(suspects, r)
