@@ -81,6 +81,9 @@ type Config struct {
 	Dir string
 	// LogFileBytes is the disk space that each file of the raft log takes in advance; default 32 MiB.
 	LogFileBytes int
+	// CheckFiles returns an error if a restart would not find this node's files. It is called after each write to the
+	// raft log or the votes, and its error counts as a failure of that write. It may be nil.
+	CheckFiles func() error
 
 	Ledger  Ledger
 	Machine Machine

@@ -52,4 +52,8 @@ var (
 	// ErrHung: a write to disk or an apply took longer than it may. It may
 	// still happen later, so the process must end.
 	ErrHung = errors.New("consensus: a write hangs")
+
+	// ErrLoopHung: Raft's main loop answers nothing, although no write or
+	// apply is to blame. The process must end.
+	ErrLoopHung = errors.New("consensus: Raft's main loop hangs")
 )

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -52,6 +53,10 @@ func (g *gate) run() {
 		case rpc := <-g.Transport.Consumer():
 			before, err := g.admit(rpc.Command)
 			repeated := g.refusal.note(rpc.Command, err)
+			if err == nil && rpc.Reader != nil {
+				go g.passWithData(rpc)
+				continue
+			}
 			if err == nil {
 				if r, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
 					rpc.Command = firstOf(r, len(r.Entries)) // keeps all entries, and caps the commit index
@@ -89,6 +94,18 @@ func refuse(rpc raft.RPC, err error) {
 		io.CopyN(io.Discard, rpc.Reader, pointerBytesMax)
 		rpc.Respond(emptyResponse(rpc.Command), err)
 	}()
+}
+
+// passWithData receives the data of a snapshot request before Raft sees the request. Raft would read the data in its
+// main loop, so a peer that stops sending could make that loop hang, which ends the process.
+func (g *gate) passWithData(rpc raft.RPC) {
+	data, err := io.ReadAll(io.LimitReader(rpc.Reader, pointerBytesMax))
+	if err != nil {
+		rpc.Respond(emptyResponse(rpc.Command), err)
+		return
+	}
+	rpc.Reader = bytes.NewReader(data)
+	g.pass(rpc)
 }
 
 func (g *gate) pass(rpc raft.RPC) bool {

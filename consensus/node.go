@@ -38,6 +38,7 @@ type Node struct {
 	transferTerm atomic.Uint64 // the last term in which raft was asked for a transfer
 	learned      atomic.Uint64 // highest index that learn has told raft of
 	isStalled    atomic.Bool   // this leader's entries have waited for a majority for stalledLooks
+	finished     atomic.Uint64 // see watchdog.finished
 	proposals    inFlight
 	unfit        unfit
 	futures      pending
@@ -81,13 +82,14 @@ func (n *Node) start() (err error) {
 	if err := checkLog(n.disk.Logs, func(steps int) bool { return steps < startSteps }); err != nil {
 		return err
 	}
-	if n.log, err = newRaftLog(n.disk.Logs, &n.view, watchdog{limit: c.WriteTimeout, fatal: n.fatal}); err != nil {
+	if n.log, err = newRaftLog(n.disk.Logs, &n.view, watchdog{limit: c.WriteTimeout, fatal: n.fatal, finished: &n.finished}); err != nil {
 		return err
 	}
+	n.log.checkFiles = c.CheckFiles
 	votes := &voteStore{StableStore: n.disk.Stable, log: n.log}
 	n.fsm = &fsm{
 		cluster: c.Cluster, ledger: c.Ledger, machine: c.Machine, log: n.log,
-		dog: watchdog{limit: c.ApplyTimeout, fatal: n.fatal}, fatal: n.fatal,
+		dog: watchdog{limit: c.ApplyTimeout, fatal: n.fatal, finished: &n.finished}, fatal: n.fatal,
 		progress: NewProgress(0), note: c.FinalNote, durable: n.log.WaitDurable,
 		limits:     pointerLimits{entries: c.PointerEntries, bytes: c.PointerBytes},
 		pointerDue: make(chan struct{}, 1), catchUpDue: make(chan struct{}, 1), membersDue: make(chan struct{}, 1),
@@ -134,6 +136,7 @@ func (n *Node) start() (err error) {
 	n.loops.Go(n.membersLoop)
 	n.loops.Go(n.electionLoop)
 	n.loops.Go(n.scrubLoop)
+	n.loops.Go(n.probeLoop)
 	return nil
 }
 

@@ -38,6 +38,8 @@ type raftLog struct {
 	view   *raftView
 	stored *Progress // highest index that was ever stored
 
+	checkFiles func() error // see Config.CheckFiles
+
 	mu      sync.Mutex
 	changed *sync.Cond      // pending, durable or err changed
 	recent  []*raft.Log     // the newest entries, in order and without a gap
@@ -125,7 +127,11 @@ func (l *raftLog) write(what string, change func() error) error {
 		return err
 	}
 	defer l.dog.watch("an attempt to " + what)()
-	return l.failed(what, change())
+	err := change()
+	if err == nil && l.checkFiles != nil {
+		err = l.checkFiles()
+	}
+	return l.failed(what, err)
 }
 
 // failed ends the process unless err is nil.

@@ -3,6 +3,7 @@ package consensus
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -13,6 +14,8 @@ import (
 type watchdog struct {
 	limit time.Duration
 	fatal func(error)
+	// finished counts the writes that have returned, for all watchdogs of a node. Only watchLoop needs it.
+	finished *atomic.Uint64
 }
 
 // watchdogTicks is the number of timer ticks into which the limit is divided. Timers keep running while a process
@@ -23,6 +26,30 @@ const watchdogTicks = 10
 // watch arms the watchdog for one write; the caller calls the result when the
 // write has returned.
 func (w watchdog) watch(what string) (done func()) {
+	disarm := w.arm(func() bool { return false }, func() error {
+		return fmt.Errorf("%w: %s has not returned in %v", ErrHung, what, w.limit)
+	})
+	return func() {
+		disarm()
+		if w.finished != nil {
+			w.finished.Add(1)
+		}
+	}
+}
+
+// watchLoop is watch for a request to Raft's main loop. The limit begins anew whenever a write returns.
+func (w watchdog) watchLoop() (done func()) {
+	seen := w.finished.Load()
+	hasProgressed := func() bool {
+		before := seen
+		seen = w.finished.Load()
+		return seen != before
+	}
+	return w.arm(hasProgressed, func() error { return fmt.Errorf("%w: it has not answered in %v", ErrLoopHung, w.limit) })
+}
+
+// arm ends the process with the failure after watchdogTicks ticks in a row without progress.
+func (w watchdog) arm(hasProgressed func() bool, failure func() error) (disarm func()) {
 	var mu sync.Mutex
 	mu.Lock() // the first tick may end before timer is set
 	defer mu.Unlock()
@@ -31,16 +58,23 @@ func (w watchdog) watch(what string) (done func()) {
 	timer = time.AfterFunc(w.limit/watchdogTicks, func() {
 		mu.Lock()
 		defer mu.Unlock()
-		if left--; left > 0 {
-			timer.Reset(w.limit / watchdogTicks)
-		} else if left == 0 {
-			w.fatal(fmt.Errorf("%w: %s has not returned in %v", ErrHung, what, w.limit))
+		if left == 0 { // the watchdog was disarmed while this tick waited for mu
+			return
 		}
+		left--
+		if hasProgressed() {
+			left = watchdogTicks
+		}
+		if left == 0 {
+			w.fatal(failure())
+			return
+		}
+		timer.Reset(w.limit / watchdogTicks)
 	})
 	return func() {
 		mu.Lock()
 		defer mu.Unlock()
-		left = 0 // for a tick that has ended and waits for mu
+		left = 0
 		timer.Stop()
 	}
 }
