@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/datadir"
 )
@@ -55,6 +56,21 @@ func (n *Node) openStore() (err error) {
 	}
 	// What is left are files that Pebble read and could not make sense of.
 	return fmt.Errorf("%w: %w", store.ErrCorrupt, err)
+}
+
+// checkFolder stops a node that has lost its data folder, even if the node writes nothing.
+func (n *Node) checkFolder() {
+	if err := n.folder.Check(); err != nil {
+		n.stopProcess(err)
+	}
+}
+
+// lostFolder returns an error that wraps datadir.ErrGone if the loss of the data folder explains a failure.
+func (n *Node) lostFolder(failure error) error {
+	if errors.Is(failure, consensus.ErrHung) || errors.Is(failure, consensus.ErrLoopHung) {
+		return nil // a look at the disk might hang too
+	}
+	return n.folder.Check()
 }
 
 // rememberDamage notes in the data folder that the ledger is damaged, if err says so.

@@ -114,7 +114,10 @@ func (l ownLedger) Final() ([]byte, error) {
 func (l ownLedger) SignedHead() (store.SignedHead, bool) { return l.node.store.SignedHead() }
 
 func (l ownLedger) SignHead(size uint64, root merkle.Hash, now uint64) (at uint64, err error) {
-	return l.node.store.SignHead(size, root, now)
+	if at, err = l.node.store.SignHead(size, root, now); err != nil {
+		return 0, err
+	}
+	return at, l.node.folder.Check() // a node must not sign a head that a restart would not remember
 }
 
 func (l ownLedger) WaitSize(ctx context.Context, size uint64) error {

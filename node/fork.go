@@ -52,6 +52,9 @@ func (n *Node) rememberStop(reason error) {
 	default:
 		return
 	}
+	if n.folder.Check() != nil {
+		return // the folder that is there is not the one that has failed
+	}
 	if err := stop.Write(n.config.DataDir); err != nil {
 		n.logger.Error("failed to note why the node must not run again; do not start it", "error", err)
 	}

@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/datadir"
@@ -32,9 +34,29 @@ const (
 // then consensus, which hands leadership on while it still reaches its peers;
 // then the peer port; the store last, when nobody reads it any more. It must
 // not be called after Fatal gave an error: a write may hang.
+//
+// If the data folder is gone, or goes meanwhile, Close gives up with an error that wraps ErrFatal.
 func (n *Node) Close() error {
-	n.closed.Do(func() { n.closeErr = n.close() })
+	n.closed.Do(func() { n.closeErr = closeUnlessGone(n.folder.Check, n.close) })
 	return n.closeErr
+}
+
+// closeUnlessGone neither begins nor awaits closing without the data folder. The store would write into a
+// replacement, or wait forever for its last flush.
+func closeUnlessGone(checkFolder, closeNode func() error) error {
+	closed := make(chan error, 1)
+	beginClosing := sync.OnceFunc(func() { go func() { closed <- closeNode() }() })
+	for tick := time.Tick(healthPause); ; {
+		if err := checkFolder(); err != nil {
+			return fmt.Errorf("%w: %w", ErrFatal, err)
+		}
+		beginClosing()
+		select {
+		case err := <-closed:
+			return err
+		case <-tick:
+		}
+	}
 }
 
 func (n *Node) close() error {

@@ -49,6 +49,8 @@ type Options struct {
 	// ProcessMetrics adds the figures of the process, and those of raft, which
 	// are kept in one global place. For main to set: one node a process.
 	ProcessMetrics bool
+	// DroppedLogLines, if set, returns for the metrics how many of the Logger's lines were lost.
+	DroppedLogLines func() uint64
 	// RecallPatience is how long a start without Config.WaitForAllPeers waits for enough of the
 	// other nodes to say what this one has signed; default RecallPatienceDefault. After that
 	// the node runs and votes, and signs no heads until they have.
@@ -68,8 +70,8 @@ type Options struct {
 const RecallPatienceDefault = 5 * time.Second
 
 // ErrFatal is wrapped by errors after which the process must end at once,
-// because a write may hang or the disk may lie. What was being written has an
-// unknown outcome.
+// because a write may hang, the disk may lie or the data folder is gone. What
+// was being written has an unknown outcome.
 var ErrFatal = errors.New("the node must stop")
 
 // Run starts a node, runs it until ctx ends, and stops it. Only an error that
@@ -115,6 +117,7 @@ type Node struct {
 	cluster  uint32       // the number of the raft cluster that this process runs in
 	ledAt    atomic.Int64 // unix seconds at which a leader was last known
 	disk     *disk
+	folder   datadir.Guard
 	private  net.Listener // see Options.Private
 
 	logFileBytes int           // see Options.LogFileBytes
@@ -285,6 +288,10 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	if err := n.openStore(); err != nil {
 		return err
 	}
+	if err := n.folder.AddLedger(n.config.DataDir); err != nil {
+		return err
+	}
+	n.every(healthPause, n.checkFolder)
 	if n.store.LedgerID() != n.id {
 		return fmt.Errorf("the store in %s holds another ledger than the genesis names; %s", n.config.DataDir, identity.CompareGenesis)
 	}
@@ -296,7 +303,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 		return err
 	}
 	defer listeners.close() // those that nobody took
-	if err := n.registerMetrics(options.ProcessMetrics); err != nil {
+	if err := n.registerMetrics(options); err != nil {
 		return err
 	}
 	if c := n.config.Tracing; c.Endpoint != "" {
@@ -429,7 +436,7 @@ func (n *Node) listen() (listeners, error) {
 	return all, nil
 }
 
-func (n *Node) registerMetrics(process bool) error {
+func (n *Node) registerMetrics(options Options) error {
 	size := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "custody", Name: "ledger_entries", Help: "Entries that this node has."},
 		func() float64 { size, _ := n.store.Head(); return float64(size) })
 	disk := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "custody", Name: "store_bytes", Help: "Disk space of the ledger, the raft log apart."},
@@ -453,7 +460,11 @@ func (n *Node) registerMetrics(process bool) error {
 	n.scrubbed = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "custody", Name: "store_scrubbed_timestamp_seconds",
 		Help: "When the last check of the whole stored ledger ended without finding damage; 0 before the first."})
 	all := append(n.disk.metrics(), n.scrubbed, size, disk, ready, leader, build)
-	if process {
+	if dropped := options.DroppedLogLines; dropped != nil {
+		all = append(all, prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: "custody", Name: "log_dropped_lines_total",
+			Help: "Log lines that were dropped because standard error did not take them."}, func() float64 { return float64(dropped()) }))
+	}
+	if options.ProcessMetrics {
 		all = append(all, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 		if err := consensus.InstallMetrics(n.registry); err != nil {
 			return err
@@ -508,7 +519,7 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, 
 		Server: n.server, Mode: mode, Store: n.store, RaftDir: filepath.Join(n.config.DataDir, datadir.RaftFolder),
 		Port: n.port, Peers: n.calls, Governing: n.calls, Roster: n.roster,
 		Statement: identity.Keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
-		CheckSpace: n.disk.check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),
+		CheckSpace: n.disk.check, CheckFiles: n.folder.Check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
 		LogFileBytes:   n.logFileBytes,
 		SubmissionsMax: n.config.Limits.SubmissionsInFlight, Recorded: n.shares.Recorded,
@@ -518,7 +529,7 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, 
 		return err
 	}
 	n.replica.Store(r)
-	return nil
+	return n.folder.AddRaft(n.config.DataDir)
 }
 
 func (n *Node) startAPI(identity *identity.Identity, genesis []byte, folder datadir.Server, clock func() time.Time) error {
@@ -608,6 +619,10 @@ func (n *Node) noteFault(err error) {
 
 // stopProcess asks for the end of the process. The first error counts.
 func (n *Node) stopProcess(err error) {
+	// Without its folder, a node fails in many ways that look like damage. A marker would land in the replacement.
+	if gone := n.lostFolder(err); gone != nil {
+		err = gone
+	}
 	n.rememberStop(err) // also if another error came first
 	if n.failed.Swap(true) {
 		return

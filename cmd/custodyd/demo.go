@@ -1,8 +1,11 @@
 package main
 
 import (
+	"context"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -35,7 +38,15 @@ programs custody and custody-audit must lie beside this one. The exit status is 
 			options.Custody = filepath.Join(filepath.Dir(self), "custody"+filepath.Ext(self))
 			options.CustodyAudit = filepath.Join(filepath.Dir(self), "custody-audit"+filepath.Ext(self))
 			options.Out = command.OutOrStdout()
-			return demo.Run(command.Context(), options)
+
+			// The nodes and the watch outlive a closed terminal, so the demo must stop them.
+			ctx := command.Context()
+			if !signal.Ignored(syscall.SIGHUP) {
+				var stop context.CancelFunc
+				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+				defer stop()
+			}
+			return demo.Run(ctx, options)
 		},
 	}
 	flags := command.Flags()

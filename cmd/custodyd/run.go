@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/logqueue"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/version"
@@ -24,7 +26,8 @@ open and closes its files. A folder without a node in it is refused, never
 filled.
 
 The exit status is 0 after SIGTERM and 1 after an error. A node that finds its
-disk failing or its ledger differing from the others' ends itself.`,
+disk failing, its data folder gone or its ledger differing from the others' ends
+itself. SIGHUP is ignored, and log lines that nobody reads are dropped and counted.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			return serve(command.Context(), configPath)
@@ -47,20 +50,31 @@ func startOrAdvise(command *cobra.Command, start bool) error {
 // serve runs a node or a read-only follower until ctx ends.
 func serve(ctx context.Context, configPath string) error {
 	config, err := config.Load(configPath)
+	stderr := logqueue.New(os.Stderr, func(lines uint64) []byte { return droppedNotice(config.Log, lines) })
+	stderr.Detach()
+	defer stderr.Close()
 	if err != nil {
-		return fmt.Errorf("%w\nCorrect the file, and check it with `custodyd doctor --config %s`", err, configPath)
+		fmt.Fprintf(stderr, "custodyd: %v\nCorrect the file, and check it with `custodyd doctor --config %s`\n", err, configPath)
+		return errReported
 	}
 	relaxTimers()
 	go limitMemory(ctx, os.Getenv)
-	logger := newLogger(config.Log, os.Stderr)
+	logger := newLogger(config.Log, stderr)
 	logger.Info("starting", "version", version.Release(), "config", configPath)
-	err = node.Run(ctx, config, node.Options{Logger: logger, ProcessMetrics: true})
+	err = node.Run(ctx, config, node.Options{Logger: logger, ProcessMetrics: true, DroppedLogLines: stderr.Dropped})
 	if err != nil {
 		logger.Error("stopped", "error", err)
 		return errReported
 	}
 	logger.Info("stopped")
 	return nil
+}
+
+// droppedNotice returns the line that marks a gap in the log. It is an error, so that every level shows it.
+func droppedNotice(c config.Log, lines uint64) []byte {
+	var notice bytes.Buffer
+	newLogger(c, &notice).Error("log lines were dropped because standard error did not take them", "lines", lines)
+	return notice.Bytes()
 }
 
 // newLogger expects a validated configuration.

@@ -36,6 +36,10 @@ func nextStep(c config.Config, err error) string {
 		return fmt.Sprintf("Free some space on the disk of %s, without deleting anything in that folder, and %s", c.DataDir, start)
 	case is(syscall.EIO), is(syscall.EROFS), errors.Is(err, consensus.ErrHung):
 		return fmt.Sprintf("Check the disk of %s and %s; on a new disk, %s", c.DataDir, start, refill)
+	case errors.Is(err, consensus.ErrLoopHung):
+		return "No damage is known: " + start + ". If it happens again, check the disk, and report it with the log"
+	case errors.Is(err, ErrGone):
+		return fmt.Sprintf("If %s was only moved or unmounted, put it back and %s. If it is lost, %s", c.DataDir, start, refill)
 	case is(syscall.EMFILE):
 		return "Allow more open files (`ulimit -n 65536`, or LimitNOFILE in the unit) and " + start
 	case errors.Is(err, ErrListen) && errors.Is(err, fs.ErrPermission):

@@ -82,6 +82,8 @@ type Config struct {
 	// CheckSpace returns an error that wraps consensus.ErrDiskFull while this node must
 	// store nothing new. It must not block. Default: there is always space.
 	CheckSpace func() error
+	// CheckFiles may be nil; see consensus.Config.CheckFiles.
+	CheckFiles func() error
 	// SaveEvidence keeps the two sides of a contradiction: the text of this
 	// ledger's own head, and the signed note that contradicts it. It is called
 	// before the process is asked to end, must not block for long, and may be
@@ -223,7 +225,7 @@ func Start(c Config) (*Replica, error) {
 	gate := &proposalGate{cluster: cluster, keys: r.keys, seen: r.proposals, verifier: r.verifier, clock: c.Clock}
 	config := consensus.Config{
 		Server: c.Server, Cluster: cluster, Mode: c.Mode, Founders: founders, Nodes: c.Roster.IDs, Dir: c.RaftDir,
-		Ledger: c.Store, Machine: r.machine, Peers: c.Port, LogFileBytes: c.LogFileBytes,
+		Ledger: c.Store, Machine: r.machine, Peers: c.Port, LogFileBytes: c.LogFileBytes, CheckFiles: c.CheckFiles,
 		CatchUp:      newCatchUp(c, genesis, r.noteSize, r.machine.diverged),
 		CheckCommand: gate.check,
 		Admission:    admission{r},

@@ -19,8 +19,8 @@ import (
 
 // signsOfDamage are the errors which show that a file of the node is damaged, missing or older than the others.
 var signsOfDamage = []error{
-	fs.ErrNotExist, store.ErrCorrupt, store.ErrNotFounded, consensus.ErrStateLost, datadir.ErrNoData, identity.ErrSignedNote,
-	cosign.ErrRolledBack, cosign.ErrForked, keyfile.ErrNotKeyFile,
+	fs.ErrNotExist, store.ErrCorrupt, store.ErrNotFounded, consensus.ErrStateLost, datadir.ErrNoData, datadir.ErrGone,
+	identity.ErrSignedNote, cosign.ErrRolledBack, cosign.ErrForked, keyfile.ErrNotKeyFile,
 }
 
 // forShop logs a node's error, whose advice is for the operator of one node among several, and returns what a shop needs.

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"os"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -83,25 +82,7 @@ func (s Server) Run(ctx context.Context, ready func()) (err error) {
 	if err = errors.Join(err, s.withdraw()); errors.Is(err, node.ErrFatal) {
 		return err
 	}
-	return errors.Join(err, s.stop(n.Close))
-}
-
-// stop closes the node, unless its folder is gone or goes meanwhile: the store would retry its last flush forever.
-// All that was acknowledged is on disk already.
-func (s Server) stop(closeNode func() error) error {
-	closed := make(chan error, 1)
-	beginClosing := sync.OnceFunc(func() { go func() { closed <- closeNode() }() })
-	for tick := time.Tick(watchPoll); ; {
-		if _, err := os.Stat(s.Dir.Path(ownnode.DataFolder)); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%w: its folder was moved or deleted: %w", node.ErrFatal, err)
-		}
-		beginClosing()
-		select {
-		case err := <-closed:
-			return err
-		case <-tick:
-		}
-	}
+	return errors.Join(err, n.Close())
 }
 
 // claim waits until it has the lock, or the process that has it serves.

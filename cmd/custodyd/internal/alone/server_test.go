@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -172,29 +171,4 @@ func TestClockJump(t *testing.T) {
 	must(0, l.Dir.NoteTime(l.Clock()))
 	l.start()
 	l.wantAnswer()
-}
-
-func TestStopsWithoutItsFolder(t *testing.T) {
-	t.Parallel()
-	err := Server{Dir: ownnode.Dir(t.TempDir())}.stop(func() error {
-		t.Error("waited for the store")
-		return nil
-	})
-	if !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("stop: %v", err)
-	}
-}
-
-func TestStopsIfItsFolderGoesWhileItCloses(t *testing.T) {
-	s := Server{Dir: ownnode.Dir(t.TempDir())}
-	data := s.Dir.Path(ownnode.DataFolder)
-	must(0, os.Mkdir(data, 0o700))
-	err := s.stop(func() error {
-		must(0, os.Remove(data))
-		<-t.Context().Done()
-		return nil
-	})
-	if !errors.Is(err, node.ErrFatal) {
-		t.Errorf("stop returned %v", err)
-	}
 }
