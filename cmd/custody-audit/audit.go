@@ -64,6 +64,7 @@ With --witness, the watch also cosigns the nodes' checkpoints, and only one hist
 			return usageError(cmd, err)
 		}
 		options.Where = where()
+		a.detachOutput()
 		return auditor.Run(cmd.Context(), a.program(), options)
 	}
 	return cmd

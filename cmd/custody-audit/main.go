@@ -12,9 +12,11 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/collector"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/cmd/internal/logqueue"
 	"github.com/custodyledger/custodyledger/cmd/internal/usage"
 	"github.com/custodyledger/custodyledger/node/version"
 )
@@ -34,22 +36,47 @@ type app struct {
 	env      func(string) string
 	out, err io.Writer
 	output   string // --output
+
+	isTerminal           bool            // standard error is a terminal
+	queuedOut, queuedErr *logqueue.Queue // are out and err in a watch, and otherwise nil
 }
 
 // run executes a command line, and returns its exit code.
 func run(ctx context.Context, args []string, env func(string) string, stdout, stderr io.Writer) int {
 	a := &app{env: env, out: stdout, err: stderr}
-	a.warn = func(err error) { fmt.Fprintf(stderr, "warning: %v\n", err) }
+	a.warn = func(err error) { fmt.Fprintf(a.err, "warning: %v\n", err) }
+	if file, ok := stderr.(*os.File); ok {
+		a.isTerminal = term.IsTerminal(int(file.Fd()))
+	}
 	defer a.close()
 	root := a.rootCommand()
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)
+	a.finish(err)
+	return exit.Code(err)
+}
+
+// detachOutput lets a watch go on whatever becomes of those who read its output.
+func (a *app) detachOutput() {
+	a.queuedErr = logqueue.New(a.err, func(lines uint64) []byte {
+		return fmt.Appendf(nil, "warning: %d lines were dropped because standard error did not take them\n", lines)
+	})
+	a.queuedErr.Detach()
+	a.queuedOut = logqueue.New(a.out, nil) // a notice would not be JSON, and each checkpoint covers those before it
+	a.out, a.err = a.queuedOut, a.queuedErr
+}
+
+// finish prints the error of a command, if there is one, after all of the command's output.
+func (a *app) finish(err error) {
+	if a.queuedOut != nil {
+		a.queuedOut.Close()
+		defer a.queuedErr.Close()
+	}
 	if err != nil {
 		a.printError(err)
 	}
-	return exit.Code(err)
 }
 
 //go:embed limits.txt

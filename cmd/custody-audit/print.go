@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
-
-	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
@@ -24,8 +21,11 @@ func (a *app) program() auditor.Program {
 		Name: "custody-audit", Access: &a.access, Now: time.Now, Env: a.env, Out: a.out, Err: a.err, JSON: a.output == "json", Print: a.print,
 		RetryHint: "Check that the source can be reached and lets you in, and try again in a minute.",
 	}
-	if file, ok := a.err.(*os.File); ok && !p.JSON && term.IsTerminal(int(file.Fd())) {
-		p.NewBar = func(total uint64, what string) auditor.Bar { return &counter{w: file, total: total, what: what} }
+	if a.isTerminal && !p.JSON {
+		p.NewBar = func(total uint64, what string) auditor.Bar { return &counter{w: a.err, total: total, what: what} }
+	}
+	if a.queuedOut != nil {
+		p.DroppedLines = func() uint64 { return a.queuedOut.Dropped() + a.queuedErr.Dropped() }
 	}
 	return p
 }

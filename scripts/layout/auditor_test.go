@@ -25,14 +25,14 @@ var auditorPackages = []string{
 	"node/client", "node/contract", "node/delegation", "node/login", "node/sigqueue",
 
 	// Files and wording.
-	"ledger/durable", "ledger/report/volume", "ledger/selfkept", "ledger/telling", "node/keyfile", "node/version",
+	"ledger/durable", "ledger/report/volume", "ledger/selfkept", "ledger/telling", "node/filepin", "node/keyfile", "node/version",
 
 	// The program.
 	"cmd/custody-audit", "cmd/internal/auditor", "cmd/internal/auditor/anchor", "cmd/internal/auditor/auditalarm",
 	"cmd/internal/auditor/auditstore", "cmd/internal/auditor/export", "cmd/internal/auditor/journal",
 	"cmd/internal/auditor/fork", "cmd/internal/auditor/report", "cmd/internal/auditor/tables", "cmd/internal/auditor/tally",
 	"cmd/internal/auditor/witness", "cmd/internal/cellguard", "cmd/internal/collector", "cmd/internal/exit",
-	"cmd/internal/jsonout", "cmd/internal/settings", "cmd/internal/signatures", "cmd/internal/usage",
+	"cmd/internal/jsonout", "cmd/internal/logqueue", "cmd/internal/settings", "cmd/internal/signatures", "cmd/internal/usage",
 }
 
 // auditorLinesMax bounds the handwritten lines of those packages.

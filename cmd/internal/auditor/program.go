@@ -8,6 +8,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -26,6 +28,8 @@ type Program struct {
 	Print func(Printable) error
 	// NewBar starts to show the progress of a long step. It may be nil.
 	NewBar func(total uint64, what string) Bar
+	// DroppedLines returns how many lines of Out and Err were lost. It is nil if they wait for their readers.
+	DroppedLines func() uint64
 	// RetryHint is the advice for an error that time may cure.
 	RetryHint string
 }
@@ -62,6 +66,16 @@ func (p Program) newBar(total uint64, what string) Bar {
 		return noBar{}
 	}
 	return p.NewBar(total, what)
+}
+
+// collectors returns the program's own metrics.
+func (p Program) collectors() []prometheus.Collector {
+	if p.DroppedLines == nil {
+		return nil
+	}
+	return []prometheus.Collector{prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "custody_audit_log_dropped_lines_total", Help: "Lines that were dropped because standard output or standard error did not take them.",
+	}, func() float64 { return float64(p.DroppedLines()) })}
 }
 
 func (p Program) auditHint() string { return fmt.Sprintf("'%s audit' finds out more.", p.Name) }

@@ -35,7 +35,7 @@ func watchAudit(ctx context.Context, s *session, nodes *todaysNodes, bars *progr
 		return err
 	}
 	defer cosigning.close()
-	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms, s.journal, cosigning.collectors())
+	monitor, stop, err := startAlarms(ctx, s.program, s.options.Alarms, s.journal, slices.Concat(cosigning.collectors(), s.program.collectors()))
 	if err != nil {
 		return err
 	}

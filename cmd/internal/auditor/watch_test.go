@@ -272,3 +272,25 @@ func TestUnaccountedLossIsNamed(t *testing.T) {
 		}
 	}
 }
+
+// The ledger stands still, so only the loss itself can make the watch write again.
+func TestWatchNoticesTheLossOfItsFolder(t *testing.T) {
+	w := auditortest.New(t)
+	folder := filepath.Join(t.TempDir(), "disk")
+	state := filepath.Join(folder, "state")
+	must(0, os.Mkdir(folder, 0o700))
+	watch := newSteppedWatch(w, state, time.Unix(1, 0))
+	watch.step(w.Source())
+	must(0, os.RemoveAll(folder))
+	if watch.step(w.Source()); !watch.raises(auditalarm.CannotSave) {
+		t.Error("the watch raises no alarm without its folder")
+	}
+
+	must(0, os.Mkdir(folder, 0o700))
+	watch.now = watch.now.Add(watchSaveEvery)
+	if watch.step(w.Source()); watch.raises(auditalarm.CannotSave) {
+		t.Error("the alarm stays raised")
+	}
+	must(os.Stat(state))
+	must(os.Stat(state + ".checkpoint"))
+}

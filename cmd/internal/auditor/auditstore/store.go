@@ -32,9 +32,8 @@ const (
 type Store struct {
 	path string
 
-	savedFinal checkpoint.Checkpoint // the last one that SaveCheckpoint has dealt with
-	savedState position              // of the state file
-	retired    []retiredState        // not written yet
+	savedState position       // of the state file
+	retired    []retiredState // not written yet
 
 	loss      Loss
 	lossSaved bool
@@ -145,17 +144,13 @@ func (s *Store) readCheckpoint() (*audit.SavedCheckpoint, error) {
 }
 
 // SaveCheckpoint makes the state's final checkpoint durable, unless a later one is saved already. It writes nothing
-// while the state still expects the saved checkpoint.
+// while the state still expects the saved checkpoint. It reads the file at every call, and thus repairs a file that
+// was deleted or replaced by an older copy.
 func (s *Store) SaveCheckpoint(state *audit.State) error {
-	final, ok := state.Final()
-	if s.path == "" || !ok || final == s.savedFinal || state.Expected() != nil {
+	if _, ok := state.Final(); s.path == "" || !ok || state.Expected() != nil {
 		return nil
 	}
-	if err := s.replaceCheckpoint(state.SavedCheckpoint()); err != nil {
-		return err
-	}
-	s.savedFinal = final
-	return nil
+	return s.replaceCheckpoint(state.SavedCheckpoint())
 }
 
 // replaceCheckpoint looks at the file first, because a single audit may run beside a watch.
@@ -179,7 +174,11 @@ func (s *Store) replaceCheckpoint(next *audit.SavedCheckpoint) error {
 
 // IsBehind reports whether SaveState would save entries or a checkpoint that the state file lacks.
 func (s *Store) IsBehind(state *audit.State) bool {
-	return s.path != "" && state.Expected() == nil && positionOf(state) != s.savedState
+	if s.path == "" || state.Expected() != nil {
+		return false
+	}
+	_, err := os.Stat(s.path)
+	return positionOf(state) != s.savedState || errors.Is(err, fs.ErrNotExist)
 }
 
 // Retire takes the state of a cluster that a recovery has ended. SaveState keeps it before replacing the state file.

@@ -145,6 +145,9 @@ func (w *Witness) cosign(note *checkpoint.Note, request *checkpoint.AddCheckpoin
 			w.unchecked = w.head
 		}
 	}
+	if w.folder.check() != nil {
+		return refuse(cannotSave, "the witness has lost its folder"), nil
+	}
 	w.signedAt = at
 	return answer{cosigned, line.AppendLine(nil)}, nil
 }

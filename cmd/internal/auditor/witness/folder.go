@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/filepin"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -41,6 +42,7 @@ const (
 type folder struct {
 	path    string
 	lock    *flock.Flock
+	files   filepin.Set     // show that the folder is still the one that was opened
 	refused map[string]bool // the names of refused checkpoints
 }
 
@@ -74,6 +76,30 @@ func openFolder(path, name string) (*folder, error) {
 }
 
 func (f *folder) close() error { return f.lock.Unlock() }
+
+// guard makes check notice the loss of the folder, which must have its key.
+func (f *folder) guard() error {
+	f.files.Require(f.file(keyFile))
+	return f.files.Pin(f.file(lockFile))
+}
+
+// check fails if the folder is gone or was replaced. A restart would then forget what the witness cosigns, and the
+// lock would no longer keep a second witness from using the key.
+func (f *folder) check() error {
+	if err := f.files.Check(); err != nil {
+		return fmt.Errorf("the witness cosigns nothing, because its folder was deleted, emptied or replaced (%w). If the folder was only "+
+			"moved, put it back. With an older copy the witness could cosign a second history, so otherwise stop the watch, %s", err, f.newKeyAdvice())
+	}
+	return nil
+}
+
+// write replaces a file, but never one in a folder that has taken this folder's place.
+func (f *folder) write(name string, content []byte) error {
+	if err := f.check(); err != nil {
+		return err
+	}
+	return keyfile.Write(f.file(name), content, fileMode)
+}
 
 func (f *folder) file(name string) string { return filepath.Join(f.path, name) }
 
@@ -180,7 +206,7 @@ func (f *folder) loadCosigned(key checkpoint.Key) (note *checkpoint.Note, at uin
 }
 
 func (f *folder) saveCosigned(note *checkpoint.Note) error {
-	return keyfile.Write(f.file(cosignedFile), note.Encode(), fileMode)
+	return f.write(cosignedFile, note.Encode())
 }
 
 // verifiedHead is the content of verifiedFile.
@@ -205,7 +231,7 @@ func (f *folder) saveVerified(cosigned, verified audit.TreeHead) error {
 	if err != nil {
 		return err
 	}
-	return keyfile.Write(f.file(verifiedFile), content, fileMode)
+	return f.write(verifiedFile, content)
 }
 
 func checkpointName(prefix string, c checkpoint.Checkpoint) string {
@@ -232,7 +258,7 @@ func (f *folder) hasRefused(note *checkpoint.Note) bool {
 // or cannot be written.
 func (f *folder) keepRefused(note *checkpoint.Note) (file string) {
 	name := checkpointName("refused", note.Checkpoint)
-	if len(f.refused) >= refusedMax || keyfile.Write(f.file(name), note.Encode(), fileMode) != nil {
+	if len(f.refused) >= refusedMax || f.write(name, note.Encode()) != nil {
 		return ""
 	}
 	f.refused[name] = true

@@ -8,6 +8,7 @@
 package witness
 
 import (
+	"cmp"
 	"io"
 	"sync"
 	"time"
@@ -98,6 +99,9 @@ func Open(config Config) (_ *Witness, err error) {
 	if w.key, w.private, err = w.folder.loadKey(config.Name, config.Random); err != nil {
 		return nil, err
 	}
+	if err := w.folder.guard(); err != nil {
+		return nil, err
+	}
 	if w.cosigned, w.signedAt, err = w.folder.loadCosigned(w.key); err != nil || w.cosigned == nil {
 		return w, err
 	}
@@ -141,7 +145,7 @@ type Status struct {
 	Cosigned checkpoint.Checkpoint
 	// RefusedAt is when the witness last refused a second history, or zero.
 	RefusedAt time.Time
-	// SaveErr is the failure of the last write, or nil.
+	// SaveErr is the loss of the folder, the failure of the last write, or nil.
 	SaveErr error
 }
 
@@ -149,7 +153,7 @@ type Status struct {
 func (w *Witness) Status() Status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := Status{Standing: w.standing(), RefusedAt: w.refusedAt, SaveErr: w.saveErr}
+	s := Status{Standing: w.standing(), RefusedAt: w.refusedAt, SaveErr: cmp.Or(w.folder.check(), w.saveErr)}
 	if w.cosigned != nil {
 		s.Cosigned = w.cosigned.Checkpoint
 	}

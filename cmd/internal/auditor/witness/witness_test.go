@@ -524,3 +524,21 @@ func FuzzAddCheckpoint(f *testing.F) {
 		}
 	})
 }
+
+// A restart on the copy would forget a cosignature, and a second witness could lock the copy.
+func TestReplacedFolderEndsCosigning(t *testing.T) {
+	start := auditortest.New(t)
+	d := newDesk(t, start)
+	d.want(http.StatusOK, start)
+	must(0, os.Rename(d.folder, d.folder+".away"))
+	must(0, os.CopyFS(d.folder, os.DirFS(d.folder+".away")))
+	before := d.files()
+	if d.Status().SaveErr == nil {
+		t.Error("the status has no error")
+	}
+	d.want(http.StatusInternalServerError, start)
+	d.want(http.StatusInternalServerError, start.Grown(1, time.Minute))
+	if !maps.Equal(d.files(), before) {
+		t.Error("the witness has written into the copy")
+	}
+}
