@@ -37,7 +37,7 @@ func (s startup) refuseCloneAt(address string) error {
 		return nil
 	}
 	layer := newRaftLayer(s.Peers, s.Server, s.Cluster)
-	layer.address = func(string) (string, error) { return address, nil }
+	layer.addresses = func(string) ([]string, error) { return []string{address}, nil }
 	conn, err := layer.connect(s.Server, cloneTimeout)
 	if err != nil {
 		return nil

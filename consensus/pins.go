@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -23,9 +24,10 @@ type pins struct {
 // pinnedConn is a TCP connection whose other end has shown, or is about to show, a key.
 type pinnedConn struct {
 	net.Conn
-	pins *pins
-	node string // node and key are guarded by pins.mu
-	key  KeyHash
+	pins   *pins
+	dialed string // the address; empty if the other end has dialed
+	node   string // node and key are guarded by pins.mu
+	key    KeyHash
 }
 
 func (c *pinnedConn) Close() error {
@@ -50,6 +52,22 @@ func (p *Peers) SetKeys(keys map[string]KeyHash) {
 			continue
 		}
 		delete(p.pins.conns, c)
+	}
+}
+
+// CloseDetours ends the connections that this node made to an address that it would no longer try. Whoever named a
+// false address may be relaying such a connection, and could cut it at any moment.
+func (p *Peers) CloseDetours() {
+	p.pins.mu.Lock()
+	defer p.pins.mu.Unlock()
+	for c := range p.pins.conns {
+		if c.dialed == "" {
+			continue
+		}
+		if addresses, err := p.addresses(c.node); err == nil && !slices.Contains(addresses, c.dialed) {
+			c.Conn.Close()
+			delete(p.pins.conns, c)
+		}
 	}
 }
 

@@ -24,10 +24,10 @@ const (
 // connections of one server in one cluster.
 type raftLayer struct {
 	*acceptQueue
-	peers   *Peers
-	server  ServerID
-	cluster [32]byte
-	address func(node string) (string, error)
+	peers     *Peers
+	server    ServerID
+	cluster   [32]byte
+	addresses func(node string) ([]string, error)
 
 	mu     sync.Mutex
 	dialed map[*dialedConn]struct{}
@@ -37,7 +37,7 @@ type raftLayer struct {
 func newRaftLayer(p *Peers, server ServerID, cluster [32]byte) *raftLayer {
 	return &raftLayer{
 		acceptQueue: newAcceptQueue(raftAddr(server)), peers: p, server: server, cluster: cluster,
-		address: p.config.Address, dialed: make(map[*dialedConn]struct{}),
+		addresses: p.addresses, dialed: make(map[*dialedConn]struct{}),
 	}
 }
 
@@ -105,7 +105,7 @@ func (l *raftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 func (l *raftLayer) connect(to ServerID, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(l.peers.ctx, timeout)
 	defer cancel()
-	conn, err := l.peers.dial(ctx, to.Node, protocolRaft, l.address)
+	conn, err := l.peers.dial(ctx, to.Node, protocolRaft, l.addresses)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
@@ -51,6 +52,8 @@ type PeersConfig struct {
 	// Address gives the host:port of a node's peer port. It may be called at
 	// any time and may change its mind.
 	Address func(node string) (string, error)
+	// Fallbacks, if set, gives further addresses of a node, which are tried in turn if Address does not lead to it.
+	Fallbacks func(node string) []string
 	// Listener accepts TCP connections. Peers closes it.
 	Listener net.Listener
 	Logger   *slog.Logger // default: none
@@ -92,6 +95,9 @@ func ListenPeers(c PeersConfig) (*Peers, error) {
 	}
 	if c.dial == nil {
 		c.dial = new(net.Dialer).DialContext
+	}
+	if c.Fallbacks == nil {
+		c.Fallbacks = func(string) []string { return nil }
 	}
 	if c.Choose == nil {
 		c.Choose = func() *tls.Certificate { return &c.Certificate }
@@ -230,27 +236,61 @@ func (p *Peers) greet(raw *pinnedConn) error {
 // DialGRPC opens a connection for peer gRPC to a node. It fails unless the
 // other end holds the key pinned for that node.
 func (p *Peers) DialGRPC(ctx context.Context, node string) (*PeerConn, error) {
-	conn, err := p.dial(ctx, node, protocolGRPC, p.config.Address)
+	conn, err := p.dial(ctx, node, protocolGRPC, p.addresses)
 	if err != nil {
 		return nil, err
 	}
 	return &PeerConn{Conn: conn, node: node}, nil
 }
 
-func (p *Peers) dial(ctx context.Context, node, protocol string, addressOf func(node string) (string, error)) (*tls.Conn, error) {
+// addresses returns where a node may be, in the order in which to try.
+func (p *Peers) addresses(node string) ([]string, error) {
+	first, err := p.config.Address(node)
+	if err != nil {
+		return nil, err
+	}
+	return append([]string{first}, p.config.Fallbacks(node)...), nil
+}
+
+// dial connects to the first address at which the node answers. The error is that of the first address.
+func (p *Peers) dial(ctx context.Context, node, protocol string, addressesOf func(node string) ([]string, error)) (*tls.Conn, error) {
 	pinned, ok := p.pins.keyOf(node)
 	if !ok {
 		return nil, fmt.Errorf("consensus: no key is pinned for node %.70q", node)
 	}
-	address, err := addressOf(node)
+	addresses, err := addressesOf(node)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: address of node %s: %w", node, err)
 	}
+	var firstErr error
+	for i, address := range addresses {
+		attempt, cancel := shareOfTime(ctx, len(addresses)-i)
+		conn, err := p.dialAt(attempt, address, node, protocol, pinned)
+		cancel()
+		if err == nil {
+			return conn, nil
+		}
+		firstErr = cmp.Or(firstErr, err)
+	}
+	return nil, firstErr
+}
+
+// shareOfTime gives one of several attempts an equal share of the time that is left, so that an address that
+// swallows packets leaves time for the others.
+func shareOfTime(ctx context.Context, attemptsLeft int) (context.Context, context.CancelFunc) {
+	left := handshakeTimeout
+	if deadline, ok := ctx.Deadline(); ok {
+		left = time.Until(deadline)
+	}
+	return context.WithTimeout(ctx, left/time.Duration(attemptsLeft))
+}
+
+func (p *Peers) dialAt(ctx context.Context, address, node, protocol string, pinned KeyHash) (*tls.Conn, error) {
 	tcp, err := p.config.dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	raw := &pinnedConn{Conn: tcp, pins: &p.pins}
+	raw := &pinnedConn{Conn: tcp, pins: &p.pins, dialed: address}
 	conn := tls.Client(raw, &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{*p.config.Choose()},

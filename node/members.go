@@ -238,6 +238,7 @@ func (n *Node) reloadTLS() {
 func (n *Node) announceAddresses() {
 	if !n.Replica().Replaced() {
 		n.book.Exchange(n.ctx, n.calls)
+		n.port.CloseDetours()
 	}
 }
 

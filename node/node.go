@@ -486,7 +486,7 @@ func (n *Node) startPeers(identity *identity.Identity, file []byte, folder datad
 	if n.port, err = consensus.ListenPeers(consensus.PeersConfig{
 		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: pinsOf(nodes),
 		Choose:  n.peerCertificate,
-		Address: n.book.Peer, Listener: listener, Logger: countRepeats(n.logger),
+		Address: n.book.Peer, Fallbacks: n.book.Fallbacks, Listener: listener, Logger: countRepeats(n.logger),
 	}); err != nil {
 		listener.Close()
 		return err

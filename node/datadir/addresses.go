@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"maps"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/peer"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -25,11 +25,11 @@ const (
 	// AddressesPeriod is how often a node tells the others where it is.
 	AddressesPeriod  = 10 * time.Second
 	addressesTimeout = 5 * time.Second
-	// ownWordCounts is for how long what a node said of itself beats what others say of it.
+	// ownWordCounts is for how long after a node has said where it is, no hearsay about it is tried.
 	ownWordCounts = 3 * AddressesPeriod
 )
 
-// spoken is where a node is, as it said itself, or another one said of it.
+// spoken is where a node is, as it said itself.
 type spoken struct {
 	Peer   string    `json:"peer"`
 	Client string    `json:"client"`
@@ -37,9 +37,9 @@ type spoken struct {
 	itself time.Time // when it said so to this node, since the start; zero if never
 }
 
-// AddressBook knows where the nodes are reached: where the configuration says, else where
-// a node last said itself, else where the ledger says. A wrong address does no harm but
-// delay: whoever answers there must show the node's TLS key. It is safe for concurrent use.
+// AddressBook knows where the nodes are reached. An address in the configuration is the only one for its node.
+// Otherwise a node is tried where it last said itself, then where the ledger says, and then where other nodes say.
+// Hearsay replaces no other address, so a liar cannot keep two nodes apart. It is safe for concurrent use.
 type AddressBook struct {
 	path       string // what was learned survives a restart, when nodes may have moved
 	own        string
@@ -51,13 +51,15 @@ type AddressBook struct {
 	mu    sync.Mutex
 	nodes map[string]ledger.Endpoint // of the ledger; replaced under mu, never changed
 	heard map[string]spoken          // guarded by mu
+	// hearsay has the peer addresses that each node has last told of the others, by informant and node. Guarded by mu.
+	hearsay map[string]map[string]string
 }
 
 // OpenAddressBook loads the addresses that a node has learned. nodes are today's members.
 func OpenAddressBook(c config.Config, node string, nodes []ledger.PolicyNode, clock func() time.Time, logger *slog.Logger) *AddressBook {
 	b := &AddressBook{
 		path: filepath.Join(c.DataDir, addressesFile), own: node, fixed: c.PeerAddresses, clock: clock, logger: logger,
-		configured: spoken{Peer: c.PeerAddress, Client: c.ClientAddress}, heard: map[string]spoken{},
+		configured: spoken{Peer: c.PeerAddress, Client: c.ClientAddress}, heard: map[string]spoken{}, hearsay: map[string]map[string]string{},
 	}
 	stored, err := keyfile.ReadLimited(b.path, nodefile.SmallBytesMax)
 	if err == nil {
@@ -84,13 +86,17 @@ func (b *AddressBook) Follow(nodes []ledger.PolicyNode) {
 		now, member := b.nodes[id]
 		return !member || before != nil && (before[id].PeerAddress != now.PeerAddress || before[id].ClientAddress != now.ClientAddress)
 	})
+	maps.DeleteFunc(b.hearsay, func(informant string, _ map[string]string) bool {
+		_, member := b.nodes[informant]
+		return !member
+	})
 	own := b.nodes[b.own]
 	b.heard[b.own] = spoken{
 		Peer: cmp.Or(b.configured.Peer, own.PeerAddress), Client: cmp.Or(b.configured.Client, own.ClientAddress), Heard: b.clock(), itself: b.clock(),
 	}
 }
 
-// Peer says where another node is reached by nodes.
+// Peer says where other nodes try a node first.
 func (b *AddressBook) Peer(id string) (string, error) {
 	if address, ok := b.fixed[id]; ok {
 		return address, nil
@@ -106,6 +112,28 @@ func (b *AddressBook) Peer(id string) (string, error) {
 	return "", fmt.Errorf("the ledger has no node %s", id)
 }
 
+// Fallbacks returns the addresses to try in turn if a node is not reached where Peer says.
+func (b *AddressBook) Fallbacks(id string) (addresses []string) {
+	first, err := b.Peer(id)
+	if _, isFixed := b.fixed[id]; isFixed || err != nil {
+		return nil
+	}
+	add := func(address string) {
+		if address != "" && address != first && !slices.Contains(addresses, address) {
+			addresses = append(addresses, address)
+		}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	add(b.nodes[id].PeerAddress)
+	if b.clock().Sub(b.heard[id].itself).Abs() >= ownWordCounts {
+		for _, informant := range slices.Sorted(maps.Keys(b.hearsay)) {
+			add(b.hearsay[informant][id])
+		}
+	}
+	return addresses
+}
+
 // Client says where a node is reached by clients.
 func (b *AddressBook) Client(id string) string {
 	b.mu.Lock()
@@ -116,7 +144,7 @@ func (b *AddressBook) Client(id string) string {
 	return b.nodes[id].ClientAddress
 }
 
-// Addresses notes what a node says of itself, and gives what is known of all.
+// Addresses notes what a node says of itself, and gives what each node has said of itself.
 func (b *AddressBook) Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress {
 	now := b.clock()
 	b.note(caller, spoken{Peer: own.GetPeerAddress(), Client: own.GetClientAddress(), Heard: now, itself: now})
@@ -129,7 +157,7 @@ func (b *AddressBook) Addresses(caller string, own *custodyv1.NodeAddress) []*cu
 	return known
 }
 
-// note takes over where a node is, if that is newer than what is known.
+// note takes over what a node has just said of itself.
 func (b *AddressBook) note(id string, said spoken) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -137,9 +165,6 @@ func (b *AddressBook) note(id string, said spoken) {
 		return
 	}
 	known, ok := b.heard[id]
-	if said.itself.IsZero() && (b.clock().Sub(known.itself) < ownWordCounts || !said.Heard.After(known.Heard)) {
-		return
-	}
 	b.heard[id] = said
 	if ok && known.Peer == said.Peer && known.Client == said.Client {
 		return
@@ -157,8 +182,13 @@ func (b *AddressBook) note(id string, said spoken) {
 	}
 }
 
+// AddressCaller tells another node where this node is, and returns what that node knows; *peer.Client does.
+type AddressCaller interface {
+	Addresses(ctx context.Context, node string, own *custodyv1.NodeAddress) ([]*custodyv1.NodeAddress, error)
+}
+
 // Exchange tells the others where this node is, and hears where they are.
-func (b *AddressBook) Exchange(ctx context.Context, calls *peer.Client) {
+func (b *AddressBook) Exchange(ctx context.Context, calls AddressCaller) {
 	var asking sync.WaitGroup
 	b.mu.Lock()
 	nodes := b.nodes
@@ -171,7 +201,7 @@ func (b *AddressBook) Exchange(ctx context.Context, calls *peer.Client) {
 	asking.Wait()
 }
 
-func (b *AddressBook) exchangeWith(ctx context.Context, calls *peer.Client, id string) {
+func (b *AddressBook) exchangeWith(ctx context.Context, calls AddressCaller, id string) {
 	ctx, cancel := context.WithTimeout(ctx, addressesTimeout)
 	defer cancel()
 	b.mu.Lock()
@@ -181,12 +211,22 @@ func (b *AddressBook) exchangeWith(ctx context.Context, calls *peer.Client, id s
 	if err != nil {
 		return // the node is away
 	}
+	b.noteAnswer(id, known)
+}
+
+// noteAnswer takes over what a node says of itself, and keeps what it says of other members as hearsay.
+func (b *AddressBook) noteAnswer(informant string, known []*custodyv1.NodeAddress) {
 	now := b.clock()
-	for _, address := range known {
-		said := spoken{Peer: address.PeerAddress, Client: address.ClientAddress, Heard: time.UnixMilli(int64(min(address.HeardMs, uint64(now.UnixMilli()))))}
-		if address.NodeId == id {
-			said.itself = now
-		}
-		b.note(address.NodeId, said)
+	if own := slices.IndexFunc(known, func(a *custodyv1.NodeAddress) bool { return a.NodeId == informant }); own >= 0 {
+		b.note(informant, spoken{Peer: known[own].PeerAddress, Client: known[own].ClientAddress, Heard: now, itself: now})
 	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	told := map[string]string{}
+	for _, address := range known {
+		if _, member := b.nodes[address.NodeId]; member && config.IsDialAddress(address.PeerAddress) {
+			told[address.NodeId] = address.PeerAddress
+		}
+	}
+	b.hearsay[informant] = told
 }
