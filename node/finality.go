@@ -41,7 +41,8 @@ func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder da
 	cosigner, err := cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.Keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
-		Lists: n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
+		IsSetAside: func(node string) bool { return n.roster.AsideUntil(node, options.Clock()) > 0 },
+		Lists:      n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
 		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
 		Endorse: new(access.Cache).Endorse, SignEndorsement: n.calls.SignEndorsement,
 		Rejoining:       folder.Origin == datadir.OriginRejoined && !folder.Joined,

@@ -266,7 +266,7 @@ func (c *cluster) awaitAccess(calls *peer.Client, at *member, want bool) {
 	c.tb.Helper()
 	eventually(c.tb, func() error {
 		entries := calls.Entries(c.tb.Context(), at.id(), 0, 1, func([]audit.Raw) error { return nil })
-		if _, heads := calls.Heads(c.tb.Context(), at.id()); (entries == nil) != want || (heads == nil) != want {
+		if _, heads := calls.Heads(c.tb.Context(), at.id(), &custodyv1.HeadsRequest{}); (entries == nil) != want || (heads == nil) != want {
 			return fmt.Errorf("at %s: entries: %v; heads: %v", at.id(), entries, heads)
 		}
 		return nil

@@ -91,7 +91,8 @@ func (j *judge) activateProposed(state PolicyState, next Release) {
 func CheckSetAside(view View, id ledger.LedgerID, resolution []byte, now uint64) (*custodyv1.SetAside, *ledger.Rejection) {
 	r, motion, rejection := ledger.DecodeResolution(resolution)
 	order, policy := motion.GetSetAside(), view.Policy().InForce
-	_, known := policy.Node(order.GetNodeId())
+	// The head of a node that is only adopted can block finality too.
+	_, known := ledger.Policy{Nodes: view.Policy().Nodes()}.Node(order.GetNodeId())
 	switch {
 	case rejection != nil:
 		return nil, rejection

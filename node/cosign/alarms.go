@@ -12,6 +12,7 @@ import (
 // Kinds of alarms.
 const (
 	AlarmHeadDiffers = "head_differs" // another node signed a head that this node's ledger does not have
+	AlarmHeadBlocks  = "head_blocks"  // this node cosigns nothing, because its ledger lacks another node's head
 	AlarmConvicted   = "convicted"    // an evidence file convicts a node
 	AlarmClock       = "clock"        // this node's clock, or another's, is off
 	AlarmLate        = "final_late"   // something new waits for a final checkpoint
@@ -38,7 +39,7 @@ type alarms struct {
 type alarmKey struct{ kind, subject string }
 
 func newAlarms(gauge *prometheus.GaugeVec, logger *slog.Logger) *alarms {
-	for _, kind := range []string{AlarmHeadDiffers, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence, AlarmWitness} {
+	for _, kind := range []string{AlarmHeadDiffers, AlarmHeadBlocks, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence, AlarmWitness} {
 		gauge.WithLabelValues(kind).Set(0)
 	}
 	return &alarms{gauge: gauge, logger: logger, stand: map[alarmKey]string{}}

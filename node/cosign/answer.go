@@ -60,9 +60,9 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	}
 
 	// Apply the entries first: the policy in force and this node's root both depend on them.
-	ctx, cancel := context.WithTimeout(ctx, behindPatience)
+	applying, cancel := context.WithTimeout(ctx, behindPatience)
 	defer cancel()
-	if err := s.ledger.WaitSize(ctx, note.Size); err != nil {
+	if err := s.ledger.WaitSize(applying, note.Size); err != nil {
 		s.postpone(caller, raw)
 		return nil, Behind, err
 	}
@@ -86,7 +86,10 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	if final, _, err := s.final(); err != nil || final != nil && asked.Size < final.Size {
 		return nil, HeadOld, err
 	}
-	lines, err = s.sign(asked.Size, root, line)
+	stored, err := s.show(ctx, asked.Size, root, line)
+	if err == nil {
+		lines, err = s.cosign(ctx, stored, caller)
+	}
 	switch {
 	case errors.Is(err, errHeadOld):
 		return nil, HeadOld, err
@@ -96,10 +99,10 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	return lines, "", nil
 }
 
-// contradict handles a leader's head whose root differs from this node's. It signs this node's root if that is
-// still allowed, so that the response carries it to the leader and both nodes hold both heads.
+// contradict handles a leader's head whose root differs from this node's. It puts the log signature under this node's
+// root if that is still allowed, so that the response carries it to the leader and both nodes hold both heads.
 func (s *Cosigner) contradict(leader string, asked *checkpoint.Note, root merkle.Hash) error {
-	_, err := s.sign(asked.Size, root)
+	err := s.signAsEvidence(asked.Size, root)
 	s.differs(leader, asked)
 	return err
 }

@@ -11,6 +11,8 @@ const (
 	// clockOffMax is how far a node's clock may be off those of its peers if it
 	// is to lead.
 	clockOffMax = 10 * time.Second
+	// silenceMax is how long after the last question that a peer answered a cosignature may be dated.
+	silenceMax = 10 * time.Second
 	// clockStale is after how long a node that gives no time any more counts as
 	// unreachable.
 	clockStale = 3 * headsPeriod
@@ -20,6 +22,8 @@ const (
 type clocks struct {
 	mu      sync.Mutex
 	samples map[string]clockSample
+	// answered is when the last question that a peer has answered was sent, by this node's wall clock.
+	answered time.Time
 }
 
 type clockSample struct {
@@ -54,6 +58,20 @@ func (c *clocks) noteSilent(node string) {
 		sample.silent = true
 		c.samples[node] = sample
 	}
+}
+
+// noteAnswered records that a peer has answered a question that was sent at the given time.
+func (c *clocks) noteAnswered(asked time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.answered = asked.Round(0) // the monotonic clock stands still while a machine is suspended
+}
+
+// dateMax returns the latest date that the peers' answers allow for a cosignature.
+func (c *clocks) dateMax() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.answered.Add(silenceMax)
 }
 
 // keepOnly drops the samples of all other nodes, and returns those nodes.
@@ -112,22 +130,30 @@ func (s *Cosigner) MayLead() error {
 	return err
 }
 
-// signingTime returns this node's time, but no more than clockOffMax after the latest clock of its peers. Dates of
-// cosignatures cannot go back, so one date in the future would stay. A node cosigns only after peers have answered
-// its recall, so even the first cosignature has this limit.
+// signingTime returns this node's time, within two limits. A lone node has neither limit.
 //
-// Refusing to sign instead would let one peer's wrong clock halt finality while the third node is down.
+//  1. The time is no more than silenceMax after the last question that a peer answered. A node that was frozen may have
+//     been replaced by a copy, and its smaller head with a later date would convict the association.
+//  2. The time is no more than clockOffMax after the latest clock of the peers. Dates of cosignatures cannot go back,
+//     so one date in the future would stay.
+//
+// Refusing to sign instead would let one peer's wrong clock, or a one-way cut, halt finality while the third node is down.
 func (s *Cosigner) signingTime() time.Time {
-	now := s.clock()
-	samples := s.clocks.of(s.otherIDs())
-	if len(samples) == 0 {
-		return now
+	peers := s.otherIDs()
+	if len(peers) == 0 {
+		return s.clock()
 	}
-	latest := slices.MaxFunc(samples, func(a, b clockSample) int { return a.now().Compare(b.now()) })
-	if limit := latest.now().Add(clockOffMax); now.After(limit) {
-		return limit
+	limits := []time.Time{s.clock(), s.clocks.dateMax()}
+	if samples := s.clocks.of(peers); len(samples) > 0 {
+		latest := slices.MaxFunc(samples, func(a, b clockSample) int { return a.now().Compare(b.now()) })
+		limits = append(limits, latest.now().Add(clockOffMax))
 	}
-	return now
+	return slices.MinFunc(limits, time.Time.Compare)
+}
+
+// isOutOfTouch reports whether the peers' silence holds back the date of a cosignature.
+func (s *Cosigner) isOutOfTouch() bool {
+	return s.clock().After(s.clocks.dateMax()) && len(s.otherIDs()) > 0
 }
 
 // IsClockConfirmed reports whether the clock of a peer agrees with this node's, or the node has no peers.

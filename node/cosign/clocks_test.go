@@ -1,6 +1,7 @@
 package cosign
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -139,3 +140,49 @@ type changingMembers struct {
 }
 
 func (m *changingMembers) State() rules.PolicyState { return *m.Load() }
+
+// A node that wakes after five minutes may have been replaced by a copy, which has cosigned larger heads since.
+func TestSilenceHoldsBackTheDate(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		w := newWorld(t, 3, 2)
+		defer w.close()
+		n := w.nodes[0]
+		members := &changingMembers{}
+		members.Store(&rules.PolicyState{InForce: w.genesis.Policy()})
+		n.start(Config{Members: members})
+		must(t, n.cosigner.Recall(t.Context(), 0))
+		answered := time.Now()
+		wantDate := func(when string, want time.Time) {
+			t.Helper()
+			_, err := n.cosigner.signAlone(n.Head())
+			must(t, err)
+			if got := cosignedAt(t, n); got != uint64(want.Unix()) {
+				t.Errorf("%s: dated %d, expected %d", when, got, want.Unix())
+			}
+		}
+
+		w.cutOff(n, true)
+		pass(5 * time.Minute)
+		wantDate("while no peer answers", answered.Add(10*time.Second))
+
+		alone := w.genesis.Policy()
+		alone.Nodes, alone.Quorum = alone.Nodes[:1], 1
+		members.Store(&rules.PolicyState{InForce: alone})
+		wantDate("once the ledger has only this node", time.Now())
+	})
+}
+
+func TestWokenNodeHearsOfItsCopyBeforeItSigns(t *testing.T) {
+	racetest.Bubble(t, func(t *testing.T) {
+		w := newWorld(t, 4, 3) // these quorums need no comparison of heads
+		defer w.close()
+		frozen := w.nodes[0]
+		must(t, frozen.cosigner.Recall(t.Context(), 0))
+		pass(5 * time.Minute)
+		w.grow(w.nodes[1:]...)
+		w.nodes[1].cosigner.notes.remember(frozen.id, parsed(asking(w, frozen.id, 2, rootAt(t, w.nodes[1], 2))))
+		if _, err := frozen.cosigner.signAlone(frozen.Head()); !errors.Is(err, errNotSigning) {
+			t.Errorf("signing the outdated head: %v", err)
+		}
+	})
+}

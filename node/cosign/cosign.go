@@ -4,7 +4,7 @@
 // other: their clocks, the heads they signed, and what they hold against one
 // that differs.
 //
-//	size grows → SignHead (synced) → sign → ask the others → quorum → ProposeFinal
+//	size grows → SignHead (synced) → ask the others → each compares heads, and cosigns → quorum → ProposeFinal
 //
 // Nothing that another node sends stops this one. DESIGN.md has the reasons.
 //
@@ -56,6 +56,8 @@ const (
 	behindPatience = 2 * time.Second
 	// leadPoll is how soon the leader notices that there is something new.
 	leadPoll = 25 * time.Millisecond
+	// compareTimeout is how long a signer waits for the heads of the other nodes.
+	compareTimeout = time.Second
 	// headsPeriod is how often nodes ask each other for clock and heads.
 	headsPeriod = 5 * time.Second
 	// headsTimeout bounds one such question.
@@ -74,7 +76,7 @@ const (
 	NotLeader   = "NOT_LEADER"                      // the caller is not the leader that this node knows
 	CatchingUp  = string(contract.ReasonCatchingUp) // this node starts, or lacks entries that raft has truncated
 	Behind      = "BEHIND"                          // this node has not applied that size in time
-	NotSigning  = string(contract.ReasonNotSigning) // this node holds no key in force, or is not sure yet what it once signed
+	NotSigning  = string(contract.ReasonNotSigning) // this node holds no key in force, is not sure yet what it once signed, or lacks a peer's head
 	Malformed   = "MALFORMED"                       // not a checkpoint of this ledger with the caller's log signature
 )
 
@@ -127,7 +129,7 @@ type Peers interface {
 	PrepareCosign(ctx context.Context, node string, size uint64)
 	// Finalize has the leader call Want, and returns when the size is final there.
 	Finalize(ctx context.Context, leader string, size uint64) error
-	Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error)
+	Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error)
 	Proposals(ctx context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error)
 	// AskState does not wait, and calls answered at most once.
 	AskState(ctx context.Context, node string, request *custodyv1.StateRequest, answered func(*custodyv1.StateResponse, error))
@@ -148,6 +150,8 @@ type Config struct {
 	Peers  Peers
 	// Members says who the nodes are; default: those of the genesis.
 	Members Members
+	// IsSetAside reports whether a quorum has set a node aside; default: no node is.
+	IsSetAside func(node string) bool
 	// Snapshot gives the ledger at one size, for statements.
 	Snapshot func() *store.Snapshot
 	// Lists computes advisory lists, and SignLists asks another node to sign them. Default: none are signed.
@@ -198,6 +202,7 @@ type Cosigner struct {
 	clocks    clocks
 	recall    recall
 	notes     notes
+	heads     heads
 	ahead     ahead
 	status    received
 	outside   []*witnessClient
@@ -222,6 +227,7 @@ type Cosigner struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+	closing sync.RWMutex // held to start a goroutine from outside running; see spawn
 }
 
 // New makes a Cosigner that answers Heads and refuses to sign. Recall and Run
@@ -235,6 +241,9 @@ func New(c Config) (*Cosigner, error) {
 	}
 	if c.Stop == nil {
 		c.Stop = func(error) {}
+	}
+	if c.IsSetAside == nil {
+		c.IsSetAside = func(string) bool { return false }
 	}
 	if c.NoteFork == nil {
 		c.NoteFork = func(error) {}
@@ -255,6 +264,8 @@ func New(c Config) (*Cosigner, error) {
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
 	s.recall.init(s.otherIDs, c.WaitForAllPeers)
+	last, _ := s.ledger.SignedHead()
+	s.heads.init(s.members().Revision().Cluster, treeHead{last.Size, last.Root})
 	for _, w := range c.Witnesses {
 		client, err := newWitnessClient(w)
 		if err != nil {
@@ -278,12 +289,23 @@ func (s *Cosigner) Run() {
 // Close ends what Run began. Calls that are being answered end with their own
 // contexts.
 func (s *Cosigner) Close() error {
+	s.closing.Lock()
 	s.cancel()
+	s.closing.Unlock()
 	s.running.Wait()
 	for _, w := range s.outside {
 		w.close()
 	}
 	return nil
+}
+
+// spawn starts a goroutine that Close waits for. It starts nothing once Close has begun.
+func (s *Cosigner) spawn(run func()) {
+	s.closing.RLock()
+	defer s.closing.RUnlock()
+	if s.ctx.Err() == nil {
+		s.running.Go(run)
+	}
 }
 
 // Alarms are what this node holds against others or the cluster; a sentence each.

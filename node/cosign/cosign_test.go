@@ -415,7 +415,7 @@ func TestHandoverHidesNoFork(t *testing.T) {
 					},
 				})
 
-				apart.cosigner.judgeHeads("node-0", w.nodes[0].cosigner.Heads(apart.id))
+				apart.cosigner.judgeHeads("node-0", w.nodes[0].cosigner.Heads(apart.id, nil))
 				if errors.Is(stopped, ErrForked) != test.wantStop {
 					t.Errorf("stopped with %v, want a stop: %v", stopped, test.wantStop)
 				}
@@ -444,10 +444,12 @@ func TestANodeThatWentBackIsConvicted(t *testing.T) {
 		keys, err := liar.keys.under(policy, liar.id)
 		must(t, err)
 		head := checkpoint.Checkpoint{Origin: policy.Origin, Size: 2, Root: rootAt(t, liar, 2)}
-		liar.cosigner.notes.setOwn(&checkpoint.Note{Checkpoint: head, Signatures: []checkpoint.Signature{
+		liar.cosigner.notes.mu.Lock()
+		liar.cosigner.notes.own = &checkpoint.Note{Checkpoint: head, Signatures: []checkpoint.Signature{
 			policy.LogKey(keys.node).Sign(keys.log, head, 0),
 			policy.CosignerKey(keys.node).Sign(keys.cosigner, head, uint64(time.Now().Unix())+5),
-		}})
+		}}
+		liar.cosigner.notes.mu.Unlock()
 		until(t, func() bool { return w.nodes[0].convicted(t)["node-2"] == evidence.KindWentBack })
 	})
 }
@@ -534,7 +536,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 				}
 				n.start(Config{})
 				must(t, n.cosigner.Recall(t.Context(), 0))
-				if _, err := n.cosigner.sign(1, rootAt(t, n, 1)); !errors.Is(err, errNotSigning) {
+				if _, err := n.cosigner.signAlone(1, rootAt(t, n, 1)); !errors.Is(err, errNotSigning) {
 					t.Errorf("signs with %d others down: %v", c.down+1, err)
 				}
 			})
@@ -563,7 +565,7 @@ func TestALateRecallStopsSigning(t *testing.T) {
 		w.nodes[2].cosigner.notes.remember("node-1", honest)
 		w.setCut("node-2", false)
 		until(t, func() bool {
-			_, err := n.cosigner.sign(2, rootAt(t, n, 2))
+			_, err := n.cosigner.signAlone(2, rootAt(t, n, 2))
 			return errors.Is(err, errNotSigning)
 		})
 		until(t, func() bool { return strings.Contains(strings.Join(n.cosigner.Alarms(), " "), AlarmRecall) })

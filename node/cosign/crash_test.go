@@ -62,7 +62,7 @@ func TestAPowerCutNeverMakesTwoRootsOfOneSize(t *testing.T) {
 				continue
 			}
 			size, root := ledgers.Head()
-			if _, err := signer.cosigner.sign(size, root); err == nil {
+			if _, err := signer.cosigner.signAlone(size, root); err == nil {
 				signed = append(signed, checkpoint.Checkpoint{Origin: trade.Genesis.Name, Size: size, Root: root})
 			}
 		}
@@ -88,7 +88,7 @@ func TestAPowerCutNeverMakesTwoRootsOfOneSize(t *testing.T) {
 		position.Cluster, position.Index = [32]byte{1}, position.Index+1
 		for range 3 {
 			size, root := reborn.Head()
-			_, err := reborn.cosigner.sign(size, root)
+			_, err := reborn.cosigner.signAlone(size, root)
 			for _, before := range signed {
 				if err == nil && (size < before.Size || size == before.Size && root != before.Root) {
 					t.Fatalf("signed %s, and size %d with root %s after a power cut", before, size, root)
@@ -105,10 +105,10 @@ func TestAPowerCutNeverMakesTwoRootsOfOneSize(t *testing.T) {
 			last := signed[len(signed)-1]
 			other := last.Root
 			other[0] ^= 1
-			if _, err := reborn.cosigner.sign(last.Size, other); err == nil {
+			if _, err := reborn.cosigner.signAlone(last.Size, other); err == nil {
 				t.Fatalf("signed %s, and another root for that size after a power cut", last)
 			}
-			if _, err := reborn.cosigner.sign(last.Size-1, rootOf(t, reborn, last.Size-1)); err == nil && last.Size > 1 {
+			if _, err := reborn.cosigner.signAlone(last.Size-1, rootOf(t, reborn, last.Size-1)); err == nil && last.Size > 1 {
 				t.Fatalf("signed %s, and a smaller head after a power cut", last)
 			}
 		}
@@ -130,7 +130,7 @@ func TestTheTimeOfACosignatureOutlivesARestart(t *testing.T) {
 		t.Helper()
 		s.cosigner.clock = func() time.Time { return now }
 		size, root := s.Head()
-		_, err := s.cosigner.sign(size, root)
+		_, err := s.cosigner.signAlone(size, root)
 		must(t, err)
 		keys, err := s.cosigner.signer()
 		must(t, err)

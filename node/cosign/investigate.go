@@ -72,7 +72,7 @@ func (s *Cosigner) lookInto(c differing) {
 	// Gather the signed heads of the disputed size, from this node and from its peers.
 	heads := append(s.notes.ofSize(c.theirs.Size), c.theirs)
 	for _, n := range s.others(policy) {
-		response, err := s.peers.Heads(ctx, n.ID)
+		response, err := s.peers.Heads(ctx, n.ID, &custodyv1.HeadsRequest{Head: s.heads.own()})
 		if err != nil {
 			continue
 		}
@@ -150,7 +150,7 @@ func (s *Cosigner) Contradicted(own checkpoint.Checkpoint, raw []byte) bool {
 		return false
 	}
 	s.proveFork(note.Size)
-	_, _ = s.sign(own.Size, own.Root) // refused if a larger head was signed meanwhile
+	_ = s.signAsEvidence(own.Size, own.Root) // refused if a larger head was signed meanwhile
 	kept := false
 	for _, mine := range s.notes.ofSize(note.Size) {
 		if mine.Root == note.Root {

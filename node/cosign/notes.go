@@ -24,16 +24,29 @@ type notes struct {
 	lastNote *checkpoint.Note
 }
 
+// setOwn keeps a note that this node has cosigned. A larger head may have been stored meanwhile, and stays the last one.
 func (n *notes) setOwn(note *checkpoint.Note) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.own = note
+	if n.own == nil || n.own.Size <= note.Size {
+		n.own = note
+	}
+	n.keepRecent(note)
+}
+
+// setStored keeps a note that has this node's log signature alone. It replaces no cosigned note of the same head.
+func (n *notes) setStored(note *checkpoint.Note) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.own == nil || n.own.Checkpoint != note.Checkpoint {
+		n.own = note
+	}
 	n.keepRecent(note)
 }
 
 // recentMax is how many own and final notes are kept: ten seconds' worth when rounds
 // follow each other without a pause.
-const recentMax = 4096
+const recentMax = 6144
 
 // keepRecent is called under mu.
 func (n *notes) keepRecent(note *checkpoint.Note) {

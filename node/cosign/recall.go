@@ -42,9 +42,8 @@ type recall struct {
 	others   func() []string
 	answered map[string]bool
 	heads    map[string]checkpoint.Checkpoint // newest own head, by who holds it
-	// theirs is the last head that each other node has signed. It is nil unless the node waits for all peers, and
-	// from the first time that the node is sure. See lacksPeersHead.
-	theirs  map[string]checkpoint.Checkpoint
+	// owesAll says that the node waits for all peers, and has cosigned nothing since its start. See mayActAsMember.
+	owesAll bool
 	waiting bool     // Recall has yet to hear every other node
 	excused []string // the peers for which the operator has ended the wait
 	sure    bool
@@ -56,9 +55,7 @@ func (r *recall) init(others func() []string, waitForAll bool) {
 	r.answered, r.heads = map[string]bool{}, map[string]checkpoint.Checkpoint{}
 	r.others = others
 	r.waiting = waitForAll
-	if waitForAll {
-		r.theirs = map[string]checkpoint.Checkpoint{}
-	}
+	r.owesAll = waitForAll
 }
 
 // enough reports whether the nodes that have answered form a majority together with this node. A commit needs as
@@ -160,7 +157,6 @@ func (s *Cosigner) noteRecall(node string, response *custodyv1.HeadsResponse) {
 		return
 	}
 	s.recall.answered[node] = true
-	s.notePeersHead(node, response.Own)
 	if known && head.Size >= s.recall.heads[node].Size && s.recall.heads[node] != head {
 		s.recall.heads[node] = head
 		s.recall.sure = false
@@ -227,14 +223,7 @@ func (s *Cosigner) mayRecall(size uint64) error {
 		}
 		return err
 	}
-	if err := s.lacksPeersHead(size); err != nil {
-		if isLate { // after any restart, a node takes a moment to catch up with its peers
-			s.alarms.raise(AlarmRecall, "", err.Error())
-		}
-		return err
-	}
 	s.recall.sure = true
-	s.recall.theirs = nil
 	s.alarms.clear(AlarmRecall, "")
 	return nil
 }

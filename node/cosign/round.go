@@ -61,16 +61,13 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, kind roundKind) (replica
 		s.prepare(s.quickest, size)
 	}
 
-	// Sign first: the request carries this node's log signature, without which the other nodes refuse.
-	own, err := s.sign(size, root)
+	// Store the head first: the request carries this node's log signature, without which the other nodes refuse.
+	stored, err := s.show(ctx, size, root)
 	if err != nil {
 		return nil, err
 	}
 	head := checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: size, Root: root}
-	ask := &checkpoint.Note{Checkpoint: head, Signatures: own[:1]}
-	if kind.isExtra {
-		s.running.Go(func() { s.warmUp(keys.policy, &checkpoint.Note{Checkpoint: head, Signatures: own}) })
-	}
+	ask := &checkpoint.Note{Checkpoint: head, Signatures: stored.logs[:1]}
 
 	// Ask everybody in parallel. An extra round gives the nodes of the last quorum a head start; see sparePause.
 	others, newcomers := s.others(keys.policy), s.newcomers(keys.policy)
@@ -97,6 +94,16 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, kind roundKind) (replica
 	witnessed := make(chan answered, len(s.outside))
 	for _, w := range s.outside {
 		s.running.Go(func() { witnessed <- s.askWitness(asking, w, ask) })
+	}
+
+	// Compare heads while the others do, which saves a round trip.
+	own, err := s.cosign(ctx, stored, "")
+	if err != nil {
+		new(gathered).collect(ctx, answers, expected, restPatience) // a refusal may still bring evidence
+		return nil, err
+	}
+	if kind.isExtra {
+		s.running.Go(func() { s.warmUp(keys.policy, &checkpoint.Note{Checkpoint: head, Signatures: own}) })
 	}
 
 	// Collect the signatures. own holds the log signature, the cosignature, and then any lines by adopted keys.

@@ -93,7 +93,7 @@ func TestFollowerRemembersWhoSigned(t *testing.T) {
 		w.setCut(gone.id, true)
 		w.grow(w.nodes[:2]...)
 		untilFinal(t, follower, 3)
-		if yours := follower.cosigner.Heads(gone.id).Yours; yours == nil || parsed(yours).Size != 2 {
+		if yours := follower.cosigner.Heads(gone.id, nil).Yours; yours == nil || parsed(yours).Size != 2 {
 			t.Errorf("it signed size 2, and is told %q", yours)
 		}
 	})

@@ -1,6 +1,7 @@
 package cosign
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,30 +13,110 @@ import (
 // errHeadOld: a head below one that this node has signed or seen final.
 var errHeadOld = errors.New("cosign: a larger head was signed already")
 
-// sign returns the log signature and the cosignature for a tree head of this node's own ledger. The head is stored
-// on disk before any signature exists, so that a crash cannot make the node forget what it signed. beside holds
-// other nodes' lines, which are kept in this node's own note.
+// storedHead is a tree head of this node's own ledger that is on disk and has its log signatures, but no cosignature yet.
+type storedHead struct {
+	size    uint64
+	root    merkle.Hash
+	at      uint64                 // the date for its cosignatures, in unix seconds
+	signers []signer               // the keys in force come first, if this node has any
+	logs    []checkpoint.Signature // one for each signer
+	beside  []checkpoint.Signature // other nodes' lines, which are kept in this node's own note
+}
+
+func (h storedHead) under(keys signer) checkpoint.Checkpoint {
+	return checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: h.size, Root: h.root}
+}
+
+// note returns this node's own note of the head, with the given lines of the first signer.
+func (h storedHead) note(own ...checkpoint.Signature) *checkpoint.Note {
+	return &checkpoint.Note{Checkpoint: h.under(h.signers[0]), Signatures: slices.Concat(h.beside, own)}
+}
+
+// store writes a tree head to disk, and then signs it with the log key. No signature exists before the head is on
+// disk, so that a crash cannot make the node forget what it signed. store waits for no peer.
 //
 // The error wraps errHeadOld or errNotSigning, or comes from the ledger.
-func (s *Cosigner) sign(size uint64, root merkle.Hash, beside ...checkpoint.Signature) ([]checkpoint.Signature, error) {
+func (s *Cosigner) store(size uint64, root merkle.Hash, beside ...checkpoint.Signature) (storedHead, error) {
 	signers, err := s.signers()
 	if err != nil {
 		s.alarms.raise(AlarmNotSigning, "", err.Error())
-		return nil, err
+		return storedHead{}, err
 	}
 	s.alarms.clear(AlarmNotSigning, "")
 	if err := s.mayRecall(size); err != nil {
-		return nil, err
+		return storedHead{}, err
+	}
+	if err := s.mayActAsMember(); err != nil {
+		return storedHead{}, err
 	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
 	if err := s.record(size, root); err != nil {
+		return storedHead{}, err
+	}
+	head := storedHead{size: size, root: root, at: s.signedAt, signers: signers, beside: beside}
+	for _, keys := range signers {
+		head.logs = append(head.logs, keys.policy.LogKey(keys.node).Sign(keys.log, head.under(keys), 0))
+	}
+	s.notes.setStored(head.note(head.logs[0]))
+	return head, nil
+}
+
+// show stores a head that this node means to cosign. From then on, every question to a peer and every answer
+// carries that head. Errors are those of store and of ctx.
+func (s *Cosigner) show(ctx context.Context, size uint64, root merkle.Hash, beside ...checkpoint.Signature) (storedHead, error) {
+	// The date is stored with the head, and a long silence would hold it back; see signingTime.
+	if s.isOutOfTouch() {
+		if err := s.askInTime(ctx, s.otherIDs(), s.askHead); err != nil {
+			return storedHead{}, err
+		}
+	}
+	if s.recall.isFirstAfterWait() {
+		if err := s.awaitHeads(ctx); err != nil {
+			return storedHead{}, err
+		}
+	}
+	head, err := s.store(size, root, beside...)
+	if err == nil {
+		s.heads.show(treeHead{size, root})
+	}
+	return head, err
+}
+
+// signAsEvidence puts the log signature alone under a head that another node contradicts. It waits for nothing,
+// and peers do not compare with that head, so a node whose ledger is damaged does not block them.
+func (s *Cosigner) signAsEvidence(size uint64, root merkle.Hash) error {
+	if s.recall.isFirstAfterWait() {
+		if err := s.requireHeads(s.headsThatCount()); err != nil {
+			return err
+		}
+	}
+	_, err := s.store(size, root)
+	return err
+}
+
+// cosign compares heads with the other nodes, and then returns a log signature and a cosignature for each signer of a
+// head that show has returned. No other function makes a cosignature. caller is the node that asks for this head, if any.
+//
+// The error wraps errNotSigning, or comes from ctx or the ledger.
+func (s *Cosigner) cosign(ctx context.Context, head storedHead, caller string) ([]checkpoint.Signature, error) {
+	if err := s.compareHeads(ctx, caller); err != nil {
 		return nil, err
 	}
-	var lines []checkpoint.Signature
-	for _, keys := range slices.Backward(signers) { // the own note is that of the first
-		lines = append(s.lines(keys, size, root, beside), lines...)
+
+	// Meanwhile, a peer may have shown a fork, or a signature by a copy of this node.
+	if _, err := s.signers(); err != nil {
+		return nil, err
 	}
+	if err := s.mayRecall(head.size); err != nil {
+		return nil, err
+	}
+	s.recall.noteCosigned()
+	var lines []checkpoint.Signature
+	for i, keys := range head.signers {
+		lines = append(lines, head.logs[i], keys.policy.CosignerKey(keys.node).Sign(keys.cosigner, head.under(keys), head.at))
+	}
+	s.notes.setOwn(head.note(lines[:2]...))
 	return lines, nil
 }
 
@@ -51,18 +132,6 @@ func (s *Cosigner) record(size uint64, root merkle.Hash) error {
 		s.signedAt = at
 	}
 	return err
-}
-
-// lines makes the two signatures and the own note. The caller holds signing and
-// has stored the head and signedAt.
-func (s *Cosigner) lines(keys signer, size uint64, root merkle.Hash, beside []checkpoint.Signature) []checkpoint.Signature {
-	head := checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: size, Root: root}
-	lines := []checkpoint.Signature{
-		keys.policy.LogKey(keys.node).Sign(keys.log, head, 0),
-		keys.policy.CosignerKey(keys.node).Sign(keys.cosigner, head, s.signedAt),
-	}
-	s.notes.setOwn(&checkpoint.Note{Checkpoint: head, Signatures: append(beside, lines...)})
-	return lines
 }
 
 // notBefore keeps later cosignatures from being dated before at. A node that rejoined needs this, because its store
@@ -99,6 +168,6 @@ func (s *Cosigner) remakeOwn() error {
 	}
 	head := checkpoint.Checkpoint{Origin: keys.policy.Origin, Size: last.Size, Root: last.Root}
 	// Sign only the log line. That line has no timestamp, so signing again yields the same bytes.
-	s.notes.setOwn(&checkpoint.Note{Checkpoint: head, Signatures: []checkpoint.Signature{keys.policy.LogKey(keys.node).Sign(keys.log, head, 0)}})
+	s.notes.setStored(&checkpoint.Note{Checkpoint: head, Signatures: []checkpoint.Signature{keys.policy.LogKey(keys.node).Sign(keys.log, head, 0)}})
 	return nil
 }

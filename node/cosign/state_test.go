@@ -123,7 +123,7 @@ func TestNothingIsStatedAtASizeLongPast(t *testing.T) {
 			_, err := s.Apply(position, []store.Batch{{At: trade.Now, Submissions: []ledger.Submission{submission}}})
 			must(t, err)
 		}
-		_, err := n.cosigner.sign(s.Head())
+		_, err := n.cosigner.signAlone(s.Head())
 		must(t, err)
 		n.final = n.cosigner.OwnNote()
 		return s.Snapshot()

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 )
 
 // recallFromAll is Recall with Config.WaitForAllPeers. It has no time limit, because a restored node beside a dead
@@ -53,7 +53,12 @@ func (s *Cosigner) WaitsFor() []string {
 	if isNewcomer && s.recall.enough() {
 		return nil
 	}
-	return slices.DeleteFunc(s.recall.missing(), func(node string) bool { return slices.Contains(s.recall.excused, node) })
+	return s.recall.awaited()
+}
+
+// awaited returns the nodes in force that have neither answered nor been excused. The caller holds mu.
+func (r *recall) awaited() []string {
+	return slices.DeleteFunc(r.missing(), func(node string) bool { return slices.Contains(r.excused, node) })
 }
 
 // hasForgottenSignature reports whether a peer holds this node's signature of more entries than its ledger has.
@@ -80,43 +85,61 @@ func (s *Cosigner) StopWaiting(peer string) bool {
 	return true
 }
 
-// notePeersHead keeps the last head that a peer says it has signed. The signature is not checked: the connection
-// proves who answers, and the peer may have keys that this node's ledger does not know yet.
-// The caller holds recall.mu.
-func (s *Cosigner) notePeersHead(node string, raw []byte) {
-	if s.recall.theirs == nil {
-		return
+// unheardSubject is the subject of the alarm of mayActAsMember. It is no node's id.
+const unheardSubject = "unheard members"
+
+// mayActAsMember returns an error while this node is in force, has cosigned nothing since its start, and lacks the
+// answer of a node that is in force today.
+//
+// Recall asks the members that the node knows at its start, and for a newcomer only a majority of them. An image from
+// before a handover looks just the same, and learns of the handover only from Raft. A true newcomer is told apart by
+// cosigning before it is in force, which no honest leader asks of a node whose handover is committed.
+func (s *Cosigner) mayActAsMember() error {
+	unheard := s.unheardMembers()
+	if len(unheard) == 0 {
+		return nil
 	}
-	note, err := checkpoint.ParseNote(raw)
-	if err != nil || !s.config.Genesis.HasOrigin(note.Origin) {
-		delete(s.recall.theirs, node)
-		return
+	policy, err := s.ledger.Policy()
+	if err != nil {
+		return err
 	}
-	s.recall.theirs[node] = note.Checkpoint
+	if _, isInForce := policy.Node(s.node); !isInForce {
+		return nil
+	}
+	err = fmt.Errorf("%w before every node has said what it signed before its start: %s did not answer yet; "+
+		"if a peer stays away, restart this node and end its wait with `custodyd stop-waiting`", errNotSigning, strings.Join(unheard, ", "))
+	s.recall.mu.Lock()
+	defer s.recall.mu.Unlock()
+	if time.Since(s.recall.since) >= recallLate {
+		s.alarms.raise(AlarmRecall, unheardSubject, err.Error())
+	}
+	return err
 }
 
-// lacksPeersHead returns an error unless the first size entries of the ledger include every head that a peer has signed.
+// unheardMembers returns the nodes whose answers mayActAsMember demands.
+func (s *Cosigner) unheardMembers() []string {
+	s.recall.mu.Lock()
+	defer s.recall.mu.Unlock()
+	if !s.recall.owesAll {
+		return nil
+	}
+	return s.recall.awaited()
+}
+
+// isFirstAfterWait reports whether this node has waited for all peers, and has cosigned nothing since. Under any
+// quorum, such a node signs with neither key unless its ledger contains the heads of its peers.
 //
 // A peer that has restarted may hold none of this node's signatures, although the two made a checkpoint final.
 // But the peer stored its own head before it signed. Whatever this node has forgotten is therefore covered by a peer's
 // head, and a history that continues all those heads contradicts no final checkpoint.
-// The caller holds recall.mu.
-func (s *Cosigner) lacksPeersHead(size uint64) error {
-	for node, head := range s.recall.theirs {
-		if head.Size <= s.finalSize() {
-			continue // this much of the history is settled, and a peer that disagrees must not stop the signing
-		}
-		if head.Size > size {
-			return fmt.Errorf("%w before it has the %d entries that node %s has signed; it has %d", errNotSigning, head.Size, node, size)
-		}
-		root, err := s.ledger.RootAt(head.Size)
-		if err != nil {
-			return err
-		}
-		if root != head.Root {
-			return fmt.Errorf("%w: node %s has signed another history of %d entries, which this node may have signed before its start",
-				errNotSigning, node, head.Size)
-		}
-	}
-	return nil
+func (r *recall) isFirstAfterWait() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.owesAll
+}
+
+func (r *recall) noteCosigned() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.owesAll = false
 }

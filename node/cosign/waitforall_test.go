@@ -63,7 +63,7 @@ func TestNoSignatureUnderAHistoryThatLacksAPeersHead(t *testing.T) {
 		restored, signer := w.nodes[0], w.nodes[1]
 		must(t, signer.cosigner.Recall(t.Context(), time.Second))
 		w.grow(signer)
-		if _, err := signer.cosigner.sign(2, rootAt(t, signer, 2)); err != nil {
+		if _, err := signer.cosigner.signAlone(2, rootAt(t, signer, 2)); err != nil {
 			t.Fatal(err)
 		}
 		must(t, restored.cosigner.Close())
@@ -71,7 +71,7 @@ func TestNoSignatureUnderAHistoryThatLacksAPeersHead(t *testing.T) {
 		must(t, restored.cosigner.Recall(t.Context(), time.Second))
 		expect := func(what string, size uint64, want error) {
 			t.Helper()
-			if _, err := restored.cosigner.sign(size, rootAt(t, restored, size)); !errors.Is(err, want) {
+			if _, err := restored.cosigner.signAlone(size, rootAt(t, restored, size)); !errors.Is(err, want) {
 				t.Errorf("%s: %v, expected %v", what, err, want)
 			}
 		}

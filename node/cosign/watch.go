@@ -10,10 +10,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Heads answers another node: the time here, and the heads that this node
+// Heads notes another node's head, and then answers with this node's head, its time, and the signed heads that it
 // knows. It answers before raft runs, too.
-func (s *Cosigner) Heads(caller string) *custodyv1.HeadsResponse {
+func (s *Cosigner) Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse {
+	s.heads.noteQuestion(caller, request.GetHead())
+	if request.GetHeadOnly() {
+		return &custodyv1.HeadsResponse{Head: s.heads.own()}
+	}
 	response := &custodyv1.HeadsResponse{
+		Head:  s.heads.own(),
 		NowMs: uint64(max(0, s.clock().UnixMilli())),
 		Own:   encoded(s.notes.ownNote()),
 		Fork:  s.forkProof.Load(),
@@ -57,12 +62,17 @@ func (s *Cosigner) watch() {
 			s.alarms.clear(AlarmClock, former)
 		}
 		// Until enough have answered nothing is signed: ask again soon.
-		if period = headsPeriod; !s.recallEnough() {
+		hasHeardAll := len(s.unheardMembers()) == 0
+		if period = headsPeriod; !s.recallEnough() || !hasHeardAll {
 			period = recallAgain
+		}
+		if hasHeardAll {
+			s.alarms.clear(AlarmRecall, unheardSubject)
 		}
 		// MayLead and mayRecall raise and clear their alarms, which must also happen while nothing is signed.
 		_ = s.MayLead()
 		s.checkSignedDate()
+		s.reviewBlockers()
 		if size, _ := s.ledger.Head(); s.ledger.Live() == nil {
 			_ = s.mayRecall(size)
 			s.judgePostponed(size)
@@ -83,13 +93,14 @@ func (s *Cosigner) askHead(ctx context.Context, node string) {
 	ctx, cancel := context.WithTimeout(ctx, headsTimeout)
 	defer cancel()
 	asked, began := s.clock(), time.Now()
-	response, err := s.peers.Heads(ctx, node)
+	response, err := s.exchangeHeads(ctx, node, &custodyv1.HeadsRequest{})
 	if err != nil {
 		s.clocks.noteSilent(node)
 		return
 	}
 	s.noteClock(node, response.NowMs, asked, s.clock(), time.Since(began))
 	s.noteRecall(node, response)
+	s.clocks.noteAnswered(asked) // after noteRecall, so that no date depends on an answer that recall has not seen
 	s.judgeHeads(node, response)
 }
 

@@ -36,9 +36,14 @@ type world struct {
 	cut    map[string]bool
 	// bend changes what a node sends with Cosign, by receiver.
 	bend func(from, to string, note []byte) []byte
+	// heads, if set, carries each question for heads.
+	heads func(ctx context.Context, from, to string, deliver deliverHeads) (*custodyv1.HeadsResponse, error)
 	// replicating, if set before the nodes run, is called before a note becomes final.
 	replicating func(size uint64)
 }
+
+// deliverHeads hands a question to its node, and returns the answer.
+type deliverHeads func() *custodyv1.HeadsResponse
 
 type testNode struct {
 	world    *world
@@ -118,6 +123,15 @@ func (w *world) run(nodes ...*testNode) {
 		must(w.t, n.cosigner.Recall(context.Background(), 0))
 		n.cosigner.Run()
 	}
+}
+
+// signAlone has a node compare and cosign a head for which no leader has asked.
+func (s *Cosigner) signAlone(size uint64, root merkle.Hash) ([]checkpoint.Signature, error) {
+	stored, err := s.show(context.Background(), size, root)
+	if err != nil {
+		return nil, err
+	}
+	return s.cosign(context.Background(), stored, "")
 }
 
 // round runs one regular round.
@@ -509,12 +523,20 @@ func (c calls) Finalize(ctx context.Context, leader string, size uint64) error {
 	return to.WaitFinal(ctx, size)
 }
 
-func (c calls) Heads(_ context.Context, node string) (*custodyv1.HeadsResponse, error) {
+func (c calls) Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	to, err := c.reach(node)
 	if err != nil {
 		return nil, err
 	}
-	return to.cosigner.Heads(c.from.id), nil
+	deliver := func() *custodyv1.HeadsResponse { return to.cosigner.Heads(c.from.id, request) }
+	w := c.from.world
+	w.mu.Lock()
+	carry := w.heads
+	w.mu.Unlock()
+	if carry != nil {
+		return carry(ctx, c.from.id, node, deliver)
+	}
+	return deliver(), nil
 }
 
 func (c calls) Proposals(_ context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error) {

@@ -62,8 +62,8 @@ type Responder interface {
 	Cosign(ctx context.Context, caller string, note []byte) *custodyv1.CosignResponse
 	// PrepareCosign is told by a leader which size it is about to ask for.
 	PrepareCosign(caller string, size uint64)
-	// Heads gives this node's time and the heads that it knows.
-	Heads(caller string) *custodyv1.HeadsResponse
+	// Heads notes the caller's head, and gives this node's time and the heads that it knows.
+	Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse
 	// Addresses notes where the caller says that it is reached, and gives where the
 	// others are.
 	Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress

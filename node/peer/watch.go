@@ -54,12 +54,12 @@ func (c *calls) Finalize(ctx context.Context, request *custodyv1.FinalizeRequest
 }
 
 // Heads implements PeerService.
-func (c *calls) Heads(ctx context.Context, _ *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
+func (c *calls) Heads(ctx context.Context, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	caller, ok := callerOf(ctx)
 	if !ok {
 		return nil, errUnknownCaller()
 	}
-	return c.responder.Heads(caller), nil
+	return c.responder.Heads(caller, request), nil
 }
 
 // Addresses implements PeerService.
@@ -112,14 +112,14 @@ func (c *Client) Finalize(ctx context.Context, node string, size uint64) (consen
 	return consensus.EntryID{Index: response.GetRaftIndex(), Term: response.GetRaftTerm()}, err
 }
 
-// Heads asks a node for its time and the heads that it knows. Nothing in the
+// Heads shows a node this node's head, and asks for its time and the heads that it knows. Nothing in the
 // answer is verified.
-func (c *Client) Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error) {
+func (c *Client) Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	service, err := c.service(node)
 	if err != nil {
 		return nil, err
 	}
-	return service.Heads(ctx, &custodyv1.HeadsRequest{})
+	return service.Heads(ctx, request)
 }
 
 // Addresses tells a node where this one is reached, and gives what it knows of the others.

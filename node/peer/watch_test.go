@@ -25,8 +25,8 @@ func (echo) Cosign(_ context.Context, caller string, note []byte) *custodyv1.Cos
 	return &custodyv1.CosignResponse{Refusal: caller, Own: note}
 }
 
-func (echo) Heads(caller string) *custodyv1.HeadsResponse {
-	return &custodyv1.HeadsResponse{NowMs: 7, Yours: []byte(caller)}
+func (echo) Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse {
+	return &custodyv1.HeadsResponse{NowMs: 7, Yours: []byte(caller), Head: request.Head}
 }
 
 func (echo) Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress {
@@ -64,9 +64,9 @@ func TestNodesWatchEachOther(t *testing.T) {
 	if _, err := client.Cosign(t.Context(), "b", make([]byte, checkpoint.NoteBytesMax+1), consensus.EntryID{}); status.Code(err) != codes.InvalidArgument {
 		t.Errorf("a note that is too long: %v", err)
 	}
-	heads, err := client.Heads(t.Context(), "b")
+	heads, err := client.Heads(t.Context(), "b", &custodyv1.HeadsRequest{Head: &custodyv1.ShownHead{Size: 5}})
 	must(t, err)
-	if string(heads.Yours) != "a" || heads.NowMs != 7 {
+	if string(heads.Yours) != "a" || heads.NowMs != 7 || heads.Head.GetSize() != 5 {
 		t.Errorf("%v", heads)
 	}
 	known, err := client.Addresses(t.Context(), "b", &custodyv1.NodeAddress{PeerAddress: "192.0.2.1:7401"})

@@ -129,9 +129,9 @@ func (p peers) PrepareCosign(ctx context.Context, node string, size uint64) {
 	})
 }
 
-func (p peers) Heads(ctx context.Context, node string) (*custodyv1.HeadsResponse, error) {
+func (p peers) Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	return call(ctx, p.from, node, func(_ context.Context, to *process) (*custodyv1.HeadsResponse, error) {
-		return to.cosigner.Heads(p.from.name), nil
+		return to.cosigner.Heads(p.from.name, request), nil
 	})
 }
 

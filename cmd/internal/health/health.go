@@ -211,13 +211,13 @@ func (n Node) hasAlarm(kinds ...string) bool {
 
 func (n Node) serves() bool { return n.State == Serving }
 
-func (n Node) signs() bool { return n.serves() && !n.hasAlarm("recall", "not_signing") }
+func (n Node) signs() bool { return n.serves() && !n.hasAlarm("recall", "not_signing", "head_blocks") }
 
 // signsNow also counts a follower that only cannot call its leader: that leader still sends it entries and requests.
 func (c Cluster) signsNow(n Node) bool {
 	leader := c.Node(n.Report.Status.GetLeaderNodeId())
 	followsServingLeader := n.State == NotReady && leader != nil && leader.serves()
-	return n.signs() || followsServingLeader && !n.hasAlarm("recall", "not_signing", "stuck", "disk_full")
+	return n.signs() || followsServingLeader && !n.hasAlarm("recall", "not_signing", "head_blocks", "stuck", "disk_full")
 }
 
 func (c Cluster) finality() Finality {

@@ -853,15 +853,83 @@ func (x *FinalizeResponse) GetRaftTerm() uint64 {
 	return 0
 }
 
+// ShownHead is the largest head that a node has cosigned, or is about to cosign. It has no signature,
+// because the connection proves whose head it is.
+type ShownHead struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of the node's Raft cluster, which rises with each recovery.
+	Cluster uint32 `protobuf:"varint,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	// 0 if the node has no head yet.
+	Size          uint64 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	Root          []byte `protobuf:"bytes,3,opt,name=root,proto3" json:"root,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ShownHead) Reset() {
+	*x = ShownHead{}
+	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ShownHead) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ShownHead) ProtoMessage() {}
+
+func (x *ShownHead) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ShownHead.ProtoReflect.Descriptor instead.
+func (*ShownHead) Descriptor() ([]byte, []int) {
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *ShownHead) GetCluster() uint32 {
+	if x != nil {
+		return x.Cluster
+	}
+	return 0
+}
+
+func (x *ShownHead) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *ShownHead) GetRoot() []byte {
+	if x != nil {
+		return x.Root
+	}
+	return nil
+}
+
 type HeadsRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The head of the caller, whose node id comes from its TLS key. The node notes this head before it answers.
+	Head *ShownHead `protobuf:"bytes,1,opt,name=head,proto3" json:"head,omitempty"`
+	// The answer needs no field but head.
+	HeadOnly      bool `protobuf:"varint,2,opt,name=head_only,json=headOnly,proto3" json:"head_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HeadsRequest) Reset() {
 	*x = HeadsRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	mi := &file_custody_v1_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -873,7 +941,7 @@ func (x *HeadsRequest) String() string {
 func (*HeadsRequest) ProtoMessage() {}
 
 func (x *HeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[16]
+	mi := &file_custody_v1_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -886,7 +954,21 @@ func (x *HeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadsRequest.ProtoReflect.Descriptor instead.
 func (*HeadsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{16}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *HeadsRequest) GetHead() *ShownHead {
+	if x != nil {
+		return x.Head
+	}
+	return nil
+}
+
+func (x *HeadsRequest) GetHeadOnly() bool {
+	if x != nil {
+		return x.HeadOnly
+	}
+	return false
 }
 
 type HeadsResponse struct {
@@ -900,14 +982,16 @@ type HeadsResponse struct {
 	Yours []byte `protobuf:"bytes,4,opt,name=yours,proto3" json:"yours,omitempty"`
 	// Set once the answering node has seen a final checkpoint that contradicts its
 	// own, larger one.
-	Fork          *ForkProof `protobuf:"bytes,5,opt,name=fork,proto3" json:"fork,omitempty"`
+	Fork *ForkProof `protobuf:"bytes,5,opt,name=fork,proto3" json:"fork,omitempty"`
+	// The answering node's head. Releases before 0.9.0 leave it out; own then stands for it.
+	Head          *ShownHead `protobuf:"bytes,6,opt,name=head,proto3" json:"head,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HeadsResponse) Reset() {
 	*x = HeadsResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[17]
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -919,7 +1003,7 @@ func (x *HeadsResponse) String() string {
 func (*HeadsResponse) ProtoMessage() {}
 
 func (x *HeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[17]
+	mi := &file_custody_v1_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -932,7 +1016,7 @@ func (x *HeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadsResponse.ProtoReflect.Descriptor instead.
 func (*HeadsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{17}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *HeadsResponse) GetNowMs() uint64 {
@@ -970,6 +1054,13 @@ func (x *HeadsResponse) GetFork() *ForkProof {
 	return nil
 }
 
+func (x *HeadsResponse) GetHead() *ShownHead {
+	if x != nil {
+		return x.Head
+	}
+	return nil
+}
+
 // ForkProof shows which root a final history has at a smaller size.
 type ForkProof struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -985,7 +1076,7 @@ type ForkProof struct {
 
 func (x *ForkProof) Reset() {
 	*x = ForkProof{}
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -997,7 +1088,7 @@ func (x *ForkProof) String() string {
 func (*ForkProof) ProtoMessage() {}
 
 func (x *ForkProof) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[18]
+	mi := &file_custody_v1_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1010,7 +1101,7 @@ func (x *ForkProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForkProof.ProtoReflect.Descriptor instead.
 func (*ForkProof) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{18}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ForkProof) GetFinal() []byte {
@@ -1051,7 +1142,7 @@ type AddressesRequest struct {
 
 func (x *AddressesRequest) Reset() {
 	*x = AddressesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1063,7 +1154,7 @@ func (x *AddressesRequest) String() string {
 func (*AddressesRequest) ProtoMessage() {}
 
 func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[19]
+	mi := &file_custody_v1_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1076,7 +1167,7 @@ func (x *AddressesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesRequest.ProtoReflect.Descriptor instead.
 func (*AddressesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{19}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AddressesRequest) GetOwn() *NodeAddress {
@@ -1097,7 +1188,7 @@ type AddressesResponse struct {
 
 func (x *AddressesResponse) Reset() {
 	*x = AddressesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1109,7 +1200,7 @@ func (x *AddressesResponse) String() string {
 func (*AddressesResponse) ProtoMessage() {}
 
 func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[20]
+	mi := &file_custody_v1_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1122,7 +1213,7 @@ func (x *AddressesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddressesResponse.ProtoReflect.Descriptor instead.
 func (*AddressesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{20}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AddressesResponse) GetKnown() []*NodeAddress {
@@ -1145,7 +1236,7 @@ type NodeAddress struct {
 
 func (x *NodeAddress) Reset() {
 	*x = NodeAddress{}
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1157,7 +1248,7 @@ func (x *NodeAddress) String() string {
 func (*NodeAddress) ProtoMessage() {}
 
 func (x *NodeAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[21]
+	mi := &file_custody_v1_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1170,7 +1261,7 @@ func (x *NodeAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeAddress.ProtoReflect.Descriptor instead.
 func (*NodeAddress) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{21}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *NodeAddress) GetNodeId() string {
@@ -1212,7 +1303,7 @@ type ProposalsRequest struct {
 
 func (x *ProposalsRequest) Reset() {
 	*x = ProposalsRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +1315,7 @@ func (x *ProposalsRequest) String() string {
 func (*ProposalsRequest) ProtoMessage() {}
 
 func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[22]
+	mi := &file_custody_v1_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +1328,7 @@ func (x *ProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{22}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ProposalsRequest) GetNodeId() string {
@@ -1270,7 +1361,7 @@ type ProposalsResponse struct {
 
 func (x *ProposalsResponse) Reset() {
 	*x = ProposalsResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1282,7 +1373,7 @@ func (x *ProposalsResponse) String() string {
 func (*ProposalsResponse) ProtoMessage() {}
 
 func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[23]
+	mi := &file_custody_v1_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1295,7 +1386,7 @@ func (x *ProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ProposalsResponse) GetProposals() []*SignedProposal {
@@ -1316,7 +1407,7 @@ type SignedProposal struct {
 
 func (x *SignedProposal) Reset() {
 	*x = SignedProposal{}
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1419,7 @@ func (x *SignedProposal) String() string {
 func (*SignedProposal) ProtoMessage() {}
 
 func (x *SignedProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[24]
+	mi := &file_custody_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1432,7 @@ func (x *SignedProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedProposal.ProtoReflect.Descriptor instead.
 func (*SignedProposal) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{24}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SignedProposal) GetPayload() []byte {
@@ -1372,7 +1463,7 @@ type StateRequest struct {
 
 func (x *StateRequest) Reset() {
 	*x = StateRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1384,7 +1475,7 @@ func (x *StateRequest) String() string {
 func (*StateRequest) ProtoMessage() {}
 
 func (x *StateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[25]
+	mi := &file_custody_v1_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1397,7 +1488,7 @@ func (x *StateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRequest.ProtoReflect.Descriptor instead.
 func (*StateRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *StateRequest) GetSize() uint64 {
@@ -1457,7 +1548,7 @@ type StatesRequest struct {
 
 func (x *StatesRequest) Reset() {
 	*x = StatesRequest{}
-	mi := &file_custody_v1_peer_proto_msgTypes[26]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1469,7 +1560,7 @@ func (x *StatesRequest) String() string {
 func (*StatesRequest) ProtoMessage() {}
 
 func (x *StatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[26]
+	mi := &file_custody_v1_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1482,7 +1573,7 @@ func (x *StatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesRequest.ProtoReflect.Descriptor instead.
 func (*StatesRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *StatesRequest) GetRequests() []*StateRequest {
@@ -1501,7 +1592,7 @@ type StatesResponse struct {
 
 func (x *StatesResponse) Reset() {
 	*x = StatesResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[27]
+	mi := &file_custody_v1_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1513,7 +1604,7 @@ func (x *StatesResponse) String() string {
 func (*StatesResponse) ProtoMessage() {}
 
 func (x *StatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[27]
+	mi := &file_custody_v1_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1526,7 +1617,7 @@ func (x *StatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatesResponse.ProtoReflect.Descriptor instead.
 func (*StatesResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *StatesResponse) GetResponses() []*StateResponse {
@@ -1546,7 +1637,7 @@ type StateResponse struct {
 
 func (x *StateResponse) Reset() {
 	*x = StateResponse{}
-	mi := &file_custody_v1_peer_proto_msgTypes[28]
+	mi := &file_custody_v1_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1558,7 +1649,7 @@ func (x *StateResponse) String() string {
 func (*StateResponse) ProtoMessage() {}
 
 func (x *StateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_peer_proto_msgTypes[28]
+	mi := &file_custody_v1_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1571,7 +1662,7 @@ func (x *StateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateResponse.ProtoReflect.Descriptor instead.
 func (*StateResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_peer_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *StateResponse) GetPayload() []byte {
@@ -1647,14 +1738,21 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\x10FinalizeResponse\x12\x1d\n" +
 	"\n" +
 	"raft_index\x18\x01 \x01(\x04R\traftIndex\x12\x1b\n" +
-	"\traft_term\x18\x02 \x01(\x04R\braftTerm\"\x0e\n" +
-	"\fHeadsRequest\"\x8f\x01\n" +
+	"\traft_term\x18\x02 \x01(\x04R\braftTerm\"M\n" +
+	"\tShownHead\x12\x18\n" +
+	"\acluster\x18\x01 \x01(\rR\acluster\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
+	"\x04root\x18\x03 \x01(\fR\x04root\"V\n" +
+	"\fHeadsRequest\x12)\n" +
+	"\x04head\x18\x01 \x01(\v2\x15.custody.v1.ShownHeadR\x04head\x12\x1b\n" +
+	"\thead_only\x18\x02 \x01(\bR\bheadOnly\"\xba\x01\n" +
 	"\rHeadsResponse\x12\x15\n" +
 	"\x06now_ms\x18\x01 \x01(\x04R\x05nowMs\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\fR\x03own\x12\x14\n" +
 	"\x05final\x18\x03 \x01(\fR\x05final\x12\x14\n" +
 	"\x05yours\x18\x04 \x01(\fR\x05yours\x12)\n" +
-	"\x04fork\x18\x05 \x01(\v2\x15.custody.v1.ForkProofR\x04fork\"a\n" +
+	"\x04fork\x18\x05 \x01(\v2\x15.custody.v1.ForkProofR\x04fork\x12)\n" +
+	"\x04head\x18\x06 \x01(\v2\x15.custody.v1.ShownHeadR\x04head\"a\n" +
 	"\tForkProof\x12\x14\n" +
 	"\x05final\x18\x01 \x01(\fR\x05final\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
@@ -1715,7 +1813,7 @@ func file_custody_v1_peer_proto_rawDescGZIP() []byte {
 	return file_custody_v1_peer_proto_rawDescData
 }
 
-var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_custody_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_custody_v1_peer_proto_goTypes = []any{
 	(*Submission)(nil),            // 0: custody.v1.Submission
 	(*ProposeRequest)(nil),        // 1: custody.v1.ProposeRequest
@@ -1733,64 +1831,67 @@ var file_custody_v1_peer_proto_goTypes = []any{
 	(*CosignResponse)(nil),        // 13: custody.v1.CosignResponse
 	(*FinalizeRequest)(nil),       // 14: custody.v1.FinalizeRequest
 	(*FinalizeResponse)(nil),      // 15: custody.v1.FinalizeResponse
-	(*HeadsRequest)(nil),          // 16: custody.v1.HeadsRequest
-	(*HeadsResponse)(nil),         // 17: custody.v1.HeadsResponse
-	(*ForkProof)(nil),             // 18: custody.v1.ForkProof
-	(*AddressesRequest)(nil),      // 19: custody.v1.AddressesRequest
-	(*AddressesResponse)(nil),     // 20: custody.v1.AddressesResponse
-	(*NodeAddress)(nil),           // 21: custody.v1.NodeAddress
-	(*ProposalsRequest)(nil),      // 22: custody.v1.ProposalsRequest
-	(*ProposalsResponse)(nil),     // 23: custody.v1.ProposalsResponse
-	(*SignedProposal)(nil),        // 24: custody.v1.SignedProposal
-	(*StateRequest)(nil),          // 25: custody.v1.StateRequest
-	(*StatesRequest)(nil),         // 26: custody.v1.StatesRequest
-	(*StatesResponse)(nil),        // 27: custody.v1.StatesResponse
-	(*StateResponse)(nil),         // 28: custody.v1.StateResponse
-	(*AppendRequest)(nil),         // 29: custody.v1.AppendRequest
-	(*Receipt)(nil),               // 30: custody.v1.Receipt
-	(*Failure)(nil),               // 31: custody.v1.Failure
-	(*Opening)(nil),               // 32: custody.v1.Opening
+	(*ShownHead)(nil),             // 16: custody.v1.ShownHead
+	(*HeadsRequest)(nil),          // 17: custody.v1.HeadsRequest
+	(*HeadsResponse)(nil),         // 18: custody.v1.HeadsResponse
+	(*ForkProof)(nil),             // 19: custody.v1.ForkProof
+	(*AddressesRequest)(nil),      // 20: custody.v1.AddressesRequest
+	(*AddressesResponse)(nil),     // 21: custody.v1.AddressesResponse
+	(*NodeAddress)(nil),           // 22: custody.v1.NodeAddress
+	(*ProposalsRequest)(nil),      // 23: custody.v1.ProposalsRequest
+	(*ProposalsResponse)(nil),     // 24: custody.v1.ProposalsResponse
+	(*SignedProposal)(nil),        // 25: custody.v1.SignedProposal
+	(*StateRequest)(nil),          // 26: custody.v1.StateRequest
+	(*StatesRequest)(nil),         // 27: custody.v1.StatesRequest
+	(*StatesResponse)(nil),        // 28: custody.v1.StatesResponse
+	(*StateResponse)(nil),         // 29: custody.v1.StateResponse
+	(*AppendRequest)(nil),         // 30: custody.v1.AppendRequest
+	(*Receipt)(nil),               // 31: custody.v1.Receipt
+	(*Failure)(nil),               // 32: custody.v1.Failure
+	(*Opening)(nil),               // 33: custody.v1.Opening
 }
 var file_custody_v1_peer_proto_depIdxs = []int32{
-	29, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
+	30, // 0: custody.v1.Submission.events:type_name -> custody.v1.AppendRequest
 	0,  // 1: custody.v1.ProposeRequest.submission:type_name -> custody.v1.Submission
-	30, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
-	31, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
+	31, // 2: custody.v1.ProposeResponse.receipts:type_name -> custody.v1.Receipt
+	32, // 3: custody.v1.ProposeResponse.failure:type_name -> custody.v1.Failure
 	7,  // 4: custody.v1.PeerEntriesResponse.entries:type_name -> custody.v1.PeerEntry
-	32, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
-	18, // 6: custody.v1.HeadsResponse.fork:type_name -> custody.v1.ForkProof
-	21, // 7: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
-	21, // 8: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
-	24, // 9: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
-	25, // 10: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
-	28, // 11: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
-	1,  // 12: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
-	3,  // 13: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
-	5,  // 14: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
-	10, // 15: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
-	11, // 16: custody.v1.PeerService.PrepareCosign:input_type -> custody.v1.PrepareCosignRequest
-	14, // 17: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
-	16, // 18: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
-	22, // 19: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
-	26, // 20: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
-	19, // 21: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
-	8,  // 22: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
-	2,  // 23: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
-	4,  // 24: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
-	6,  // 25: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
-	13, // 26: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
-	12, // 27: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
-	15, // 28: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
-	17, // 29: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
-	23, // 30: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
-	27, // 31: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
-	20, // 32: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
-	9,  // 33: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
-	23, // [23:34] is the sub-list for method output_type
-	12, // [12:23] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	33, // 5: custody.v1.PeerEntry.openings:type_name -> custody.v1.Opening
+	16, // 6: custody.v1.HeadsRequest.head:type_name -> custody.v1.ShownHead
+	19, // 7: custody.v1.HeadsResponse.fork:type_name -> custody.v1.ForkProof
+	16, // 8: custody.v1.HeadsResponse.head:type_name -> custody.v1.ShownHead
+	22, // 9: custody.v1.AddressesRequest.own:type_name -> custody.v1.NodeAddress
+	22, // 10: custody.v1.AddressesResponse.known:type_name -> custody.v1.NodeAddress
+	25, // 11: custody.v1.ProposalsResponse.proposals:type_name -> custody.v1.SignedProposal
+	26, // 12: custody.v1.StatesRequest.requests:type_name -> custody.v1.StateRequest
+	29, // 13: custody.v1.StatesResponse.responses:type_name -> custody.v1.StateResponse
+	1,  // 14: custody.v1.PeerService.Propose:input_type -> custody.v1.ProposeRequest
+	3,  // 15: custody.v1.PeerService.ReadIndex:input_type -> custody.v1.ReadIndexRequest
+	5,  // 16: custody.v1.PeerService.PeerEntries:input_type -> custody.v1.PeerEntriesRequest
+	10, // 17: custody.v1.PeerService.Cosign:input_type -> custody.v1.CosignRequest
+	11, // 18: custody.v1.PeerService.PrepareCosign:input_type -> custody.v1.PrepareCosignRequest
+	14, // 19: custody.v1.PeerService.Finalize:input_type -> custody.v1.FinalizeRequest
+	17, // 20: custody.v1.PeerService.Heads:input_type -> custody.v1.HeadsRequest
+	23, // 21: custody.v1.PeerService.Proposals:input_type -> custody.v1.ProposalsRequest
+	27, // 22: custody.v1.PeerService.States:input_type -> custody.v1.StatesRequest
+	20, // 23: custody.v1.PeerService.Addresses:input_type -> custody.v1.AddressesRequest
+	8,  // 24: custody.v1.PeerService.Rejoin:input_type -> custody.v1.RejoinRequest
+	2,  // 25: custody.v1.PeerService.Propose:output_type -> custody.v1.ProposeResponse
+	4,  // 26: custody.v1.PeerService.ReadIndex:output_type -> custody.v1.ReadIndexResponse
+	6,  // 27: custody.v1.PeerService.PeerEntries:output_type -> custody.v1.PeerEntriesResponse
+	13, // 28: custody.v1.PeerService.Cosign:output_type -> custody.v1.CosignResponse
+	12, // 29: custody.v1.PeerService.PrepareCosign:output_type -> custody.v1.PrepareCosignResponse
+	15, // 30: custody.v1.PeerService.Finalize:output_type -> custody.v1.FinalizeResponse
+	18, // 31: custody.v1.PeerService.Heads:output_type -> custody.v1.HeadsResponse
+	24, // 32: custody.v1.PeerService.Proposals:output_type -> custody.v1.ProposalsResponse
+	28, // 33: custody.v1.PeerService.States:output_type -> custody.v1.StatesResponse
+	21, // 34: custody.v1.PeerService.Addresses:output_type -> custody.v1.AddressesResponse
+	9,  // 35: custody.v1.PeerService.Rejoin:output_type -> custody.v1.RejoinResponse
+	25, // [25:36] is the sub-list for method output_type
+	14, // [14:25] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_peer_proto_init() }
@@ -1800,7 +1901,7 @@ func file_custody_v1_peer_proto_init() {
 	}
 	file_custody_v1_event_proto_init()
 	file_custody_v1_ledger_proto_init()
-	file_custody_v1_peer_proto_msgTypes[25].OneofWrappers = []any{
+	file_custody_v1_peer_proto_msgTypes[26].OneofWrappers = []any{
 		(*StateRequest_Item)(nil),
 		(*StateRequest_AbsentEvent)(nil),
 	}
@@ -1810,7 +1911,7 @@ func file_custody_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_peer_proto_rawDesc), len(file_custody_v1_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -54,7 +54,7 @@ type PeerServiceClient interface {
 	// Finalize tells the leader that a caller waits for a size of the ledger to become final. It returns once that
 	// size is final.
 	Finalize(ctx context.Context, in *FinalizeRequest, opts ...grpc.CallOption) (*FinalizeResponse, error)
-	// Heads asks a node for its clock and for the newest checkpoints that it knows.
+	// Heads shows a node the caller's head, and asks for that node's head, its clock and the newest checkpoints that it knows.
 	Heads(ctx context.Context, in *HeadsRequest, opts ...grpc.CallOption) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(ctx context.Context, in *ProposalsRequest, opts ...grpc.CallOption) (*ProposalsResponse, error)
@@ -217,7 +217,7 @@ type PeerServiceServer interface {
 	// Finalize tells the leader that a caller waits for a size of the ledger to become final. It returns once that
 	// size is final.
 	Finalize(context.Context, *FinalizeRequest) (*FinalizeResponse, error)
-	// Heads asks a node for its clock and for the newest checkpoints that it knows.
+	// Heads shows a node the caller's head, and asks for that node's head, its clock and the newest checkpoints that it knows.
 	Heads(context.Context, *HeadsRequest) (*HeadsResponse, error)
 	// Proposals asks a node for the signed proposals of a leader, as they reached it.
 	Proposals(context.Context, *ProposalsRequest) (*ProposalsResponse, error)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -20,8 +21,9 @@ func setAsideCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set-aside FILE [NODE]",
 		Short: "Keep a node from leading, for at most a day",
-		Long: `Keep a node from leading if it drops events or is under attack. The votes go by file,
-since the leader could drop those too.
+		Long: `Keep a node from leading if it drops events or is under attack. The other nodes then also
+ignore its head, which ends the alarm head_blocks. The votes go by file, since the leader
+could drop those too.
 
   one association   custody gov set-aside order.txt NODE --key governance.key
   each next one     custody gov set-aside order.txt --key governance.key
@@ -49,7 +51,7 @@ func (t *act) order(args []string, lasts time.Duration) (*ballot, error) {
 	if len(args) == 1 {
 		return readBallot(t.app, args[0])
 	}
-	if _, ok := t.InForce.Node(args[1]); !ok {
+	if _, ok := (ledger.Policy{Nodes: t.Nodes()}).Node(args[1]); !ok {
 		return nil, fmt.Errorf("there is no node %q; run 'custody gov show' for their ids", args[1])
 	}
 	if lasts < time.Second || lasts > rules.SetAsideMax {
