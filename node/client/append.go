@@ -87,6 +87,7 @@ func (c *Client) append(ctx context.Context, writes []Write, send func(context.C
 		return err
 	})
 	if err == nil {
+		c.reportRecorded(ctx, writes, receipts)
 		return receipts, nil
 	}
 	event := writes[0].Event.ID()
@@ -94,10 +95,19 @@ func (c *Client) append(ctx context.Context, writes []Write, send func(context.C
 	if errors.As(err, &refused) && refused.EarlierSendUnknown && len(writes) == 1 {
 		// The send that got no answer may have been recorded since.
 		if receipt, _, _ := c.Receipt(ctx, event, Linearizable); receipt != nil {
-			return []ledger.Receipt{*receipt}, nil
+			receipts = []ledger.Receipt{*receipt}
+			c.reportRecorded(ctx, writes, receipts)
+			return receipts, nil
 		}
 	}
 	return nil, call.settle(event, err)
+}
+
+// reportRecorded calls Config.OnRecorded for a write.
+func (c *Client) reportRecorded(ctx context.Context, writes []Write, receipts []ledger.Receipt) {
+	if last := len(writes) - 1; c.onRecorded != nil {
+		c.onRecorded(ctx, writes[last].Event, receipts[last])
+	}
 }
 
 // tooLarge is what a node would say of a request that it does not even read.

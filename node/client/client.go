@@ -100,6 +100,10 @@ type Config struct {
 	// conflicting history that the client rejected, or a recovery of the ledger. It may be called from any
 	// goroutine.
 	Warn func(error)
+	// OnRecorded, if set, is called with the last event of each write that a node reports as recorded, and with the
+	// context of that write. A program can thus wait once for all that a task has written, with [Client.ReceiptState].
+	// It may be called from any goroutine, and should return quickly.
+	OnRecorded func(context.Context, ledger.SignedEvent, ledger.Receipt)
 	// UserAgent is sent to the nodes, such as "custody/1.0".
 	UserAgent string
 	// Dial, if set, makes every connection, for a ledger that has only one node. If it fails, the call is not
@@ -138,6 +142,9 @@ type Client struct {
 	toLeader   bool
 	leader     leader // nobody, unless toLeader
 
+	checkpoints checkpoints
+	onRecorded  func(context.Context, ledger.SignedEvent, ledger.Receipt) // may be nil
+
 	learnedMu sync.Mutex
 	learned   map[string]string // guarded by learnedMu: node id to address
 }
@@ -153,17 +160,18 @@ func New(config Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{
-		genesis:   genesis,
-		id:        ledger.GenesisID(config.Genesis),
-		trust:     trust,
-		patience:  positive(config.Patience, PatienceDefault),
-		attempt:   positive(config.AttemptTimeout, attemptTimeoutDefault),
-		headStart: positive(config.HeadStart, headStartDefault),
-		toLeader:  config.ToLeader,
-		leader:    newLeader(),
-		userAgent: config.UserAgent,
-		warn:      config.Warn,
-		learned:   map[string]string{},
+		genesis:    genesis,
+		id:         ledger.GenesisID(config.Genesis),
+		trust:      trust,
+		patience:   positive(config.Patience, PatienceDefault),
+		attempt:    positive(config.AttemptTimeout, attemptTimeoutDefault),
+		headStart:  positive(config.HeadStart, headStartDefault),
+		toLeader:   config.ToLeader,
+		leader:     newLeader(),
+		userAgent:  config.UserAgent,
+		warn:       config.Warn,
+		onRecorded: config.OnRecorded,
+		learned:    map[string]string{},
 	}
 	if c.witnesses, err = newWitnesses(config.Witnesses, config.WitnessQuorum); err != nil {
 		return nil, err

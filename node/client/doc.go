@@ -83,6 +83,11 @@
 // [Client.GetItem] and [Client.ListItems], are supplied by one node without proof. Where you must not rely on one node,
 // use [Dealer.Record], [Client.FinalItem] and [Client.Summaries].
 //
+// While it runs, a client remembers the newest final checkpoint that it has verified, and has the nodes prove that
+// each other checkpoint is on the same history. That takes one more call for each new checkpoint. A proven
+// contradiction is a [*Tampered] that wraps a [*Fork]. A verified recovery of the ledger resets the memory.
+// Saved proofs are not compared, and neither are the checkpoints of a shop that keeps its own ledger.
+//
 // # All calls by task
 //
 // For a business's daily trade:

@@ -116,6 +116,9 @@ func (c *Client) checkFinal(ctx context.Context, n *node, payloadType string, fi
 		note, policy, by, err = c.verifyTrusted(payloadType, final)
 		return err
 	})
+	if err == nil && note.Size >= seen { // noOlder refuses the others
+		err = c.checkFork(ctx, n, note)
+	}
 	if err != nil {
 		return note, policy, by, n.report(ledger.NoLink, "what the associations are said to state", err)
 	}
@@ -328,16 +331,29 @@ func wholeBundle[R interface{ GetChunk() []byte }](n *node, receive func() (R, e
 	}
 }
 
+// verifyBundle verifies a node's bundle, and compares its checkpoint with the newest one that the client has verified.
 func (c *Client) verifyBundle(ctx context.Context, n *node, file []byte) ([]byte, *bundle.Report, error) {
-	if err := c.checkMember(ctx, n); err != nil {
+	report, err := c.readBundle(ctx, n, file)
+	if err == nil {
+		err = c.checkFork(ctx, n, report.Note)
+	}
+	if err != nil {
 		return nil, nil, err
+	}
+	return file, report, nil
+}
+
+// readBundle verifies a node's bundle against the genesis and the known members.
+func (c *Client) readBundle(ctx context.Context, n *node, file []byte) (*bundle.Report, error) {
+	if err := c.checkMember(ctx, n); err != nil {
+		return nil, err
 	}
 	report, err := bundle.Verify(file, c.trust)
 	if err == nil {
 		err = c.checkHistory(file, report)
 	}
 	if err != nil {
-		return nil, nil, n.tampered("a bundle").because(err)
+		return nil, n.tampered("a bundle").because(err)
 	}
-	return file, report, nil
+	return report, nil
 }

@@ -15,12 +15,19 @@ import (
 // says which checkpoint the proof reaches.
 func (c *Client) PolicyBundle(ctx context.Context) (file []byte, report *bundle.Report, err error) {
 	_, err = c.with(ctx, asking, func(ctx context.Context, n *node) (err error) {
-		file, report, err = c.policyBundle(ctx, n)
-		return err
+		if file, report, err = c.policyBundle(ctx, n); err != nil {
+			return err
+		}
+		return c.checkFork(ctx, n, report.Note)
 	})
-	return file, report, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return file, report, nil
 }
 
+// policyBundle fetches and adopts a node's proof of members. It compares no checkpoints, because the proof may show
+// the recovery that explains a contradiction.
 func (c *Client) policyBundle(ctx context.Context, n *node) ([]byte, *bundle.Report, error) {
 	stream, err := n.audit.GetPolicyProof(ctx, &custodyv1.GetPolicyProofRequest{})
 	if err != nil {
@@ -30,7 +37,7 @@ func (c *Client) policyBundle(ctx context.Context, n *node) ([]byte, *bundle.Rep
 	if err != nil {
 		return nil, nil, err
 	}
-	_, report, err := c.verifyBundle(ctx, n, file)
+	report, err := c.readBundle(ctx, n, file)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -190,6 +190,7 @@ func (c *Client) adopt(next *Members, report *bundle.Report) error {
 	for _, r := range next.Recoveries {
 		if r.Cluster > before.Revision().Cluster {
 			c.finalSeen.Store(min(c.finalSeen.Load(), r.Index)) // sizes beyond it may be used again
+			c.checkpoints.reset(report.Note)
 			c.warnf("the ledger was restored after a breakdown or a fork, and began anew at entry %d; %s; check your recent receipts with 'custody receipt'",
 				r.Index, telling.RecoveryLoss(r.Lost))
 		}

@@ -122,15 +122,8 @@ func (c *Client) judge(raw []byte) (*judged, error) {
 	return j, nil
 }
 
-// final gives what the newest of them finds a note to say. It is shared and must not
-// be changed.
-func (c *Client) final(raw []byte) (*checkpoint.Final, error) {
-	j, err := c.judge(raw)
-	if err != nil {
-		return nil, err
-	}
-	return j.verdicts[0].final, nil
-}
+// final returns what the newest of the policies finds the note to say. It is shared and must not be changed.
+func (j *judged) final() *checkpoint.Final { return j.verdicts[0].final }
 
 // statementKeys gives every statement key of a node that the client trusts.
 func (c *Client) statementKeys(node string) []sign.PublicKey {

@@ -25,6 +25,8 @@ type Proof struct {
 	// Entry has the entry's bytes if the client was given the signed event. Otherwise it is nil, and nothing proves
 	// that Leaf belongs to that event.
 	Entry []byte
+
+	note *checkpoint.Note // of Final
 }
 
 // VerifyProof checks, without a network, that a saved [Proof.Text] proves a signed event to be final. It accepts
@@ -64,14 +66,14 @@ func (c *Client) verifyEvent(text []byte, signed ledger.SignedEvent) (*Proof, er
 }
 
 func (c *Client) verifyLeaf(p *checkpoint.Proof, text []byte, leaf merkle.Hash) (*Proof, error) {
-	final, err := c.final(p.Note)
+	j, err := c.judge(p.Note)
 	if err == nil {
-		err = p.Under(final.Checkpoint, leaf)
+		err = p.Under(j.note.Checkpoint, leaf)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &Proof{Text: text, Index: p.Index, Leaf: leaf, Final: final}, nil
+	return &Proof{Text: text, Index: p.Index, Leaf: leaf, Final: j.final(), note: j.note}, nil
 }
 
 // checkProof verifies what a node gave as proof of a receipt; signed is nil where
@@ -87,6 +89,9 @@ func (c *Client) checkProof(ctx context.Context, n *node, receipt ledger.Receipt
 			}
 			return err
 		})
+		if err == nil {
+			err = c.checkFork(ctx, n, proof.note)
+		}
 	}
 	if err == nil && (proof.Index != receipt.Index || proof.Leaf != receipt.Leaf) {
 		err = fmt.Errorf("it is of entry %d with leaf %v, the receipt says entry %d with leaf %v", proof.Index, proof.Leaf, receipt.Index, receipt.Leaf)
@@ -103,7 +108,10 @@ func (c *Client) proveEvent(ctx context.Context, n *node, text []byte, signed le
 		proof, err = c.verifyEvent(text, signed)
 		return err
 	})
-	return proof, err
+	if err == nil {
+		err = c.checkFork(ctx, n, proof.note)
+	}
+	return keep(proof, err)
 }
 
 // ReceiptQuery says which event [Client.ReceiptState] looks up. Event is required.
@@ -326,14 +334,16 @@ func (c *Client) Final(ctx context.Context) (final *checkpoint.Final, note []byt
 		if note = response.GetFinal(); err != nil || note == nil {
 			return err
 		}
+		var j *judged
 		err = c.learning(ctx, n, func() (err error) {
-			final, err = c.final(note)
+			j, err = c.judge(note)
 			return err
 		})
 		if err != nil {
 			return n.report(ledger.NoLink, "its final checkpoint is not final", err)
 		}
-		return nil
+		final = j.final()
+		return c.checkFork(ctx, n, j.note)
 	})
 	if err != nil {
 		return nil, nil, err

@@ -418,6 +418,9 @@ func (s *Stream) take(n *node, response *custodyv1.AppendStreamResponse) (settle
 		return s.settle(), true, nil
 	}
 	receipts, err := checkReceipts(n, p.writes, response.Receipts)
+	if err == nil {
+		s.client.reportRecorded(s.ctx, p.writes, receipts)
+	}
 	s.remove(at)
 	return append([]Result{{Sequence: p.request.Sequence, Receipts: receipts, Err: err}}, s.settle()...), true, nil
 }
