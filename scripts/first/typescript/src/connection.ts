@@ -7,6 +7,7 @@ import { credentials, Metadata, type requestCallback } from "@grpc/grpc-js";
 
 import { NEWEST_RULES, type Node } from "#verifier";
 import type { AuditServiceClient } from "../generated/custody/v1/AuditService.js";
+import type { GetConsistencyProofResponse__Output } from "../generated/custody/v1/GetConsistencyProofResponse.js";
 import type { LedgerServiceClient } from "../generated/custody/v1/LedgerService.js";
 import type { SummaryServiceClient } from "../generated/custody/v1/SummaryService.js";
 import { sha256 } from "./bytes.js";
@@ -57,6 +58,11 @@ async function certificateAt(address: string): Promise<X509Certificate | undefin
 /** Turns a call with a callback into a promise. */
 export function answerOf<Answer>(call: (done: requestCallback<Answer>) => void): Promise<Answer> {
   return new Promise((resolve, reject) => call((error, answer) => (answer ? resolve(answer) : reject(error))));
+}
+
+/** Resolves to a node's unverified proof that its tree of the size to begins with its tree of the size from. */
+export function consistencyProofOf({ audit }: Connection, from: number, to: number): Promise<GetConsistencyProofResponse__Output> {
+  return answerOf((done) => audit.getConsistencyProof({ from, to }, METADATA, within(CALL_MS), done));
 }
 
 /** Resolves to the proof of the members at a final checkpoint, by default at the node's last one. */

@@ -1,7 +1,7 @@
 // A party's connection to the ledger.
 import { readFileSync } from "node:fs";
 
-import type { Summary } from "#verifier";
+import { parseBundle, type Summary } from "#verifier";
 import type { AppendGroupResponse__Output } from "../generated/custody/v1/AppendGroupResponse.js";
 import type { AppendResponse__Output } from "../generated/custody/v1/AppendResponse.js";
 import type { Event } from "../generated/custody/v1/Event.js";
@@ -38,7 +38,7 @@ const GROUP_MS_PER_EVENT = 20;
 export class Dealer extends Signer {
   readonly verifier: Verifier;
   readonly #nodes: Nodes;
-  #finalSize = 0; // of the newest receipt
+  readonly #finalSizes: number[] = []; // of the newest receipt, by the number of recoveries, which may shorten the ledger
 
   private constructor(genesisFile: Buffer, key: Key, options: Options) {
     super(genesisFile, key);
@@ -73,12 +73,15 @@ export class Dealer extends Signer {
       if (proofs.length !== events.length || proofs.includes("")) throw new OutcomeUnknown("the events are not final yet");
       const verified = await this.#verifyReceipts(node, events, proofs);
       if (!verified.every(({ size }) => this.verifier.isCurrent(size))) throw new OutcomeUnknown(`${node.nodeId} is behind`);
+      const notes = new Set(proofs.map((proof) => proof.slice(proof.indexOf("\n\n") + 2)));
+      for (const note of notes) await this.#nodes.checkFork(node, Buffer.from(note));
       return verified;
     }).catch((error: unknown) => {
       if (error instanceof Temporary) error.events = events;
       throw error;
     });
-    this.#finalSize = Math.max(this.#finalSize, ...receipts.map(({ size }) => size));
+    const { recoveries } = this.verifier;
+    this.#finalSizes[recoveries] = Math.max(this.#finalSizes[recoveries] ?? 0, ...receipts.map(({ size }) => size));
     return receipts;
   }
 
@@ -120,7 +123,7 @@ export class Dealer extends Signer {
 
   /** Resolves to the verified summaries of up to 1,000 items, in the order of their ids. */
   summaries(items: Buffer[]): Promise<Summaries> {
-    const finalSize = this.#finalSize;
+    const finalSizes = [...this.#finalSizes];
     return this.#nodes.read(async (node) => {
       const { note, statements } = await fetchSummaries(node, items);
       if (statements.length === 0) return { summaries: [], missing: items };
@@ -130,7 +133,9 @@ export class Dealer extends Signer {
 
       const asked = new Set(items.map((item) => item.toString("hex")));
       if (summaries.some(({ id }) => !asked.has(id))) throw new WrongProof(`wrong proof: ${node.nodeId} sent the summary of another item`);
+      const finalSize = finalSizes[this.verifier.recoveries] ?? 0;
       if (summaries.some(({ size }) => size < finalSize || !this.verifier.isCurrent(size))) throw new Unreachable(`${node.nodeId} is behind`);
+      await this.#nodes.checkFork(node, parseBundle(membersProof).note);
       const found = new Set(summaries.map(({ id }) => id));
       return { summaries, missing: items.filter((item) => !found.has(item.toString("hex"))), file };
     });

@@ -38,6 +38,13 @@ export class NotWitnessed extends Temporary {}
 /** A proof does not verify. Stop, because a node is faulty or dishonest, or the file was altered. */
 export class WrongProof extends Error {}
 
+/** A quorum has signed two histories. Save the two signed notes, and give them to your association and its auditor. */
+export class Fork extends WrongProof {
+  constructor(readonly known: Buffer, readonly shown: Buffer) {
+    super("wrong proof: the ledger has two final histories, because a checkpoint contradicts one that was verified before");
+  }
+}
+
 // With these reasons a node says that it cannot serve now. A new connection also cures a login that has ended.
 const NOT_SERVING = ["NO_LEADER", "CATCHING_UP", "OVERLOADED", "STOPPING", "DISK_FULL", "LOGIN_ENDED"];
 // With these reasons a node has given up on a request that it may have begun.

@@ -1,5 +1,5 @@
 export { Dealer, type Options, type Summaries } from "./dealer.js";
-export { NotWitnessed, OutcomeUnknown, Refused, Temporary, Unreachable, WrongProof } from "./errors.js";
+export { Fork, NotWitnessed, OutcomeUnknown, Refused, Temporary, Unreachable, WrongProof } from "./errors.js";
 export { acceptance, gradingReport, type ItemRef, madeItem, micrograms, naturalDiamond, type Part, sale, split } from "./events.js";
 export { eventId, idText, parseId } from "./ids.js";
 export { type Key, openKey } from "./keyfile.js";

@@ -1,8 +1,10 @@
 // Calls the ledger through whichever node answers, and keeps the list of nodes current.
 import { setTimeout } from "node:timers/promises";
 
-import { type Connection, connectTo, membersProofOf } from "./connection.js";
-import { classify, NotWitnessed, OutcomeUnknown, Temporary, Unreachable } from "./errors.js";
+import { parseBundle, RECOVERY } from "#verifier";
+import { type Connection, connectTo, consistencyProofOf, membersProofOf } from "./connection.js";
+import { classify, Fork, NotWitnessed, OutcomeUnknown, Temporary, Unreachable } from "./errors.js";
+import { History, type Prover, shownBy } from "./history.js";
 import { newLogin } from "./login.js";
 import type { Signer } from "./signing.js";
 import type { Verifier } from "./verifier.js";
@@ -23,6 +25,7 @@ export class Nodes {
   private turn = 0;
   private current?: Promise<Connection>; // shared by the calls that run at the same time
   private membersReadAt = 0;
+  private history = new History(0);
 
   constructor(private signer: Signer, private verifier: Verifier, private retries: Retries) {}
 
@@ -67,9 +70,39 @@ export class Nodes {
   }
 
   async readMembers(node: Connection) {
-    await this.verifier.learn(await membersProofOf(node));
+    const proof = await membersProofOf(node);
+    await this.verifier.learn(proof);
     if (!this.verifier.nodes.some(({ id }) => id === node.nodeId)) throw new Unreachable(`${node.nodeId} has left the ledger`);
+    const { note, entries } = parseBundle(proof);
+    if (entries.filter(({ kind }) => kind === RECOVERY).length < this.verifier.recoveries) throw new Unreachable(`${node.nodeId} is behind`);
+    await this.compare(node, note);
     this.membersReadAt = Date.now();
+  }
+
+  /** Throws Fork if a verified checkpoint of a node provably contradicts the newest one so far. */
+  async checkFork(node: Connection, note: Uint8Array) {
+    const { recoveries } = this.verifier;
+    try {
+      await this.compare(node, note);
+    } catch (error) {
+      if (!(error instanceof Fork)) throw error;
+      // A recovery may have dropped the known checkpoint. Learning of the recovery resets the memory.
+      await this.verifier.learn(await membersProofOf(node));
+      if (this.verifier.recoveries === recoveries) throw error;
+      await this.compare(node, note);
+    }
+  }
+
+  private compare(node: Connection, note: Uint8Array): Promise<void> {
+    if (this.history.recoveries < this.verifier.recoveries) this.history = new History(this.verifier.recoveries);
+    const prove: Prover = async (nodeId, from, to) => {
+      if (nodeId === node.nodeId) return consistencyProofOf(node, from, to);
+      const member = this.verifier.nodes.find(({ id }) => id === nodeId);
+      if (!member) throw new Unreachable(`${nodeId} has left the ledger`);
+      const other = await connectTo(member, await newLogin(this.signer));
+      return consistencyProofOf(other, from, to).finally(() => other.ledger.close());
+    };
+    return this.history.add(shownBy(node.nodeId, note), prove);
   }
 
   close() {

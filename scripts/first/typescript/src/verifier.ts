@@ -32,6 +32,11 @@ export class Verifier {
     return this.#members.policy.nodes;
   }
 
+  /** How many recoveries of the ledger are known. */
+  get recoveries(): number {
+    return this.#members.recoveries.length;
+  }
+
   /** Reports whether the newest known keys are the ones that sign a checkpoint of the size. */
   isCurrent(size: number): boolean {
     return size > this.#members.since;

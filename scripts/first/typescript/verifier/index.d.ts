@@ -22,6 +22,7 @@ export function notePolicy(policy: Policy): NotePolicy;
 export function parseNote(bytes: Uint8Array): Note;
 export function parsePolicyFile(text: string): NotePolicy;
 export function parseBundle(bytes: Uint8Array): { note: Uint8Array; entries: Entry[] };
+export function consistent(older: Note, newer: Note, proof: Uint8Array[]): boolean;
 export function included(entry: Uint8Array, index: number, proof: Uint8Array[], note: Note): boolean;
 export function verifySummaries(bytes: Uint8Array, trust: { ledger: string }): Promise<{ members: Members; summaries: Summary[] }>;
 export function verifyBundle(bytes: Uint8Array, trust: { ledger: string }): Promise<Members>;

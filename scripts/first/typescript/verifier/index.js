@@ -3,6 +3,6 @@ export { Refusal } from "./bytes.js";
 export { demandCosigned, demandFinal, notePolicy, parseNote, parsePolicyFile } from "./checkpoint.js";
 export { HANDOVER, RECOVERY, parseBundle } from "./format.js";
 export { NEWEST_RULES } from "./handover.js";
-export { included } from "./merkle.js";
+export { consistent, included } from "./merkle.js";
 export { summariesMagic, verifySummaries } from "./summary.js";
 export { verifyBundle } from "./verify.js";
