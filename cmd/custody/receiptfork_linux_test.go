@@ -69,10 +69,10 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 			t.Errorf("%s: a warning is wanted: %v\n%s", place, isWanted, output)
 		}
 	}
-	want("receive", buyer.says("receive %s --stock NEW --yes -o json", offer("NEW")), code, true)
+	buyer.isNotFinal("receive %s --stock NEW --yes -o json", offer("NEW"))
 	seller.registers("LINE", "--carat 2 --nature natural")
 	seller.says("shipment send LINE --to %s --number S-1 --yes", buyer.author.Party())
-	want("shipment accept", buyer.says("shipment accept S-1 --yes -o json"), code, true)
+	buyer.isNotFinal("shipment accept S-1 --yes -o json")
 	want("inbox", buyer.says("inbox -o json"), code, true)
 	want("inbox without a demand", seller.says("inbox -o json"), code, false)
 

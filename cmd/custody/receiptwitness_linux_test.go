@@ -13,7 +13,7 @@ import (
 )
 
 // A dealer who demands a witness is warned of exactly the goods that it accepted while the witness did not sign, and of
-// what it made of them. No command fails, and the warnings end when the witness signs again. All goods are made up.
+// what it made of them. Only the acceptances fail, and the warnings end when the witness signs again. All goods are made up.
 func TestUnwitnessedReceiptIsWarnedOf(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
@@ -26,15 +26,15 @@ func TestUnwitnessedReceiptIsWarnedOf(t *testing.T) {
 	l.startWitness(n)
 	sure(0, n.Start(t.Context()))
 	seller, buyer := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 1, "Corner Shop")
-	buy := func(stock, goods string) string {
+	offer := func(stock, goods string) (receive string) {
 		seller.registers(stock, goods+" --nature natural")
 		id := seller.id(stock)
 		seller.says("send %s --to %s --mode sale --yes", id, buyer.author.Party())
-		return buyer.says("receive %s --stock %s --yes -o json", id, stock)
+		return fmt.Sprintf("receive %s --stock %s --yes -o json", id, stock)
 	}
 
 	// The demand itself stores that earlier receipts are witnessed. Nothing else syncs before the witness stops.
-	buy("OLD", "--carat 1")
+	buyer.says("%s", offer("OLD", "--carat 1"))
 	buyer.registers("LATER", "--carat 0.4 --nature natural --wait final")
 	l.await("a witnessed checkpoint", func() bool {
 		return strings.Contains(buyer.says("witness demand %s -o json", l.key), `"cosigned": true`)
@@ -43,16 +43,14 @@ func TestUnwitnessedReceiptIsWarnedOf(t *testing.T) {
 	if out := buyer.says("sell OLD --dry-run -o json"); strings.Contains(out, code) {
 		t.Errorf("a receipt from before the demand is doubted:\n%s", out)
 	}
-	if out := buy("NEW", "--carat 2"); !strings.Contains(out, code) {
-		t.Errorf("receive does not warn:\n%s", out)
-	}
+	buyer.isNotFinal("%s", offer("NEW", "--carat 2"))
 	var sold struct{ Event string }
 	sure(0, json.Unmarshal([]byte(buyer.says("sell LATER --yes -o json")), &sold))
 	l.await("a refusal that names the witness", func() bool {
 		out, err := buyer.tries("receipt %s --proof later.proof", sold.Event)
 		return err != nil && strings.Contains(out, "custody witness list") && !strings.Contains(out, "--wait final")
 	})
-	buy("LOT", "--carat 3 --pieces 30")
+	buyer.isNotFinal("%s", offer("LOT", "--carat 3 --pieces 30"))
 	buyer.says("transform split LOT --take 10 --yes")
 	buyer.open("--passphrase-file=passphrase")
 	wantWarnings := func(stock string, want bool) {

@@ -47,11 +47,11 @@ func (s shopComputer) custody(arguments ...string) string {
 }
 
 // A script that signs with a key file alone has no private book.
-func TestReceiptWithoutABookIsWarnedOf(t *testing.T) {
+func TestReceiptWithoutABookNeedsTheWitness(t *testing.T) {
 	n, w := witnessed(t)
 	buyer := n.shopOf(n.dealers[1])
 	buyer.custody("witness", "demand", w.key.String())
-	receive := func() string {
+	receive := func() (code int, said string) {
 		stone := n.stone()
 		offer, err := n.dealers[0].Offer(client.RegisteredRef(stone), client.Sale(n.dealers[1].Party()))
 		n.must(err)
@@ -59,12 +59,15 @@ func TestReceiptWithoutABookIsWarnedOf(t *testing.T) {
 		n.must(err)
 		_, err = n.client.Append(n.ctx, offer)
 		n.must(err)
-		return buyer.custody("receive", client.RegisteredItem(stone).String(), "--yes", "-o", "json")
+		code, _, said = buyer.run("receive", client.RegisteredItem(stone).String(), "--yes", "-o", "json")
+		return code, said
 	}
-	const code = "receipt-not-witnessed"
-	n.await("the buyer is warned while the witness signs", func() bool { return !strings.Contains(receive(), code) })
+	n.await("an acceptance that succeeds while the witness signs", func() bool {
+		code, _ := receive()
+		return code == 0
+	})
 	w.kill()
-	if printed := receive(); !strings.Contains(printed, code) {
-		t.Errorf("no warning without the witness:\n%s", printed)
+	if code, said := receive(); code != 4 || !strings.Contains(said, `"code": "not-final"`) {
+		t.Errorf("exit code %d without the witness:\n%s", code, said)
 	}
 }

@@ -150,7 +150,7 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([
 		return planning.Several(plan(s))
 	}
 	op.Decide = func(b *planning.Batch) error { return c.confirm(a, b) }
-	done, err := a.execute(ctx, s, op)
+	done, err := s.Execute(ctx, op)
 	switch {
 	case a.DryRun:
 		return a.Show(NewPreview(done), err)
@@ -164,15 +164,6 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([
 	// What was recorded before a failure is printed too.
 	printErr := c.print(a, done.Results)
 	return cmp.Or(err, printErr)
-}
-
-// execute carries out an operation, and warns if the operation was not final in time.
-func (a *App) execute(ctx context.Context, s *shop.Service, op outbox.Operation) (outbox.Outcome, error) {
-	done, err := s.Execute(ctx, op)
-	if isInResult := a.Output == "json"; done.NotFinal != nil && !isInResult {
-		a.warnOf(*done.NotFinal)
-	}
-	return done, err
 }
 
 // operation returns the shop, and the options that the command line gives.
@@ -192,8 +183,6 @@ func (c *Action) operation(a *App) (*shop.Service, outbox.Operation, error) {
 		TakesPart:    c.TakesPart,
 		Attended:     c.asks(a) || a.Interactive() && s.Secret() == nil,
 		Cosign:       &outbox.Cosigning{ByFile: c.Draft != "", Keys: c.with},
-		IsWatched:    a.Interactive(),
-		WaitFinal:    a.WaitFinal,
 		OpeningsFile: OpeningsFile(c.Openings),
 	}, err
 }
@@ -306,7 +295,7 @@ type performed struct {
 }
 
 func (r *performed) Text(w io.Writer) {
-	if r.brief && r.NewItem == nil && r.Final == nil {
+	if r.brief && r.NewItem == nil && !r.ShowsProof() {
 		fmt.Fprintln(w, r.Done)
 		if r.Duplicate {
 			fmt.Fprintln(w, "This was recorded before; nothing was added.")

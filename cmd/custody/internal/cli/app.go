@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/version"
@@ -38,14 +39,17 @@ type App struct {
 	Launched bool
 
 	// AfterOutput is what a command that did its work and printed it ends with all the
-	// same: it is not final in time, or the answer was an old one.
+	// same, for example because the answer was an old one.
 	AfterOutput error
 	// Omitted has the chosen items that the output leaves out; see Omit.
-	Omitted   records.Omissions
-	WaitFinal bool // --wait
-	DryRun    bool // --dry-run
+	Omitted records.Omissions
+	DryRun  bool // --dry-run
 	// writes tells whether the command records events.
 	writes bool
+
+	wait    waitFlag         // --wait
+	request finality.Request // has all that the command records
+	written []*Written       // the results that do not say yet whether they are final
 
 	ctx          context.Context // of Run
 	shop         *shop.Service   // nil until it is needed
@@ -67,6 +71,7 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	if a.Launched && len(args) == 0 {
 		args = []string{"open"}
 	}
+	ctx = a.request.Attach(ctx)
 	a.ctx, a.Lifetime = ctx, ctx
 	a.args = args
 	a.OnWarning = a.Warn
@@ -80,6 +85,9 @@ func (a *App) Run(ctx context.Context, args []string, commands ...*cobra.Command
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	err := root.ExecuteContext(ctx)
+	if err == nil {
+		err = a.concludeWrites()
+	}
 	if ExitCode(err) == ExitLocal {
 		err = a.WithAgentError(err)
 	}
@@ -131,8 +139,9 @@ func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	if err := a.ChooseProfile(); err != nil {
 		return err
 	}
+	a.limitWait()
 	if !a.DryRun && !cmd.Hidden { // a hidden command, such as the agent, is not a person's
-		enroll.SettleSheet(a.Context(), &a.Account)
+		enroll.SettleSheet(finality.Detach(a.Context()), &a.Account)
 	}
 	return a.checkNeedsOthers(cmd.CommandPath())
 }

@@ -20,10 +20,19 @@ type Result interface {
 	Text(w io.Writer)
 }
 
-// Print writes a result to standard output as --output says.
+// Print writes a result to standard output as --output says. It first waits until what the command has recorded is final.
 func (a *App) Print(r Result) error {
+	hasOwnState := len(a.written) > 0
+	verdict := a.awaitWrites()
+	if err := a.notFinalError(verdict); err != nil && verdict.Contradiction != nil {
+		return err // the result may be untrue
+	}
 	if a.Output == "json" {
-		return a.printJSON(r)
+		state := ""
+		if verdict != nil && !hasOwnState {
+			state = verdict.State()
+		}
+		return a.printJSON(r, state)
 	}
 	var b strings.Builder
 	r.Text(words.Output{Writer: &b, Reader: a.Reader})
@@ -37,9 +46,9 @@ func (a *App) Print(r Result) error {
 	return err
 }
 
-// printJSON adds to a result the fields that any command may have: dry_run and other_pieces.
-func (a *App) printJSON(r Result) error {
-	if !a.DryRun && a.leftOut == nil {
+// printJSON adds to a result the fields that any command may have: dry_run, other_pieces and, unless it is empty, state.
+func (a *App) printJSON(r Result, state string) error {
+	if !a.DryRun && a.leftOut == nil && state == "" {
 		return jsonout.Write(a.Out, r)
 	}
 	line, err := jsonout.Line(r)
@@ -60,6 +69,9 @@ func (a *App) printJSON(r Result) error {
 			return err
 		}
 		line = slices.Concat([]byte(`{"other_pieces":`), others, []byte(","), line[1:])
+	}
+	if state != "" && fields["state"] == nil {
+		line = slices.Concat(fmt.Appendf(nil, `{"state":%q,`, state), line[1:])
 	}
 	if a.DryRun && fields["dry_run"] == nil {
 		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])

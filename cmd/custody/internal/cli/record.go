@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -45,6 +46,8 @@ type Written struct {
 	Warnings []business.CodedWarning `json:"warnings,omitzero"`
 	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
+
+	wantsProof bool // --wait final
 }
 
 type stockNumber struct {
@@ -84,37 +87,25 @@ func (r *Written) Text(w io.Writer) {
 			"missing":  ": what is missing; it stays the sender's",
 		}[n.Is])
 	}
-	if r.Final != nil {
+	if r.ShowsProof() {
 		fmt.Fprintf(w, "  final  %s\n", r.Final)
 	}
 }
 
-// waitFlag is what a writing command waits for.
-type waitFlag struct{ final *bool }
-
-func (f waitFlag) String() string {
-	if f.final != nil && *f.final {
-		return "final"
+// conclude adds what the command's wait has shown.
+func (r *Written) conclude(v *finality.Verdict) {
+	r.State = v.State()
+	if v.Proof == nil {
+		return
 	}
-	return "committed"
-}
-
-func (f waitFlag) Set(text string) error {
-	switch text {
-	case "committed", "final":
-		*f.final = text == "final"
-		return nil
+	r.Final = format.NewFinalAt(v.Proof.Final)
+	if proven := v.Receipt; r.Event == proven.Event.String() {
+		r.Index, r.RecordedAt, r.LeafHash = proven.Index, proven.RecordedAt, fmt.Sprintf("%x", proven.Leaf[:])
 	}
-	return fmt.Errorf("%q: expected committed or final", text)
 }
 
-func (waitFlag) Type() string { return "word" }
-
-// Waits adds --wait.
-func (a *App) Waits(cmd *cobra.Command, help string) {
-	cmd.Flags().Var(waitFlag{&a.WaitFinal}, "wait", help)
-	complete(cmd, "wait", "committed", "final")
-}
+// ShowsProof reports whether the text names the signers of the final checkpoint, as it does after --wait final.
+func (r *Written) ShowsProof() bool { return r.wantsProof && r.Final != nil }
 
 // recording marks the commands that record events.
 const recording = "records events"
@@ -126,44 +117,30 @@ func Records(cmd *cobra.Command) { annotate(cmd, recording, "yes") }
 // RecordsOne says of a command that it records one event, and gives it --wait.
 func (a *App) RecordsOne(cmd *cobra.Command) {
 	Records(cmd)
-	a.Waits(cmd, "what to wait for: committed (most nodes have it) or final (enough associations signed it, proven)")
+	a.Waits(cmd, "committed waits for no proof; final fails without one (default: wait up to 3 seconds for the proof)")
 }
 
-// Record sends an event, waits for what --wait says and tells what was done. An
-// event that is not final in time is recorded all the same.
+// Record sends an event, and tells what was done.
 func (a *App) Record(ctx context.Context, c *client.Client, event ledger.SignedEvent, done string, openings ...ledger.Opening) (*Written, error) {
-	if !a.WaitFinal {
-		receipt, err := c.Append(ctx, event, openings...)
-		if err != nil {
-			return nil, err
-		}
-		a.Journal(c, event, receipt)
-		return newWritten(receipt, done), nil
-	}
-	receipt, proof, err := c.AppendFinal(ctx, event, openings...)
+	receipt, err := c.Append(ctx, event, openings...)
 	if err != nil {
 		return nil, err
 	}
 	a.Journal(c, event, receipt)
-	return a.Written(receipt, proof, done), nil
+	return a.Written(receipt, done), nil
 }
 
-// Written describes a recorded event. If --wait asked for a proof and there is none, the command
-// fails after its output.
-func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) *Written {
+// Written describes a recorded event. Print adds whether the event is final.
+func (a *App) Written(receipt ledger.Receipt, done string) *Written {
 	w := newWritten(receipt, done)
-	if proof != nil {
-		w.State = "final"
-		w.Final = format.NewFinalAt(proof.Final)
-	} else if a.WaitFinal {
-		a.AfterOutput = a.NotFinal(receipt.Event)
-	}
+	w.wantsProof = a.WaitsFinal()
+	a.written = append(a.written, w)
 	return w
 }
 
 // Executed is Written for the result of a plan.
 func (a *App) Executed(r *outbox.Result, done string) *Written {
-	w := a.Written(r.Receipt, r.Proof, done)
+	w := a.Written(r.Receipt, done)
 	for _, n := range r.Numbered {
 		w.StockNumbers = append(w.StockNumbers, stockNumber{n.Item.String(), n.Stock})
 	}
@@ -179,13 +156,15 @@ func (a *App) Executed(r *outbox.Result, done string) *Written {
 
 // NotFinal is the end of a command that waited for final in vain: what it wrote
 // is recorded, and whoever asked for final must not go on as if it were.
-func (a *App) NotFinal(event ledger.EventID) error {
+func (a *App) NotFinal(event ledger.EventID) error { return a.notFinal(event, a.awaitsWitness(event)) }
+
+func (a *App) notFinal(event ledger.EventID, awaitsWitness bool) error {
 	hint := fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event)
-	if a.awaitsWitness(event) {
+	if awaitsWitness {
 		hint = "The associations have signed it, but the newest checkpoint lacks a witness that you demand. " +
 			"An entry that was final before stays final. If that lasts, ask your association. " + hint
 	}
-	return &ExitError{Code: ExitUnknown, Err: fault.New(business.NotFinal, "", "event %s is recorded, and no node proved it final within %v", event, a.Timeout), Hint: hint}
+	return &ExitError{Code: ExitUnknown, Err: fault.New(business.NotFinal, "", "event %s is recorded, not final yet: no node proved it final within %v", event, a.Timeout), Hint: hint}
 }
 
 // awaitsWitness asks briefly whether only a demanded witness keeps an event from being final.

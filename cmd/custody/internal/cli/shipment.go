@@ -52,7 +52,7 @@ func (c *Action) ExecuteShipment(
 		return shipping.OfShipment(plan(s))
 	}
 	op.Decide = func(b *planning.Batch) error { return c.confirmShipment(a, shipping.PlanOf(b), shown) }
-	return a.execute(a.Context(), s, op)
+	return s.Execute(a.Context(), op)
 }
 
 func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*shipping.ShipmentPlan) Result) error {
@@ -109,8 +109,8 @@ func (r shipped) Text(w io.Writer) {
 	if len(r.Events) == 0 {
 		return
 	}
-	if final := r.Events[len(r.Events)-1].Final; final != nil {
-		fmt.Fprintf(w, "  final  %s\n", final)
+	if last := r.Events[len(r.Events)-1]; last.ShowsProof() {
+		fmt.Fprintf(w, "  final  %s\n", last.Final)
 	}
 }
 
@@ -136,7 +136,7 @@ func (c *Action) CommitBatch(a *App, plan func(*shop.Service) (*planning.Batch, 
 		warnings := slices.DeleteFunc(slices.Clone(b.Warnings), func(w business.Warning) bool { return w.Code == planning.Irreversible })
 		return c.confirmShipment(a, &shipping.ShipmentPlan{Question: b.Action.Question, Warnings: warnings}, nil)
 	}
-	done, err := a.execute(a.Context(), s, op)
+	done, err := s.Execute(a.Context(), op)
 	if err != nil || a.DryRun {
 		return a.Show(NewPreview(done), err)
 	}

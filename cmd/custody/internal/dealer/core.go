@@ -84,7 +84,7 @@ func (s *Core) Connect(hooks Hooks) {
 	s.Stock = stock.New(s.Business, s.Records, s.Lineage, s.Unrecorded, hooks.WaitingSales)
 	s.Holdings = holding.New(s.Business, s.Stock)
 	s.Planner = planning.New(s.Business, s.Records, s.Stock, s.Syncer)
-	s.Outbox = outbox.New(s.Business, s.Records, s.Planner, outbox.Hooks{
+	s.Outbox = outbox.New(s.Business, s.Records, s.Planner, s.Syncer, outbox.Hooks{
 		StoreEnclosure: hooks.StoreEnclosure,
 		AfterCommit:    hooks.AfterCommit,
 	})

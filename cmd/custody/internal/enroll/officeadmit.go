@@ -40,7 +40,6 @@ type AdmissionPlan struct {
 // Admitted is a recorded admission.
 type Admitted struct {
 	Receipt ledger.Receipt
-	Proof   *client.Proof // nil unless the caller waited for it and it came in time
 }
 
 // PlanAdmission plans to admit a request, given by number or name. The office must stay open until Commit returns.
@@ -115,12 +114,7 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 		openings = append(openings, p.Request.LegalName)
 	}
 	result := &Admitted{}
-	if approval.WaitFinal {
-		result.Receipt, result.Proof, err = session.AppendFinal(ctx, event, openings...)
-	} else {
-		result.Receipt, err = session.Append(ctx, event, openings...)
-	}
-	if err != nil {
+	if result.Receipt, err = session.Append(ctx, event, openings...); err != nil {
 		return nil, err
 	}
 	p.account.Journal(p.client, event, result.Receipt)

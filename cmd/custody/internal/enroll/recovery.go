@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -98,6 +99,7 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		return nil, err
 	}
 	defer r.client.Close()
+	defer finality.Of(ctx).Await(ctx) // while the client is open
 	if err := r.checkFirstSheet(ctx); err != nil {
 		return nil, err
 	}
@@ -223,10 +225,15 @@ func (r *RecoveryPlan) newClient(members client.Members, key sign.PrivateKey) (*
 	if err != nil {
 		return nil, err
 	}
-	return client.New(client.Config{
+	var c *client.Client
+	c, err = client.New(client.Config{
 		Genesis: r.genesis, Members: members.Proof, Addresses: r.addresses(members), Patience: r.account.Timeout,
 		Login: func(context.Context) (*tls.Certificate, error) { return &certificate, nil },
+		OnRecorded: func(ctx context.Context, event ledger.SignedEvent, receipt ledger.Receipt) {
+			r.account.NoteWrite(ctx, c, event, receipt)
+		},
 	})
+	return c, err
 }
 
 func (r *RecoveryPlan) addKey(ctx context.Context, key sign.PrivateKey) (err error) {

@@ -20,8 +20,6 @@ const (
 // Approval is a caller's decision to commit a plan.
 type Approval struct {
 	Accepted []fault.Code // the warnings that the caller has accepted
-	// WaitFinal also waits for the proof that an admission is final.
-	WaitFinal bool
 	// Compromised says that somebody may misuse the keys that the plan revokes. All their links end then.
 	Compromised bool
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -142,6 +143,7 @@ type names interface {
 
 // upkeep keeps the book and its backup current; see syncing.Syncer.
 type upkeep interface {
+	Awaited(receipt ledger.Receipt, signed *ledger.SignedEvent) finality.Write
 	SyncSummaries(ctx context.Context) error
 	BackUp(ctx context.Context)
 	BookStatus() (backup.SyncStatus, error)
@@ -155,16 +157,16 @@ type actions interface {
 	BeginAction(ctx context.Context, kind book.ActionKind, title string) (context.Context, *book.Action)
 }
 
-// recording keeps the results of requests; see outbox.Outbox.
+// recording carries out requests, and keeps their results; see outbox.Outbox.
 type recording interface {
-	KeepResult(key planning.RequestKey, result json.RawMessage) error
+	Execute(ctx context.Context, op outbox.Operation) (outbox.Outcome, error)
+	KeepResult(ctx context.Context, key planning.RequestKey, result json.RawMessage) error
 	FirstKnownRequest(ids ...string) (string, error)
 	KeptResult(ctx context.Context, key planning.RequestKey) (json.RawMessage, error)
 }
 
 // sequences uses several parts in turn; see dealer.Core.
 type sequences interface {
-	Execute(ctx context.Context, op outbox.Operation) (outbox.Outcome, error)
 	Number(terminal int, notices []stock.Notice, drafts ...*outbox.PostedDraft) error
 	SetLabel(item ledger.ItemID, l business.Label) error
 	WhileLotsRest(ctx context.Context, read func() error) error

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -18,6 +19,7 @@ const (
 // SyncCopy brings the book up to date, and then sends what has waited for a node. It does not refresh summaries;
 // Sync does both.
 func (s *Service) SyncCopy(ctx context.Context) error {
+	ctx = finality.Detach(ctx) // what a sync records is not the work of the request that needs the sync
 	// A shop on its own stores no proof that it has moved up to newer rules, so each run learns that from its node.
 	if s.IsSelfKept() && s.Client.Members().RulesVersion() < ledger.RulesVersionNewest {
 		_, _ = s.Client.RecentMembers(ctx) // the next step reports a node that does not answer

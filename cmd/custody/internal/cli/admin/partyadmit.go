@@ -114,12 +114,11 @@ func admit(a *cli.App, plan *enroll.AdmissionPlan, shown *admission, confirm fun
 		return err
 	}
 	approval := enroll.Accept(enroll.WordsNotCompared, enroll.AuditorRole)
-	approval.WaitFinal = a.WaitFinal
 	result, err := plan.Commit(a.Context(), approval)
 	if err != nil {
 		return err
 	}
-	shown.Written = a.Written(result.Receipt, result.Proof, fmt.Sprintf("Party %s is admitted.", shown.Party))
+	shown.Written = a.Written(result.Receipt, fmt.Sprintf("Party %s is admitted.", shown.Party))
 	shown.Written.Party = shown.Party
 	return a.Print(shown)
 }

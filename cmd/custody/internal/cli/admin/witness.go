@@ -27,7 +27,8 @@ if a dishonest association shows you one history, and other dealers a different 
 
 KEY is the line that the auditor publishes. Take it from the auditor, and not from an
 association or an invitation. The demand holds for this ledger on this computer, until you
-remove it. While the witness is down, trade goes on, but --wait final does not succeed.`,
+remove it. While the witness is down, sales go on, but acceptances and --wait final end
+with "recorded, not final yet".`,
 			RunE: cli.With(a.Demand, func(cmd *cobra.Command, demand account.Demand, args []string) error {
 				given, err := account.ParseWitnesses(args[0])
 				if err != nil {

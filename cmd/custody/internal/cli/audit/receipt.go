@@ -39,7 +39,7 @@ convinces whoever has the ledger's policy and the event, without any node:
 that, and its parts, so that OpenSSL can check the signatures (ledger/SPEC.md,
 section 3).`,
 		RunE: cli.On(ledger.ParseEventID, func(cmd *cobra.Command, id ledger.EventID, _ []string) error {
-			query := client.ReceiptQuery{Event: id, WaitFinal: a.WaitFinal, NotAfter: uint64(max(notAfter.UnixMilli(), 0))}
+			query := client.ReceiptQuery{Event: id, WaitFinal: a.WaitsFinal(), NotAfter: uint64(max(notAfter.UnixMilli(), 0))}
 			c, err := a.Client()
 			if err != nil {
 				return err
@@ -47,7 +47,7 @@ section 3).`,
 			return showReceipt(cmd.Context(), a, c, query, flags)
 		}),
 	}
-	a.Waits(cmd, "what to wait for: committed, or final")
+	a.Waits(cmd, "what to wait for: committed, or final (default committed)")
 	cmd.Flags().StringVar(&flags.proof, "proof", "", "`file` to write the proof to, such as sale.tlog-proof; the event must be final")
 	cmd.Flags().StringVar(&flags.save, "save", "", "`folder` to write the signed event to: event.pb, event.bin, and key.bin and signature.bin of each signer")
 	cli.Parsed(cmd, &notAfter, a.Deadline, "not-after", "`time` after which the event may not be recorded, as it says itself, such as 2027-01-31T18:00:00Z")

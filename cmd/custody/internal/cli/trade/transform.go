@@ -126,13 +126,13 @@ type transformed struct {
 }
 
 func (r *transformed) Text(w io.Writer) {
-	if r.brief && r.Final == nil {
+	if r.brief && !r.ShowsProof() {
 		fmt.Fprintln(w, r.Done)
 	} else {
 		r.Written.Text(w)
 	}
 	if r.isTask {
-		if r.brief && r.Final == nil && r.Duplicate {
+		if r.brief && !r.ShowsProof() && r.Duplicate {
 			fmt.Fprintln(w, "This was recorded before; nothing was added.")
 		}
 		return

@@ -7,7 +7,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Result is a plan that the ledger has recorded. The book stores it as JSON.
@@ -20,10 +19,9 @@ type Result struct {
 	BookOnly bool `json:"book_only,omitzero"`
 	// Kept is the result of work that signs by itself; see KeepResult.
 	Kept json.RawMessage `json:"kept,omitzero"`
-	// Proof is nil unless the caller waited for it and it came in time.
-	Proof *client.Proof `json:"-"`
-
-	signed *ledger.SignedEvent // nil if the result comes from the book
+	// Signed is the event, against which a repeat checks the proof. Only the last result and the last
+	// acceptance of a request have it, and the book may have results without it.
+	Signed *ledger.SignedEvent `json:"signed,omitzero"`
 }
 
 // Made returns the items that a transformation made, or the Products of several steps.

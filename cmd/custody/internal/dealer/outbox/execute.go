@@ -33,10 +33,6 @@ type Operation struct {
 	Attended bool
 	// Cosign permits a plan that others sign too.
 	Cosign *Cosigning
-	// IsWatched says that a person reads the outcome; see dealer.Core.Execute.
-	IsWatched bool
-	// WaitFinal also waits for the proof that the events are final. No lock is held meanwhile.
-	WaitFinal bool
 	// OpeningsFile, if set, receives a copy of the private values and their salts.
 	OpeningsFile string
 
@@ -62,9 +58,6 @@ type Outcome struct {
 	Warnings []business.CodedWarning
 	// Duplicate says that the request was carried out before.
 	Duplicate bool
-	// If dealer.Core.Execute has waited for the last receipt, it sets one of these two.
-	IsFinal  bool
-	NotFinal *business.Warning
 
 	Draft   *ledger.Draft   // signed, for the caller to pass on
 	Posted  *Posting        // signed and posted
@@ -89,6 +82,8 @@ func (o Outcome) FullText() string {
 // Up to planning.PlansMax plans are recorded together or not at all. More plans go in several groups, unless the
 // request has an id. Even with an error, the outcome has the results of the groups that were recorded.
 //
+// Execute does not wait until the events are final. The front end does, once for its whole request: see package finality.
+//
 // A stock number or a shipment's number is checked and stored under one lock, so no two requests get the same number.
 //
 // After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
@@ -100,11 +95,7 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		taken, isTaken := errors.AsType[*planning.NumberTaken](err)
 		// A plan that comes back to the same number has no other choice: a person typed the number, or the plan is fixed.
 		if !isTaken || taken.Number == lastTaken || len(outcome.Results) > 0 {
-			if op.WaitFinal {
-				if err := s.awaitProofs(ctx, outcome.Results); err != nil {
-					return Outcome{}, err
-				}
-			}
+			s.noteAwaited(ctx, op.Key, outcome.Results)
 			return outcome, err
 		}
 		lastTaken = taken.Number
@@ -134,6 +125,9 @@ func (s *Outbox) attempt(ctx context.Context, op Operation) (Outcome, error) {
 		return Outcome{}, err
 	}
 	b, err := op.Plan()
+	if first := s.repeatUnfinal(op.Key, b); first != nil {
+		return outcomeOf(first), nil
+	}
 	if err == nil {
 		if op.Attended && len(b.Warnings) > 0 {
 			_ = unlock() // other operations must not wait while a person reads the warnings

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
@@ -18,14 +19,15 @@ type Outbox struct {
 	*business.Business
 	records *records.Reader
 	planner *planning.Planner
+	syncer  *syncing.Syncer
 	hooks   Hooks
 
 	Drafts *Drafts
 }
 
 // New returns the Outbox of a business.
-func New(b *business.Business, records *records.Reader, planner *planning.Planner, hooks Hooks) *Outbox {
-	s := &Outbox{Business: b, records: records, planner: planner, hooks: hooks}
+func New(b *business.Business, records *records.Reader, planner *planning.Planner, syncer *syncing.Syncer, hooks Hooks) *Outbox {
+	s := &Outbox{Business: b, records: records, planner: planner, syncer: syncer, hooks: hooks}
 	s.Drafts = &Drafts{core: s}
 	return s
 }

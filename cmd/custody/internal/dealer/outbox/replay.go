@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -139,9 +140,10 @@ func (s *Outbox) Once(ctx context.Context, key planning.RequestKey, change func(
 
 // KeepResult stores the result of work that signs by itself, such as an import, for a repeat of its request.
 // The result must contain no personal names, because erasing a name from the book does not change the result.
-func (s *Outbox) KeepResult(key planning.RequestKey, result json.RawMessage) error {
+func (s *Outbox) KeepResult(ctx context.Context, key planning.RequestKey, result json.RawMessage) error {
+	last := finality.Of(ctx).Last() // a repeat waits for it again
 	return s.Book.Update(func(tx *book.Tx) error {
-		return StoreResults(tx, key, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result}})
+		return StoreResults(tx, key, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result, Receipt: last.Receipt, Signed: last.Signed}})
 	})
 }
 
@@ -151,5 +153,6 @@ func (s *Outbox) KeptResult(ctx context.Context, key planning.RequestKey) (json.
 	if err != nil {
 		return nil, err
 	}
+	s.noteAwaited(ctx, key, []*Result{first})
 	return first.Kept, nil
 }

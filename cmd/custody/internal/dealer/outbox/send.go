@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -152,6 +153,7 @@ func (s *Outbox) Flush(ctx context.Context) error {
 	if encoded, err := s.Book.Outbox(); len(encoded) == 0 {
 		return err
 	}
+	ctx = finality.Detach(ctx)
 	unlock, err := s.Book.LockOutbox(ctx, false)
 	if errors.Is(err, book.ErrOutboxBusy) {
 		return nil

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -54,7 +55,14 @@ func resultsOf(r *planning.Request, receipts []ledger.Receipt) []*Result {
 		if e.Auxiliary {
 			continue
 		}
-		result := &Result{Summary: e.Summary, Receipt: receipts[i], Numbered: planning.LastNumbered(numbered), signed: &e.Event}
+		result := &Result{Summary: e.Summary, Receipt: receipts[i], Numbered: planning.LastNumbered(numbered)}
+		// A repeat waits only for the last result and the last acceptance, so the book stores no other events twice.
+		replaces := func(later planning.SignedPlan) bool {
+			return !later.Auxiliary && (later.IsAcceptance || !e.IsAcceptance)
+		}
+		if !slices.ContainsFunc(r.Events[i+1:], replaces) {
+			result.Signed = &e.Event
+		}
 		numbered = nil
 		results = append(results, result)
 	}

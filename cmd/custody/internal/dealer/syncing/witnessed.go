@@ -11,8 +11,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -23,16 +25,6 @@ import (
 // witnessTimeout is how long a silent node may delay a sync or a warning.
 const witnessTimeout = 2 * time.Second
 
-// Finality is what a node has proved of a recorded event.
-type Finality int
-
-// The degrees of finality.
-const (
-	NotFinal     Finality = iota
-	NotWitnessed          // the associations have signed the event, but too few of the demanded witnesses have
-	Final
-)
-
 // CurrentDemand returns what this computer demands now, which may be newer than what its client demands.
 func (s *Syncer) CurrentDemand() (account.Demand, error) {
 	if s.Demand == nil || s.IsSelfKept() {
@@ -41,23 +33,31 @@ func (s *Syncer) CurrentDemand() (account.Demand, error) {
 	return s.Demand()
 }
 
-// AskFinality asks a node for the receipt of a recorded event, and remembers a witnessed one. A failure gives NotFinal.
-func (s *Syncer) AskFinality(ctx context.Context, event ledger.EventID) Finality {
-	demand, err := s.CurrentDemand()
-	if err != nil {
-		return NotFinal
+// Awaited describes a recorded event for package finality. The book keeps what the event's proof shows.
+func (s *Syncer) Awaited(receipt ledger.Receipt, signed *ledger.SignedEvent) finality.Write {
+	return finality.Write{Client: s.Client, Receipt: receipt, Signed: signed, IsWitnessed: func(state *client.ReceiptState) bool {
+		demand, err := s.CurrentDemand()
+		if err != nil || !demand.IsMetBy(state.Proof) {
+			return false
+		}
+		if len(demand.Witnesses) > 0 {
+			s.keepWitnessed(demand, time.UnixMilli(int64(state.Receipt.RecordedAt)))
+		}
+		if state.Proof != nil {
+			s.keepCheckpoint(state.Proof)
+		}
+		return true
+	}}
+}
+
+// keepCheckpoint keeps the checkpoint of a proof. A failure only leaves the book with an older checkpoint.
+func (s *Syncer) keepCheckpoint(proof *client.Proof) {
+	if parts, err := checkpoint.SplitProof(proof.Text); err == nil {
+		_ = s.Book.UpdateCopy(func(tx *book.Tx) error {
+			tx.KeepFinal(parts.Note)
+			return nil
+		})
 	}
-	state, err := s.Client.ReceiptState(ctx, client.ReceiptQuery{Event: event})
-	switch {
-	case err != nil || state.Proof == nil && !state.AwaitsWitness:
-		return NotFinal
-	case len(demand.Witnesses) == 0:
-		return Final
-	case state.Proof == nil || !demand.IsMetBy(state.Proof):
-		return NotWitnessed
-	}
-	s.keepWitnessed(demand, time.UnixMilli(int64(state.Receipt.RecordedAt)))
-	return Final
 }
 
 // witnessedUntil returns the stored number, or the zero time if the number was stored under another demand.
@@ -110,7 +110,8 @@ func (s *Syncer) checkWitnessed(ctx context.Context) error {
 	defer cancel()
 	rows, err := s.Book.Rows(book.WithID(u.Offers[len(u.Offers)-1].Received))
 	if len(rows) > 0 {
-		s.AskFinality(ctx, wire.EventID(rows[0].View.GetPrev()))
+		last := ledger.Receipt{Event: wire.EventID(rows[0].View.GetPrev()), Index: rows[0].View.GetLastIndex()}
+		s.Awaited(last, nil).Ask(ctx)
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -79,12 +80,13 @@ type Account struct {
 	askedForKey atomic.Bool // the nodes were asked whose key the SSH agent holds
 
 	mu        sync.Mutex
-	file      *keyfile.File    // guarded by mu
-	filePath  string           // guarded by mu: of file
-	fileIsSSH bool             // guarded by mu: file stands for an OpenSSH public key file
-	sshAgent  *sshagent.Signer // guarded by mu; nil until it is needed
-	clients   []madeClient     // guarded by mu
-	stored    client.Members   // guarded by mu: as last read from disk
+	file      *keyfile.File     // guarded by mu
+	filePath  string            // guarded by mu: of file
+	fileIsSSH bool              // guarded by mu: file stands for an OpenSSH public key file
+	sshAgent  *sshagent.Signer  // guarded by mu; nil until it is needed
+	request   *finality.Request // guarded by mu; the last one for which a client has written
+	clients   []madeClient      // guarded by mu
+	stored    client.Members    // guarded by mu: as last read from disk
 }
 
 // NoPrompt is the Prompt of a caller that cannot ask. A locked key then gives keyfile.ErrNoTerminal.
@@ -163,6 +165,10 @@ func (a *Account) Use(p *Profile) {
 
 // Close closes the key and all clients.
 func (a *Account) Close() {
+	a.mu.Lock()
+	request := a.request
+	a.mu.Unlock()
+	request.Await(cmp.Or(a.Lifetime, context.Background())) // now, because the wait needs the client that has written
 	a.CloseKey()
 	for _, c := range a.madeClients() {
 		c.Close()

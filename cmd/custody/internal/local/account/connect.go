@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -75,12 +76,27 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 	if own := a.OwnNode(); own != nil {
 		config = own.clientConfig(config)
 	}
+	config.OnRecorded = func(ctx context.Context, event ledger.SignedEvent, receipt ledger.Receipt) {
+		a.NoteWrite(ctx, c, event, receipt)
+	}
 	if c, err = client.New(config); err == nil {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.clients = append(a.clients, madeClient{c, file, len(nodes) == 0})
 	}
 	return c, err
+}
+
+// NoteWrite makes the context's finality.Request wait for an event that a client has recorded.
+func (a *Account) NoteWrite(ctx context.Context, c *client.Client, event ledger.SignedEvent, receipt ledger.Receipt) {
+	request := finality.Of(ctx)
+	a.mu.Lock()
+	a.request = cmp.Or(request, a.request)
+	a.mu.Unlock()
+	request.Note(finality.Write{Client: c, Receipt: receipt, Signed: &event, IsWitnessed: func(state *client.ReceiptState) bool {
+		demand, err := a.demandOf(c.LedgerID())
+		return err == nil && demand.IsMetBy(state.Proof)
+	}})
 }
 
 // clerksAssociation returns the name of the association that the account acts for, or "" if there is no such

@@ -126,8 +126,12 @@ func (d Demand) Check(ctx context.Context, c *client.Client) (missing Witnesses,
 	return missing, isMet, nil
 }
 
-// IsMetBy reports whether enough witnesses have signed the checkpoint of a verified proof.
+// IsMetBy reports whether enough witnesses have signed the checkpoint of a verified proof. Without a proof, only an
+// empty demand is met.
 func (d Demand) IsMetBy(proof *client.Proof) bool {
+	if len(d.Witnesses) == 0 || proof == nil {
+		return len(d.Witnesses) == 0
+	}
 	parts, err := checkpoint.SplitProof(proof.Text)
 	if err != nil {
 		return false

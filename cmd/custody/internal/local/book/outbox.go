@@ -61,6 +61,9 @@ func (t *Tx) SetResults(id, digest string, event ledger.EventID, results []byte)
 	t.exec(`INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?)`, id, digest, event.String(), string(results))
 }
 
+// DropResults removes what SetResults stored.
+func (t *Tx) DropResults(id string) { t.exec(`DELETE FROM requests WHERE id = ?`, id) }
+
 // Results returns what SetResults stored, or nil results.
 func (b *Book) Results(id string) (digest string, results []byte, err error) {
 	err = b.each(`SELECT digest, results FROM requests WHERE id = ?`, []any{&digest, &results}, func() error { return nil }, id)

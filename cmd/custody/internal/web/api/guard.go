@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
@@ -62,6 +63,7 @@ type call struct {
 	key     planning.RequestKey
 	accept  []string
 	lookups []lookup
+	request finality.Request
 
 	// leftOut has the warnings about the other pieces of the stock numbers that the request has named.
 	leftOut []business.Warning

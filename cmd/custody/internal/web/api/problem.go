@@ -148,14 +148,17 @@ var failures = []struct {
 }{
 	{is(client.ErrTampered, client.ErrOtherHistory), 502, fault.NotVerified, "a node's answer could not be verified; tell your association"},
 	{is(client.ErrOutcomeUnknown), 503, fault.OutcomeUnknown, "it may have been recorded; send it again with the same Idempotency-Key"},
+	{hasCode(business.NotFinal), 503, business.NotFinal, "the acceptance is recorded, not final yet; do not pay for the goods or pass them on, and send it again with the same Idempotency-Key"},
 	{is(client.ErrUnreachable, context.Canceled, context.DeadlineExceeded), 503, fault.Unreachable, "the ledger does not answer; send this again"},
 	{is(keyfile.ErrNoTerminal, keyfile.ErrPassphrase), 503, fault.KeyLocked, "the key is locked; unlock it, or give the server a passphrase file"},
-	{isReplaced, 503, book.Replaced, "a restore has replaced these records; start the server again for the restored ones, with new tokens"},
+	{hasCode(book.Replaced), 503, book.Replaced, "a restore has replaced these records; start the server again for the restored ones, with new tokens"},
 	{book.IsFull, 507, fault.DiskFull, "the server's disk is full or failing; free some space, and send this again"},
 	{book.IsBusy, 503, fault.BookBusy, "another program is using the private book; send this again"},
 }
 
-func isReplaced(err error) bool { return fault.CodeOf(err) == book.Replaced }
+func hasCode(code fault.Code) func(error) bool {
+	return func(err error) bool { return fault.CodeOf(err) == code }
+}
 
 func is(targets ...error) func(error) bool {
 	return func(err error) bool {

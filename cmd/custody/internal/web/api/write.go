@@ -37,6 +37,7 @@ type Envelope struct {
 type Outcome struct {
 	DryRun   bool      `json:"dry_run,omitempty"`
 	Repeated bool      `json:"repeated,omitempty" doc:"The request was carried out before, and this is its first result."`
+	State    string    `json:"state,omitempty" enum:"committed,final" doc:"Whether a quorum of the associations, and every demanded witness, signed the write within three seconds. Absent if nothing went to the ledger."`
 	Warnings []Warning `json:"warnings,omitempty"`
 }
 
@@ -86,9 +87,26 @@ func post[In, Out any](s *server, api huma.API, r route, handle func(*call, In) 
 			out, err = handle(c, in.Body)
 			return err
 		})
-		any(&out).(interface{ outcome() *Outcome }).outcome().DryRun = c.shop.DryRun
+		outcome := any(&out).(interface{ outcome() *Outcome }).outcome()
+		outcome.DryRun = c.shop.DryRun
+		if err == nil {
+			err = c.awaitWrites(outcome)
+		}
 		return &response[Out]{out}, c.problem(err)
 	})
+}
+
+// awaitWrites waits until what the request has recorded is final. The request's turn is over, so others go on meanwhile.
+func (c *call) awaitWrites(outcome *Outcome) error {
+	verdict := c.request.Await(c.server.ctx)
+	if verdict == nil {
+		return nil
+	}
+	outcome.State = verdict.State()
+	if warning := business.NotFinalWarning(verdict); warning != nil {
+		outcome.Warnings = append(outcome.Warnings, c.warnings([]business.Warning{*warning})...)
+	}
+	return business.NotFinalError(verdict)
 }
 
 // write runs a request in its turn. Once it has begun, it goes on even if the caller leaves.
@@ -116,7 +134,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	}
 	ctx, cancel := context.WithTimeout(c.server.ctx, workTimeout)
 	defer cancel()
-	c.ctx = ctx
+	c.ctx = c.request.Attach(ctx)
 	err = c.followLots(run)
 	c.account.KeepPromises(err)
 	if !c.shop.DryRun && !errors.Is(err, client.ErrUnreachable) { // so that the next request sees it
@@ -153,9 +171,6 @@ func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
 	r.Repeated = done.Duplicate
 	if r.Warnings = mapped(done.Warnings, newWarning); decided != nil {
 		r.Warnings = c.warnings(decided.Warnings)
-		if done.NotFinal != nil {
-			r.Warnings = append(r.Warnings, c.warnings([]business.Warning{*done.NotFinal})...)
-		}
 	}
 	r.Concerns = mapped(done.Concerns, newConcern)
 	if b := done.Planned; b != nil {
@@ -198,7 +213,7 @@ func once[In, Out any](handle func(*call, In) (Out, error)) func(*call, In) (Out
 		outcome.Warnings = mapped(worded, func(w Warning) Warning { return Warning{Code: w.Code, Stops: w.Stops} })
 		kept, _ = json.Marshal(out) // it is about to be sent as JSON
 		outcome.Warnings = worded
-		return out, c.shop.KeepResult(c.key, kept)
+		return out, c.shop.KeepResult(c.ctx, c.key, kept)
 	}
 }
 

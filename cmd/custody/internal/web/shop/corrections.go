@@ -304,7 +304,7 @@ var leftToDo = []fault.Code{
 // fix has the person confirm a batch of corrections, and records it.
 func (t *task) fix(plan func() (*planning.Batch, error)) (outbox.Outcome, error) {
 	var toDo []string
-	done, err := t.carryOut(outbox.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Key:      t.requestKey(),
 		Plan:     plan,

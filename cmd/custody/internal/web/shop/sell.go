@@ -65,7 +65,7 @@ func sell(t *task) error {
 // queueSale uses no request key, which would wait for the outbox while that waits for a node.
 func (t *task) queueSale(cause error) error {
 	t.server.SetProblem(t.server.Explain(cause).String()) // or the result would wait for a sync
-	done, err := t.carryOut(outbox.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{Queue: true}) },
 		Decide: func(b *planning.Batch) error {
@@ -89,7 +89,7 @@ func atPieces(err error) error {
 }
 
 func (t *task) sellNow() error {
-	done, err := t.carryOut(outbox.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Key:      t.requestKey(),
 		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },

@@ -271,7 +271,7 @@ type shipmentPlanner func() (*shipping.ShipmentPlan, []business.Warning, error)
 // commitShipment executes what plan returns, and then shows the shipment.
 func (t *task) commitShipment(plan shipmentPlanner) error {
 	var unseen []business.Warning
-	done, err := t.carryOut(outbox.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Key:      t.requestKey(),
 		Plan: func() (*planning.Batch, error) {
@@ -393,7 +393,7 @@ func sellMemoGoods(t *task) error {
 	if err := cmp.Or(t.Invalid, err); err != nil {
 		return err
 	}
-	done, err := t.carryOut(outbox.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Attended: true,
 		Plan: func() (*planning.Batch, error) {
 			return shipping.OfShipment(t.Dealer.Memos.PlanMemoSale(t.Ctx, t.Line.ID, sale))

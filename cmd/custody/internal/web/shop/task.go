@@ -80,20 +80,9 @@ func (t *task) ask(ctx context.Context, p prompt) (url.Values, error) {
 
 func (t *task) requestKey() planning.RequestKey { return planning.RequestKey{ID: "page-" + t.ID} }
 
-// carryOut executes an operation, and notes whether the operation is final.
-func (t *task) carryOut(op outbox.Operation) (outbox.Outcome, error) {
-	op.IsWatched = true
-	done, err := t.Dealer.Execute(t.Ctx, op)
-	t.IsFinal = done.IsFinal
-	if done.NotFinal != nil {
-		t.Notices = append(t.Notices, done.NotFinal.Message)
-	}
-	return done, err
-}
-
 // commit plans the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	done, err := t.carryOut(outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm, Attended: true})
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm, Attended: true})
 	if err != nil {
 		return err
 	}

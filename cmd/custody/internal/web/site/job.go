@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 )
 
@@ -45,7 +46,8 @@ type Progress struct {
 // Outcome is what a job ends with.
 type Outcome struct {
 	Text     string
-	IsFinal  bool // a node has proved that what the job recorded is final
+	IsFinal  bool            // a node has proved that what the job recorded is final
+	Unfinal  *finality.Write // an acceptance that is recorded, and not final yet
 	Notices  []string
 	Download *Download
 	Back     BackLink // zero for none

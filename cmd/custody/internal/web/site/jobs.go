@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 )
 
@@ -128,11 +129,28 @@ func (v *Visit) StartJob(f Filled, uploads Uploads, work Work) error {
 		})
 	} else {
 		cancel()
+		for _, first := range v.server.Jobs.Where(func(old *Job) bool { return old.ID == j.ID }) {
+			v.awaitAgain(first)
+		}
 	}
 	if err != nil {
 		return err
 	}
 	return v.Redirect("job/" + j.ID)
+}
+
+// awaitAgain waits once more for a job's acceptance that was not final in time. It records nothing.
+func (v *Visit) awaitAgain(j *Job) {
+	p, _ := j.Progress()
+	if p.Unfinal == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(v.R.Context(), finality.Wait)
+	defer cancel()
+	// The job's own client was closed when the job ended.
+	if v.server.Dealer.Awaited(p.Unfinal.Receipt, p.Unfinal.Signed).Await(ctx).Degree == finality.Final {
+		j.update(func(p *Progress) { p.IsFinal, p.Unfinal, p.Problem = true, nil, Problem{} })
+	}
 }
 
 // JobPage is a job as it stands.
@@ -152,6 +170,8 @@ func (v *Visit) FollowJob(j *Job) JobPage {
 		p.Form.Problem = p.Problem
 	}
 	switch {
+	case p.Unfinal != nil:
+		v.Outcome = "Recorded, not final yet"
 	case p.Problem.Pending:
 		v.Outcome = "Not confirmed yet"
 	case p.Problem.Text != "":
@@ -167,12 +187,15 @@ func (v *Visit) FollowJob(j *Job) JobPage {
 	return p
 }
 
-// AnswerJob answers a job's prompt, or cancels the job. A phone may do neither.
+// AnswerJob answers a job's prompt, or cancels the job. A phone may do neither, but may wait again for an acceptance.
 func (v *Visit) AnswerJob() error {
 	j, err := v.Job()
 	switch {
 	case err != nil:
 		return err
+	case v.R.PostFormValue("wait") != "":
+		v.awaitAgain(j)
+		return v.Redirect("job/" + j.ID)
 	case v.Phone:
 		return errors.New("a phone cannot confirm anything; use the app on the computer")
 	case v.R.PostFormValue("cancel") != "":

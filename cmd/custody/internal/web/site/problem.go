@@ -26,7 +26,7 @@ type Problem struct {
 	Field      string
 	Text, Next string
 	Detail     string // the ledger's own words
-	Pending    bool   // the request may still be recorded
+	Pending    bool   // the request may still be recorded, or become final
 }
 
 func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
@@ -53,6 +53,8 @@ func ProblemOf(reader words.Reader, err error) Problem {
 		}
 	case errors.Is(err, client.ErrOutcomeUnknown):
 		return Problem{Text: ReasonText(reader, client.ReasonOutcomeUnknown), Pending: true}
+	case fault.CodeOf(err) == business.NotFinal:
+		return Problem{Text: Sentence(err.Error()), Next: "If that lasts, ask your association.", Pending: true}
 	case errors.Is(err, errNoAnswer), errors.Is(err, context.Canceled):
 		return Problem{Text: Sentence(errNoAnswer.Error())}
 	case errors.Is(err, keyfile.ErrPassphrase):

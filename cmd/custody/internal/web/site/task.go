@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -35,6 +37,7 @@ type Task struct {
 }
 
 // Execute validates the form, has the computer confirm what a phone sent, opens Account and Dealer, and calls run.
+// It then waits until what run has recorded is final.
 func (t *Task) Execute(run func() error) (err error) {
 	if err := t.validate(); err != nil {
 		return err
@@ -53,13 +56,32 @@ func (t *Task) Execute(run func() error) (err error) {
 	defer t.Dealer.Close()
 	t.Dealer.WithSigns = true
 	t.Dealer.Signer = t.RetryPassphrase(t.Dealer.Signer)
-	err = t.Account.WithAgentError(run())
+	request := new(finality.Request)
+	t.Ctx = request.Attach(t.Ctx)
+	if err = t.Account.WithAgentError(run()); err == nil {
+		err = t.noteFinality(request.Await(t.Ctx))
+	}
 	t.Account.KeepPromises(err)
 	t.Account.Remember(t.Ctx)
 	if err != nil && t.Account.AgentLost() && !errors.Is(err, client.ErrOutcomeUnknown) {
 		return errors.New("your key was locked meanwhile; nothing is lost, so try again")
 	}
 	return err
+}
+
+// noteFinality adds a verdict, which may be nil, to the outcome. It returns the error of an acceptance that is not final.
+func (t *Task) noteFinality(v *finality.Verdict) error {
+	if err := business.NotFinalError(v); err != nil {
+		if v.Contradiction == nil {
+			t.Unfinal = &v.Write
+		}
+		return err
+	}
+	if warning := business.NotFinalWarning(v); warning != nil {
+		t.Notices = append(t.Notices, warning.Message)
+	}
+	t.IsFinal = v != nil && v.Degree == finality.Final && !t.Dealer.IsSelfKept() // a shop's own signature is no news
+	return nil
 }
 
 // Conclude sets the outcome for the work's error, and syncs so that the next page shows what was done.
