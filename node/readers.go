@@ -3,7 +3,7 @@ package node
 import (
 	"log/slog"
 	"maps"
-	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,27 +18,20 @@ const readersLookedAtEvery = 100 * time.Millisecond
 // readers follows the file: whoever is taken out of it reads no longer. While the file
 // cannot be read, nobody in it does. It implements api.Readers.
 type readers struct {
-	path   string
 	now    func() time.Time
 	logger *slog.Logger
 
 	mu      sync.Mutex // guards what follows
 	looked  time.Time
-	seen    fileVersion
+	file    config.ReadersFile
 	all     []config.Reader
+	problem string                       // of the last read; "" if it succeeded
 	current map[sign.KeyID]config.Reader // those whose time is not over
 	version uint64
 }
 
-// fileVersion changes whenever a file does.
-type fileVersion struct {
-	changed time.Time
-	size    int64
-	missing bool
-}
-
 func newReaders(path string, now func() time.Time, logger *slog.Logger) *readers {
-	r := &readers{path: path, now: now, logger: logger, seen: fileVersion{missing: true}, version: 1}
+	r := &readers{file: config.ReadersFile{Path: path}, now: now, logger: logger, version: 1}
 	r.refresh()
 	return r
 }
@@ -60,22 +53,14 @@ func (r *readers) Version() uint64 {
 	return r.version
 }
 
-// refresh reads the file again if it changed, and drops those whose time is over.
+// refresh reads the file again, and drops those whose time is over.
 func (r *readers) refresh() {
 	now := r.now()
-	if r.path == "" || now.Sub(r.looked) < readersLookedAtEvery && !now.Before(r.looked) {
+	if r.file.Path == "" || now.Sub(r.looked) < readersLookedAtEvery && !now.Before(r.looked) {
 		return
 	}
 	r.looked = now
-	if version := versionOf(r.path); version != r.seen {
-		r.seen = version
-		var err error
-		if r.all, err = config.ReadReaders(r.path); err != nil {
-			r.logger.Error("failed to load readers file; all its readers are denied until it is fixed (no restart needed)", "error", err)
-		} else {
-			r.logger.Info("readers", "file", r.path, "count", len(r.all))
-		}
-	}
+	r.read()
 	current := map[sign.KeyID]config.Reader{}
 	for _, reader := range r.all {
 		if now.Before(reader.Until) {
@@ -88,10 +73,19 @@ func (r *readers) refresh() {
 	}
 }
 
-func versionOf(path string) fileVersion {
-	info, err := os.Stat(path)
+// read loads the file, and logs what has changed since the last time.
+func (r *readers) read() {
+	all, err := r.file.Read()
+	var problem string
 	if err != nil {
-		return fileVersion{missing: true}
+		problem = err.Error()
 	}
-	return fileVersion{changed: info.ModTime(), size: info.Size()}
+	switch {
+	case problem == r.problem && slices.Equal(all, r.all):
+	case err != nil:
+		r.logger.Error("failed to load readers file; all its readers are denied until it is fixed (no restart needed)", "error", err)
+	default:
+		r.logger.Info("readers", "file", r.file.Path, "count", len(all))
+	}
+	r.all, r.problem = all, problem
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -81,4 +82,48 @@ func TestReadersFollowTheirFile(t *testing.T) {
 	}
 	now = now.Add(time.Second)
 	expect("no file")
+}
+
+func TestReadersFileCountsByItsContent(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "etc")
+	path := filepath.Join(folder, "readers.yaml")
+	now := time.Date(2027, 6, 30, 23, 0, 0, 0, time.UTC)
+	former, next := publicKey(t), publicKey(t)
+	list := func(key sign.PublicKey) {
+		must(t, os.WriteFile(path, fmt.Appendf(nil, "readers: [{name: Front desk, key: %q, expires: 2027-12-31}]", key), 0o600))
+		must(t, os.Chtimes(path, time.Unix(1, 0), time.Unix(1, 0)))
+	}
+	must(t, os.Mkdir(folder, 0o700))
+	list(former)
+	var log bytes.Buffer
+	r := newReaders(path, func() time.Time { return now }, slog.New(slog.NewTextHandler(&log, nil)))
+	reads := func(key sign.PublicKey) bool {
+		now = now.Add(time.Second)
+		_, ok := r.Reader(key.ID())
+		return ok
+	}
+	list(next)
+	if reads(former) || !reads(next) {
+		t.Error("a new key in a file of the same size and time went unnoticed")
+	}
+
+	// The file itself stays as it is while it cannot be read.
+	if os.Geteuid() > 0 {
+		must(t, os.Chmod(path, 0))
+	} else {
+		must(t, errors.Join(os.Rename(path, path+".away"), os.Mkdir(path, 0o700))) // no mode denies root
+	}
+	for range 3 {
+		if reads(next) {
+			t.Error("a file that cannot be read lets somebody in")
+		}
+	}
+	if os.Geteuid() > 0 {
+		must(t, os.Chmod(path, 0o600))
+	} else {
+		must(t, errors.Join(os.Remove(path), os.Rename(path+".away", path)))
+	}
+	if !reads(next) || strings.Count(log.String(), "failed to load") != 1 {
+		t.Errorf("the read was not tried again, or its failure was not logged once:\n%s", &log)
+	}
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -50,15 +51,37 @@ type Reader struct {
 
 // ReadReaders reads the file; one that does not exist lists nobody.
 func ReadReaders(path string) ([]Reader, error) {
-	b, err := keyfile.ReadText(path, readersBytesMax)
+	return (&ReadersFile{Path: path}).Read()
+}
+
+// ReadersFile is for reading the file again and again. It is not safe for concurrent use.
+type ReadersFile struct {
+	Path string
+
+	content []byte // that was parsed last, with the result below
+	readers []Reader
+	err     error
+}
+
+// Read is ReadReaders, but parses the file only if its content has changed. Size and time would not show a change,
+// because all keys have one length, and some tools give every file the same time.
+func (f *ReadersFile) Read() ([]Reader, error) {
+	content, err := keyfile.ReadText(f.Path, readersBytesMax)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err != nil:
 		return nil, err
+	case f.content == nil || !bytes.Equal(content, f.content):
+		f.content = content
+		f.readers, f.err = parseReaders(f.Path, content)
 	}
+	return f.readers, f.err
+}
+
+func parseReaders(path string, content []byte) ([]Reader, error) {
 	var list readersList
-	problems := decodeYAML(b, &list)
+	problems := decodeYAML(content, &list)
 	all := make([]Reader, 0, len(list.Readers))
 	keys := map[sign.KeyID]bool{}
 	for i, config := range list.Readers {
