@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 )
 
-// Each node loses another file. The rest of each folder stays, so that the test can still close the stores.
+// Each node loses a file in another way. The rest of each folder stays, so that the test can still close the stores.
 func TestNodeWithoutItsFilesConfirmsNothing(t *testing.T) {
 	t.Parallel()
 	c := serve(t)
@@ -27,7 +27,7 @@ func TestNodeWithoutItsFilesConfirmsNothing(t *testing.T) {
 		return filepath.Join(c.members[m].config.DataDir, filepath.Join(names...))
 	}
 	must(t, os.Remove(path(0, datadir.RaftFolder, raftlog.StoreFile)))
-	must(t, os.Remove(path(1, datadir.ServerFile)))
+	must(t, os.Remove(path(1, datadir.LedgerFolder, "LOCK")))
 	must(t, os.WriteFile(path(2, "other"), nil, 0o600))
 	must(t, os.Rename(path(2, "other"), path(2, datadir.LedgerFolder, "LOCK")))
 

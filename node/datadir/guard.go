@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/node/filepin"
@@ -24,9 +25,11 @@ func (g *Guard) AddLedger(dataDir string) error {
 	return g.files.Pin(filepath.Join(dataDir, LedgerFolder, storeLockFile))
 }
 
-// AddRaft guards what only a member has: its Raft log, which must be open, and ServerFile.
+// AddRaft guards a member's Raft log, which must be open.
 func (g *Guard) AddRaft(dataDir string) error {
-	g.files.Require(filepath.Join(dataDir, ServerFile))
+	if runtime.GOOS == "windows" { // open files stay behind there when a folder is emptied; elsewhere, each write saves this look
+		g.files.Require(filepath.Join(dataDir, ServerFile))
+	}
 	return g.files.Pin(filepath.Join(dataDir, RaftFolder, raftlog.StoreFile))
 }
 
