@@ -112,6 +112,35 @@ func checkLog(disk raft.LogStore, goOn func(steps int) bool) (err error) {
 	return nil
 }
 
+// CheckStopped returns the error with which Start would refuse a stopped server's files, and changes nothing.
+// Of the configuration, it needs Server, Cluster, Mode, Dir and Ledger.
+func CheckStopped(c Config) error {
+	err := checkStopped(c)
+	if errors.Is(err, raftlog.ErrReadOnly) { // Start would write at this point, and has found nothing wrong up to there
+		return nil
+	}
+	return err
+}
+
+func checkStopped(c Config) error {
+	disk, err := raftlog.OpenReadOnly(c.Dir)
+	if err != nil {
+		return err
+	}
+	defer disk.Close()
+	if err := checkLog(disk.Logs, func(steps int) bool { return steps < startSteps }); err != nil {
+		return err
+	}
+	if c.Ledger.Position().Cluster != c.Cluster { // the ledger has not followed this cluster, so it proves no loss
+		return nil
+	}
+	log, err := newRaftLog(disk.Logs, new(raftView), watchdog{limit: time.Hour, fatal: func(error) {}})
+	if err != nil {
+		return err
+	}
+	return startup{c, log, &voteStore{StableStore: disk.Stable, log: log}}.prepare(&pointerStore{cluster: c.Cluster, ledger: c.Ledger}, nil)
+}
+
 // scrubLoop finds damage before a follower needs the entry.
 func (n *Node) scrubLoop() {
 	pause := func(d time.Duration) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -127,7 +128,10 @@ func (l *raftLog) write(what string, change func() error) error {
 		return err
 	}
 	defer l.dog.watch("an attempt to " + what)()
-	err := change()
+	err := func() (err error) {
+		defer raftlog.RecoverDamage("the raft log", &err)
+		return change()
+	}()
 	if err == nil && l.checkFiles != nil {
 		err = l.checkFiles()
 	}

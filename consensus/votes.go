@@ -4,6 +4,8 @@ import (
 	"bytes"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 )
 
 // voteStore holds raft's term and vote, and this package's marks. Its writes fail and
@@ -32,6 +34,12 @@ func (v *voteStore) SetUint64(key []byte, value uint64) error {
 		return nil
 	}
 	return err
+}
+
+// GetUint64 reports a damaged number, at which the library would panic.
+func (v *voteStore) GetUint64(key []byte) (_ uint64, err error) {
+	defer raftlog.RecoverDamage("the raft log", &err)
+	return v.StableStore.GetUint64(key)
 }
 
 func (v *voteStore) Set(key, value []byte) error {

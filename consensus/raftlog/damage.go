@@ -6,7 +6,7 @@ import (
 )
 
 // ErrStateLost says that something which was on disk is damaged or missing.
-var ErrStateLost = errors.New("consensus: part of what this node had stored is missing or damaged, so it must rejoin")
+var ErrStateLost = errors.New("consensus: part of what this node had stored is missing or damaged")
 
 // DamagedEntry is ErrStateLost for one entry.
 func DamagedEntry(index uint64, cause error) error {

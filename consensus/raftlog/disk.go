@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/segment"
 	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/custodyledger/custodyledger/ledger/durable"
 )
@@ -54,11 +55,11 @@ type Disk struct {
 // damaged comes back as ErrStateLost. fatal is told when entries cannot be moved
 // from the WAL. fileBytes is the size of the WAL's new files; 0 means 32 MiB.
 func Open(dir string, fileBytes int, logger hclog.Logger, fatal func(error)) (*Disk, error) {
-	store, err := openBolt(dir)
+	store, err := openBolt(dir, false)
 	if err != nil {
 		return nil, err
 	}
-	files, err := findWAL(dir, store)
+	files, err := findWAL(dir, store, beginWAL)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
@@ -68,30 +69,57 @@ func Open(dir string, fileBytes int, logger hclog.Logger, fatal func(error)) (*D
 
 // withWAL puts a WAL in front of d. It closes d if it fails.
 func (d *Disk) withWAL(files *walFiles, fileBytes int, logger hclog.Logger, fatal func(error)) (_ *Disk, err error) {
+	defer d.closeOnError(&err)
 	defer RecoverDamage("the raft log", &err)
+	ahead, err := d.openWAL(files, fileBytes, logger)
+	if err != nil {
+		return nil, err
+	}
+	log, err := newTieredLog(ahead, d.Logs, fileBytes, fatal)
+	if err != nil {
+		return nil, err
+	}
+	closeParts := d.Close
+	d.Logs = log
+	d.Close = func() error {
+		err := log.Close()
+		if err == nil && !log.ill.Load() {
+			err = d.markWAL(walAtRest)
+		}
+		return errors.Join(err, closeParts())
+	}
+	return d, d.markWAL(walInUse)
+}
+
+// openWAL opens the WAL, and makes d.Close close the WAL too, even after an error.
+func (d *Disk) openWAL(files *walFiles, fileBytes int, logger hclog.Logger) (*wal.WAL, error) {
+	closeStore := d.Close
+	d.Close = func() error { return errors.Join(files.Close(), closeStore()) }
 	ahead, err := wal.Open(files.dir, wal.WithSegmentSize(fileBytes), wal.WithLogger(logger),
 		wal.WithMetaStore(files), wal.WithSegmentFiler(segment.NewFiler(files.dir, files)))
 	if errors.Is(err, wal.ErrCorrupt) {
 		err = fmt.Errorf("%w: %w", ErrStateLost, err)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("consensus: open %s: %w", files.dir, err), files.Close(), d.Close())
+		return nil, fmt.Errorf("consensus: open %s: %w", files.dir, err)
 	}
-	log, err := newTieredLog(ahead, d.Logs, fileBytes, fatal)
-	if err != nil {
-		return nil, errors.Join(err, ahead.Close(), d.Close())
+	d.Close = func() error { return errors.Join(ahead.Close(), closeStore()) }
+	return ahead, nil
+}
+
+func (d *Disk) markWAL(state []byte) (err error) {
+	defer RecoverDamage("the raft log", &err)
+	if err := d.Stable.Set(keyWAL, state); err != nil {
+		return fmt.Errorf("consensus: mark the write-ahead log: %w", err)
 	}
-	closeAll := func() error {
-		err := errors.Join(log.Close(), ahead.Close())
-		if err == nil && !log.ill.Load() {
-			err = d.Stable.Set(keyWAL, walAtRest)
-		}
-		return errors.Join(err, d.Close())
+	return nil
+}
+
+// closeOnError, deferred, releases the files and their locks after a failure.
+func (d *Disk) closeOnError(err *error) {
+	if *err != nil {
+		*err = errors.Join(*err, d.Close())
 	}
-	if err := d.Stable.Set(keyWAL, walInUse); err != nil {
-		return nil, errors.Join(fmt.Errorf("consensus: mark the write-ahead log: %w", err), closeAll())
-	}
-	return &Disk{Logs: log, Stable: d.Stable, Close: closeAll}, nil
 }
 
 // openBolt opens raft.db. The library makes an empty commit then, which writes bbolt's
@@ -99,19 +127,26 @@ func (d *Disk) withWAL(files *walFiles, fileBytes int, logger hclog.Logger, fata
 // process ends, but Linux takes the page for written, and the next process reads a root
 // (a vote, say) that is not on disk. Any other first commit could write to pages that
 // the root on disk still uses.
-func openBolt(dir string) (store *raftboltdb.BoltStore, err error) {
+func openBolt(dir string, readOnly bool) (store *raftboltdb.BoltStore, err error) {
 	path := filepath.Join(dir, StoreFile)
+	if err := checkBolt(path); err != nil {
+		return nil, err
+	}
 	defer RecoverDamage(path, &err)
 	store, err = raftboltdb.New(raftboltdb.Options{
 		Path: path,
 		BoltOptions: &bbolt.Options{
-			Timeout: raftLogLockWait,
+			ReadOnly: readOnly,
+			Timeout:  raftLogLockWait,
 			// The free list is rebuilt when the file is opened instead of being
 			// rewritten on every commit.
 			NoFreelistSync: true,
 			FreelistType:   bbolt.FreelistMapType,
 		},
 	})
+	if errors.Is(err, bolterrors.ErrIncompatibleValue) {
+		return nil, fmt.Errorf("%w: %s is damaged: %v", ErrStateLost, path, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("consensus: open %s: %w", path, err)
 	}
@@ -119,7 +154,7 @@ func openBolt(dir string) (store *raftboltdb.BoltStore, err error) {
 }
 
 // findWAL finds the WAL that belongs to a store, or begins it.
-func findWAL(dir string, store raft.StableStore) (_ *walFiles, err error) {
+func findWAL(dir string, store raft.StableStore, begin func(path string) error) (_ *walFiles, err error) {
 	path := filepath.Join(dir, WALDir)
 	defer RecoverDamage(path, &err)
 	begun, err := store.Get(keyWAL)
@@ -127,7 +162,7 @@ func findWAL(dir string, store raft.StableStore) (_ *walFiles, err error) {
 	case err != nil && !IsNotFound(err):
 		return nil, fmt.Errorf("consensus: read the mark of the write-ahead log: %w", err)
 	case len(begun) == 0:
-		err = beginWAL(path)
+		err = begin(path)
 	default:
 		// Without this file the library would begin anew.
 		index := filepath.Join(path, metadb.FileName)

@@ -74,7 +74,7 @@ func TestStartWritesTheRootsFirst(t *testing.T) {
 	ahead := filepath.Join(dir, WALDir)
 	for path, open := range map[string]func() error{
 		filepath.Join(dir, StoreFile): func() error {
-			store, err := openBolt(dir)
+			store, err := openBolt(dir, false)
 			if err != nil {
 				return err
 			}

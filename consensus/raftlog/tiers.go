@@ -48,29 +48,35 @@ func newTieredLog(ahead, store raft.LogStore, fileBytes int, fatal func(error)) 
 		ahead: ahead, store: store, fatal: fatal, moveBytes: fileBytes / movesPerFile,
 		due: make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{}),
 	}
-	first, last, err := Span(ahead)
-	if err != nil {
+	if _, err := checkJoined(ahead, store); err != nil {
 		return nil, err
 	}
-	if first > last { // its list of files is newer than the file: the disk has dropped synced writes
-		return nil, fmt.Errorf("%w: the write-ahead log once had entry %d, and now ends at %d", ErrStateLost, first, last)
+	if err := j.empty(); err != nil {
+		return nil, fmt.Errorf("consensus: move raft entries from the write-ahead log: %w", err)
 	}
 	_, stored, err := Span(store)
 	if err != nil {
 		return nil, err
 	}
-	if stored > 0 && first > stored+1 {
-		return nil, fmt.Errorf("%w: raft entries %d to %d are neither in raft.db nor in the write-ahead log", ErrStateLost, stored+1, first-1)
-	}
-	if err := j.empty(); err != nil {
-		return nil, fmt.Errorf("consensus: move raft entries from the write-ahead log: %w", err)
-	}
-	if _, stored, err = Span(store); err != nil {
-		return nil, err
-	}
 	j.from.Store(stored + 1)
 	go j.run()
 	return j, nil
+}
+
+// checkJoined refuses a gap between the parts of a log. It returns the first index of the WAL, or 0 if that is empty.
+func checkJoined(ahead, store raft.LogStore) (first uint64, err error) {
+	first, last, err := Span(ahead)
+	if err != nil {
+		return 0, err
+	}
+	if first > last { // its list of files is newer than the file: the disk has dropped synced writes
+		return 0, fmt.Errorf("%w: the write-ahead log once had entry %d, and now ends at %d", ErrStateLost, first, last)
+	}
+	_, stored, err := Span(store)
+	if err == nil && stored > 0 && first > stored+1 {
+		err = fmt.Errorf("%w: raft entries %d to %d are neither in raft.db nor in the write-ahead log", ErrStateLost, stored+1, first-1)
+	}
+	return first, err
 }
 
 // Close moves everything that the WAL has to the store. What is in the WAL then

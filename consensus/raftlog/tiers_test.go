@@ -182,7 +182,7 @@ func openForTest(t *testing.T, dir string) (*Disk, error) {
 
 func TestDiskLogIsThereAfterAReopen(t *testing.T) {
 	dir := t.TempDir()
-	store, err := openBolt(dir) // as older programs wrote it
+	store, err := openBolt(dir, false) // as older programs wrote it
 	if err != nil {
 		t.Fatal(err)
 	}

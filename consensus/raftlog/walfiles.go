@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/segment"
@@ -44,7 +45,10 @@ func (f *walFiles) Load(dir string) (types.PersistentState, error) {
 		return state, err
 	}
 	f.made = state.NextSegmentID
-	for _, info := range state.Segments {
+	for i, info := range state.Segments {
+		if isOpenTooEarly := info.SealTime.IsZero() && i < len(state.Segments)-1; isOpenTooEarly || info.Codec != wal.CodecBinaryV1 {
+			return state, fmt.Errorf("%w: %s is damaged", ErrStateLost, filepath.Join(f.dir, metadb.FileName))
+		}
 		if err := f.check(info); err != nil {
 			return state, err
 		}
@@ -56,10 +60,7 @@ func (f *walFiles) Load(dir string) (types.PersistentState, error) {
 type boltList struct{ metadb.BoltMetaDB }
 
 func (l *boltList) Load(dir string) (types.PersistentState, error) {
-	state, err := l.BoltMetaDB.Load(dir)
-	if isRefusedDirSync(err, dir) { // the last step of creating the list
-		state, err = l.BoltMetaDB.Load(dir)
-	}
+	state, err := l.load(dir)
 	if err != nil {
 		return state, err
 	}
@@ -67,6 +68,17 @@ func (l *boltList) Load(dir string) (types.PersistentState, error) {
 		return state, fmt.Errorf("consensus: write the write-ahead log's list of files again: %w", err)
 	}
 	return state, nil
+}
+
+func (l *boltList) load(dir string) (types.PersistentState, error) {
+	if err := checkBolt(filepath.Join(dir, metadb.FileName)); err != nil {
+		return types.PersistentState{}, err
+	}
+	state, err := l.BoltMetaDB.Load(dir)
+	if isRefusedDirSync(err, dir) { // the last step of creating the list
+		return l.BoltMetaDB.Load(dir)
+	}
+	return state, err
 }
 
 // writeRootsAgain does for an open bbolt file what openBolt says; this one's first commit
