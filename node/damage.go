@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -42,20 +41,11 @@ func (n *Node) openStore() (err error) {
 	if n.private != nil {
 		memTableBytes = privateMemTableBytes
 	}
-	n.store, err = store.Open(filepath.Join(n.config.DataDir, datadir.LedgerFolder), store.Options{
+	n.store, err = datadir.OpenLedger(n.config.DataDir, store.Options{
 		CacheBytes: n.config.Limits.CacheBytes, ItemCacheBytes: n.config.Limits.ItemCacheBytes, Fatal: n.stopProcess, Log: n.logger,
 		MemTableBytes: memTableBytes,
 	})
-	if errors.Is(err, store.ErrNewerFormat) {
-		return datadir.NewerFolder(n.config.DataDir, strings.TrimPrefix(err.Error(), store.ErrNewerFormat.Error()+": "))
-	}
-	var errno syscall.Errno
-	if err == nil || errors.As(err, &errno) || errors.Is(err, store.ErrLocked) ||
-		errors.Is(err, store.ErrNotFounded) || errors.Is(err, store.ErrCorrupt) {
-		return err
-	}
-	// What is left are files that Pebble read and could not make sense of.
-	return fmt.Errorf("%w: %w", store.ErrCorrupt, err)
+	return err
 }
 
 // checkFolder stops a node that has lost its data folder, even if the node writes nothing.

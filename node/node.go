@@ -508,15 +508,11 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, 
 	if err != nil {
 		return err
 	}
-	mode := consensus.ModeFound
-	if folder.Origin == datadir.OriginRejoined {
-		mode = consensus.ModeRejoin
-	}
 	if err := datadir.CheckRaftFolder(n.config.DataDir); err != nil {
 		return err
 	}
 	r, err := replica.Start(replica.Config{
-		Server: n.server, Mode: mode, Store: n.store, RaftDir: filepath.Join(n.config.DataDir, datadir.RaftFolder),
+		Server: n.server, Mode: folder.Mode(), Store: n.store, RaftDir: filepath.Join(n.config.DataDir, datadir.RaftFolder),
 		Port: n.port, Peers: n.calls, Governing: n.calls, Roster: n.roster,
 		Statement: identity.Keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
 		CheckSpace: n.disk.check, CheckFiles: n.folder.Check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -288,8 +289,8 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 	c.stop(lost)
 	must(t, os.RemoveAll(lost.config.DataDir))
 
-	if _, err := Start(lost.config, Options{}); !errors.Is(err, datadir.ErrNoData) || !strings.Contains(err.Error(), "custodyd rejoin") ||
-		!strings.Contains(err.Error(), "custodyd restore") {
+	if _, err := Start(lost.config, Options{}); !errors.Is(err, datadir.ErrNoData) ||
+		!regexp.MustCompile("custodyd rejoin.*custodyd restore").MatchString(err.Error()) {
 		t.Errorf("run without a folder: %v", err)
 	}
 	must(t, os.Mkdir(lost.config.DataDir, 0o700))

@@ -84,7 +84,7 @@ func TestEveryRefusalToStartNamesACommand(t *testing.T) {
 		"ss -ltnp":                  func(c *config.Config) { c.HTTPListen = taken.Addr().String() },
 		"custodyd init genesis":     func(c *config.Config) { c.Genesis += ".gone" },
 		"custodyd init fingerprint": func(c *config.Config) { c.Genesis = other.members[0].config.Genesis },
-		"custodyd init found":       func(c *config.Config) { c.DataDir = t.TempDir() },
+		"mount it":                  func(c *config.Config) { c.DataDir = t.TempDir() },
 		"correct data_dir":          func(c *config.Config) { c.DataDir = other.members[1].config.DataDir },
 		"custodyd rejoin":           func(c *config.Config) { c.DataDir = spoil(c.DataDir, datadir.ServerFile, "{") },
 		"install that release again": func(c *config.Config) {

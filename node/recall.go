@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -45,7 +44,7 @@ func (n *Node) recall(stop context.Context, options Options) error {
 	switch err := cmp.Or(n.cosigner.Recall(ctx, patience), earlier); {
 	case errors.Is(err, cosign.ErrRolledBack):
 		n.rememberStop(err)
-		return fmt.Errorf("%w. Move the data folder away, keep it, and come back with `custodyd rejoin`", err)
+		return err
 	case datadir.IsFork(err):
 		context.AfterFunc(stop, n.cancel) // a signal ends the time in which the node tells its peers
 		n.stopProcess(err)

@@ -2,13 +2,11 @@ package node
 
 import (
 	"bytes"
-	"fmt"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -19,16 +17,11 @@ const signedPause = time.Second
 // refuseRollback notices a data folder that was replaced by an older copy even if that was done
 // to all nodes, so that none can tell another. It must be called before raft adds to the ledger.
 func (n *Node) refuseRollback() error {
-	path := filepath.Join(n.config.IdentityDir, identity.SignedFile)
-	noted, err := identity.LoadSigned(n.config.IdentityDir)
+	noted, err := datadir.CheckSigned(n.config.IdentityDir, n.server, n.store)
 	if err != nil {
 		return err
 	}
 	own := n.server.String()
-	if (noted.ServerID == own || slices.Contains(noted.Former, own)) && !n.hasHead(noted) {
-		return fmt.Errorf("%w: %s names %d entries. Call the other associations. If most nodes have the newer ledger, move the data folder away, "+
-			"keep it, and run `custodyd rejoin`. If not, leave it in place and see `custodyd recover --help`", cosign.ErrRolledBack, path, noted.Size)
-	}
 	if noted.ServerID != own && noted.ServerID != "" {
 		noted.Former = append(noted.Former, noted.ServerID)
 	}
@@ -36,8 +29,6 @@ func (n *Node) refuseRollback() error {
 	n.running.Go(n.signed.run)
 	return nil
 }
-
-func (n *Node) hasHead(noted identity.SignedNote) bool { return noted.IsIn(n.store) }
 
 // signedKeeper copies the last signed head and the last final checkpoint into the identity folder. The store has
 // a head on disk before it is signed, so no crash leaves the note ahead of the ledger.

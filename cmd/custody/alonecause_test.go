@@ -97,6 +97,9 @@ func TestAloneDamagedNodeNeedsItsBackup(t *testing.T) {
 		c.fails(account.RecordsDamaged, "list")
 		sure(0, os.WriteFile(node.Path(name), sound, 0o600))
 	}
+	sure(0, os.Truncate(node.Path(ownnode.DataFolder+"/raft/raft.db"), int64(2*os.Getpagesize())))
+	output, _ := c.try("list")
+	wantText(t, output, "recover --backup", "'custody book status' names the folder")
 	sure(0, os.RemoveAll(string(node)))
 	c.fails(account.RecordsDamaged, "list")
 }

@@ -20,6 +20,7 @@ func doctorCommand() *cobra.Command {
 		Short: "Check clock, disk, ports, peers, policy, backups, e-mail and the public site",
 		Long: `Checks a node's files, its machine and its lines to the other nodes, and says what
 to do about each finding. It suggests timeouts for the round trips that it measures.
+Of a stopped node, it reads the ledger and the Raft log as a start would.
 
 Run it as the node's user, while the node runs or not. The exit status is 1 if it
 finds a problem, and 0 with warnings alone.`,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/offline"
@@ -55,7 +56,7 @@ func recoverInspectCommand() *cobra.Command {
 		}
 		survivor, err := offline.InspectSurvivor(config.DataDir, ledger.GenesisID(genesis))
 		if err != nil {
-			return err
+			return withDamageAdvice(config, err)
 		}
 		next := "The survivor with the highest cluster, then term, then index prepares the recovery."
 		if survivor.ForkSign != "" {
@@ -66,8 +67,20 @@ func recoverInspectCommand() *cobra.Command {
 	})
 }
 
+// withDamageAdvice adds the next step to an error that shows damage to the node's own ledger.
+func withDamageAdvice(c config.Config, err error) error {
+	if datadir.IsDamage(err) {
+		return datadir.WithNextStep(c, err)
+	}
+	return err
+}
+
 func survivorText(s offline.Survivor) string {
-	return fmt.Sprintf("%s: cluster %d, term %d, index %d, %d entries applied", s.Dir, s.Cluster, s.Last.Term, s.Last.Index, s.Size)
+	text := fmt.Sprintf("%s: cluster %d, term %d, index %d, %d entries applied", s.Dir, s.Cluster, s.Last.Term, s.Last.Index, s.Size)
+	if s.IsLogDamaged {
+		text += "; its raft log is damaged, so entries that were not final yet may be lost"
+	}
+	return text
 }
 
 func recoverPrepareCommand() *cobra.Command {

@@ -15,9 +15,9 @@ import (
 )
 
 // ErrRolledBack means that another node holds this node's signature under a head that is larger than this node's
-// ledger. Entries are on disk before they are signed, so the data folder must be an older copy, and its Raft votes
+// ledger. Entries are on disk before they are signed, so the data folder must be an older copy or damaged, and its Raft votes
 // are out of date too.
-var ErrRolledBack = errors.New("this node once signed more than its ledger holds now: the data folder is an older copy. It must not vote again as it is")
+var ErrRolledBack = errors.New("this node once signed more than its ledger holds now: the data folder is an older copy, or its newest writes are damaged. It must not vote again as it is")
 
 // ErrForked: a quorum made a head final that this node's ledger contradicts.
 var ErrForked = errors.New("the ledger is forked: two histories are signed. Keep the data folder as it is, and compare it with the other associations before any node runs again")

@@ -76,7 +76,7 @@ func Found(c config.Config) error {
 	case nodefile.Exists(filepath.Join(c.DataDir, InstallingFolder)):
 		return FinishInstall(c.DataDir)
 	case nodefile.Exists(marker) && (!nodefile.Exists(staging) && !nodefile.Exists(released) || signed.Size > 0):
-		return errors.New("this node was founded before; a second data folder would vote again under the same name. If the first one is lost, use `custodyd rejoin`")
+		return errors.New("this node was founded before; a second data folder would vote again under the same name. If the first one is lost, " + findWayBack(c).refill())
 	}
 	if err := RequireEmpty(c.DataDir, "Move it away first"); err != nil {
 		return err
@@ -172,10 +172,7 @@ func Renew(dir string, s Server) error {
 func Open(dir string, node string, id ledger.LedgerID) (Server, consensus.ServerID, error) {
 	b, err := keyfile.ReadLimited(filepath.Join(dir, ServerFile), nodefile.SmallBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Server{}, consensus.ServerID{}, fmt.Errorf("%w: %s is missing, empty or incomplete. "+
-			"A new ledger is founded with `custodyd init found`, once. A node that lost its folder comes back from a backup "+
-			"with `custodyd restore`, or, if the ledger has other nodes, with `custodyd rejoin`. "+
-			"If a disk should be mounted there, mount it", ErrNoData, dir)
+		return Server{}, consensus.ServerID{}, fmt.Errorf("%w: %s is missing, empty or incomplete", ErrNoData, dir)
 	}
 	if err != nil {
 		return Server{}, consensus.ServerID{}, err
@@ -193,7 +190,7 @@ func Open(dir string, node string, id ledger.LedgerID) (Server, consensus.Server
 		return s, server, err
 	}
 	if server.Node != node {
-		return s, server, fmt.Errorf("data folder %s is that of node %s, the identity that of node %s; correct data_dir, or move the folder away and run `custodyd rejoin`", dir, server.Node, node)
+		return s, server, fmt.Errorf("data folder %s is that of node %s, the identity that of node %s; correct data_dir, or move the folder away, and run `custodyd doctor`", dir, server.Node, node)
 	}
 	if s.LedgerID != id.String() {
 		return s, server, fmt.Errorf("data folder %s belongs to ledger %.16s…, the genesis is that of %.16s…; %s", dir, s.LedgerID, id, identity.CompareGenesis)

@@ -27,19 +27,18 @@ func nextStep(c config.Config, err error) string {
 	// Some libraries pass on only the text of an error.
 	is := func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) }
 	const start = "start the node again with `custodyd run`"
-	refill := "run `custodyd rejoin`: the ledger comes back from the other nodes"
-	if c.Follow != "" {
-		refill = "run `custodyd run`: the follower copies the ledger again"
-	}
 	switch {
 	case is(syscall.ENOSPC), is(syscall.EDQUOT):
 		return fmt.Sprintf("Free some space on the disk of %s, without deleting anything in that folder, and %s", c.DataDir, start)
 	case is(syscall.EIO), is(syscall.EROFS), errors.Is(err, consensus.ErrHung):
-		return fmt.Sprintf("Check the disk of %s and %s; on a new disk, %s", c.DataDir, start, refill)
+		// findWayBack would read from that disk, and might keep the process from ending.
+		return fmt.Sprintf("Check the disk of %s and %s; on a new disk, that command names the next step", c.DataDir, start)
 	case errors.Is(err, consensus.ErrLoopHung):
 		return "No damage is known: " + start + ". If it happens again, check the disk, and report it with the log"
 	case errors.Is(err, ErrGone):
-		return fmt.Sprintf("If %s was only moved or unmounted, put it back and %s. If it is lost, %s", c.DataDir, start, refill)
+		return fmt.Sprintf("If %s was only moved or unmounted, put it back and %s. If it is lost, %s", c.DataDir, start, findWayBack(c).refill())
+	case errors.Is(err, ErrNoData):
+		return findWayBack(c).afterNoData(c)
 	case is(syscall.EMFILE):
 		return "Allow more open files (`ulimit -n 65536`, or LimitNOFILE in the unit) and " + start
 	case errors.Is(err, ErrListen) && errors.Is(err, fs.ErrPermission):
@@ -58,14 +57,16 @@ func nextStep(c config.Config, err error) string {
 			"Follow \"A node that disagrees\" in docs/association/runbook.md before anybody runs `custodyd rejoin`: "+
 			"this node may have the only copy of final entries", c.DataDir)
 	case errors.Is(err, follower.ErrContradicted):
-		return fmt.Sprintf("Run `custody audit --data %s` and call the other associations. If this copy is the wrong one, move it away, keep it, and %s", c.DataDir, refill)
-	case IsDamage(err), errors.Is(err, store.ErrNotFounded), errors.Is(err, errForeignFolder), errors.Is(err, cosign.ErrRolledBack):
-		return fmt.Sprintf("Move the data folder %s away and keep it, then %s", c.DataDir, refill)
+		return fmt.Sprintf("Run `custody audit --data %s` and call the other associations. If this copy is the wrong one, move it away, keep it, and %s", c.DataDir, byCopying.refill())
+	case errors.Is(err, cosign.ErrRolledBack):
+		return "If nobody has put a copy back, check the disk. " + findWayBack(c).afterRollback(c)
+	case IsDamage(err), errors.Is(err, store.ErrNotFounded), errors.Is(err, errForeignFolder):
+		return "Check the disk. " + findWayBack(c).afterDamage(c)
 	case errors.Is(err, identity.ErrNotMember):
 		return "A node that was voted out should keep running for 90 days, so that dealers can fetch the backups of their books. " +
 			"A new node runs `custodyd join` once the associations have voted it in"
 	case errors.Is(err, consensus.ErrStateLost):
-		return "Come back with `custodyd rejoin`; with --keep-ledger if only the raft log is lost"
+		return "Check the disk. " + findWayBack(c).afterLostRaftState(c)
 	case errors.Is(err, consensus.ErrRestartNeeded):
 		return "Nothing is damaged: " + start
 	}

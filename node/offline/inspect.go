@@ -76,23 +76,6 @@ func inspectMember(c config.Config) (Setup, error) {
 	return setup, nil
 }
 
-// CheckFolder finds what node.Start would refuse the data folder for, without opening the ledger.
-func (s Setup) CheckFolder(c config.Config) error {
-	err := datadir.KnownDamage(c.DataDir)
-	if err == nil {
-		err = datadir.KnownStop(c.DataDir)
-	}
-	if err == nil && c.Follow == "" {
-		_, err = identity.LoadSigned(c.IdentityDir)
-	}
-	if err == nil && c.Follow == "" {
-		if _, _, err = datadir.Open(c.DataDir, s.Name, ledger.GenesisID(s.GenesisFile)); err == nil {
-			err = datadir.CheckRaftFolder(c.DataDir)
-		}
-	}
-	return datadir.WithNextStep(c, err)
-}
-
 // EmailFailure returns why the node's last message failed, or "".
 func EmailFailure(c config.Config) string {
 	if c.SMTP.Server == "" {

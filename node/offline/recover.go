@@ -114,6 +114,8 @@ func PrepareRecovery(ctx context.Context, c config.Config, request RecoveryReque
 	if errors.Is(err, errContradicted) && plan.From.usable {
 		plan.From.usable, plan.TailDropped = false, true
 		err = plan.make(ctx, c, identity.Part.Node.ID, survivors, request)
+	} else if plan.From.excusesLog(err) {
+		err = plan.make(ctx, c, identity.Part.Node.ID, survivors, request)
 	}
 	return plan, err
 }

@@ -29,7 +29,7 @@ type Comeback struct {
 }
 
 var errOnlyNode = errors.New("the ledger has no other node to rejoin, as far as this node knows; " +
-	"put a backup back with `custodyd restore`. If others have joined, " + identity.NameMembers)
+	"`custodyd restore` says how its backup comes back. If others have joined, " + identity.NameMembers)
 
 // findMembers returns the newest members that the given proofs, the node's files and the nodes that
 // these name can prove.
@@ -121,7 +121,7 @@ func RejoinContext(ctx context.Context, c config.Config, request RejoinRequest) 
 // verifyKept checks the ledger of a data folder as a restore checks a backup.
 func verifyKept(ctx context.Context, dir string, genesisFile []byte, checking backup.Progress) error {
 	ledgerDir := filepath.Join(dir, datadir.LedgerFolder)
-	kept, err := store.Open(ledgerDir, store.Options{ReadOnly: true})
+	kept, err := datadir.OpenLedger(dir, store.Options{ReadOnly: true})
 	if err != nil {
 		return err
 	}

@@ -33,14 +33,17 @@ type Survivor struct {
 	Size    uint64
 	// ForkSign is the path of what shows a fork in the folder, or "". The raft log of such a folder does not count.
 	ForkSign string
+	// IsLogDamaged says that a ledger's only node has lost its raft log, so that only its ledger counts.
+	IsLogDamaged bool
 
-	usable bool        // its raft log continues its ledger
-	final  store.Final // its last final checkpoint
+	isAlone bool        // its ledger has no other node
+	usable  bool        // its raft log continues its ledger
+	final   store.Final // its last final checkpoint
 }
 
 // openSurvivor opens the ledger of a stopped node for reading.
 func openSurvivor(dir string, id ledger.LedgerID) (*store.Store, error) {
-	s, err := store.Open(filepath.Join(dir, datadir.LedgerFolder), store.Options{ReadOnly: true})
+	s, err := datadir.OpenLedger(dir, store.Options{ReadOnly: true})
 	if errors.Is(err, store.ErrLocked) {
 		return nil, fmt.Errorf("%s: its node is running; stop it first", dir)
 	}
@@ -59,6 +62,8 @@ func survivorOf(dir string, s *store.Store) Survivor {
 	survivor := Survivor{Dir: dir, Cluster: s.Governance().Revision().Cluster, Last: consensus.EntryID{Index: at.Index, Term: at.Term}}
 	survivor.Size, _ = s.Head()
 	survivor.final, _ = s.Final()
+	genesis, _ := s.Genesis()
+	survivor.isAlone = len(genesis.Members(s.Policy()).Nodes) == 1
 	return survivor
 }
 
@@ -76,16 +81,40 @@ func InspectSurvivor(dir string, id ledger.LedgerID) (Survivor, error) {
 	if _, catchingUp := s.Target(); catchingUp {
 		return survivor, nil
 	}
-	log, err := consensus.OpenSalvage(filepath.Join(dir, datadir.RaftFolder))
+	last, err := lastOfLog(dir)
+	if survivor.excusesLog(err) {
+		return survivor, nil
+	}
 	if err != nil {
 		return survivor, fmt.Errorf("the raft log of %s: %w; to go on with its ledger alone, run `custodyd rejoin --keep-ledger` first", dir, err)
 	}
-	defer log.Close()
-	last, err := log.Last()
 	if survivor.usable = last.Index > survivor.Last.Index; survivor.usable {
 		survivor.Last = last
 	}
-	return survivor, err
+	return survivor, nil
+}
+
+func lastOfLog(dataDir string) (consensus.EntryID, error) {
+	if err := datadir.CheckRaftFolder(dataDir); err != nil {
+		return consensus.EntryID{}, err
+	}
+	log, err := consensus.OpenSalvage(filepath.Join(dataDir, datadir.RaftFolder))
+	if err != nil {
+		return consensus.EntryID{}, err
+	}
+	defer log.Close()
+	return log.Last()
+}
+
+// excusesLog gives up the raft log of a ledger's only node if an error shows damage to it, and reports whether it has.
+// Among several nodes the operators decide that, because another survivor's log may be whole.
+func (s *Survivor) excusesLog(err error) bool {
+	if !s.isAlone || !errors.Is(err, consensus.ErrStateLost) {
+		return false
+	}
+	s.usable = false
+	s.IsLogDamaged = true
+	return true
 }
 
 // compare is raft's own order of logs, in which the later one holds all that the other has committed.

@@ -29,13 +29,13 @@ type Finding struct {
 }
 
 type examination struct {
-	config     config.Config
-	setup      offline.Setup
-	timeout    time.Duration
-	running    bool
-	isStopped  bool // its peers have shown that it is forked, or an old copy
-	isHindered bool
-	findings   []Finding
+	config      config.Config
+	setup       offline.Setup
+	timeout     time.Duration
+	running     bool
+	cannotStart bool // a start would refuse the data folder
+	isHindered  bool
+	findings    []Finding
 }
 
 // Examine runs every check on the node of a configuration file. timeout bounds each

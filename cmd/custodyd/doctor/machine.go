@@ -21,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 )
 
@@ -47,8 +46,7 @@ func (e *examination) checkReads() {
 
 func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
-		stop, _ := datadir.ReadStop(e.config.DataDir) // CheckFolder reports a marker that cannot be read
-		e.isStopped = stop.Code != ""
+		e.cannotStart = true
 		e.add("data", Problem, "%v", err)
 	} else if err := backup.CheckMail(ctx, e.config.DataDir); err != nil {
 		e.add("data", Problem, "%v", err)
@@ -185,7 +183,7 @@ func (e *examination) checkPorts(ctx context.Context) {
 	running := err == nil && own.NodeId == e.setup.Name
 	state := assess(e.setup.Name, own, err)
 	e.isHindered = isHindered(state)
-	if !running && e.isStopped {
+	if !running && e.cannotStart {
 		return // the check of the data folder has said what to do, and that is not to start the node
 	}
 	if !running && e.answersPeers(ctx) {

@@ -17,10 +17,12 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/datadir"
 )
 
 func must[T any](value T, err error) T {
@@ -171,4 +173,25 @@ func TestClockJump(t *testing.T) {
 	must(0, l.Dir.NoteTime(l.Clock()))
 	l.start()
 	l.wantAnswer()
+}
+
+// custody answers Damage with the shop's backup.
+func TestDamagedRaftLogIsDamage(t *testing.T) {
+	l := newLaptop(t)
+	l.Idle = time.Millisecond
+	must(0, l.start()())
+	must(0, os.Truncate(filepath.Join(l.Dir.Path(ownnode.DataFolder), datadir.RaftFolder, raftlog.StoreFile), int64(2*os.Getpagesize())))
+	err := l.start()()
+	if _, isDamage := errors.AsType[*ownnode.Damage](err); !isDamage {
+		t.Errorf("Run: %v", err)
+	}
+}
+
+func TestStopsWithoutItsData(t *testing.T) {
+	l := newLaptop(t)
+	wait := l.start()
+	must(0, os.RemoveAll(l.Dir.Path(ownnode.DataFolder)))
+	if err := wait(); !errors.Is(err, datadir.ErrGone) || l.Dir.Running() {
+		t.Errorf("Run: %v; still running: %t", err, l.Dir.Running())
+	}
 }
