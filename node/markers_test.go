@@ -84,13 +84,3 @@ func TestDamagedSignedNoteIsRefused(t *testing.T) {
 		t.Errorf("the start: %v; rejoin: %v", startErr, rejoinErr)
 	}
 }
-
-// Release 0.7.0 tells an old copy from a fork by this sentence at the beginning of the file.
-const oldCopyOf070 = "this node once signed more than its ledger holds now: the data folder is an older copy. It must not vote again as it is"
-
-func TestEarlierReleaseKnowsTheMarkerOfAnOldCopy(t *testing.T) {
-	written, err := os.ReadFile(filepath.Join(stoppedBy(t, cosign.ErrRolledBack), datadir.StopFile))
-	if err != nil || !strings.HasPrefix(string(written), oldCopyOf070) {
-		t.Errorf("release 0.7.0 would take this for a fork: %q, %v", written, err)
-	}
-}

@@ -16,7 +16,6 @@ import (
 const (
 	stopCodeLabel = "\ncode: "
 	// releasedOldCopy begins the file of an old copy as release 0.7.0 wrote it, which was without a code.
-	// That release takes a file with any other text for a fork.
 	releasedOldCopy = "this node once signed more than its ledger holds now"
 )
 
