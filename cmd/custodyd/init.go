@@ -264,7 +264,12 @@ func tradeMeans(confidential bool) string {
 // associations, and two histories can be made final when all that they share lie.
 func quorumMeans(quorum uint32, nodes int) string {
 	down, liars := nodes-int(quorum), 2*int(quorum)-nodes
-	return fmt.Sprintf("nodes that may be down while entries become final: %d of %d; liars that a second final history takes: %d of %d (docs/association/found.md)", down, nodes, liars, nodes)
+	var condition string
+	if liars == 1 && nodes > 1 { // the nodes then compare heads
+		condition = ", and two honest nodes that cannot reach each other"
+	}
+	return fmt.Sprintf("nodes that may be down while entries become final: %d of %d; liars that a second final history takes: %d of %d%s (docs/association/found.md)",
+		down, nodes, liars, nodes, condition)
 }
 
 func initFoundCommand() *cobra.Command {

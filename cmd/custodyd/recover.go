@@ -40,7 +40,7 @@ and with --checkpoint for the newest file of each auditor, witness or dealer who
 See "If the data folder is lost" in docs/association/pilot.md.
 
 After a fork, prepare with --fork at a node that has the chosen history. See "Two final
-histories" in docs/association/runbook.md.`,
+histories" and "Two committed histories" in docs/association/runbook.md.`,
 		Args: cobra.NoArgs,
 	}
 	command.AddCommand(recoverInspectCommand(), recoverPrepareCommand(), recoverBeginCommand())
@@ -95,7 +95,7 @@ func recoverPrepareCommand() *cobra.Command {
 	flags.BoolVar(&request.NoCheckpoint, "no-checkpoint", false, "for a ledger's only node: state that no dealer, auditor or witness has a file for --checkpoint")
 	flags.StringArrayVar(&request.Keep, "keep", nil, "`id` of another node that still has its data and keys")
 	flags.StringArrayVar(&parts, "new", nil, "part.json `file` of a node with new keys")
-	flags.BoolVar(&request.Fork, "fork", false, "of two final histories, continue this node's, up to its last final checkpoint or a later --checkpoint")
+	flags.BoolVar(&request.Fork, "fork", false, "of two histories, continue this node's, up to its last final checkpoint or a later --checkpoint")
 	flags.Uint32Var(&request.Quorum, "quorum", 0, "associations that make a checkpoint final from now on; default: a majority, or the ledger's quorum if that was larger")
 	flags.StringVarP(&out, "out", "o", "recovery.txt", "`file` for the record")
 	command.MarkFlagsMutuallyExclusive("checkpoint", "no-checkpoint")
