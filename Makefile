@@ -62,7 +62,7 @@ operations-test: ## try runbook, alerts, dashboard, cache, manifests, litewitnes
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot' -pilot
 
-sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads or Distance for one table
+sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads, Distance or Release for one table
 	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
 
 demo: build ## run the whole story on three nodes, in the folder demo; ARGS=--exit stops at its end

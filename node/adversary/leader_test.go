@@ -3,6 +3,8 @@ package adversary
 import (
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"slices"
 	"testing"
 	"time"
@@ -138,38 +140,104 @@ func TestLeaderSignsInTwoTerms(t *testing.T) {
 	}
 }
 
-// With k = 2 of 3, one leader alone can have two heads of one size made final, one with each follower: quorums of two
-// have only the liar in common. Its own signatures under both convict it, and the followers see each other's final
-// checkpoint when they next ask each other for it, keep what convicts, and stop.
-func TestLeaderForksFinality(t *testing.T) {
-	t.Parallel()
-	n, trader := trading(t, 0)
-	r, honest := n.usurp()
-	size := n.status(honest[0]).Size
-	var notes []*checkpoint.Note
-	for _, m := range honest {
+// forkFollowers gives each follower another entry, and asks each in turn to cosign its own head. A head that gets its
+// quorum becomes final at that follower if publishes is set. It returns the heads, with the lines that they got.
+func (r *reign) forkFollowers(trader *trader, followers []*member, publishes bool) (notes []*checkpoint.Note, refusals []string) {
+	n := r.network
+	size := n.status(followers[0]).Size
+	for _, m := range followers {
 		s := r.say(1, n.clock.now(), kindSubmissions, events(n.registration(trader.a)))
 		n.must(r.give(m, true, s.command))
 		note := r.sign(n, n.has(m, size+1))
 		response := r.askCosign(m, note)
-		lines, err := checkpoint.ParseSignatures(response.Lines)
-		if err != nil {
-			t.Fatalf("%s: %v: %+v", m.id, err, response)
+		notes, refusals = append(notes, note), append(refusals, response.Refusal)
+		if len(response.Lines) == 0 {
+			continue
 		}
+		lines, err := checkpoint.ParseSignatures(response.Lines)
+		n.must(err)
 		note.Signatures = append(note.Signatures, lines...)
 		n.isFinal(note)
-		notes = append(notes, note)
-		final := r.say(2, n.clock.now(), kindFinal, noteBody(note))
-		final = r.after(s, final)
-		n.must(r.give(m, true, s.command, final.command))
+		if publishes {
+			n.must(r.give(m, true, s.command, r.after(s, r.say(2, n.clock.now(), kindFinal, noteBody(note))).command))
+		}
 	}
-	n.convictTwoHeads(notes[0], notes[1], r.member)
+	return notes, refusals
+}
+
+// With k = 2 of 3, two quorums have only the liar in common. The follower that is asked second has heard the other's
+// head, and refuses. The leader's own signatures under both heads convict it.
+func TestLeaderCannotForkFinality(t *testing.T) {
+	t.Parallel()
+	n, trader := trading(t, 0)
+	r, honest := n.usurp()
+	notes, refusals := r.forkFollowers(trader, honest, false)
+	if !slices.Equal(refusals, []string{"", cosign.NotSigning}) || len(notes[1].Signatures) != 2 {
+		t.Fatalf("the followers answer %q", refusals)
+	}
+	n.alarmed(honest[1], cosign.AlarmHeadBlocks+": node "+honest[0].id)
 	for _, m := range honest {
 		n.evidenceOf(m, evidence.KindTwoHeads, r.member)
+	}
+	n.runs(honest...)
+}
+
+// If neither follower can reach the other, both heads become final. The followers see each other's final checkpoint
+// when they meet again, keep what convicts, and stop.
+func TestLeaderForksFinalityOfNodesApart(t *testing.T) {
+	t.Parallel()
+	n, trader := trading(t, 0)
+	leader, honest := n.leader()
+	l := n.corrupt(leader)
+	n.leader()
+	n.settle()
+	n.quiet(honest)
+	deadEnds := []string{freeAddress(t), freeAddress(t)}
+	for i, m := range honest {
+		n.stop(m)
+		m.config.WaitForAllPeers = false
+		m.config.PeerAddresses = map[string]string{honest[1-i].id: deadEnds[1-i]}
+	}
+	for _, m := range honest {
+		n.must(n.tryStart(m))
+	}
+	notes, refusals := l.seize(honest...).forkFollowers(trader, honest, true)
+	if !slices.Equal(refusals, []string{"", ""}) {
+		t.Fatalf("the followers answer %q", refusals)
+	}
+	n.convictTwoHeads(notes[0], notes[1], leader)
+
+	for i, m := range honest {
+		n.forward(deadEnds[i], m.config.PeerListen)
+	}
+	for _, m := range honest {
+		n.evidenceOf(m, evidence.KindTwoHeads, leader)
 		if err := <-m.running.Fatal(); !errors.Is(err, cosign.ErrForked) {
 			t.Errorf("%s stops for %v", m.id, err)
 		}
 	}
+}
+
+// forward passes the connections to one address on to another, until the test ends.
+func (n *network) forward(from, to string) {
+	listener, err := net.Listen("tcp", from)
+	n.must(err)
+	n.Cleanup(func() { listener.Close() })
+	pass := func(to, from net.Conn) {
+		_, _ = io.Copy(to, from)
+		to.Close()
+	}
+	go func() {
+		for caller, err := listener.Accept(); err == nil; caller, err = listener.Accept() {
+			callee, err := net.Dial("tcp", to)
+			if err != nil {
+				caller.Close()
+				continue
+			}
+			go pass(caller, callee)
+			go pass(callee, caller)
+		}
+	}()
 }
 
 // A leader cannot stamp time far ahead: followers refuse the entry before raft sees it, and a leader that they do not

@@ -75,12 +75,17 @@ func (m heedless) Apply(at ledger.Position, commands []consensus.Command) ([]any
 
 // signRecovery signs a recovery record with the governance key of a node's association, and returns what the signer is told.
 func (n *network) signRecovery(node *localnet.Node, record string) string {
+	return n.govern(node, "sign "+record)
+}
+
+// govern runs `custody gov` with the governance key of a node's association, and returns what it prints.
+func (n *network) govern(node *localnet.Node, arguments string) string {
 	dir := n.t.TempDir()
 	path, passphrase := filepath.Join(dir, "governance.key"), filepath.Join(dir, "passphrase")
 	n.must(os.WriteFile(passphrase, []byte("made up"), 0o600))
 	key := keyfile.Key{Private: node.Governance, Party: ledger.NewPartyID(node.Governance.Public().ID())}
 	n.must(keyfile.Create(path, key, []byte("made up"), keyfile.Options{WorkFactor: 2}))
-	return n.shell(fmt.Sprintf("custody gov sign %s --genesis %s --key %s --yes 2>&1", record, n.GenesisPath(), path), keyfile.PassphraseFileVariable+"="+passphrase)
+	return n.shell(fmt.Sprintf("custody gov %s --genesis %s --key %s --yes 2>&1", arguments, n.GenesisPath(), path), keyfile.PassphraseFileVariable+"="+passphrase)
 }
 
 func forkAndSettle(t *testing.T, firstStones, secondStones int) {

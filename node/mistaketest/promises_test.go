@@ -42,6 +42,25 @@ var promises = []promise{
 	{"a client believes no old state", "node/client.TestOldStateIsNotBelieved",
 		Edit{"node/client/final.go", "if size < seen {", "if false {"}},
 
+	// One history.
+	{"a node that runs twice makes one history final", "node/simulation.TestNodeThatRunsTwice",
+		Edit{"node/cosign/sign.go", "s.compareHeads(ctx, caller); err != nil", "ctx.Err(); err != nil"}},
+	{"the head in a question counts", "node/simulation.TestNodeThatRunsTwice",
+		Edit{"node/cosign/watch.go", "s.heads.noteQuestion(caller, request.GetHead())", ""}},
+	{"the head of a node that is set aside blocks nothing", "node/simulation.TestNodeThatRunsTwice",
+		Edit{"node/cosign/compare.go", "finalSize || s.config.IsSetAside(node)", "finalSize"}},
+	{"hearsay keeps no nodes apart", "node/simulation.TestNodeThatRunsTwice",
+		Edit{"node/datadir/addresses.go", "told[address.NodeId] = address.PeerAddress", `if now.Sub(b.heard[address.NodeId].itself) >= ownWordCounts {
+			b.nodes[address.NodeId], b.heard[address.NodeId] = ledger.Endpoint{}, spoken{Peer: address.PeerAddress} }`}},
+	{"a peer that answers in time is awaited again", "node/simulation.TestNodeThatRunsTwice",
+		Edit{"node/cosign/compare.go", "s.heads.setLate(node, false)", ""}},
+	{"a slow peer is awaited only once", "node/cosign.TestSlowPeerIsAwaitedOnlyOnce",
+		Edit{"node/cosign/compare.go", "s.heads.setLate(node, true)", ""}},
+	{"an old image of a newcomer needs every peer", "node/cosign.TestNewcomerThatMissesItsHandoverNeedsEveryPeer",
+		Edit{"node/cosign/sign.go", "s.mayActAsMember(); err != nil", "s.mayActAsMember(); err != nil && false"}},
+	{"a frozen node dates nothing after its copy", "node/cosign.TestSilenceHoldsBackTheDate",
+		Edit{"node/cosign/clocks.go", "{s.clock(), s.clocks.dateMax()}", "{s.clock()}"}},
+
 	// Disks.
 	{"a leader whose disk hangs stops", "node/simulation.TestLeaderWithAFaultyDiskStops/hangs",
 		Edit{"consensus/watchdog.go", "timer.Reset(w.limit / watchdogTicks)", "timer.Reset(w.limit / 2)"}},
