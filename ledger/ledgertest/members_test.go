@@ -231,6 +231,21 @@ func TestSetAside(t *testing.T) {
 	l.Want(ledger.EventExpired, check(day, day+time.Millisecond, a, b))
 }
 
+// The head of a node that is only adopted can block finality, and with it the node's own handover.
+func TestAdoptedNodeCanBeSetAside(t *testing.T) {
+	l, a, b, _ := activated(t)
+	check := func() *ledger.Rejection {
+		order := &custodyv1.SetAside{NodeId: "node-d", FromMs: l.Now, UntilMs: l.Now + 1000}
+		r := l.Vote(&custodyv1.Motion{What: &custodyv1.Motion_SetAside{SetAside: order}}, a, b)
+		_, rejection := rules.CheckSetAside(l, l.ID, r.Encode(), l.Now)
+		return rejection
+	}
+	_, add := l.ProposeNewcomer(a, "d")
+	l.Want(ledger.UnknownNode, check())
+	l.Want("", l.Approve(b, add))
+	l.Want("", check())
+}
+
 // TestStoredForm fails where a renamed field would keep old folders from opening.
 func TestStoredForm(t *testing.T) {
 	l, a, b, _ := activated(t)

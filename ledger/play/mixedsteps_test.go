@@ -323,7 +323,7 @@ func (h *mixed) activate() {
 
 func (h *mixed) setAside() {
 	from := mostly(h, h.now, h.now-days, h.now-days-1)
-	b := &custodyv1.SetAside{NodeId: mostly(h, h.node().ID, "node-0"), FromMs: from, UntilMs: mostly(h, from+days, from, from+days+1)}
+	b := &custodyv1.SetAside{NodeId: mostly(h, h.node().ID, "node-never-proposed"), FromMs: from, UntilMs: mostly(h, from+days, from, from+days+1)}
 	r := h.vote(&custodyv1.Motion{What: &custodyv1.Motion_SetAside{SetAside: b}}, h.twin.policy.Quorum)
 	_, got := rules.CheckSetAside(h.world.Ledger, h.twin.ledger, r.Encode(), h.now)
 	h.verdict("set aside", got, h.twin.setAside(b, r))

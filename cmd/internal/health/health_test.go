@@ -117,6 +117,7 @@ func TestIncidents(t *testing.T) {
 			assessed(2, both(silent, files(Files{State: Forked})), serving, serving), []State{Forked, Serving, Serving}, FinalityWorks, RestartRefused,
 		},
 		"two do not sign": {assessed(2, serving, alarm("recall"), alarm("not_signing")), []State{Serving, Serving, Serving}, TooFewSigners, RestartWouldHalt},
+		"two are blocked": {assessed(2, serving, alarm("head_blocks"), alarm("head_blocks")), []State{Serving, Serving, Serving}, TooFewSigners, RestartWouldHalt},
 		"late":            {assessed(2, serving, alarm("final_late"), serving), []State{Serving, Serving, Serving}, FinalityLate, RestartSafe},
 		"a loss":          {assessed(2, serving, alarm("entries_lost"), serving), []State{Serving, Serving, Serving}, EntriesLost, RestartSafe},
 		"only this computer is cut off": {
