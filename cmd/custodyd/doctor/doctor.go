@@ -33,6 +33,7 @@ type examination struct {
 	setup       offline.Setup
 	timeout     time.Duration
 	running     bool
+	isStopped   bool // its peers have shown that it is forked, or an old copy
 	cannotStart bool // a start would refuse the data folder
 	isHindered  bool
 	findings    []Finding

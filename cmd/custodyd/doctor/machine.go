@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 )
 
@@ -46,6 +47,8 @@ func (e *examination) checkReads() {
 
 func (e *examination) checkFolder(ctx context.Context) {
 	if err := e.setup.CheckFolder(e.config); err != nil {
+		stop, _ := datadir.ReadStop(e.config.DataDir) // CheckFolder reports a marker that cannot be read
+		e.isStopped = stop.Code != ""
 		e.cannotStart = true
 		e.add("data", Problem, "%v", err)
 	} else if err := backup.CheckMail(ctx, e.config.DataDir); err != nil {
@@ -183,7 +186,7 @@ func (e *examination) checkPorts(ctx context.Context) {
 	running := err == nil && own.NodeId == e.setup.Name
 	state := assess(e.setup.Name, own, err)
 	e.isHindered = isHindered(state)
-	if !running && e.cannotStart {
+	if !running && e.isStopped {
 		return // the check of the data folder has said what to do, and that is not to start the node
 	}
 	if !running && e.answersPeers(ctx) {
@@ -221,7 +224,9 @@ func (e *examination) checkPorts(ctx context.Context) {
 		}
 	}
 	if !running {
-		e.add("node", Warning, "%s does not answer here; start it with `custodyd run`", e.setup.Name)
+		if !e.cannotStart {
+			e.add("node", Warning, "%s does not answer here; start it with `custodyd run`", e.setup.Name)
+		}
 		return
 	}
 	e.running = true
