@@ -54,8 +54,9 @@ func (s *Cosigner) finalSize() uint64 {
 // An extra round serves somebody who waits, and ends with its quorum and the witnesses.
 // While the final checkpoint lacks a witness, the regular round is repeated.
 func (s *Cosigner) lead() {
-	var last time.Time // when the last regular round began
-	extra := false     // an extra round has run since, so that the final note may lack lines
+	var last time.Time  // when the last regular round began
+	extra := false      // an extra round has run since, so that the final note may lack lines
+	var ended time.Time // when the last round of either kind ended
 	var retry witnessRetry
 	var pending replication
 	for s.pauseOr(leadPoll, s.demand.lead) {
@@ -69,8 +70,10 @@ func (s *Cosigner) lead() {
 		size, root := s.ledger.Head()
 		since := s.clock().Sub(last) // negative if the clock was set back
 		kind := roundKind{patience: restPatience}
+		// A round that only adds the missing lines waits for a lull, because the next write would queue behind it.
+		mayAddLines := extra && time.Since(ended) >= roundPeriod
 		switch {
-		case since < 0, since >= idlePeriod, since >= roundPeriod && (extra || handingOver || size > covered):
+		case since < 0, since >= idlePeriod, since >= roundPeriod && (mayAddLines || handingOver || size > covered):
 			last, extra = s.clock(), false
 			if handingOver { // it needs the new node, however far away that is
 				kind.patience *= 3
@@ -83,6 +86,7 @@ func (s *Cosigner) lead() {
 			continue
 		}
 		replicate, err := s.round(size, root, kind)
+		ended = time.Now()
 		if err != nil {
 			s.endRound(err, extra)
 			continue

@@ -2,11 +2,13 @@ package cosign
 
 import (
 	"bytes"
+	"context"
 	"math"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // inFinalWorld runs a test on three nodes whose first regular round has just ended.
@@ -115,6 +117,35 @@ func TestOnlyTheLeaderHasANodePrepareItsOwnHead(t *testing.T) {
 		}
 		if !bytes.Equal(follower.cosigner.OwnNote(), own) {
 			t.Error("it signed without being asked")
+		}
+	})
+}
+
+// One round trip commits a write, two cosign it, and one replicates the note. No other round may get in between.
+func TestFinalWriteTakesFourRoundTrips(t *testing.T) {
+	const roundTrip = 160 * time.Millisecond
+	racetest.Bubble(t, func(t *testing.T) {
+		w := newWorld(t, 3, 2)
+		w.replicating = func(uint64) { pass(roundTrip) }
+		w.bend = func(_, _ string, note []byte) []byte {
+			pass(roundTrip)
+			return note
+		}
+		w.onHeads(func(_ context.Context, _, _ string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
+			pass(roundTrip)
+			return deliver(), nil
+		})
+		w.run(w.nodes...)
+		defer w.close()
+		leader := w.nodes[0]
+		untilFinal(t, leader, 1)
+		for size := uint64(2); size < 20; size++ {
+			pass(roundTrip)
+			w.grow(w.nodes...)
+			leader.cosigner.Want(size)
+			if took := roundTrip + untilFinal(t, leader, size); took > roundTrip*41/10 {
+				t.Errorf("size %d was final after %v of virtual time", size, took)
+			}
 		}
 	})
 }
