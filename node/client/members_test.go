@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"net"
 	"net/http/httptest"
 	"testing"
 	"time"
@@ -97,5 +98,23 @@ func TestSecondHistoryOfFormerMembers(t *testing.T) {
 	}
 	if client, err := ask(early, proof(second), proof(l)); !errors.Is(err, ErrOtherHistory) || client.Members().Proof != nil {
 		t.Errorf("one of two histories was chosen: %v", err)
+	}
+}
+
+// A wait for a proof begins a survey, and does not wait for slow nodes. A program that ends then must still ask for
+// new members before it saves them.
+func TestUnfinishedSurveyIsNotRecent(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	c, err := New(Config{Genesis: ledgertest.New(t, 3).File, Addresses: []string{silent.Addr().String()}, MembersAsked: time.Now()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if _, err := c.RecentMembers(t.Context()); err != nil || c.members.recent() {
+		t.Errorf("the members count as fresh although no node has answered: %v", err)
 	}
 }

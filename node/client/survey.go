@@ -32,6 +32,7 @@ type surveys struct {
 	surveyMu sync.Mutex
 	began    time.Time       // of the last survey
 	ready    <-chan struct{} // closed when calls need not wait for it any longer
+	ended    time.Time       // when a survey last ran to its end
 	thorough time.Time       // when the last thorough one began
 }
 
@@ -85,10 +86,11 @@ func (c *Client) RefreshMembers(ctx context.Context) error {
 	return c.awaitSurvey(ctx, 0, true)
 }
 
+// recent reports whether a survey has just ended. A survey that is still running may not end before the program does.
 func (s *surveys) recent() bool {
 	s.surveyMu.Lock()
 	defer s.surveyMu.Unlock()
-	return time.Since(s.began) < surveyInterval
+	return time.Since(s.ended) < surveyInterval
 }
 
 // lookForMembers follows a round in which no node could answer: they may have moved.
@@ -143,6 +145,9 @@ func (c *Client) startSurvey(maxAge time.Duration, thorough bool) <-chan struct{
 		ctx, cancel := context.WithTimeout(s.ctx, c.attempt)
 		defer cancel()
 		c.survey(ctx)
+		s.surveyMu.Lock()
+		defer s.surveyMu.Unlock()
+		s.ended = time.Now()
 	})
 	return s.ready
 }
