@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-func TestCheck(t *testing.T) {
+// 'make windows-test' runs this too, because Windows tells files apart in another way.
+func TestPinnedFiles(t *testing.T) {
 	write := func(path string) error { return os.WriteFile(path, []byte("content"), 0o600) }
 	for name, c := range map[string]struct {
 		change func(dir, pinned, required string) error
@@ -30,7 +31,12 @@ func TestCheck(t *testing.T) {
 			return errors.Join(os.Rename(dir, dir+".away"), write(dir))
 		}, "pinned is missing"},
 	} {
-		dir := filepath.Join(t.TempDir(), "data")
+		parent, err := os.MkdirTemp("", "custody-")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer os.RemoveAll(parent) // not t.TempDir, whose cleanup fails the test under Wine 8
+		dir := filepath.Join(parent, "data")
 		pinned, required := filepath.Join(dir, "pinned"), filepath.Join(dir, "required")
 		var files Set
 		if err := errors.Join(os.Mkdir(dir, 0o700), write(pinned), write(required), files.Pin(pinned)); err != nil {
@@ -40,7 +46,7 @@ func TestCheck(t *testing.T) {
 		if err := c.change(dir, pinned, required); err != nil {
 			t.Fatal(err)
 		}
-		err := files.Check()
+		err = files.Check()
 		if (err == nil) != (c.want == "") || err != nil && !strings.HasSuffix(err.Error(), c.want) {
 			t.Errorf("%s: Check returned %v, want %q", name, err, c.want)
 		}
