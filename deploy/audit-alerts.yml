@@ -24,6 +24,10 @@ groups:
         expr: custody_audit_alarm{kind="entries-lost"} > 0
         annotations:
           summary: "A recovery of the ledger has lost final entries"
+      - alert: CustodyAuditEntryBackdated
+        expr: custody_audit_alarm{kind="entry-backdated"} > 0
+        annotations:
+          summary: "The leader has backdated an entry. The log of auditor {{ $labels.instance }} names the entry"
       - alert: CustodyAuditCannotSave
         expr: custody_audit_alarm{kind="cannot-save"} > 0
         annotations:

@@ -54,6 +54,8 @@ type Report struct {
 	// Final is the largest final checkpoint that is verified; nil before there is one.
 	Final   *TreeHead      `json:"final,omitempty"`
 	Sources []SourceReport `json:"sources"` // in the order of Auditor.Sources
+	// FirstRecordedAt is the date of the entry at From in unix milliseconds, or 0 if this run verified no entry.
+	FirstRecordedAt uint64 `json:"-"`
 }
 
 // SourceReport is the verdict on one source.
@@ -444,6 +446,9 @@ func (a *auditRun) rest(ctx context.Context, source Source, head TreeHead, w *wa
 func (a *auditRun) apply(ctx context.Context, block rules.Block, w *walk) (err error) {
 	for i := range block.Entries {
 		e := &block.Entries[i]
+		if e.Entry.Index == a.report.From {
+			a.report.FirstRecordedAt = e.Entry.RecordedAt
+		}
 		if err == nil {
 			err = w.append(ctx, e.Leaf)
 		} else {

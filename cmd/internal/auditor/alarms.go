@@ -100,6 +100,8 @@ func alarmText(alarm auditalarm.Alarm) string {
 		return alarm.Source + " fails again and again, and may be in a crash loop; check your connection, and call its association"
 	case auditalarm.EntriesLost:
 		return "a recovery of the ledger has lost final entries; ask the associations what was lost, and whether the dealers know"
+	case auditalarm.Backdated:
+		return "the entry that is named above is backdated; ask the associations which node led at that time, and why"
 	case auditalarm.WitnessMissing:
 		return "the final checkpoints lack this witness's signature; ask the associations whether every node lists and reaches the witness"
 	case auditalarm.WitnessBlocked:

@@ -199,6 +199,10 @@ func (l WatchLine) Text(w io.Writer) {
 // observe passes a round to the monitor and the journal, and prints which sources have failed or returned.
 func (v *watching) observe(report *audit.Report) {
 	v.monitor.Observe(report)
+	if found, isBackdated := v.monitor.ObserveDates(report); isBackdated {
+		fmt.Fprintf(v.program.Err, "entry %d is dated %s, but a final checkpoint of %s did not have the entry yet\n",
+			found.Entry, found.Dated.UTC().Format(time.RFC3339), found.Missing.UTC().Format(time.RFC3339))
+	}
 	problems := map[string]string{}
 	for _, s := range Judge(report).Sources {
 		problem := ""

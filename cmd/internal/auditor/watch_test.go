@@ -139,6 +139,34 @@ func TestLossRaisesAnAlarm(t *testing.T) {
 	}
 }
 
+func TestBackdatedEntryRaisesAnAlarm(t *testing.T) {
+	w := auditortest.New(t)
+	idle := w.Grown(0, time.Hour) // the same entries, cosigned an hour later
+	now := time.UnixMilli(int64(idle.Now))
+	backdatedThenHonest := w.Grown(1, time.Minute).Grown(1, 2*time.Hour)
+	for name, c := range map[string]struct {
+		clock time.Time
+		next  auditortest.World
+		want  bool
+	}{
+		"an honest entry":                  {now, idle.Grown(1, time.Second), false},
+		"an entry that was slow to commit": {now, w.Grown(1, 55*time.Minute).Grown(0, time.Hour), false},
+		"a backdated entry":                {now, w.Grown(1, time.Minute).Grown(0, 2*time.Hour), true},
+		"an honest entry follows at once":  {now, backdatedThenHonest, true},
+		"a checkpoint from the future":     {now.Add(-time.Hour), backdatedThenHonest, false},
+	} {
+		watch := newSteppedWatch(w, "", c.clock)
+		watch.step(idle.Source())
+		if watch.step(c.next.Source()); watch.raises(auditalarm.Backdated) != c.want {
+			t.Errorf("%s: %v", name, watch.monitor.Alarms())
+		}
+		watch.now = watch.now.Add(auditalarm.LossAlarmLasts + time.Minute)
+		if watch.raises(auditalarm.Backdated) {
+			t.Errorf("%s: the alarm outlasts a day", name)
+		}
+	}
+}
+
 // hookedSource calls a function before it gives entries. An error of that function is the source's.
 type hookedSource struct {
 	audit.CheckpointSource

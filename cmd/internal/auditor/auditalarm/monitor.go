@@ -22,8 +22,8 @@ const (
 	StableAfter     = 15 * time.Minute
 )
 
-// LossAlarmLasts is how long the alarm about a recovery's lost entries, or about a refused history, stays raised.
-// Neither of them ever ends by itself.
+// LossAlarmLasts is how long the alarm about a recovery's lost entries, a backdated entry or a refused history stays raised.
+// None of them ever ends by itself.
 const LossAlarmLasts = 24 * time.Hour
 
 // Limits say how long a problem may last before it raises an alarm.
@@ -42,6 +42,7 @@ const (
 	Behind      Kind = "source-behind"      // a source answers, but stays behind the verified ledger
 	Unstable    Kind = "source-unstable"    // a source fails again and again, as in a crash loop
 	EntriesLost Kind = "entries-lost"       // a recovery has lost final entries
+	Backdated   Kind = "entry-backdated"    // an entry is dated long before a final checkpoint that lacked it
 	CannotSave  Kind = "cannot-save"        // the audit cannot write what it has verified
 
 	WitnessMissing Kind = "witness-missing" // the final checkpoints lack the signature of the watch's witness
@@ -78,6 +79,9 @@ type Monitor struct {
 	lostEntries uint64    // by all recoveries
 	lossNoticed time.Time // when the audit first saw the newest loss
 	cannotSave  bool
+
+	lacking           position  // the latest signed of the final checkpoints that lack all entries of later rounds
+	backdatingNoticed time.Time // when the audit last saw a backdated entry, or zero
 
 	witness      *Witness  // nil if the watch is no witness
 	missingSince time.Time // since when the final checkpoints lack the witness
@@ -248,6 +252,7 @@ func (m *Monitor) eachAlarm(visit func(alarm Alarm, raised bool)) {
 	age := m.limits.CheckpointAge
 	visit(Alarm{Kind: Stale}, exceeds(m.dueSince, age) || exceeds(m.advanced, max(age, IdleAge)))
 	visit(Alarm{Kind: EntriesLost}, m.lostEntries > 0 && !exceeds(m.lossNoticed, LossAlarmLasts))
+	visit(Alarm{Kind: Backdated}, !m.backdatingNoticed.IsZero() && !exceeds(m.backdatingNoticed, LossAlarmLasts))
 	visit(Alarm{Kind: CannotSave}, m.cannotSave)
 	if w := m.witness; w != nil {
 		visit(Alarm{Kind: WitnessMissing}, !w.NeedsConsent && exceeds(m.missingSince, m.limits.Silence))

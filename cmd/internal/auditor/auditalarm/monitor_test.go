@@ -123,3 +123,24 @@ func TestEveryAlarmHasAnAlertRule(t *testing.T) {
 		}
 	})
 }
+
+func TestOneNodeCannotFrameTheLeaderForBackdating(t *testing.T) {
+	const honest, lie = 1_000, 5_000
+	for name, c := range map[string]struct {
+		cosigned []uint64
+		want     bool
+	}{
+		"one late cosignature": {[]uint64{lie, honest}, false},
+		"a late quorum":        {[]uint64{lie, lie}, true},
+	} {
+		m := New(Limits{}, func() time.Time { return time.Unix(lie, 0) })
+		source := up("a", 9, c.cosigned...)
+		source.Own = up("a", 9, lie).Final
+		m.ObserveDates(round(9, source))
+		next := round(10, source)
+		next.From, next.FirstRecordedAt = 9, honest*1000
+		if found, got := m.ObserveDates(next); got != c.want || found.Entry != 9 {
+			t.Errorf("%s: %v, %+v", name, got, found)
+		}
+	}
+}

@@ -41,8 +41,8 @@ func (h *History) continues(first, next Problem) bool {
 		return false // the first alarm has expired, so the next one is about another recovery
 	case first.Alarm == string(auditalarm.WitnessBlocked) && h.hasConsentIn(pause):
 		return false // the consent has ended the first alarm
-	case first.Alarm == string(auditalarm.WitnessRefused):
-		return false // a restart ends this alarm, so the next one is about another refusal
+	case first.Alarm == string(auditalarm.WitnessRefused), first.Alarm == string(auditalarm.Backdated):
+		return false // a restart ends these alarms, so the next one is about another incident
 	}
 	return h.watchedIn(pause) <= alarmReturnsWithin
 }

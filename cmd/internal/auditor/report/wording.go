@@ -200,6 +200,8 @@ func alarmText(f *Facts, p Problem) string {
 		return "Reading " + source + " failed again and again"
 	case auditalarm.EntriesLost:
 		return "The watch saw a recovery in which the associations declared final entries lost"
+	case auditalarm.Backdated:
+		return "The watch saw an entry that was dated over ten minutes before it was recorded"
 	case auditalarm.CannotSave:
 		return "The auditor's computer could not save its records"
 	case auditalarm.WitnessMissing:
