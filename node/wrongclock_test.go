@@ -1,14 +1,17 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/datadir"
@@ -83,4 +86,36 @@ func TestFollowerOfAnIneligibleLeaderIsNotReady(t *testing.T) {
 		}
 		return errors.New("no follower says that its leader takes no writes")
 	})
+}
+
+// A leader's clock jumps for one write while the third node is down. That write fails, and the next one succeeds.
+func TestClockThatJumpsStampsNothing(t *testing.T) {
+	t.Parallel()
+	c := found(t)
+	offsets := map[*member]*atomic.Int64{}
+	for _, m := range c.members {
+		offsets[m] = new(atomic.Int64)
+	}
+	c.startWith(func(m *member, options *Options) {
+		options.Clock = func() time.Time { return time.Now().Add(time.Duration(offsets[m].Load())) }
+	}, c.members...)
+	c.awaitReady(c.members...)
+	dealer := c.dealer(c.members[0], "dealer")
+	_, others := c.leader()
+	c.stop(others[1])
+	for _, jump := range []time.Duration{time.Hour, -time.Hour} {
+		leader, _ := c.leader()
+		submission := c.submission(c.registration(dealer))
+		offsets[leader].Store(int64(jump))
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		outcome, _, err := leader.running.Replica().Propose(ctx, submission)
+		cancel()
+		offsets[leader].Store(0)
+		if !errors.As(err, new(*consensus.NotLeaderError)) {
+			t.Fatalf("with a clock that is %v off: %+v, %v", jump, outcome, err)
+		}
+		if receipt := c.record(others[0], submission); receipt.Duplicate {
+			t.Errorf("the write with a clock that is %v off was recorded", jump)
+		}
+	}
 }

@@ -6,15 +6,21 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // usurp corrupts the leader once the others agree, and makes the liar the leader of a term of its own.
@@ -238,6 +244,33 @@ func (n *network) forward(from, to string) {
 			go pass(callee, caller)
 		}
 	}()
+}
+
+// A follower passes on no refusal that rests on the leader's word, whichever Raft entry the leader names for it.
+func TestLeaderInventsARefusal(t *testing.T) {
+	t.Parallel()
+	n, trader := trading(t, 0)
+	r, honest := n.usurp()
+	event := n.registration(trader.a)
+	decoded, _ := ledger.DecodeEvent(ledger.RulesVersionNewest, event)
+	verified, _ := ledger.Verify(sign.NewVerifier(1), []*ledger.Event{decoded})
+	suspended := &custodyv1.Failure{GrpcCode: uint32(codes.FailedPrecondition), Reason: string(ledger.PartySuspended), Outcome: custodyv1.Outcome_OUTCOME_NONE}
+	for _, index := range []uint64{0, 1} {
+		r.refusal.Store(&custodyv1.ProposeResponse{Failure: suspended, RaftIndex: index})
+		n.eventually(func() error {
+			outcome, err := honest[0].running.Replica().Submit(t.Context(), ledger.Submission{{VerifiedEvent: verified[0]}})
+			if err == nil {
+				t.Fatalf("at Raft index %d, the follower answers with %v", index, outcome.Rejection)
+			}
+			if !errors.Is(err, consensus.ErrOutcomeUnknown) || !strings.Contains(err.Error(), "cannot confirm the refusal") {
+				return err // the follower has not reached the liar yet
+			}
+			return nil
+		})
+	}
+	r.stepDown()
+	n.runs(honest...)
+	n.goesOn(trader)
 }
 
 // A leader cannot stamp time far ahead: followers refuse the entry before raft sees it, and a leader that they do not

@@ -8,10 +8,12 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
@@ -28,6 +30,8 @@ type liar struct {
 	port     *consensus.Peers
 	conns    map[string]*grpc.ClientConn // to the peer ports of others
 	impostor *consensustest.Impostor
+
+	refusal atomic.Pointer[custodyv1.ProposeResponse] // what it answers to forwarded submissions; nil is no answer
 
 	mu    sync.Mutex
 	heads *custodyv1.HeadsResponse // what it answers to Heads; nil is the clock alone
@@ -163,11 +167,19 @@ func (l *liar) awaitAsked(times int) {
 	})
 }
 
-// Propose takes submissions and answers none.
+// Propose takes submissions, and answers none unless the liar has prepared a refusal.
 func (s *stub) Propose(stream grpc.BidiStreamingServer[custodyv1.ProposeRequest, custodyv1.ProposeResponse]) error {
 	for {
-		if _, err := stream.Recv(); err != nil {
+		request, err := stream.Recv()
+		if err != nil {
 			return err
+		}
+		if refusal := s.liar.refusal.Load(); refusal != nil {
+			answer := proto.CloneOf(refusal)
+			answer.Sequence = request.Sequence
+			if err := stream.Send(answer); err != nil {
+				return err
+			}
 		}
 	}
 }

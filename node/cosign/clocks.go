@@ -158,8 +158,10 @@ func (s *Cosigner) isOutOfTouch() bool {
 
 // IsClockConfirmed reports whether the clock of a peer agrees with this node's, or the node has no peers.
 // Nothing that cannot be undone may depend on the date otherwise.
-func (s *Cosigner) IsClockConfirmed() bool {
-	peers, now := s.otherIDs(), s.clock()
+func (s *Cosigner) IsClockConfirmed() bool { return s.isConfirmed(s.clock()) }
+
+func (s *Cosigner) isConfirmed(now time.Time) bool {
+	peers := s.otherIDs()
 	agrees := func(sample clockSample) bool { return now.Sub(sample.now()).Abs() <= clockOffMax+sample.rtt }
 	return len(peers) == 0 || slices.ContainsFunc(s.clocks.of(peers), agrees)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/mistaketest"
 )
 
-// futureDatingProgram builds a custodyd that dates its proposals a year ahead. A node whose whole clock is wrong
-// makes such a proposal only with rare timing.
+// futureDatingProgram builds a custodyd that dates its proposals a year ahead. An honest node makes no such
+// proposal, even with a wrong clock.
 func futureDatingProgram(t *testing.T) string {
 	program := filepath.Join(t.TempDir(), "custodyd")
 	buildEdited(t, program, mistaketest.Edit{
@@ -26,8 +26,8 @@ func futureDatingProgram(t *testing.T) string {
 	return program
 }
 
-// A leader with a wrong clock keeps its future entry in its raft log. With only two nodes, that longer log wins every
-// election, and the other node refuses it. guarantees.md admits the halt; the runbook's recovery must end it without a loss.
+// A dishonest leader keeps its future entry in its raft log. With only two nodes, that longer log wins every
+// election, and the other node refuses it. The runbook's recovery must end that halt without a loss.
 func TestFutureDateHaltsTwoNodesUntilARecovery(t *testing.T) {
 	suitetest.NeedLong(t)
 	skipUnlessWholeNodes(t)
@@ -43,7 +43,7 @@ func TestFutureDateHaltsTwoNodesUntilARecovery(t *testing.T) {
 		return slices.ContainsFunc(n.status(right).GetAlarms(), func(alarm string) bool { return strings.HasPrefix(alarm, "stuck:") })
 	}
 
-	// 1. The node with the wrong clock comes to lead, and proposes an entry.
+	// 1. The dishonest node comes to lead, and proposes an entry.
 	wrong.Program = yearAhead
 	n.must(errors.Join(wrong.Stop(n.ctx), wrong.Start()))
 	n.client = n.clientAt(right, false)
@@ -58,7 +58,7 @@ func TestFutureDateHaltsTwoNodesUntilARecovery(t *testing.T) {
 		return isStuck()
 	})
 
-	// 2. Correcting the clock does not end the halt.
+	// 2. Going back to the honest program does not end the halt.
 	wrong.Program = ""
 	n.must(errors.Join(wrong.Stop(n.ctx), right.Stop(n.ctx), wrong.Start(), right.Start()))
 	n.await("the alarm does not return", isStuck)

@@ -22,9 +22,33 @@ func (r *Replica) SubmitResolution(ctx context.Context, resolution []byte, leave
 	case motion.GetSetAside() != nil:
 		return r.roster.Hold(resolution, r.clock()), nil
 	case leader != "":
-		return r.governing.Activate(ctx, leader, resolution, leaveBehind)
+		return r.forwardActivation(ctx, leader, resolution, leaveBehind)
 	}
 	return r.Activate(ctx, resolution, leaveBehind)
+}
+
+// forwardActivation has the leader record an activation. If the leader refuses, this node runs the same checks itself.
+func (r *Replica) forwardActivation(ctx context.Context, leader string, resolution []byte, leaveBehind bool) (*ledger.Rejection, error) {
+	told, err := r.governing.Activate(ctx, leader, resolution, leaveBehind)
+	if told == nil || err != nil {
+		return nil, err
+	}
+	if own, err := r.checkActivation(ctx, resolution, leaveBehind); own != nil || err != nil {
+		return own, err
+	}
+	return nil, r.unconfirmedRefusal(leader, told)
+}
+
+// checkActivation returns why an activation cannot be recorded now, or nil.
+func (r *Replica) checkActivation(ctx context.Context, resolution []byte, leaveBehind bool) (*ledger.Rejection, error) {
+	version, rejection := activationOf(resolution)
+	if rejection != nil {
+		return rejection, nil
+	}
+	if rejection, err := r.store.TryResolution(uint64(r.clock().UnixMilli()), resolution); rejection != nil || err != nil {
+		return rejection, err
+	}
+	return r.nodesKnow(ctx, version, leaveBehind), nil
 }
 
 // Activate records the activation of a rules version, on the leader, and returns when this node has applied it.
@@ -39,11 +63,8 @@ func (r *Replica) Activate(ctx context.Context, resolution []byte, leaveBehind b
 		return nil, err
 	}
 	// An activation that the rules refuse must stay out of Raft's log, where it would hold up older programs.
-	if rejection, err := r.store.TryResolution(uint64(r.clock().UnixMilli()), resolution); rejection != nil || err != nil {
+	if rejection, err := r.checkActivation(ctx, resolution, leaveBehind); rejection != nil || err != nil {
 		return rejection, err
-	}
-	if rejection := r.nodesKnow(ctx, version, leaveBehind); rejection != nil {
-		return rejection, nil
 	}
 	r.expectRules(version)
 	result, err := r.proposeAlone(ctx, kindActivation, resolution)

@@ -80,6 +80,7 @@ type command struct {
 	at          uint64
 	kind        commandKind
 	submissions [][]unverified // of kindSubmissions
+	encoded     [][]byte       // the same submissions, as encodeSubmission gives them
 	note        []byte         // of kindFinal
 	resolution  []byte         // of kindActivation
 }
@@ -191,7 +192,7 @@ func decodeCommand(b []byte) (command, error) {
 	case kindActivation:
 		c.resolution = r.take(len(o.body))
 	default:
-		c.submissions = r.submissions()
+		c.submissions, c.encoded = r.submissions()
 	}
 	if r.err == nil && len(r.b) > 0 {
 		r.fail("%d bytes left over", len(r.b))
@@ -209,16 +210,18 @@ type commandReader struct {
 	err error
 }
 
-func (r *commandReader) submissions() (all [][]unverified) {
+func (r *commandReader) submissions() (all [][]unverified, encoded [][]byte) {
 	n := r.count(r.uint16(), 1, CommandSubmissionsMax, "submissions")
-	all = make([][]unverified, 0, n)
+	all, encoded = make([][]unverified, 0, n), make([][]byte, 0, n)
 	for range n {
+		before := r.b
 		all = append(all, r.submission())
 		if r.err != nil {
-			return nil
+			return nil, nil
 		}
+		encoded = append(encoded, before[:len(before)-len(r.b)])
 	}
-	return all
+	return all, encoded
 }
 
 func (r *commandReader) submission() []unverified {

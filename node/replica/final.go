@@ -47,7 +47,7 @@ func (r *Replica) ProposeFinal(ctx context.Context, note []byte) error {
 
 // proposeAlone replicates one command, past the queue of submissions.
 func (r *Replica) proposeAlone(ctx context.Context, kind commandKind, body []byte) (*applied, error) {
-	command, err := r.proposer.seal(r.clock(), kind, append(r.proposer.body(len(body)), body...))
+	command, err := r.seal(kind, append(r.proposer.body(len(body)), body...))
 	if err != nil {
 		return nil, err
 	}

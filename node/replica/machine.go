@@ -21,6 +21,7 @@ type machine struct {
 	store    *store.Store
 	verifier *sign.Verifier
 	verified *verifiedCache
+	refusals refusals
 	metrics  *Metrics
 	applied  func()                                    // called after each apply, when the ledger's size may have grown
 	recorded func(ledger.PartyID, ledger.EventID, int) // see Config.Recorded
@@ -106,6 +107,7 @@ func (m *machine) storeRuns(position ledger.Position, commands []consensus.Comma
 		}
 		for i := from; i < to; i++ {
 			results[i].outcomes = merge(judged[i], stand[i], outcomes[i-from])
+			m.refusals.announce(decoded[i].encoded, results[i].outcomes)
 			m.report(batches[i].Submissions, outcomes[i-from])
 		}
 	}

@@ -94,8 +94,10 @@ type Config struct {
 	// block. May be nil.
 	Recorded func(party ledger.PartyID, first ledger.EventID, events int)
 
-	// Clock is what this node stamps commands with when it leads, and holds
-	// other leaders' commands against; default time.Now.
+	// ConfirmedTime returns the time that this node stamps a command with when it leads, or false if the node
+	// cannot trust its clock. Default: the time of Clock.
+	ConfirmedTime func() (time.Time, bool)
+	// Clock is what this node holds other leaders' commands against; default time.Now.
 	Clock   func() time.Time
 	Metrics *Metrics     // default: figures that nobody sees
 	Logger  *slog.Logger // default: none
@@ -144,9 +146,10 @@ type Replica struct {
 	keys      *statementKeys
 	finals    *consensus.Progress
 	// policySince is Since of the policy whose keys were learned last.
-	policySince atomic.Uint64
-	mayLead     func() error
-	checkSpace  func() error
+	policySince   atomic.Uint64
+	mayLead       func() error
+	checkSpace    func() error
+	confirmedTime func() (time.Time, bool)
 
 	roster      *roster.Roster
 	governing   Governing
@@ -167,6 +170,9 @@ type Replica struct {
 func Start(c Config) (*Replica, error) {
 	if c.Clock == nil {
 		c.Clock = time.Now
+	}
+	if c.ConfirmedTime == nil {
+		c.ConfirmedTime = func() (time.Time, bool) { return c.Clock(), true }
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -205,7 +211,7 @@ func Start(c Config) (*Replica, error) {
 		proposals: newProposals(), keys: newStatementKeys(genesis.Policy(), c.Store.Governance, c.Roster.State),
 		roster: c.Roster, governing: c.Governing, greetings: greetings{of: map[string]greeting{}},
 		process: rand.Uint64(), fatal: func(err error) { ending.Do(func() { c.Fatal(err) }) },
-		metrics: c.Metrics, clock: c.Clock, logger: c.Logger, checkSpace: c.CheckSpace,
+		metrics: c.Metrics, clock: c.Clock, confirmedTime: c.ConfirmedTime, logger: c.Logger, checkSpace: c.CheckSpace,
 		slots: make(chan struct{}, c.SubmissionsMax), verifier: sign.NewVerifier(sign.PreparedKeysDefault),
 	}
 	r.machine = &machine{

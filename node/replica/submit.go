@@ -121,25 +121,40 @@ func (r *Replica) remember(submission ledger.Submission) {
 	}
 }
 
-// forward has the leader propose a submission, and answers from this node's own ledger. The leader's rejection is
-// passed on unchecked, but each receipt must match an entry that this node has applied.
+// forward has the leader propose a submission, and answers from this node's own work. Each receipt must match an entry
+// that this node has applied, and a refusal must be one that this node has reached itself.
 func (r *Replica) forward(ctx context.Context, leader string, submission ledger.Submission) (ledger.Outcome, error) {
+	item, rejection := newItem(submission)
+	if rejection != nil {
+		return ledger.Outcome{Rejection: rejection}, nil
+	}
+	refused, stop := r.machine.refusals.listen(item.Data)
+	defer stop()
 	r.metrics.forwarded.Inc()
 	r.remember(submission)
-	outcome, entry, err := r.peers.Propose(ctx, leader, submission)
+	told, entry, err := r.peers.Propose(ctx, leader, submission)
 	if err != nil {
 		return ledger.Outcome{}, err
-	}
-	if outcome.Rejection != nil && entry.Index == 0 {
-		return outcome, nil // refused before it was proposed
 	}
 	if err := r.node.WaitCommitted(ctx, entry); err != nil {
 		return ledger.Outcome{}, unknown(err)
 	}
-	if outcome.Rejection != nil {
-		return outcome, nil
+	if told.Rejection == nil {
+		return r.confirm(submission, told)
 	}
-	return r.confirm(submission, outcome)
+	select {
+	case own := <-refused:
+		return own, nil
+	default:
+		return ledger.Outcome{}, r.unconfirmedRefusal(leader, told.Rejection)
+	}
+}
+
+// unconfirmedRefusal returns the error for a refusal that rests on the leader's word alone. The leader may be honest:
+// a node that catches up from a snapshot does not apply each command.
+func (r *Replica) unconfirmedRefusal(leader string, told *ledger.Rejection) error {
+	r.logger.Warn("the leader has given a refusal that this node did not reach itself", "leader", leader, "reason", fmt.Sprintf("%.64s", told.Reason))
+	return unknown(fmt.Errorf("the leader %s has refused, but this node cannot confirm the refusal", leader))
 }
 
 // confirm replaces the leader's receipts by this node's own.
@@ -210,7 +225,16 @@ func (r *Replica) buildCommand(items []consensus.Item) ([]byte, error) {
 		submissions[i] = item.Data
 		size += len(item.Data)
 	}
-	return r.proposer.seal(r.clock(), kindSubmissions, appendSubmissions(r.proposer.body(size), submissions))
+	return r.seal(kindSubmissions, appendSubmissions(r.proposer.body(size), submissions))
+}
+
+// seal stamps and signs a command. A node whose clock no peer confirms acts as if it did not lead, so callers try again.
+func (r *Replica) seal(kind commandKind, body []byte) ([]byte, error) {
+	now, isConfirmed := r.confirmedTime()
+	if !isConfirmed {
+		return nil, &consensus.NotLeaderError{}
+	}
+	return r.proposer.seal(now, kind, body)
 }
 
 // errorLabel is the outcome label of an error in the metrics.

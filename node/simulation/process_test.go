@@ -104,7 +104,7 @@ func (p *process) start() (err error) {
 	}
 	p.replica, err = replica.Start(replica.Config{
 		Server: p.id, Mode: p.mode, Store: p.store, Peers: peers{p}, Statement: p.keys.Statement, Governing: governing, Roster: p.roster,
-		MayLead: p.cosigner.MayLead, Clock: p.now, Fatal: p.fatal, Logger: p.logger(),
+		MayLead: p.cosigner.MayLead, ConfirmedTime: p.cosigner.ConfirmedTime, Clock: p.now, Fatal: p.fatal, Logger: p.logger(),
 	}.Adapt(p.adapt))
 	if err != nil {
 		return err
