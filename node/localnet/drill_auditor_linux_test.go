@@ -167,11 +167,6 @@ func (l *life) hasLossToShow() bool {
 	return l.mayLose || len(audited) == 1 && l.Nodes()[audited[0]] == l.imaged
 }
 
-// showsTwoSigners reports whether a finding is the one that guarantees.md admits for a frozen node beside its copy.
-func (l *life) showsTwoSigners(printed string) bool {
-	return l.wasFrozenBesideCopy && strings.Contains(printed, "cosignature-went-back")
-}
-
 // checkWatchVerdict demands that the watch accuses after a lie, and never without a lie or a loss.
 func (l *life) checkWatchVerdict() {
 	a := &l.auditing
@@ -185,7 +180,7 @@ func (l *life) checkWatchVerdict() {
 		return
 	}
 	a.hasAccused = true
-	if a.liesToWatch.Load() == 0 && !l.hasLossToShow() && !l.showsTwoSigners(a.printed()) {
+	if a.liesToWatch.Load() == 0 && !l.hasLossToShow() {
 		l.violate(fairVerdict, "the watch accuses, although nobody has lied or lost anything:\n%s", lastLines([]byte(a.printed()), 5))
 	}
 }
@@ -206,7 +201,7 @@ func (l *life) checkVerdicts() {
 		liesBefore := a.liesToSingle.Load()
 		code, printed := l.run(fmt.Sprintf("custody-audit %s --genesis %s --timeout 1s%s", command, l.GenesisPath(), a.singleFlags))
 		wasLiedTo := a.liesToSingle.Load() > liesBefore
-		mayAccuse := wasLiedTo || l.hasLossToShow() || a.liesToWatch.Load() > 0 || l.showsTwoSigners(printed+a.printed())
+		mayAccuse := wasLiedTo || l.hasLossToShow() || a.liesToWatch.Load() > 0
 		if wasLiedTo && code != exitFault || code == exitFault && !mayAccuse || code == exitLocal {
 			l.violate(fairVerdict, "%s ends with exit code %d; it was lied to: %t\n%s", command, code, wasLiedTo, printed)
 		}

@@ -39,7 +39,7 @@ type trading struct {
 	watches   []*dealerWatch
 	stop      context.CancelFunc
 	running   sync.WaitGroup
-	// unqualified are the acceptances for which the buyer got no warning.
+	// unqualified are the acceptances that the buyer's program has reported as a success.
 	unqualified []string
 	wasAccused  atomic.Bool // a Go client has accused a node
 
@@ -185,12 +185,11 @@ func (l *life) deal() {
 		}
 	}
 	code, printed := l.run(l.asBuyer(fmt.Sprintf("receive %s --yes -o json --timeout 2s", client.RegisteredItem(stone))))
-	isWarned := strings.Contains(printed, "receipt-not-witnessed")
-	l.tell("the buyer receives, with exit code %d; warned %t", code, isWarned)
+	l.tell("the buyer receives, with exit code %d", code)
 	if (code == exitFault || code == exitLocal) && !l.mayLose {
 		l.violate(fairVerdict, "the buyer's program ends with exit code %d on an honest ledger:\n%s", code, printed)
 	}
-	if code != 0 || isWarned {
+	if code != 0 {
 		return
 	}
 	var acceptance struct {
@@ -201,7 +200,7 @@ func (l *life) deal() {
 		l.t.Fatalf("receive names no entry: %v\n%s", err, printed)
 	}
 	if cosigned := l.auditing.cosignedSize(); cosigned <= acceptance.Index {
-		l.violate(witnessedSuccess, "the buyer got no warning for entry %d, and the witness has cosigned %d entries:\n%s", acceptance.Index, cosigned, printed)
+		l.violate(witnessedSuccess, "the buyer was told of success for entry %d, and the witness has cosigned %d entries:\n%s", acceptance.Index, cosigned, printed)
 	}
 	l.trading.unqualified = append(l.trading.unqualified, acceptance.Event)
 }
@@ -293,7 +292,7 @@ func (l *life) compareHealthWithProbes() (written *ledger.Receipt, problem strin
 			problems = append(problems, fmt.Sprintf("%s answers: %t, and status says %s", name, answers, condition))
 		case isReady != (condition == "serving"):
 			problems = append(problems, fmt.Sprintf("%s is ready: %t, and status says %+v", name, isReady, rows[node]))
-		case isReady && probes[i].receipt == nil:
+		case isReady && probes[i].receipt == nil && !(l.ranTwice && rows[node].disagrees()):
 			problems = append(problems, name+" is ready, and takes no write")
 		case m.mustKeepVote && condition == "replaced":
 			problems = append(problems, name+" has lost its vote to a copy, although it ran all the time")
@@ -332,6 +331,9 @@ func (l *life) checkHistory(entries [][]byte) {
 	for _, raw := range entries {
 		entry, err := ledger.DecodeEntry(raw)
 		l.must(err)
+		if isFromTheFuture(entry.RecordedAt) {
+			l.violate(oneHistory, "entry %d is dated in the future", entry.Index)
+		}
 		if entry.Kind == ledger.KindRecovery {
 			recoveries = append(recoveries, bundle.RecoveryOf(entry))
 		} else if entry.Kind.HasEvent() {
@@ -355,7 +357,7 @@ func (l *life) checkHistory(entries [][]byte) {
 	}
 	for _, event := range l.trading.unqualified {
 		if _, isKept := leaves[event]; !isKept && !l.auditing.hasGivenUp {
-			l.violate(witnessedSuccess, "the buyer got no warning for event %s, which is not in the witness's history", event)
+			l.violate(witnessedSuccess, "the buyer was told of success for event %s, which is not in the witness's history", event)
 		}
 	}
 	l.auditing.isLossDeclared = slices.ContainsFunc(recoveries, func(d bundle.Recovery) bool { return d.Lost > 0 })

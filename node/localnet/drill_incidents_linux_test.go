@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -18,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	"github.com/custodyledger/custodyledger/node/mistaketest"
 )
 
 // incident is a kind of mishap or planned change. Its functions get all three nodes, in an order that the seed decides.
@@ -52,11 +50,17 @@ var incidents = []*incident{
 	{name: "one-way-cut", amountMax: 2, group: "cut", install: (*life).installLinks, inject: (*life).cutOneWay},
 	{name: "lost-index", inject: (*life).loseIndex},
 	{name: "full-disk", install: (*life).installSmallDisk, inject: (*life).fillDisk},
-	{name: "wrong-clock", needs: func(t testing.TB) { wrongClockProgram(t) }, inject: (*life).setClockAhead},
+	{name: "wrong-clock", group: "clock", needs: func(t testing.TB) { shiftableProgram(t) }, inject: (*life).setClockAhead},
+	{name: "clock-jump", amountMax: 2, group: "clock", needs: func(t testing.TB) { shiftableProgram(t) },
+		install: (*life).installShiftableClocks, inject: (*life).jumpClock},
+	{name: "blocked-log", amountMax: 3, install: (*life).installLogCollectors, inject: (*life).blockLogs},
 	{name: "short-answers", inject: (*life).cutAnswersShort},
 	{name: "lost-disk", amountMax: 2, group: takesAVoter, prepare: (*life).backUp, inject: (*life).loseDisk},
+	{name: "deleted-data", amountMax: 2, group: takesAVoter, prepare: (*life).backUp, inject: (*life).deleteData},
 	{name: "two-lost-disks", amountMax: 2, group: takesAVoter, prepare: (*life).backUp, inject: (*life).loseTwoDisks},
 	{name: "restore-beside", amountMax: 3, group: takesAVoter, prepare: (*life).backUp, inject: (*life).restoreBeside},
+	{name: "frozen-leader-beside", group: takesAVoter, prepare: (*life).backUp, inject: (*life).restoreBesideFrozenLeader},
+	{name: "runs-twice", group: takesAVoter, isFirst: true, inject: (*life).runLeaderTwice},
 	{name: "old-image", amountMax: 2, group: takesAVoter, prepare: (*life).takeImage, inject: (*life).putImageBack},
 	{name: "old-image-unseen", amountMax: 6, group: takesAVoter, isFirst: true, inject: (*life).putImageBackUnseen},
 }
@@ -122,6 +126,9 @@ func (s strike) excludes(other strike) bool {
 	isPair := func(a, b string) bool { return s.name == a && other.name == b || s.name == b && other.name == a }
 	// An association can have only one open proposal, and nobody puts an image back onto a full disk.
 	isImpossible := isPair("new-keys", "leave") || isPair("full-disk", "old-image") || isPair("full-disk", "old-image-unseen")
+	// The last release has no shiftable clock and compares no heads. A node that runs twice sets the addresses itself.
+	isImpossible = isImpossible || isPair("upgrade", "clock-jump") || isPair("upgrade", "runs-twice") ||
+		isPair("runs-twice", "cut") || isPair("runs-twice", "one-way-cut")
 	return s.incident == other.incident || s.group != "" && s.group == other.group || isImpossible
 }
 
@@ -301,45 +308,6 @@ func (l *life) fillDisk(nodes []*localnet.Node, _ int) {
 	l.disturb(nodes[0])
 }
 
-var wrongClockBuild sync.Mutex
-
-// wrongClockProgram returns a custodyd whose clock is a year ahead. The first build compiles the standard library anew.
-func wrongClockProgram(t testing.TB) string {
-	wrongClockBuild.Lock()
-	defer wrongClockBuild.Unlock()
-	program := filepath.Join(programtest.Dir(t), "custodyd-a-year-ahead")
-	if _, err := os.Stat(program); err == nil {
-		return program
-	}
-	goRoot, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	source, err := filepath.Rel(mistaketest.Root(t), filepath.Join(strings.TrimSpace(string(goRoot)), "src", "time", "time.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	const now = "func Now() Time {\n\tsec, nsec, mono := runtimeNow()\n"
-	buildEdited(t, program, mistaketest.Edit{File: source, Old: now, New: now + "\tsec += 365 * secondsPerDay\n"})
-	return program
-}
-
-// buildEdited builds custodyd at the path program, with one edit of its source.
-func buildEdited(t testing.TB, program string, edit mistaketest.Edit) {
-	overlay := mistaketest.Overlay(t, edit)
-	if err := runIn(repository, "go", "build", overlay, "-buildvcs=false", "-ldflags=-w", "-o", program, "./cmd/custodyd"); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func (l *life) setClockAhead(nodes []*localnet.Node, _ int) {
-	if l.machines[nodes[0]].isFrozen { // only a new process gets the wrong clock
-		l.kill(nodes[0])
-	}
-	nodes[0].Program = wrongClockProgram(l.t)
-	l.restartUnlessAway(nodes[0])
-}
-
 func (l *life) cutAnswersShort([]*localnet.Node, int) { l.auditing.isLying.Store(true) }
 
 func (l *life) backupPath(node *localnet.Node) string {
@@ -347,7 +315,7 @@ func (l *life) backupPath(node *localnet.Node) string {
 }
 
 func (l *life) backUp(nodes []*localnet.Node) {
-	for _, node := range nodes[:2] {
+	for _, node := range nodes {
 		l.shell(fmt.Sprintf("custodyd backup --config %s --to %s", node.ConfigPath(), l.backupPath(node)))
 	}
 }
@@ -367,6 +335,21 @@ func (l *life) loseDisk(nodes []*localnet.Node, amount int) {
 		l.enlargeDisk(node) // the new disk is empty
 	}
 	l.restartUnlessAway(node)
+}
+
+// deleteData deletes the data folder under a node. A node that serves must notice, and end by itself.
+func (l *life) deleteData(nodes []*localnet.Node, amount int) {
+	node := nodes[0]
+	if !l.machines[node].isFrozen && l.ownStatus(node).Condition == "serving" {
+		l.await("the data folder cannot be deleted", func() bool { return os.RemoveAll(node.DataDir()) == nil })
+		l.eventually(trueHealth, patienceOfOracle, func() string {
+			if node.Running() {
+				return node.Member.Node + " runs without its data folder"
+			}
+			return ""
+		})
+	}
+	l.loseDisk(nodes, amount)
 }
 
 const whileTheThirdIsDown = 2
@@ -395,7 +378,40 @@ func (l *life) restoreBeside(nodes []*localnet.Node, amount int) {
 	node, m := nodes[0], l.machines[nodes[0]]
 	copied := l.spareFor(node)
 	l.shell(fmt.Sprintf("custodyd restore --config %s --from %s --replace", copied.config, l.backupPath(node)))
-	log, err := os.Create(filepath.Join(m.dir, "copy.log"))
+	l.startCopy(node, copied)
+	m.mustKeepVote = !m.wasDisturbed
+	switch amount {
+	case whileTheNodeRestarts:
+		l.kill(node)
+	case whileTheNodeIsFrozen:
+		l.freezeSome(nodes, 1)
+		copyServes := func() bool {
+			code, _ := l.run("custodyd status --timeout 2s --config " + copied.config)
+			return code == 0
+		}
+		for until := time.Now().Add(takeoverTime); time.Now().Before(until) && !copyServes(); {
+			pass(l.ctx, drillPause)
+		}
+	}
+}
+
+func (l *life) restoreBesideFrozenLeader(nodes []*localnet.Node, _ int) {
+	l.restoreBeside(l.leaderFirst(nodes), whileTheNodeIsFrozen)
+}
+
+// leaderFirst moves the leader to the front, if a node leads.
+func (l *life) leaderFirst(nodes []*localnet.Node) []*localnet.Node {
+	rows := l.askStatus("--genesis " + l.GenesisPath())
+	ordered := slices.Clone(nodes)
+	if at := slices.IndexFunc(nodes, func(node *localnet.Node) bool { return rows[node].State == "leader" }); at >= 0 {
+		ordered[0], ordered[at] = ordered[at], ordered[0]
+	}
+	return ordered
+}
+
+// startCopy runs a node's copy on its spare machine, until endCopy.
+func (l *life) startCopy(node *localnet.Node, copied *spare) {
+	log, err := os.Create(filepath.Join(l.machines[node].dir, "copy.log"))
 	l.must(err)
 	defer log.Close()
 	process := exec.CommandContext(l.ctx, programtest.Path(l.t, "custodyd"), "run", "--config", copied.config)
@@ -404,21 +420,6 @@ func (l *life) restoreBeside(nodes []*localnet.Node, amount int) {
 	l.stopCopy = func() {
 		_ = process.Process.Kill() // it may have ended by itself
 		_ = process.Wait()
-	}
-	m.mustKeepVote = !m.wasDisturbed
-	switch amount {
-	case whileTheNodeRestarts:
-		l.kill(node)
-	case whileTheNodeIsFrozen:
-		l.freezeSome(nodes, 1)
-		l.wasFrozenBesideCopy = true
-		copyServes := func() bool {
-			code, _ := l.run("custodyd status --timeout 2s --config " + copied.config)
-			return code == 0
-		}
-		for until := time.Now().Add(takeoverTime); time.Now().Before(until) && !copyServes(); {
-			pass(l.ctx, drillPause)
-		}
 	}
 }
 
@@ -494,6 +495,9 @@ func (l *life) endStorm() {
 			}
 		}
 		m.isFrozen, m.isAway = false, false
+		if m.collector != nil && m.collector.isBlocked.Swap(false) && !node.Running() {
+			m.isStopped = true // its exit message may have been dropped
+		}
 	}
 	l.endCopy()
 	l.auditing.isLying.Store(false)

@@ -28,7 +28,7 @@ var (
 )
 
 // quickDrillSeed gives a short life that needs only today's programs.
-const quickDrillSeed = 1
+const quickDrillSeed = 23
 
 // TestDrills plays incidents and their repair, and checks what everybody is told. drills.md has the invariants.
 // The search begins no life after its first failure.
@@ -103,15 +103,16 @@ const (
 // life is one ledger from its founding to its orderly end. Only the test's goroutine touches the nodes.
 type life struct {
 	*network
-	plan     plan
-	counts   *tally
-	began    time.Time
-	story    []string
-	machines map[*localnet.Node]*machine
-	links    map[route]*link // by the node that opens the connection
-	desk     string          // the folder with the governance keys
-	trading  trading
-	auditing auditing
+	plan       plan
+	counts     *tally
+	began      time.Time
+	story      []string
+	machines   map[*localnet.Node]*machine
+	links      map[route]*link // by the node that opens the connection
+	desk       string          // the folder with the governance keys
+	trading    trading
+	auditing   auditing
+	collecting sync.WaitGroup // the collectors of logs
 
 	// What the oracle knows of the incidents.
 	isStorm  bool           // the causes of the incidents last
@@ -120,21 +121,23 @@ type life struct {
 	leaver   *localnet.Node
 	stopCopy func() // nil unless a copy of a node runs on a spare machine
 
-	wasFrozenBesideCopy bool
-	approval            func() // nil unless a proposal is open
-	hadFork             bool   // the operators have repaired one
+	ranTwice bool   // a node has, and the operators have not repaired that yet
+	approval func() // nil unless a proposal is open
+	hadFork  bool   // the operators have repaired one
 }
 
 // machine is what has happened to one node's machine.
 type machine struct {
-	dir       string // has its backup and its image
-	logStart  int    // where the log of the current run begins
-	isStopped bool   // by a kill or by its operator, so that it has no exit message
-	isAway    bool   // its operator does nothing during the storm
-	isFrozen  bool
-	isFull    bool
-	isPutBack bool // from an image, since it last served clients
-	hasNoData bool // its data is lost, and it has not served since
+	dir           string // has its backup and its image
+	logStart      int    // where the log of the current run begins
+	isStopped     bool   // by a kill or by its operator, so that it has no exit message
+	isAway        bool   // its operator does nothing during the storm
+	isFrozen      bool
+	isFull        bool
+	hasWrongClock bool
+	collector     *collector // nil if the node writes its log to a file
+	isPutBack     bool       // from an image, since it last served clients
+	hasNoData     bool       // its data is lost, and it has not served since
 	// mustKeepVote is set while a copy of the node runs, until anything else happens to the node.
 	mustKeepVote bool
 	wasDisturbed bool
@@ -198,6 +201,7 @@ func beginLife(ctx context.Context, t *testing.T, p plan, counts *tally) *life {
 	t.Cleanup(func() {
 		cancel()
 		l.trading.running.Wait()
+		l.collecting.Wait()
 		if t.Failed() {
 			t.Logf("the life, in short:\n%s\nto repeat: make chaos-drills DURATION=1s ARGS='-lives-at-once 1 -seed %d'", strings.Join(l.story, "\n"), p.seed)
 		}

@@ -74,9 +74,9 @@ func (l *life) asClerk(node *localnet.Node, command string) string {
 
 // statusRow is one server in `custodyd status -o json`.
 type statusRow struct {
-	Address, Condition string
-	WaitsFor           []string `json:"waits_for"`
-	Reasons, Alarms    []string
+	Address, Condition, State string
+	WaitsFor                  []string `json:"waits_for"`
+	Reasons, Alarms           []string
 }
 
 func (r statusRow) hasAlarm(kinds ...string) bool {
@@ -85,6 +85,9 @@ func (r statusRow) hasAlarm(kinds ...string) bool {
 		return slices.Contains(kinds, kind)
 	})
 }
+
+// disagrees reports whether the node says that another node has another history.
+func (r statusRow) disagrees() bool { return r.hasAlarm("head_blocks", "head_differs", "convicted") }
 
 // askStatus returns the rows of the nodes' own machines. A node without a row is unreachable.
 func (l *life) askStatus(flags string) map[*localnet.Node]statusRow {
@@ -109,7 +112,7 @@ func (l *life) ownStatus(node *localnet.Node) statusRow {
 }
 
 func (l *life) start(node *localnet.Node) {
-	log, _ := node.Log()
+	log, _ := l.readLog(node)
 	m := l.machines[node]
 	m.logStart, m.isStopped = len(log), false
 	l.must(node.Start())
@@ -166,7 +169,7 @@ func (l *life) repair() {
 		for _, node := range l.members() {
 			row, m := rows[node], l.machines[node]
 			allServe = allServe && row.Condition == "serving"
-			if row.Condition != "serving" || len(row.Alarms) > 0 || m.isFull || node.Program != "" {
+			if row.Condition != "serving" || len(row.Alarms) > 0 || m.isFull || m.hasWrongClock {
 				problems = append(problems, fmt.Sprintf("%s is %+v, with the machine %+v", node.Member.Node, row, *m))
 			}
 		}
@@ -232,9 +235,9 @@ func (l *life) answerStatus(node *localnet.Node, rows map[*localnet.Node]statusR
 		l.start(node)
 	case own.hasAlarm("disk_full", "disk_low"):
 		l.freeDisk(node)
-	case anyClockAlarm && node.Program != "":
+	case anyClockAlarm && m.hasWrongClock:
 		l.did("set-clock", name)
-		node.Program = ""
+		l.shiftClock(node, 0)
 		l.restartUnlessAway(node)
 	case own.hasAlarm("entries_dropped"):
 		// The alarm outlasts its files by a moment.
@@ -287,8 +290,10 @@ func (l *life) enlargeDisk(node *localnet.Node) {
 // answerExit does what the last lines of a node's log say.
 func (l *life) answerExit(node *localnet.Node, rows map[*localnet.Node]statusRow) {
 	m, name := l.machines[node], node.Member.Node
-	log, err := node.Log()
-	l.must(err)
+	log, isComplete := l.readLog(node)
+	if !isComplete {
+		return
+	}
 	message := lastLines(log[m.logStart:], 3)
 	othersServe := !slices.ContainsFunc(l.others(node), func(n *localnet.Node) bool { return rows[n].Condition != "serving" })
 	_, backupErr := os.Stat(l.backupPath(node))
@@ -318,11 +323,10 @@ func (l *life) answerExit(node *localnet.Node, rows map[*localnet.Node]statusRow
 	}
 }
 
-// recoverIfNeeded signs a recovery if the nodes show two final histories, if two nodes have lost their data,
-// or if one of two members still refuses the other's entries although both clocks are right.
+// recoverIfNeeded signs a recovery if the nodes show two final histories, if a node that ran twice has left two
+// histories, or if two nodes have lost their data.
 func (l *life) recoverIfNeeded(rows map[*localnet.Node]statusRow) bool {
-	var forked, alarmed, restored int
-	var stuck *localnet.Node
+	var forked, alarmed, restored, disagreeing int
 	for node, row := range rows {
 		switch {
 		case row.Condition == "forked" && !node.Running():
@@ -331,22 +335,19 @@ func (l *life) recoverIfNeeded(rows map[*localnet.Node]statusRow) bool {
 			restored++
 		case row.hasAlarm("recall", "entries_lost"):
 			alarmed++
-		case row.hasAlarm("stuck"):
-			stuck = node
+		case row.disagrees():
+			disagreeing++
 		}
 	}
-	areClocksRight := !slices.ContainsFunc(l.members(), func(node *localnet.Node) bool { return node.Program != "" })
 	switch {
+	case l.ranTwice && forked+disagreeing > 0:
+		l.recoverLedger(l.prepareAfterFork)
+		l.ranTwice = false
 	case forked > 1, forked == 1 && alarmed > 0:
 		l.recoverLedger(l.prepareAfterFork)
 		l.hadFork = true
 	case restored > 1:
 		l.recoverLedger(l.prepareAfterLoss)
-	case stuck != nil && areClocksRight && len(l.members()) == 2:
-		l.recoverLedger(func(record string) {
-			l.did("recover", stuck.Member.Node)
-			l.shell(l.prepareLine(stuck, record))
-		})
 	default:
 		return false
 	}

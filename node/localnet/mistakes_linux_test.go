@@ -57,38 +57,37 @@ func searchWith(t *testing.T, overlay string, flags ...string) ([]byte, error) {
 	return search.CombinedOutput()
 }
 
-// Faults of release 0.7.0, each with the first seed at which TestDrills has found it.
+// Faults of release 0.7.0.
 var incidentMistakes = []struct {
 	name   string
 	edits  []mistaketest.Edit
-	seed   uint64
 	broken invariant
 }{
 	{"a waiting node seems dead", []mistaketest.Edit{
 		{File: "node/api/notice.go", Old: "retry: retrySoon, status: status}", New: "retry: retrySoon}"},
-	}, 2, trueHealth},
+	}, trueHealth},
 	{"a failed index is retried forever", []mistaketest.Edit{
 		{File: "ledger/store/derived.go", Old: "FS: bufferedFS{disk}", New: "FS: bufferedFS{fs}"},
 		{File: "ledger/store/derived.go", Old: `failure.giveUp(fmt.Errorf("the index: %w", err))`, New: `logger.Error("index failed", "error", err)`},
-	}, 3, repairWorks},
+	}, repairWorks},
 	{"finality is in order without a leader", []mistaketest.Edit{
 		{File: "cmd/internal/health/health.go", Old: "return Halted", New: "return FinalityWorks"},
-	}, 2, trueHealth},
+	}, trueHealth},
 	{"a restored node serves its old head", []mistaketest.Edit{
 		{File: "node/reads.go", Old: "if b.node.joining.Load() {", New: "if false {"},
-	}, 17, fairVerdict},
+	}, fairVerdict},
 	{"a demand for a witness gives no warning", []mistaketest.Edit{
 		{File: "cmd/custody/internal/dealer/syncing/witnessed.go", Old: "if s.Demand == nil || s.IsSelfKept() {", New: "if true {"},
-	}, 1, witnessedSuccess},
+	}, witnessedSuccess},
 	{"a false answer counts as an outage", []mistaketest.Edit{
 		{File: "cmd/internal/auditor/verdict.go", Old: "case answersFalsely:", New: "case answersFalsely && false:"},
-	}, 5, fairVerdict},
+	}, fairVerdict},
 	{"a watch hangs at a node that is cut off", []mistaketest.Edit{
 		{File: "node/reads.go", Old: "case b.node.leaderless() >= cutOffSeconds:", New: "case false:"},
-	}, 4, noSilence},
+	}, noSilence},
 }
 
-// TestDrills finds each mistake. With -seed, the search begins there instead.
+// TestDrills finds each mistake. The search begins at seed 1, or at -seed.
 func TestMistakesInIncidents(t *testing.T) {
 	for _, m := range incidentMistakes {
 		t.Run(m.name, func(t *testing.T) {
@@ -96,7 +95,7 @@ func TestMistakesInIncidents(t *testing.T) {
 			if !*runMistakes {
 				t.Skip("runs with -mistakes, as in `make mistakes`")
 			}
-			output, _ := searchWith(t, overlay, "-test.run=^TestDrills$", "-drills=20m", fmt.Sprint("-seed=", cmp.Or(*chaosSeed, m.seed)))
+			output, _ := searchWith(t, overlay, "-test.run=^TestDrills$", "-drills=20m", fmt.Sprint("-seed=", cmp.Or(*chaosSeed, 1)))
 			violation := regexp.MustCompile(`--- FAIL: TestDrills/(seed=\d+).*\n.*(violation of ` + string(m.broken) + `: .*)`).FindSubmatch(output)
 			if violation == nil {
 				t.Fatalf("the search found no violation of %s:\n%s", m.broken, output)

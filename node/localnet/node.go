@@ -45,6 +45,8 @@ type Node struct {
 	Program string
 	// Environment is added to that of this process by Start.
 	Environment []string
+	// Output, if set, gets the output of the runs that Start begins, in place of the file at LogPath.
+	Output *os.File
 
 	net     *Net
 	ports   []*held
@@ -95,6 +97,9 @@ func (n *Node) Start() error {
 	release(n.ports)
 	command := exec.Command(cmp.Or(n.Program, n.net.options.Program), "run", "--config", n.ConfigPath())
 	command.Env = append(os.Environ(), n.Environment...)
+	if n.Output != nil {
+		command.Stdout, command.Stderr = n.Output, n.Output
+	}
 	p, err := n.net.launcher.start(command, n.LogPath())
 	if err != nil {
 		return fmt.Errorf("start node %s: %w", n.Member.Node, err)

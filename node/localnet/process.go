@@ -42,14 +42,16 @@ func newLauncher() *launcher {
 // close ends the thread. Every process must have ended before.
 func (l *launcher) close() { l.once.Do(func() { close(l.starts) }) }
 
-// start runs a program with both outputs appended to a file.
+// start runs a program with both outputs appended to a file, unless the command has outputs of its own.
 func (l *launcher) start(command *exec.Cmd, logPath string) (*process, error) {
 	log, err := os.OpenFile(logPath, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close() // the child has its own
-	command.Stdout, command.Stderr = log, log
+	if command.Stdout == nil {
+		command.Stdout, command.Stderr = log, log
+	}
 	command.SysProcAttr = attributes()
 	started := make(chan error)
 	l.starts <- func() { started <- command.Start() }

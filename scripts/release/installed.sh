@@ -2,7 +2,8 @@
 set -Eeuo pipefail
 # It deletes a node's folders, which must never happen on a real machine.
 [ $$ = 1 ] && [ -f /srv/custodyledger.deb ] || { echo 'run make install-test' >&2; exit 1; }
-trap 'echo "failed in line $LINENO: $BASH_COMMAND"; tail /srv/*.log' ERR
+# The cause comes last, because a CI report may show only the end of the output.
+trap 'cause="failed in line $LINENO: $BASH_COMMAND"; tail /srv/*.log >&2; echo "$cause" >&2' ERR
 commit=$1
 cd /srv
 echo 'made up for this test' >passphrase
@@ -54,6 +55,7 @@ register() {
 }
 
 head_of_ledger() { custodyd status --genesis /etc/custodyd/genesis.json -o json | grep -E '"(size|root|server_id)"'; }
+has_head() { diff <(echo "$1") <(head_of_ledger); }
 
 echo '== the archive'
 if command -v go; then exit 1; fi
@@ -117,7 +119,7 @@ dpkg --install custodyledger.deb >>setup.log
 hash -r
 start $packaged
 sha256sum --check --quiet kept.sha256
-[ "$(head_of_ledger)" = "$before" ]
+await has_head "$before"
 custody verify before.custody >>setup.log
 custody show "$stone" --key ravi.key >>setup.log
 stone=$(register --key ravi.key)
@@ -129,7 +131,7 @@ echo '== so does going back'
 install previous/custody{,d} /usr/local/bin
 hash -r
 start previous/custodyd.service
-[ "$(head_of_ledger)" = "$before" ]
+await has_head "$before"
 custody show "$stone" --key ravi.key >>setup.log
 register --key ravi.key
 custody audit --key auditor.key
