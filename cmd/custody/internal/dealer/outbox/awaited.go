@@ -37,7 +37,7 @@ func unfinalKey(key planning.RequestKey) planning.RequestKey {
 // keepUnfinal ignores a failure, after which a repeat is told that nothing is on offer.
 func (s *Outbox) keepUnfinal(key planning.RequestKey, results []*Result, isFinal bool) {
 	key = unfinalKey(key)
-	if _, kept, _ := s.Book.Results(key.ID); kept == nil && isFinal {
+	if _, kept, err := s.Book.Results(key.ID); err == nil && kept == nil && isFinal {
 		return
 	}
 	_ = s.Book.Update(func(tx *book.Tx) error {
@@ -52,13 +52,15 @@ func (s *Outbox) keepUnfinal(key planning.RequestKey, results []*Result, isFinal
 // repeatUnfinal returns the results that keepUnfinal has kept for a request, or nil. The same words, such as a line's
 // number in the inbox, may name another offer by now, so a request counts as a repeat only if its batch has nothing to
 // sign. b is nil if planning has failed.
-func (s *Outbox) repeatUnfinal(key planning.RequestKey, b *planning.Batch) []*Result {
+func (s *Outbox) repeatUnfinal(key planning.RequestKey, b *planning.Batch) ([]*Result, error) {
 	hasObstacle := func(p *planning.Plan) bool { return p.Obstacle != nil }
 	canSign := b != nil && len(b.Plans) > 0 && !slices.ContainsFunc(b.Plans, hasObstacle)
 	if key.ID != "" || key.Digest == "" || canSign {
-		return nil
+		return nil, nil
 	}
-	_, kept, _ := s.Book.Results(unfinalKey(key).ID)
-	results, _ := storedResults(kept) // without results, the request takes its own course
-	return results
+	_, kept, err := s.Book.Results(unfinalKey(key).ID)
+	if kept == nil || err != nil {
+		return nil, err
+	}
+	return storedResults(kept)
 }

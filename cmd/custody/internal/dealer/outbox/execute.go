@@ -125,8 +125,8 @@ func (s *Outbox) attempt(ctx context.Context, op Operation) (Outcome, error) {
 		return Outcome{}, err
 	}
 	b, err := op.Plan()
-	if first := s.repeatUnfinal(op.Key, b); first != nil {
-		return outcomeOf(first), nil
+	if first, readErr := s.repeatUnfinal(op.Key, b); first != nil || readErr != nil {
+		return outcomeOf(first), readErr
 	}
 	if err == nil {
 		if op.Attended && len(b.Warnings) > 0 {
