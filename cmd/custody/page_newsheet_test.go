@@ -43,7 +43,7 @@ func TestPageReplacesALostSheet(t *testing.T) {
 
 	key := shop.replacesSheet()
 	all := sure(backup.List(drive))
-	shop.Shows(all[0].Path, all[1].Path)
+	shop.Shows(filepath.Base(all[0].Path), all[1].Path)
 	if _, err := backup.OpenSource(all[0].Path, sure(enroll.DecodePaperKey(key))); err != nil {
 		t.Errorf("the new sheet does not open the newest backup: %v", err)
 	}
