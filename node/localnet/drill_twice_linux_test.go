@@ -58,10 +58,12 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 	for _, restore := range undo {
 		restore()
 	}
-	for _, node := range nodes {
-		if node.Running() {
-			l.restartUnlessAway(node)
-		}
+	running := slices.DeleteFunc(slices.Clone(nodes), func(node *localnet.Node) bool { return !node.Running() })
+	for _, node := range running {
+		l.kill(node) // with such a long timeout, handing over the leadership takes minutes
+	}
+	for _, node := range running {
+		l.start(node)
 	}
 }
 
