@@ -254,6 +254,16 @@ func (l liar) GetItem(ctx context.Context, r *custodyv1.GetItemRequest) (*custod
 	return response, l.lie(response)
 }
 
+// proofRelay passes on the requests for the proof that two checkpoints have one history.
+type proofRelay struct {
+	custodyv1.UnimplementedAuditServiceServer
+	node custodyv1.AuditServiceClient
+}
+
+func (p proofRelay) GetConsistencyProof(ctx context.Context, r *custodyv1.GetConsistencyProofRequest) (*custodyv1.GetConsistencyProofResponse, error) {
+	return p.node.GetConsistencyProof(ctx, r)
+}
+
 func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
 	t.Parallel()
 	c, ctx := serve(t), t.Context()
@@ -298,6 +308,7 @@ func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
 		must(t, err)
 		server := grpc.NewServer(grpc.Creds(credentials.NewServerTLSFromCert(&certificate)))
 		custodyv1.RegisterLedgerServiceServer(server, liar{node: node, lie: lie})
+		custodyv1.RegisterAuditServiceServer(server, proofRelay{node: custodyv1.NewAuditServiceClient(conn)})
 		go server.Serve(listener)
 		defer server.Stop()
 		at, warnings := c.dealerAt(listener.Addr().String(), anna, false)
