@@ -77,10 +77,8 @@ func (a *App) notFinalError(v *finality.Verdict) error {
 	case !v.IsAcceptance || v.Contradiction != nil:
 		return business.NotFinalError(v)
 	}
+	// The hint does not say to repeat the command, because a line's number may name another offer by then.
 	hint := fmt.Sprintf("'custody receipt %s --wait final' goes on waiting. If that lasts, ask your association.", v.Receipt.Event)
-	if canRepeat := a.running.Flags().Lookup("request-id") != nil && a.BookPath() != ""; canRepeat {
-		hint = "Run the same command again: it waits again, and records nothing twice. If that lasts, ask your association."
-	}
 	return &ExitError{Code: ExitUnknown, Err: business.NotFinalError(v), Hint: hint}
 }
 
