@@ -100,8 +100,13 @@ func TestAloneDamagedNodeNeedsItsBackup(t *testing.T) {
 	sure(0, os.Truncate(node.Path(ownnode.DataFolder+"/raft/raft.db"), int64(2*os.Getpagesize())))
 	output, _ := c.try("list")
 	wantText(t, output, "recover --backup", "'custody book status' names the folder")
+	chosen := c.backup().Folder
 	sure(0, os.RemoveAll(string(node)))
 	c.fails(account.RecordsDamaged, "list")
+	c.fails(account.RecordsDamaged, "book", "sync")
+	output, _ = c.try("book", "status")
+	wantText(t, output, chosen)
+	wantNoText(t, output, "only on this computer")
 }
 
 func TestAloneStatusNamesTheRulesInForce(t *testing.T) {

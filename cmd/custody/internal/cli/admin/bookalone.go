@@ -73,7 +73,12 @@ func (s ownBackupStatus) Text(w io.Writer) {
 	}
 	if len(s.Older) > 0 {
 		earliest := slices.MinFunc(s.Older, func(a, b backup.Generation) int { return a.Made.Compare(b.Made) })
-		fmt.Fprintf(w, "The folder has %s, back to %s.\n", telling.Count(len(s.Older), "other backup"), earliest.Made.Local().Format(momentLayout))
+		since := earliest.Made.Local().Format(momentLayout)
+		if s.File == "" {
+			fmt.Fprintf(w, "The folder %s has %s, back to %s.\n", s.Folder, telling.Count(len(s.Older), "backup"), since)
+		} else {
+			fmt.Fprintf(w, "The folder has %s, back to %s.\n", telling.Count(len(s.Older), "other backup"), since)
+		}
 	}
 	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.labels)...)) {
 		fmt.Fprintln(w, line)

@@ -1,10 +1,13 @@
 package backup
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
@@ -14,9 +17,24 @@ const defaultFolderName = "backups"
 
 func (k *Keeper) defaultFolder() string { return filepath.Join(k.settings, defaultFolderName) }
 
+// chosenFolderPath is the file that repeats the path of the chosen folder. The state is lost together with the node's
+// folder, which is just when the shop must find its backups, so this file lies outside that folder.
+func (k *Keeper) chosenFolderPath() string {
+	return filepath.Join(filepath.Dir(string(k.node.Dir)), "backup-folder.txt")
+}
+
+// chosenFolder returns "" if the shop has chosen no folder.
+func (k *Keeper) chosenFolder() string {
+	path, _ := os.ReadFile(k.chosenFolderPath())
+	return string(path)
+}
+
 // load returns the saved state, with the default folder if none is chosen.
 func (k *Keeper) load() state {
 	s := loadState(k.node.Dir)
+	if _, err := os.Stat(k.node.Path(stateFile)); errors.Is(err, fs.ErrNotExist) {
+		s.Folder = k.chosenFolder()
+	}
 	if s.Folder == "" {
 		s.Folder = k.defaultFolder()
 	}
@@ -28,7 +46,10 @@ func (k *Keeper) save(s state) error {
 	if s.Folder == k.defaultFolder() {
 		s.Folder = ""
 	}
-	return s.save(k.node.Dir)
+	if err := s.save(k.node.Dir); err != nil || s.Folder == k.chosenFolder() {
+		return err
+	}
+	return account.SaveFile(k.chosenFolderPath(), []byte(s.Folder))
 }
 
 // checkFolder makes the default folder, and fails if the drive of a chosen folder is missing.

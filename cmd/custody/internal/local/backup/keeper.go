@@ -172,7 +172,9 @@ func (k *Keeper) WriteFile(ctx context.Context, path string) error {
 // locked lets do change the state, and saves that even if do fails.
 func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 	lock := flock.New(k.node.Path(stateFile + ".lock"))
-	if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
+	if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); errors.Is(err, fs.ErrNotExist) {
+		return fault.New(account.RecordsDamaged, "", "the folder %s with your records is missing", k.node.Dir)
+	} else if err != nil {
 		return err
 	}
 	defer lock.Unlock()
