@@ -43,6 +43,6 @@ func (s startup) refuseCloneAt(address string) error {
 		return nil
 	}
 	defer conn.Close()
-	return fmt.Errorf("consensus: server %s is already running at %s, and this data folder is a copy of its own. "+
-		"Two copies would vote twice. To move the node, stop it first, then copy its folder", s.Server, conn.RemoteAddr())
+	return fmt.Errorf("consensus: server %s is already running at %s, and this data folder is a copy of its own; %w",
+		s.Server, conn.RemoteAddr(), ErrRunsElsewhere)
 }

@@ -45,6 +45,9 @@ var (
 	// node must rejoin under a new incarnation.
 	ErrStateLost = raftlog.ErrStateLost
 
+	// ErrRunsElsewhere means that another process runs from a copy of this data folder.
+	ErrRunsElsewhere = errors.New("two copies would vote twice")
+
 	// ErrRestartNeeded: a state that is safe and complete on disk but that
 	// the running raft cannot pick up. Starting the process again is the cure.
 	ErrRestartNeeded = errors.New("consensus: the process must be started again")

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -209,7 +210,7 @@ func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
 	eventually(t, func() error {
 		select {
 		case err := <-copied.running.Fatal():
-			if !strings.Contains(err.Error(), "already running on another machine") {
+			if !strings.Contains(err.Error(), "already running on another machine") || !errors.Is(err, consensus.ErrRunsElsewhere) {
 				t.Errorf("the copy stops with: %v", err)
 			}
 			return nil

@@ -50,6 +50,8 @@ func nextStep(c config.Config, err error) string {
 		return fmt.Sprintf("Give the node's user its files (`chown -R custodyd: %s %s`) and %s", c.DataDir, c.IdentityDir, start)
 	case errors.Is(err, store.ErrLocked):
 		return "Another process has this data folder; if it is this node, `custodyd status` answers. Stop it first"
+	case errors.Is(err, consensus.ErrRunsElsewhere):
+		return "Leave this copy stopped. To move the node, stop the other one first, copy its folder anew, and " + start
 	case errors.Is(err, store.ErrNewerFormat):
 		return "Install the newer release again and " + start
 	case IsFork(err):

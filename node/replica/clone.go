@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/consensus"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -63,6 +64,6 @@ func (r *Replica) refuseClone() error {
 	if len(reaching) <= len(nodes)/2 {
 		return nil
 	}
-	return fmt.Errorf("server %s is already running on another machine, where the nodes %v reach it; one data folder is a copy of the other. "+
-		"Two copies would vote twice. Leave this one stopped. To move the node, stop the other one first, then copy its folder anew", r.self, reaching)
+	return fmt.Errorf("server %s is already running on another machine, where the nodes %v reach it; one data folder is a copy of the other, and %w",
+		r.self, reaching, consensus.ErrRunsElsewhere)
 }

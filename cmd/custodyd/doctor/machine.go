@@ -198,6 +198,7 @@ func (e *examination) checkPorts(ctx context.Context) {
 			"addresses in `custody gov` with this machine's, and check the firewall. Otherwise read its log", e.setup.Name, e.config.ClientListen)
 		return
 	}
+	isPortTaken := false
 	for _, port := range []struct{ key, address string }{
 		{"peer_listen", e.config.PeerListen}, {"client_listen", e.config.ClientListen},
 		{"http_listen", e.config.HTTPListen}, {"metrics_listen", e.config.MetricsListen}, {"public.listen", e.config.Public.Listen},
@@ -218,13 +219,17 @@ func (e *examination) checkPorts(ctx context.Context) {
 		case errors.Is(err, fs.ErrPermission):
 			e.add("ports", Warning, "%s %s needs the capability CAP_NET_BIND_SERVICE, which the systemd unit grants and this command lacks", port.key, port.address)
 		case err != nil:
+			isPortTaken = true
 			e.add("ports", Problem, "%s: %v; `ss -ltnp` names the program that has a port", port.key, err)
 		default:
 			e.add("ports", OK, "%s %s is free", port.key, port.address)
 		}
 	}
 	if !running {
-		if !e.cannotStart {
+		if isPortTaken {
+			e.add("node", Problem, "%s does not answer here, and cannot start while its ports are taken. If its own process has them, "+
+				"that process hangs: end it, and start the node again", e.setup.Name)
+		} else if !e.cannotStart {
 			e.add("node", Warning, "%s does not answer here; start it with `custodyd run`", e.setup.Name)
 		}
 		return
