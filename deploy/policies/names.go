@@ -89,8 +89,10 @@ func ListedNames(part summary.Part, o summary.Origin) (list []ListedName) {
 	also := o.AlsoNamed()
 	add(Producer, append([]string{o.Producer}, also.Producers...)...)
 	add(Refiner, slices.Concat([]string{o.Refiner}, o.RefinedBy, also.Refiners)...)
-	if !o.Alloying {
-		add(Maker, screen.Makers(part.Numbers)...)
+	makers := o.Makers
+	if len(makers) == 0 && !o.Alloying { // the summary is older than version 4, or has too many makers to list
+		makers = screen.Makers(part.Numbers)
 	}
+	add(Maker, makers...)
 	return list
 }

@@ -157,19 +157,9 @@ func (b *Builder) amend(event *Event, body *custodyv1.Amend) {
 	if a.SpeaksOfLot() {
 		item.Lot.Amendments = append(item.Lot.Amendments, a)
 	}
-
-	// The output of a split has no places of its own, so those that an amendment gives replace the lot's.
-	for up := item.partedFrom(); up != nil; up = up.partedFrom() {
-		for n, place := range a.Before.places() {
-			if *a.After.places()[n] != "" {
-				*place = cmp.Or(*place, *up.places()[n])
-			}
-		}
-	}
-}
-
-func (d *Described) places() [3]*string {
-	return [...]*string{&d.ProcessedIn, &d.CustomsOrigin, &d.ExportedFrom}
+	item.notePlaces(event, a.Before.Described)
+	item.noteSerials(body.Goods.OutsideIds)
+	item.inheritPlaces(a)
 }
 
 // carryAmended derives the components of an amended version. A part that keeps its origin is made of its earlier state.
@@ -237,10 +227,11 @@ func (past badPast) passTo(heirs []Part) {
 	}
 }
 
-// takeDoubts copies the disputed flag, the amendments and the alternative origins of a replaced history to a component.
+// takeDoubts copies the disputed flag, the amendments, the makers and the alternative origins of a replaced history to a component.
 func (c *Component) takeDoubts(past badPast) {
 	c.Disputed = c.Disputed || past.Disputed
 	c.amendments = joined(c.amendments, past.amendments)
+	c.makers = joinMakers(c.makers, past.makers)
 	c.takeLateDoubts(past.late)
 	c.alternatives = joined(c.alternatives, past.alternatives)
 }
@@ -279,6 +270,7 @@ func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 		for _, old := range part.Components {
 			past.support.from = append(past.support.from, old.support)
 			past.Disputed = past.Disputed || old.Disputed
+			past.makers = joinMakers(past.makers, old.makers)
 			if old.amendments != previous.amendments {
 				past.amendments = joined(past.amendments, old.amendments)
 			}

@@ -14,6 +14,9 @@ type mix struct {
 	whole      blend
 	sources    map[rules.Source]*blend
 	alike      map[likeness]*blend
+
+	combined   *Reported // the result of combinedReport, if isCombined
+	isCombined bool
 }
 
 // likeness is what sources keep in common when the rules join them to stay within
@@ -86,6 +89,9 @@ type blend struct {
 	alternatives    []rules.Source
 	amendments      []*Amendment
 	refinedBy       []string
+	makers          frozen[string]
+	micrograms      uint64
+	gain            int64
 	opinion         string
 	disputed        bool
 	sorted          bool
@@ -124,6 +130,9 @@ func (b *blend) add(c Component) {
 		b.reportedIn = union(b.reportedIn, c.Reported.Countries)
 	}
 	b.count++
+	b.makers = joinMakers(b.makers, c.makers)
+	b.micrograms += c.Micrograms
+	b.gain += c.gain
 	b.level = min(b.level, c.Level)
 	b.producer = min(b.producer, c.ProducerLevel)
 	b.basis = min(b.basis, c.Basis)
@@ -160,6 +169,8 @@ func (c *Component) inherit(b *blend) {
 	c.alternatives = freeze(b.alternatives)
 	c.amendments = freeze(b.amendments)
 	c.refinedBy = freeze(b.refinedBy)
+	c.makers = b.makers
+	c.gain = b.gainOf(c.Micrograms)
 	c.late = b.late
 	c.recorder = b.recorder
 	c.mixedIn = b.mixedIn

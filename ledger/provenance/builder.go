@@ -28,9 +28,14 @@ type Builder struct {
 
 // NewBuilder starts with what a genesis founds.
 func NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
+	return Newest.NewBuilder(id, genesis)
+}
+
+// NewBuilder is like the function of that name, for a graph of this edition.
+func (e Edition) NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
 	b := &Builder{
 		graph: Graph{
-			Ledger: id, Name: genesis.Name,
+			Ledger: id, Name: genesis.Name, Edition: e,
 			Parties: map[ledger.PartyID]rules.Party{}, Associations: map[ledger.PartyID]string{},
 			items: map[ledger.ItemID]*Item{}, events: map[ledger.EventID]*Event{}, attestations: map[ledger.EventID]*Attestation{},
 			revoked: map[ledger.PartyID]*Event{}, dismissed: map[ledger.EventID]*Event{},
@@ -214,9 +219,11 @@ func (b *Builder) say(event *Event) {
 	switch body := event.Body.(type) {
 	case *custodyv1.ItemRegister:
 		event.Made[0].Described = ofRegistration(body)
+		event.Made[0].noteSerials(body.OutsideIds)
 	case *custodyv1.Transform:
 		for n, output := range body.Outputs {
 			event.Made[n].Described = ofOutput(output)
+			event.Made[n].noteSerials(output.OutsideIds)
 		}
 		if body.LineRemoval != nil {
 			b.graph.lastSuperseding = event.Index
@@ -234,6 +241,8 @@ func (b *Builder) say(event *Event) {
 		item := event.Named[0]
 		item.replaced = append(item.replaced, item.Described)
 		item.correct(event, body)
+		item.notePlaces(event, item.replaced[len(item.replaced)-1])
+		item.noteSerials(body.OutsideIds)
 		item.noteInLot(event)
 	case *custodyv1.Downgrade:
 		event.Named[0].noteInLot(event)

@@ -21,7 +21,12 @@ func OfBundle(r *bundle.Report, about ...ledger.ItemID) (*Graph, error) {
 // OfBundleAdvised is OfBundle with the lists that [advisory.Verify] returned for the bundle. Documents that they
 // discredit do not count, and their advisories are warnings.
 func OfBundleAdvised(r *bundle.Report, lists advisory.Lists, about ...ledger.ItemID) (*Graph, error) {
-	b := NewBuilder(r.Ledger, r.Genesis)
+	return Newest.OfBundle(r, lists, about...)
+}
+
+// OfBundle is like [OfBundleAdvised], for a graph of this edition.
+func (e Edition) OfBundle(r *bundle.Report, lists advisory.Lists, about ...ledger.ItemID) (*Graph, error) {
+	b := e.NewBuilder(r.Ledger, r.Genesis)
 	for _, a := range r.Applied {
 		if err := b.Apply(Applied{Event: a.Event.Event, Index: a.Index, RecordedAt: a.RecordedAt, Changes: a.Changes}); err != nil {
 			return nil, err

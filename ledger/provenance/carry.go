@@ -10,6 +10,9 @@ import (
 
 // carryAll derives the components of a version from those of what went into it.
 func (v *version) carryAll(cache *inflowCache) {
+	if len(v.from) > 0 && v.from[0].item == v.item {
+		v.grownAt = v.from[0].grownAt
+	}
 	if a := v.amendment; a != nil {
 		v.carryAmended(a)
 		return
@@ -28,8 +31,10 @@ func (v *version) carryAll(cache *inflowCache) {
 		}
 		components := v.carry(n+1, line, mixOf(inflow))
 		if _, listed := v.event.Body.(*custodyv1.Specify); listed && len(inflow) == 0 {
-			for _, c := range components { // the line was in the piece all along, and shares its bad news
-				c.support.from = blendOf(unlistedBefore).support.from
+			before := blendOf(unlistedBefore)
+			for n := range components { // the line was in the piece all along, and shares its bad news
+				components[n].support.from = slices.Clip(before.support.from)
+				components[n].makers = before.makers
 			}
 		}
 		v.lines = append(v.lines, components)
@@ -48,6 +53,7 @@ func (v *version) carry(line int, part rules.Matter, in *mix) []Component {
 		c.restate()
 		if len(in.components) > 0 {
 			v.derive(c, line, part, in)
+			v.checkGain(c)
 		}
 		if name := v.accreditedRefiner(); name != "" {
 			c.refinedBy = freeze([]string{name})
@@ -77,6 +83,9 @@ func (v *version) derive(c *Component, line int, part rules.Matter, in *mix) {
 	switch {
 	case (v.flow == flowPart || v.flow == flowWorked || v.dividesLine(line)) && part.Material != custodyv1.Material_MATERIAL_METAL:
 		c.inherit(&in.whole)
+		if v.item.graph.Edition >= Edition4 {
+			c.reportMix(in)
+		}
 	case v.flow == flowSorted && len(in.components) > 1:
 		c.inherit(mixOf(v.allocated(in.components)).of(c.Component, part.Origin))
 		c.Sorted = true
@@ -87,6 +96,7 @@ func (v *version) derive(c *Component, line int, part rules.Matter, in *mix) {
 	default:
 		if b := in.of(c.Component, part.Origin); b != nil {
 			c.inherit(b)
+			v.countGain(c, line, part, b)
 		}
 	}
 }

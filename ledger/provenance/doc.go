@@ -37,6 +37,7 @@
 //   - A view is an item as it was at an earlier entry, the cut-off ([Graph.AsOf]). Its horizon is the last entry whose
 //     restatement the view still shows.
 //   - Late news is what became known upstream after the goods had moved on. Only version 2 of summaries has it.
+//   - An edition is the version of summaries by whose rules a graph is read.
 //   - A slip is a mistake that was corrected before anybody could rely on it. A value that is not a slip is firm.
 //
 // # Cost

@@ -16,8 +16,10 @@ import (
 type Graph struct {
 	Ledger ledger.LedgerID
 	Name   string // of the ledger, as its genesis says
-	Size   uint64 // entries of the ledger that it was read at
-	Time   uint64 // ledger time that it was read at, unix milliseconds
+	// Edition is the version of summaries by whose rules it was read.
+	Edition Edition
+	Size    uint64 // entries of the ledger that it was read at
+	Time    uint64 // ledger time that it was read at, unix milliseconds
 	// Whole tells that every entry to Size is in it, and not only what leads to Subjects.
 	Whole    bool
 	Subjects []*Item  // what was asked about, in the order of asking
@@ -98,12 +100,14 @@ type Item struct {
 	versions []*version
 	undone   []*Amendment
 	replaced []Described // as it was before each correction
-	upheld   []UpheldDispute
-	graph    *Graph
-	partial  bool    // it is in a bundle, but is not one of its subjects
-	advice   *advice // nil without a list
-	end      uint64  // of a view; see End
-	portion  bool
+	// placeChanges has the changes of the item's own places, by entry, without those that were undone.
+	placeChanges []placeChange
+	upheld       []UpheldDispute
+	graph        *Graph
+	partial      bool    // it is in a bundle, but is not one of its subjects
+	advice       *advice // nil without a list
+	end          uint64  // of a view; see End
+	portion      bool
 }
 
 // Partial reports whether the item is in a bundle without being a subject. Later entries on it may then be missing.
@@ -160,6 +164,7 @@ type Attestation struct {
 
 	Basis Basis
 	// Unconfirmed: its party was neither owner, holder nor accredited issuer, and no such issuer confirmed it.
+	// From edition 4 on, a dismissal can have the same effect.
 	Unconfirmed   bool
 	Denied        *Event // the review that denied it; nil if none
 	IssuerRevoked *Event // that revoked its issuer's accreditation for cause; nil if none
@@ -169,13 +174,14 @@ type Attestation struct {
 	// Refiled means that an issuer denied the same file under another issuer's name. See Reading.Refiled.
 	Refiled bool
 
-	late       bool                      // see Late
-	fate       frozen[advisory.Advisory] // see LateNews.Fate
-	alsoLate   bool                      // it has a late form, other than for the additions of a melt
-	byOwner    bool
-	signatures frozen[signature]
-	issuers    frozen[Issuer]
-	subject    subject
+	late        bool                      // see Late
+	fate        frozen[advisory.Advisory] // see LateNews.Fate
+	alsoLate    bool                      // it has a late form, other than for the additions of a melt
+	byOwner     bool
+	onLiveGoods bool // its item had not ended at its entry
+	signatures  frozen[signature]
+	issuers     frozen[Issuer]
+	subject     subject
 }
 
 // Level gives how well the document bears out a claim; unspecified if it does not make
@@ -220,6 +226,8 @@ type Component struct {
 	alternatives frozen[rules.Source]
 	amendments   frozen[*Amendment] // that all of it went through
 	refinedBy    frozen[string]
+	makers       frozen[string] // see Makers
+	gain         int64          // micrograms that restatements have added; see growth.go
 	mixedIn      string         // countries that were reported for some of what was mixed into it
 	late         *lateOrigin    // nil unless a late document is about some of it
 	recorder     ledger.PartyID // that first recorded all of it; zero if several did

@@ -110,6 +110,14 @@ func byGoods(a, b *Attestation) int {
 	return cmp.Or(cmp.Compare(b.subject.at.event.Index, a.subject.at.event.Index), cmp.Compare(a.Attest.BillLine, b.Attest.BillLine))
 }
 
+// lateReport returns the component's report once late documents count, or nil.
+func (c Component) lateReport() *Reported {
+	if c.late == nil {
+		return c.Reported
+	}
+	return c.late.reported
+}
+
 // setLateReport replaces the late report of a component that has late news.
 func (c *Component) setLateReport(r *Reported) {
 	if c.late != nil && c.late.reported != r {

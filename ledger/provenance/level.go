@@ -154,6 +154,7 @@ func (g *Graph) weigh() {
 			v.noteUndone()
 		}
 		v.placePasts()
+		v.stamp()
 		v.hearLateNews()
 		v.raise()
 		v.claim()

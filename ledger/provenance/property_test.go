@@ -75,7 +75,8 @@ func TestUnknownMassNeverBecomesDocumented(t *testing.T) {
 	}
 }
 
-// Whatever was stated about goods stays with them, and passes to what is made of them.
+// Whatever was stated about goods stays with them, and passes to what is made of them. Only a dismissal can
+// remove a name; TestVersion4DiffersOnlyByItsRules checks which names it removes.
 func TestNothingStatedIsForgotten(t *testing.T) {
 	for seed := range suitetest.Size[uint64](4, 30) {
 		h := pt.NewHistory(t, seed)
@@ -83,6 +84,9 @@ func TestNothingStatedIsForgotten(t *testing.T) {
 		for range 150 {
 			h.Steps(1)
 			g := h.Graph()
+			if _, dismisses := g.Events[len(g.Events)-1].Body.(*custodyv1.Dismiss); dismisses {
+				clear(seen)
+			}
 			for _, item := range g.Items {
 				var now []string
 				for _, part := range provenance.Origins(item) {

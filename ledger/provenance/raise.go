@@ -43,6 +43,7 @@ func (v *version) raisePart(line int, part rules.Matter, components []Component)
 				continue
 			}
 			c.note(a, c.Metal == main)
+			c.forgetLoss(a)
 			whole := v.covers(a)
 			if whole && !a.subject.several && c.Metal == main {
 				c.hear(a, part)

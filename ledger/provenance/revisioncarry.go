@@ -30,6 +30,8 @@ func (i *Item) undo(event *Event) {
 	i.Amendments = i.Amendments[:last]
 	i.undone = append(i.undone, a)
 	i.current().undoes = i.versions[len(i.versions)-2]
+	i.current().makers = i.current().undoes.makers
+	i.placeChanges = slices.DeleteFunc(i.placeChanges, func(c placeChange) bool { return c.event == a.Event })
 	if i.Lot != nil {
 		i.Lot.Amendments = slices.DeleteFunc(i.Lot.Amendments, func(other *Amendment) bool { return other == a })
 	}

@@ -16,6 +16,9 @@ type version struct {
 	line    int    // with flowLine: which line of the piece's bill it was, from 1
 	refiner string // the accredited name of the party that refined it
 
+	makers  frozen[string] // in the serials that the item was given while it was so
+	grownAt uint64         // see Item.GrownAt
+
 	amendment *Amendment // that made it; nil for the pieces around an amended item
 	undoes    *version   // for the version of an undo: the version that the undone restatement made
 	unplaced  []badPast  // replaced histories that have no heir yet; see placePasts

@@ -42,7 +42,7 @@
 // A [Watchlist] compares the names behind goods with sanctions lists. An equal name flags them, and a
 // similar one leaves them undetermined until a person decides.
 //
-// The maker in a bar's serial counts as its refiner. A summary lacks the makers of bars that were melted or cut up.
+// The maker in a bar's serial counts as its refiner. The maker of a bar that was melted or cut up counts as once stated.
 //
 // Nothing that was stated is forgotten. Another origin that the record or a document gave all of a
 // component can flag it. Any other country or name in its history leaves it undetermined. An unknown

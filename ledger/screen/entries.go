@@ -19,13 +19,11 @@ type entries struct {
 	reentry   Step // the weakest
 	begun     uint64
 	suppliers []string
-	makers    map[custodyv1.Metal][]string
 }
 
 func (s *Screener) entriesOf(item *provenance.Item) (list []entries) {
 	for _, part := range item.Parts() {
 		e := entries{subject: item, part: part, places: map[Saying]Step{}, suppliers: s.suppliersOf(part.Item)}
-		e.makers = upstreamMakers(part)
 		e.addMarks(summary.Marks(part))
 		list = append(list, e)
 	}
@@ -107,7 +105,6 @@ func (e entries) refine(f *Facts, position int) {
 		f.Word = e.part.Components[position].Origin().Word()
 	}
 	f.Suppliers = e.suppliers
-	f.upstreamMakers = e.makers[f.Metal]
 }
 
 // revisedDates returns the revisions that leave the dates of a component in force, and the time of the last amendment

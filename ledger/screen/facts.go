@@ -80,6 +80,7 @@ type Facts struct {
 	// These say what a summary leaves out.
 	anonymous      bool // Hands and Word have no parties
 	namesOmitted   bool
+	makersOmitted  bool // the summary is older than version 4
 	formerOmitted  bool
 	issuersOmitted bool
 	months         *summary.Dates // in place of Begun and Shown

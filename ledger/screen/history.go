@@ -99,5 +99,8 @@ func (j *judged) statements(f *Facts, listed nameList, stamps spellings) (list [
 	if f.namesOmitted && len(j.Producers)+len(j.Owners) > 0 {
 		omitted("name every producer and refiner")
 	}
+	if f.makersOmitted && len(j.Producers)+len(j.Owners) > 0 {
+		list = append(list, statement{answer: maybe, format: "%s", what: makersOmitted, needsEntries: true})
+	}
 	return list
 }

@@ -102,6 +102,9 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 	if f.namesOmitted {
 		reasons = append(reasons, needsEntries("the summary does not name every producer and refiner"))
 	}
+	if f.makersOmitted {
+		reasons = append(reasons, Reason{Verdict: Undetermined, Texts: []string{makersOmitted}, NeedsEntries: true})
+	}
 	if f.anonymous && s.partnerListed() {
 		reasons = append(reasons, needsEntries("a list may name one of your partners, and the summary does not say which businesses had the goods"))
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -45,31 +44,12 @@ func formerIssuers(part summary.Part, concerns summary.Concerns) (stamps []strin
 	return stamps
 }
 
-// upstreamMakers returns, by metal, the makers of the bars that went into a part. Only the entries have them.
-func upstreamMakers(part provenance.Part) map[custodyv1.Metal][]string {
-	if part.Matter.Material != custodyv1.Material_MATERIAL_METAL {
-		return nil
-	}
-	byMetal := map[custodyv1.Metal][]string{}
-	for _, item := range provenance.Upstream(part.Item) {
-		if item.Matter.Material != custodyv1.Material_MATERIAL_METAL {
-			continue
-		}
-		stamps := Makers(provenance.Part{Item: item}.Numbers())
-		for _, amendment := range item.Amendments {
-			for _, id := range amendment.Before.OutsideIDs {
-				stamps = append(stamps, Makers([]rules.OutsideID{id.OutsideID})...)
-			}
-		}
-		for _, c := range item.Matter.Origin {
-			byMetal[c.Metal] = append(byMetal[c.Metal], stamps...)
-		}
-	}
-	for metal, stamps := range byMetal {
-		slices.Sort(stamps)
-		byMetal[metal] = slices.Compact(stamps)
-	}
-	return byMetal
+const makersOmitted = "the summary is older than version 4, and does not name the makers of the bars that the metal was made of; " +
+	"ask for a new summary"
+
+// lacksMakers reports whether a part may be metal from bars whose makers its summary does not name.
+func lacksMakers(goods *summary.Summary, part summary.Part) bool {
+	return !goods.ListsMakers && part.Derived && part.Matter.Material == custodyv1.Material_MATERIAL_METAL
 }
 
 // spellings has listed names, and their first words, by their letters without spaces.

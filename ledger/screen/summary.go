@@ -90,6 +90,7 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 		for i, o := range origins {
 			f := s.factsOf(part, o, goods.Concerns.OfPart(n+1), when)
 			f.Suppliers = suppliers
+			f.makersOmitted = lacksMakers(goods, part)
 			if record != nil {
 				record[n].refine(f, i)
 			}
@@ -225,6 +226,7 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	if !o.Alloying {
 		f.Makers, f.formerIssuers = Makers(part.Numbers), formerIssuers(part, concerns)
 	}
+	f.upstreamMakers = o.Makers
 	f.months = new(past.Dates)
 	f.addFormer(part, o, concerns)
 	return f
@@ -241,7 +243,7 @@ func (f *Facts) setGoods(m rules.Matter, o summary.Origin, stone summary.Size, t
 		Reported: o.Recorded != nil, Alternatives: o.Alternatives, Earlier: o.Earlier,
 
 		Set: f.Set, Unlisted: f.Unlisted, When: f.When, Hands: f.Hands, Places: f.Places, Gap: f.Gap, Silent: f.Silent,
-		importedTo: f.importedTo, Makers: f.Makers, formerIssuers: f.formerIssuers,
+		importedTo: f.importedTo, Makers: f.Makers, formerIssuers: f.formerIssuers, upstreamMakers: f.upstreamMakers,
 		Doubts: f.Doubts, Alerts: f.Alerts, anonymous: f.anonymous, namesOmitted: f.namesOmitted, formerOmitted: f.formerOmitted,
 	}
 	for _, issuer := range o.Word.Issuers {

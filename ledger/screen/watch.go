@@ -76,7 +76,7 @@ func statedOf(p summary.Part) (countries, names []string) {
 			names = append(names, source.Mine, source.Producer, source.Refiner, source.RefinerID)
 		}
 		countries = append(countries, o.Earlier.Countries...)
-		names = slices.Concat(names, o.RefinedBy, o.Earlier.Producers, o.Earlier.Refiners, o.Earlier.RefinerIDs)
+		names = slices.Concat(names, o.RefinedBy, o.Makers, o.Earlier.Producers, o.Earlier.Refiners, o.Earlier.RefinerIDs)
 	}
 	return countries, names
 }

@@ -11,9 +11,6 @@ import (
 // Cache shares the work on ancestors between the summaries of one graph. No summary depends on what it holds.
 // The zero value is ready for use. It is not safe for concurrent use.
 type Cache struct {
-	// LateNews chooses version 2, for a graph that was read with provenance.Reading.Late. Set it before the first use.
-	LateNews bool
-
 	courses    memo[point, *course]
 	screenings memo[point, *Screening]
 	lots       memo[sighting, Dates]
@@ -43,7 +40,8 @@ type Cache struct {
 	upgrades  memo[changesID, Changes]
 	stale     memo[[2]*provenance.Amendment, Changes] // results of staleBefore, by amendment and restatement
 
-	limited bool // the summaries are to be signed
+	limited  bool // the summaries are to be signed
+	lateNews bool // they are to be signed, and of version 2 or later
 }
 
 // changesID identifies a list of changes that is never modified. All lines of a piece may have the same long list.

@@ -55,7 +55,7 @@ func (cache *Cache) courseOf(part provenance.Part) *course {
 			return cache.follow(p.item.PartBefore(p.left), p.left)
 		}
 		h := provenance.History{Documents: p.documents()}
-		if late := p.item.LateDocuments(); cache.LateNews && len(late) > 0 {
+		if late := p.item.LateDocuments(); cache.lateNews && len(late) > 0 {
 			h = h.WithLate(&provenance.Late{Documents: late})
 		}
 		return joinCourses(inputs).through(stageAt(p), h)
@@ -121,7 +121,8 @@ func (c *course) through(s stage, h provenance.History) *course {
 		c.melted = s.MadeBy.Index
 		c.refine(s.Item)
 	}
-	c.kimberley = c.kimberley || s.hasKimberley(h)
+	grownAt := s.GrownAt(s.left)
+	c.kimberley = c.kimberley && grownAt == 0 || s.hasKimberley(h, grownAt)
 	c.isEventful = len(s.Corrections)+len(s.Amendments) > 0 || s.Lot != nil && len(s.Lot.Amendments)+len(s.Lot.Corrections) > 0 ||
 		slices.ContainsFunc(s.EventsFrom(s.left), mayBeNews)
 	return c
@@ -171,11 +172,12 @@ func (s stage) gaps() (gaps []string) {
 	return gaps
 }
 
-// hasKimberley reports whether the certificates on a stage's item add up to its mass.
-func (s stage) hasKimberley(h provenance.History) bool {
+// hasKimberley reports whether the certificates on a stage's item from after an entry add up to its mass.
+func (s stage) hasKimberley(h provenance.History, after uint64) bool {
 	var drawn, needed uint64
 	for _, d := range (point{s.Item, s.left}).documents() {
-		if d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE && h.Supports(d) && slices.Contains(h.Documents, d) {
+		isCertificate := d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
+		if isCertificate && d.Index > after && h.Supports(d) && slices.Contains(h.Documents, d) {
 			drawn = provenance.Sum(drawn, d.Attest.Drawn.GetMicrograms())
 			needed = max(needed, min(d.Goods().Mass, d.Goods().Book()))
 		}

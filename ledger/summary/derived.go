@@ -140,6 +140,7 @@ func (p *Part) takeLateNews(signed Part) {
 			o = own
 		}
 		o.Former = p.Origins[n].Former
+		o.Makers = joinSets(signed.Origins[n].Makers, p.Origins[n].Makers)
 		o.Earlier = mentionsWithout(signed.Origins[n].Earlier.Union(p.Origins[n].Earlier), provenance.MentionsOf(o.Source))
 		p.Origins[n] = o
 	}

@@ -18,8 +18,14 @@ import (
 // day is in milliseconds.
 const day = 24 * 60 * 60 * 1000
 
-// filesMax bounds the files of a part.
-const filesMax = 16
+// FilesMax returns the number of files that each part of a signed summary lists at most.
+func (s *Summary) FilesMax() int {
+	const ofPart, ofAllParts = 16, 1024
+	if !s.ListsMakers {
+		return ofPart
+	}
+	return max(ofPart, ofAllParts/len(s.Parts))
+}
 
 // File lets the holder of a document's file recognize it.
 type File struct {
@@ -35,11 +41,13 @@ func FileHash(item ledger.ItemID, fileSHA256 []byte) []byte {
 
 // Disclose returns the summary that nodes sign, for an item from provenance.Graph.AsOf. Unlike that of [Of], it has the
 // later news on the item's lots, no day of a trade, nothing about offers, and a size that does not grow with the lot.
+// Its version is the edition of the item's graph.
 func Disclose(item *provenance.Item) *Summary { return new(Cache).Disclose(item) }
 
 // Disclose is like the function of that name. The summaries share memory, and must not be modified.
 func (cache *Cache) Disclose(item *provenance.Item) *Summary {
-	cache.limited = true
+	edition := item.Graph().Edition
+	cache.limited, cache.lateNews = true, edition >= provenance.Edition2
 	records := cache.read(item)
 	a := cache.assess(item, records)
 	for i, r := range records {
@@ -65,12 +73,15 @@ func (cache *Cache) Disclose(item *provenance.Item) *Summary {
 	}
 	for i, r := range records {
 		p := &s.Parts[i]
-		p.Files = r.files(item.ID)
+		p.Files = r.files(item.ID, s.FilesMax())
 		p.Description = withoutPhoto(p.Description)
 		for n := range p.Origins {
 			p.Origins[n].conceal()
 		}
 		p.limit()
+	}
+	if edition >= provenance.Edition3 {
+		s.addReports(item)
 	}
 	return s
 }
@@ -147,7 +158,7 @@ func MonthOf(at uint64) uint64 {
 }
 
 // files returns the files of the latest documents that count, except those from behind a melt, in no order of time.
-func (r record) files(item ledger.ItemID) (files []File) {
+func (r record) files(item ledger.ItemID, filesMax int) (files []File) {
 	for _, d := range slices.Backward(r.history.Documents) {
 		if len(files) < filesMax && d.About.MadeBy.Index >= r.course.melted && r.lists(d) {
 			files = append(files, File{d.Attest.Kind, FileHash(item, d.Attest.DocumentSha256)})

@@ -94,7 +94,7 @@ func (cache *Cache) hidesBadNews(sequel Change, latest traits) bool {
 	case FieldMaterial:
 		return sequel.Upgrade && latest.has(FieldFineness, "")
 	case FieldCountries, FieldProducer, FieldRefiner:
-		return !cache.LateNews // version 2 keeps these in the screening of the whole lot
+		return !cache.lateNews // version 2 keeps these in the screening of the whole lot
 	case FieldOwnership, FieldProcessedIn, FieldCustomsOrigin, FieldExportedFrom:
 		return true
 	}

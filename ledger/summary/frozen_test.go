@@ -173,7 +173,7 @@ func TestFrozenLimits(t *testing.T) {
 		`\| former records of a part \| (\d+)`:                     formerMax,
 		`\| locations of a part \| (\d+)`:                          locationsMax,
 		`\| entries for one kind of document \| (\d+)`:             issuersMax,
-		`\| files of a part \| the latest (\d+)`:                   filesMax,
+		`\| files of a part \| the latest (\d+)`:                   new(Summary).FilesMax(),
 		`\| corrections \| the latest (\d+)`:                       correctionsMax,
 		`\| warnings or notes of one code, rank and part \| (\d+)`: repeatsMax,
 		`there are more than (\d+), \*pool\*`:                      chainsMax,

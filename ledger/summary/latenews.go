@@ -69,7 +69,7 @@ type lotFinding struct {
 // lateOf returns the late history of a component, or nil if it has none.
 func (cache *Cache) lateOf(g *provenance.Graph, c provenance.Component) *lateHistory {
 	key := c.LateKey()
-	if !cache.LateNews || key == (provenance.Key{}) {
+	if !cache.lateNews || key == (provenance.Key{}) {
 		return nil
 	}
 	return cache.lates.get(key, func(provenance.Key) *lateHistory {

@@ -138,7 +138,7 @@ func hasSeveralLots(item *provenance.Item) bool {
 // addMeltedStops keeps the stop of a forged or denied document through a melt. Version 1 cannot, since an advisory from
 // behind a melt names no document.
 func (a *assessment) addMeltedStops(part int, r record) {
-	if !a.cache.LateNews || r.course.melted == 0 {
+	if !a.cache.lateNews || r.course.melted == 0 {
 		return
 	}
 	for _, d := range r.history.Documents {

@@ -28,6 +28,8 @@ type Origin struct {
 	Mixed []string `json:"mixed,omitempty"`
 	// RefinedBy names the accredited refiners that refined all of it on the ledger.
 	RefinedBy []string `json:"refined_by,omitempty"`
+	// Makers has the stamps in the serials of all bars that it is or was, even of serials that were removed since.
+	Makers []string `json:"makers,omitempty"`
 
 	Level         custodyv1.Evidence `json:"level,omitempty"`
 	Word          Word               `json:"word,omitzero"`

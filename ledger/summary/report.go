@@ -29,13 +29,11 @@ type Report struct {
 	Hash       []byte   `json:"hash"` // see FileHash
 }
 
-// WithReports returns a copy of an item's summary that lists the reports on its single stones. It turns the result of
-// [Cache.Disclose] for version 2 into version 3.
-func (s *Summary) WithReports(item *provenance.Item) *Summary {
-	with := *s
-	with.ListsReports = true
+// addReports lists the reports on the single stones in the summary of an item.
+func (s *Summary) addReports(item *provenance.Item) {
+	s.ListsReports = true
 	if !s.MayHaveReports() {
-		return &with
+		return
 	}
 	type filed struct {
 		*provenance.Attestation
@@ -57,10 +55,9 @@ func (s *Summary) WithReports(item *provenance.Item) *Summary {
 	slices.SortFunc(all, func(a, b filed) int {
 		return cmp.Or(cmp.Compare(precedence(a.Attestation), precedence(b.Attestation)), cmp.Compare(a.Index, b.Index))
 	})
-	with.Parts = slices.Clone(s.Parts)
 	listed := 0
 	for _, a := range all {
-		p := &with.Parts[a.part]
+		p := &s.Parts[a.part]
 		if len(p.Reports) == reportsOfStoneMax || listed == reportsMax {
 			p.ReportsOmitted++
 			continue
@@ -68,7 +65,6 @@ func (s *Summary) WithReports(item *provenance.Item) *Summary {
 		listed++
 		p.Reports = append(p.Reports, reportOf(a.Attestation, item))
 	}
-	return &with
 }
 
 // precedence keeps a seller's copies from crowding out what an accredited issuer has signed.

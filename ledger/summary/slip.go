@@ -72,7 +72,7 @@ func (cache *Cache) onlyRestamps(event *provenance.Event, upgrades Changes) bool
 		})
 	}
 	isOther := func(c Change) bool { return c.Field != FieldFineness }
-	return cache.LateNews && !slices.ContainsFunc(upgrades, isOther) && exposureBy(event, claimsMore) == ""
+	return cache.lateNews && !slices.ContainsFunc(upgrades, isOther) && exposureBy(event, claimsMore) == ""
 }
 
 // exposure returns why others may have relied on a lot before an event on one of its items:

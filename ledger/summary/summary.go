@@ -39,6 +39,8 @@ type Summary struct {
 	LateNews bool `json:"late_news,omitempty"`
 	// ListsReports marks version 3. Without it, the parts lack the findings of their laboratory reports.
 	ListsReports bool `json:"lists_reports,omitempty"`
+	// ListsMakers marks version 4. Without it, metal lacks the makers of the bars that it was made of.
+	ListsMakers bool `json:"lists_makers,omitempty"`
 
 	lateOriginOmitted bool     // by TakeLateNews
 	restated          *Summary // the signed summary that TakeLateNews was given, if that has a restatement
@@ -92,10 +94,9 @@ type Part struct {
 	Reports        []Report `json:"reports,omitempty"`
 	ReportsOmitted int      `json:"reports_omitted,omitempty"`
 
-	// Only signed summaries have the fields below.
-
-	Files []File `json:"files,omitempty"` // of the latest documents, except from behind a melt
-	// NamesOmitted means that more producers or refiners were stated than Origins lists.
+	// Files has those of the latest documents, except from behind a melt. Only signed summaries have them.
+	Files []File `json:"files,omitempty"`
+	// NamesOmitted means that more producers, refiners or makers were stated than Origins lists.
 	NamesOmitted bool `json:"names_omitted,omitempty"`
 }
 
@@ -105,7 +106,7 @@ func Of(item *provenance.Item) *Summary {
 	records := cache.read(item)
 	s := cache.summarize(item, records, cache.assess(item, records).list())
 	if s.MayHaveReports() {
-		return s.WithReports(item)
+		s.addReports(item)
 	}
 	return s
 }
@@ -118,8 +119,9 @@ func (cache *Cache) summarize(item *provenance.Item, records []record, concerns 
 		HSCode:   cmp.Or(cache.crossingCode(item), item.HSCode),
 		MadeIn:   cache.madeIn(item),
 		Concerns: concerns,
-		LateNews: cache.LateNews,
+		LateNews: cache.lateNews,
 	}
+	s.ListsMakers = item.Graph() != nil && item.Graph().Edition >= provenance.Edition4
 	s.Parts = make([]Part, len(records))
 	for i, r := range records {
 		s.Parts[i] = r.summarize()
@@ -169,7 +171,7 @@ func (cache *Cache) read(item *provenance.Item) []record {
 // readOwn leaves out what the parts inherit from earlier records.
 func (cache *Cache) readOwn(item *provenance.Item) []record {
 	origins := provenance.Origins
-	if cache.LateNews {
+	if cache.lateNews {
 		origins = provenance.LateOrigins
 	}
 	parts := origins(item)
@@ -227,6 +229,11 @@ func (r record) summarize() Part {
 	mistaken := r.mistakenDocuments()
 	for i, o := range r.Origins {
 		p.Origins[i] = r.origin(i, mistaken)
+		if r.Matter.Material == custodyv1.Material_MATERIAL_METAL || r.Unlisted {
+			makers, complete := o.Makers()
+			p.Origins[i].Makers = makers
+			p.NamesOmitted = p.NamesOmitted || !complete
+		}
 		if len(r.history.Amendments) > 0 {
 			p.Origins[i].Former = r.former(o.Component, p.Origins[i])
 		}

@@ -192,7 +192,7 @@ func (s *search) hasNewWarning(ctx context.Context, piece rules.Item, member led
 
 // warningsAt returns the stops and warnings in a member's summary of a piece, when the ledger had a given size.
 func (s *search) warningsAt(ctx context.Context, size uint64, piece rules.Item, member ledger.PartyID) (summary.Concerns, error) {
-	head := signed.Head{Version: signed.Version2, Ledger: s.ID, Size: size, At: s.Snapshot.Head().RecordedAt}
+	head := signed.Head{Version: signed.VersionNewest, Ledger: s.ID, Size: size, At: s.Snapshot.Head().RecordedAt}
 	subject := signed.Subject{Item: piece.ID, CutOff: min(cutOff(piece, member), size-1)}
 	var payloads [][]byte
 	err := s.Index.Read(ctx, s.Snapshot, size, func(view *advisories.View) (err error) {

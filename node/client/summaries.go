@@ -124,7 +124,7 @@ type summarized struct {
 
 // SummaryVersion returns the newest version of summaries that the client has verified or was told to require, or 0
 // if there is none. The client accepts no older version, so that a node cannot hide information that was reported
-// after a sale. Verifying version 3 raises it only to 2, so that summaries keep coming while nodes are upgraded.
+// after a sale. Verifying a later version raises it only to 2, so that summaries keep coming while nodes are upgraded.
 func (c *Client) SummaryVersion() uint8 { return uint8(c.summaryVersion.Load()) }
 
 // RequireSummaryVersion makes the client refuse summaries of a version older than the given one. Save

@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -36,7 +35,7 @@ func (w *world) replayed(subject signed.Subject) (body *signed.Summary, events i
 	w.read(func(s Source, _ *provenance.Graph) {
 		s.Head.Version = signed.Version2
 		body = must(signed.Parse(must(s.Payloads(w.Context(), []signed.Subject{subject}))[0]))
-		events = len(must(must(s.selectEntries(w.Context(), []signed.Subject{subject})).graph(w.Context())).Events)
+		events = len(must(must(s.selectEntries(w.Context(), []signed.Subject{subject})).graph(w.Context(), s.edition())).Events)
 	})
 	return body, events
 }
@@ -100,21 +99,13 @@ func TestFloodedHistoriesEqualTheWholeLog(t *testing.T) {
 		}
 		withSource(t, h.Genesis, h.ID, h.Entries(), len(h.Entries()), func(s Source, whole *provenance.Graph) {
 			for s.Head.Version = signed.Version; s.Head.Version <= signed.VersionNewest; s.Head.Version++ {
+				whole = wholeGraph(s)
 				for _, subject := range subjectsOf(whole) {
-					if !bytes.Equal(must(s.Payloads(t.Context(), []signed.Subject{subject}))[0], ofWholeLog(whole, s.Head, subject)) {
+					if !bytes.Equal(must(s.Payloads(t.Context(), []signed.Subject{subject}))[0], must(signed.Compute(whole, s.Head.Root, subject))) {
 						t.Fatalf("seed %d, version %d: %+v differs from the whole log", seed, s.Head.Version, subject)
 					}
 				}
 			}
 		})
 	}
-}
-
-func ofWholeLog(whole *provenance.Graph, head signed.Head, subject signed.Subject) []byte {
-	item := must(whole.AsOf(subject.Item, subject.CutOff, subject.Portion))
-	body := (&summary.Cache{LateNews: head.Version >= signed.Version2}).Disclose(item)
-	if head.Version == signed.Version3 {
-		body = body.WithReports(item)
-	}
-	return must(signed.Encode(signed.HeadOf(whole, head.Root, subject, body), body))
 }

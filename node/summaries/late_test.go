@@ -618,10 +618,12 @@ func describeLate(s *summary.Summary, withheld bool) string {
 // bothVersions returns a node's summaries of a subject, which must be those of the whole log.
 func bothVersions(t testing.TB, s Source, whole *provenance.Graph, subject signed.Subject) (first, late *summary.Summary, withheld bool) {
 	t.Helper()
+	defer func(edition provenance.Edition) { whole.Edition = edition }(whole.Edition)
 	var bodies []*summary.Summary
 	for s.Head.Version = signed.Version; s.Head.Version <= signed.Version2; s.Head.Version++ {
 		got := must(s.Results(t.Context(), []signed.Subject{subject}))[0]
-		want := must(signed.ComputeWith(&summary.Cache{LateNews: s.Head.Version == signed.Version2}, whole, s.Head.Root, subject))
+		whole.Edition = s.edition() // both editions read entries alike
+		want := must(signed.Compute(whole, s.Head.Root, subject))
 		if bodies = append(bodies, must(signed.Parse(got.Payload)).Body); !bytes.Equal(got.Payload, want) {
 			t.Fatalf("%+v:\n got %s\nwant %s", subject, text(bodies[len(bodies)-1]), text(must(signed.Parse(want)).Body))
 		}
@@ -698,7 +700,7 @@ func TestAppealOfUnrelatedRulingIsAsInWholeLog(t *testing.T) {
 	w.Decide(item, w.seller, origin, ruling[:], upheld)
 	w.read(func(s Source, whole *provenance.Graph) {
 		s.Head.Version = signed.Version2
-		want := must(signed.ComputeWith(&summary.Cache{LateNews: true}, whole, s.Head.Root, w.now(item)))
+		want := must(signed.Compute(wholeGraph(s), s.Head.Root, w.now(item)))
 		for _, batch := range [][]signed.Subject{{w.now(item)}, {w.now(item), w.now(other)}} {
 			if got := must(s.Payloads(t.Context(), batch))[0]; !bytes.Equal(got, want) {
 				t.Errorf("in a batch of %d: %s", len(batch), text(must(signed.Parse(got)).Body))

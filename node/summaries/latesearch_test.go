@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -257,8 +258,9 @@ func TestChangedListsAllLateNews(t *testing.T) {
 		type known struct{ body, advisories string }
 		before := map[ledger.ItemID]known{}
 		for size, since := len(h.Entries())%6+24, 0; size <= len(h.Entries()); size, since = size+6, size {
-			withSource(t, h.Genesis, h.ID, h.Entries(), size, func(s Source, whole *provenance.Graph) {
-				cache := &summary.Cache{LateNews: true}
+			withSource(t, h.Genesis, h.ID, h.Entries(), size, func(s Source, _ *provenance.Graph) {
+				s.Head.Version = signed.VersionNewest
+				whole, cache := wholeGraph(s), &summary.Cache{}
 				for _, item := range whole.Items {
 					if item.Status != rules.Live || item.Set() {
 						continue

@@ -237,13 +237,14 @@ func TestASummaryLists256Reports(t *testing.T) {
 
 // wantVersion2Within checks that each summary of version 3 is that of the whole log, that it has no id or plain hash,
 // and that it is version 2 once its new fields are removed. It returns how many of the summaries have reports.
-func wantVersion2Within(t *testing.T, s Source, whole *provenance.Graph, subjects []signed.Subject) (withReports int) {
+func wantVersion2Within(t *testing.T, s Source, subjects []signed.Subject) (withReports int) {
 	s.Head.Version = signed.Version2
 	second := must(s.Payloads(t.Context(), subjects))
 	s.Head.Version = signed.Version3
+	whole := wholeGraph(s)
 	for i, payload := range must(s.Payloads(t.Context(), subjects)) {
 		third := must(signed.Parse(payload))
-		if third.Version != signed.Version3 || !bytes.Equal(payload, ofWholeLog(whole, s.Head, subjects[i])) {
+		if third.Version != signed.Version3 || !bytes.Equal(payload, must(signed.Compute(whole, s.Head.Root, subjects[i]))) {
 			t.Fatalf("%+v differs from the whole log", subjects[i])
 		}
 		if third.Body.HasReports() {
@@ -291,7 +292,7 @@ func wantNoLeak(t *testing.T, g *provenance.Graph, s *signed.Summary) {
 }
 
 func TestVersion3IsVersion2WithReports(t *testing.T) {
-	histories(t, func(t *testing.T, s Source, g *provenance.Graph) { wantVersion2Within(t, s, g, subjectsOf(g)) })
+	histories(t, func(t *testing.T, s Source, g *provenance.Graph) { wantVersion2Within(t, s, subjectsOf(g)) })
 
 	t.Run("random histories with reports", func(t *testing.T) {
 		withReports := 0
@@ -306,7 +307,7 @@ func TestVersion3IsVersion2WithReports(t *testing.T) {
 					h.Try(h.Dealer, w.report(item.ID, "B"))
 				}
 			}
-			w.read(func(s Source, g *provenance.Graph) { withReports += wantVersion2Within(t, s, g, subjectsOf(g)) })
+			w.read(func(s Source, g *provenance.Graph) { withReports += wantVersion2Within(t, s, subjectsOf(g)) })
 		}
 		if withReports == 0 {
 			t.Error("no summary had a report")
@@ -322,7 +323,7 @@ func TestVersion3IsVersion2WithReports(t *testing.T) {
 				for _, payload := range c.Payloads {
 					subjects = append(subjects, must(signed.Parse(payload)).Subject)
 				}
-				c.read(t, func(s Source, g *provenance.Graph) { wantVersion2Within(t, s, g, slices.Compact(subjects)) })
+				c.read(t, func(s Source, g *provenance.Graph) { wantVersion2Within(t, s, slices.Compact(subjects)) })
 			}
 		}
 	})

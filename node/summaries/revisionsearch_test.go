@@ -301,7 +301,7 @@ func (h *revisionHistory) snapshot(source Source) snapshot {
 		}
 	}
 	s := snapshot{must(b.Graph(source.Reading())), map[ledger.ItemID]*summary.Summary{}}
-	cache := &summary.Cache{LateNews: true}
+	cache := &summary.Cache{}
 	for _, item := range s.graph.Items {
 		if item.Status == rules.Live && !item.Set() {
 			s.summaries[item.ID] = cache.Disclose(must(s.graph.AsOf(item.ID, source.Head.Size-1, false)))

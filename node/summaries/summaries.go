@@ -71,37 +71,57 @@ func (s Source) compute(ctx context.Context, subjects []signed.Subject) (*comput
 	if err != nil {
 		return nil, err
 	}
-	g, err := chosen.graph(ctx)
+	bodies, g, err := chosen.disclose(ctx, s.edition(), subjects)
 	if err != nil {
 		return nil, err
 	}
-	first, late := &summary.Cache{}, &summary.Cache{LateNews: true}
-	cache := first
-	if s.Head.Version >= signed.Version2 {
-		cache = late
-	}
 	results := make([]Result, len(subjects))
-	for i, subject := range subjects {
-		if err := ctx.Err(); err != nil {
+	for i, body := range bodies {
+		if results[i].Payload, err = signed.Encode(signed.HeadOf(g, s.Head.Root, subjects[i], body), body); err != nil {
 			return nil, err
 		}
-		item, err := g.AsOf(subject.Item, subject.CutOff, subject.Portion)
+	}
+	if g.Edition == provenance.Edition1 && (g.HasLateNews() || slices.ContainsFunc(bodies, hasNewsBehindMelt)) {
+		late, _, err := chosen.disclose(ctx, provenance.Edition2, subjects)
 		if err != nil {
 			return nil, err
 		}
-		body := cache.Disclose(item)
-		if s.Head.Version == signed.Version3 {
-			body = body.WithReports(item)
-		}
-		if results[i].Payload, err = signed.Encode(signed.HeadOf(g, s.Head.Root, subject, body), body); err != nil {
-			return nil, err
-		}
-		isMelted := func(c summary.Concern) bool { return c.Scope == summary.BehindMelt }
-		if cache == first && (g.HasLateNews() || slices.ContainsFunc(body.Concerns, isMelted)) {
-			results[i].Withheld = hides(body, late.Disclose(item))
+		for i := range results {
+			results[i].Withheld = hides(bodies[i], late[i])
 		}
 	}
 	return &computed{s.Head, results, chosen.index.inputs}, nil
+}
+
+func (s Source) edition() provenance.Edition {
+	return provenance.Edition(max(s.Head.Version, signed.Version))
+}
+
+// disclose returns the bodies of the subjects' summaries, and the graph that they were read from.
+func (c selection) disclose(
+	ctx context.Context, edition provenance.Edition, subjects []signed.Subject,
+) ([]*summary.Summary, *provenance.Graph, error) {
+	g, err := c.graph(ctx, edition)
+	if err != nil {
+		return nil, nil, err
+	}
+	var cache summary.Cache
+	bodies := make([]*summary.Summary, len(subjects))
+	for i, subject := range subjects {
+		if err := ctx.Err(); err != nil {
+			return nil, nil, err
+		}
+		item, err := g.AsOf(subject.Item, subject.CutOff, subject.Portion)
+		if err != nil {
+			return nil, nil, err
+		}
+		bodies[i] = cache.Disclose(item)
+	}
+	return bodies, g, nil
+}
+
+func hasNewsBehindMelt(s *summary.Summary) bool {
+	return slices.ContainsFunc(s.Concerns, func(c summary.Concern) bool { return c.Scope == summary.BehindMelt })
 }
 
 // hides reports whether a summary of version 1 has no stop, and lacks a stop, a warning or a listed country of version 2.
@@ -121,13 +141,13 @@ func hides(first, late *summary.Summary) bool {
 }
 
 // graph replays the selected entries and all that they link to, and adds the ledger's recalls, dismissals and revocations.
-func (c selection) graph(ctx context.Context) (*provenance.Graph, error) {
+func (c selection) graph(ctx context.Context, edition provenance.Edition) (*provenance.Graph, error) {
 	governance, err := c.Log.GovernanceEntries(c.Head.Size)
 	if err != nil {
 		return nil, err
 	}
 	c.index.governance = len(governance)
-	b := provenance.NewBuilder(c.Head.Ledger, c.Genesis)
+	b := edition.NewBuilder(c.Head.Ledger, c.Genesis)
 	decisions := c.index.decisions()
 	decideBefore := func(index uint64) error {
 		at, replayed := slices.BinarySearch(decisions, index)

@@ -41,16 +41,18 @@ func withSource(t testing.TB, genesis *ledger.Genesis, id ledger.LedgerID, entri
 	}
 	must(0, index.Read(t.Context(), log, uint64(size), func(view *advisories.View) error {
 		s := Source{genesis, log, view, signed.Head{Ledger: id, Size: uint64(size), At: must(ledger.DecodeEntry(entries[size-1])).RecordedAt}}
-		use(s, wholeGraph(s, entries[1:size]))
+		use(s, wholeGraph(s))
 		return nil
 	}))
 }
 
-func wholeGraph(s Source, entries [][]byte) *provenance.Graph {
+// wholeGraph returns the graph of all entries of a source, in the edition of its version.
+func wholeGraph(s Source) *provenance.Graph {
 	state := rules.NewMemory()
 	state.Write(rules.Genesis(s.Genesis))
-	b := provenance.NewBuilder(s.Head.Ledger, s.Genesis)
-	for _, raw := range entries {
+	b := s.edition().NewBuilder(s.Head.Ledger, s.Genesis)
+	for index := uint64(1); index < s.Head.Size; index++ {
+		raw := must(s.Log.Entry(index))
 		e := must(ledger.DecodeEntry(raw))
 		sequencer := rules.NewSequencer(s.Head.Ledger, 1, state, ledger.Head{Size: e.Index, LastLeaf: e.Prev, RecordedAt: e.RecordedAt})
 		if e.Kind.HasEvent() {

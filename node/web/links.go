@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"strconv"
 	"strings"
 	"time"
 
@@ -120,11 +121,8 @@ func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name, 
 		return ctx.Err()
 	}
 	newest := uint8(signed.VersionNewest)
-	if extension == signed.Extension && version != "3" { // a program gets no newer version than it names
-		newest = signed.Version
-		if version == "2" {
-			newest = signed.Version2
-		}
+	if named, err := strconv.ParseUint(version, 10, 8); err == nil && named >= signed.Version && extension == signed.Extension {
+		newest = min(newest, uint8(named)) // a program gets no newer version than it names
 	}
 	body, err := p.config.Links(ctx, link, newest)
 	if err != nil {

@@ -26,8 +26,10 @@ const (
 	Version2 = 2
 	// Version3 adds the laboratory reports on single stones (SPEC.md, section 25).
 	Version3 = 3
+	// Version4 adds the makers of bars, and corrects several rules (SPEC.md, section 26).
+	Version4 = 4
 	// VersionNewest is the newest version that this release knows.
-	VersionNewest = Version3
+	VersionNewest = Version4
 	// PayloadType is the DSSE payload type under which nodes sign every version.
 	PayloadType = "application/vnd.custody.summary.v1"
 	// PayloadBytesMax bounds one payload.
@@ -70,12 +72,13 @@ type Summary struct {
 	Signatures []bundle.Signature // ascending by node
 }
 
-// Compute returns the payload of version 1 for a subject of a graph that was built with provenance.Reading.Advise.
+// Compute returns the payload for a subject of a graph that was built with provenance.Reading.Advise and Late. The
+// payload's version is the graph's edition.
 func Compute(g *provenance.Graph, root merkle.Hash, subject Subject) ([]byte, error) {
 	return ComputeWith(&summary.Cache{}, g, root, subject)
 }
 
-// ComputeWith is Compute with a cache that the subjects of one graph share. Its LateNews chooses version 2.
+// ComputeWith is Compute with a cache that the subjects of one graph share.
 func ComputeWith(cache *summary.Cache, g *provenance.Graph, root merkle.Hash, subject Subject) ([]byte, error) {
 	item, err := g.AsOf(subject.Item, subject.CutOff, subject.Portion)
 	if err != nil {
@@ -97,8 +100,10 @@ func VersionOf(body *summary.Summary) uint8 {
 		return Version
 	case !body.ListsReports:
 		return Version2
+	case !body.ListsMakers:
+		return Version3
 	}
-	return Version3
+	return Version4
 }
 
 // Encode returns a payload.
@@ -173,7 +178,9 @@ func (s *Summary) validate() error {
 	if s.Body.Status == 0 || len(s.Body.Parts) == 0 {
 		return errors.New("it has no status or no part")
 	}
-	hasLaterFields := s.Version < Version2 && hasLateFields(s.Body) || s.Version < Version3 && (s.Body.ListsReports || s.Body.HasReports())
+	hasLaterFields := s.Version < Version2 && hasLateFields(s.Body) ||
+		s.Version < Version3 && (s.Body.ListsReports || s.Body.HasReports()) ||
+		s.Version < Version4 && (s.Body.ListsMakers || hasOrigin(s.Body, func(o summary.Origin) bool { return len(o.Makers) > 0 }))
 	if s.Version != VersionOf(s.Body) || hasLaterFields {
 		return fmt.Errorf("its body is not of version %d", s.Version)
 	}
@@ -187,10 +194,14 @@ func (s *Summary) validate() error {
 
 // hasLateFields reports whether a body has a field of version 2.
 func hasLateFields(s *summary.Summary) bool {
-	var isLate func(summary.Origin) bool
-	isLate = func(o summary.Origin) bool {
-		return o.Late || len(o.LateCountries) > 0 || slices.ContainsFunc(o.Former, func(f summary.Former) bool { return isLate(f.Origin) })
+	return slices.ContainsFunc(s.Concerns, func(c summary.Concern) bool { return c.Via != "" }) || hasOrigin(s, summary.Origin.HasLateNews)
+}
+
+// hasOrigin reports whether any origin of a body passes a test. Former origins count too.
+func hasOrigin(s *summary.Summary, test func(summary.Origin) bool) bool {
+	var passes func(summary.Origin) bool
+	passes = func(o summary.Origin) bool {
+		return test(o) || slices.ContainsFunc(o.Former, func(f summary.Former) bool { return passes(f.Origin) })
 	}
-	return slices.ContainsFunc(s.Concerns, func(c summary.Concern) bool { return c.Via != "" }) ||
-		slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return slices.ContainsFunc(p.Origins, isLate) })
+	return slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return slices.ContainsFunc(p.Origins, passes) })
 }

@@ -22,7 +22,7 @@ func TestSelfKeptIssuerConfirmsNothing(t *testing.T) {
 	w.Do(lab, report)
 	_, members := w.Bundle()
 	check := func(body *summary.Summary) error {
-		head := signed.Head{Version: signed.Version, Ledger: w.ID, Size: members.Checkpoint.Size, Root: members.Checkpoint.Root, At: w.Now}
+		head := signed.Head{Version: signed.VersionOf(body), Ledger: w.ID, Size: members.Checkpoint.Size, Root: members.Checkpoint.Root, At: w.Now}
 		head.Subject = signed.Subject{Item: id, CutOff: head.Size - 1}
 		payload, err := signed.Encode(head, body)
 		if err != nil {

@@ -55,7 +55,7 @@ export const keyedHash = ({ id }, fileHash) =>
 /** @type {(payload: Uint8Array) => Omit<Summary, 'signers'>} */
 function parseSummary(payload) {
   const r = new Reader(payload, 'a summary'), version = r.number(1);
-  demand(version <= 3, 'unable', 'the summary is of a newer version; get this page again from an association');
+  demand(version <= 4, 'unable', 'the summary is of a newer version; get this page again from an association');
   const head = {
     ledger: r.hex(32), id: r.hex(20), cutOff: r.number(8), portion: r.number(1),
     size: r.number(8), root: r.take(32), time: r.number(8),
@@ -68,7 +68,9 @@ function parseSummary(payload) {
     parts.some((/** @type {Part} */ { origin }) => origin.some(hasLateField));
   demandCanonical(version >= 2 ? body.late_news : !body.late_news && !hasLateFields);
   const hasReports = parts.some((/** @type {Part} */ part) => part.reports.length || part.reports_omitted);
-  demandCanonical(version === 3 ? body.lists_reports : !body.lists_reports && !hasReports);
+  demandCanonical(version >= 3 ? body.lists_reports : !body.lists_reports && !hasReports);
+  const hasMakers = parts.some((/** @type {Part} */ { origin }) => origin.some(listsMakers));
+  demandCanonical(version >= 4 ? body.lists_makers : !body.lists_makers && !hasMakers);
   const goods = body.matter.form === 'piece' ? { ...summaryGoods(body), bill: parts } : parts[0];
   return { ...head, ...body, parts, goods };
 }
@@ -76,6 +78,9 @@ function parseSummary(payload) {
 /** @type {(origin: Origin) => boolean} */
 const hasLateField = ({ late, late_countries: countries, former }) =>
   Boolean(late) || countries.length > 0 || former.some(({ origin }) => hasLateField(origin));
+
+/** @type {(origin: Origin) => boolean} */
+const listsMakers = ({ makers, former }) => makers.length > 0 || former.some(({ origin }) => listsMakers(origin));
 
 /** @type {(holds: unknown) => void} */
 const demandCanonical = holds => demand(holds, 'form', 'a summary is malformed');

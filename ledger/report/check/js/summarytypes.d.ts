@@ -37,6 +37,7 @@ export interface Origin {
   alternatives: { metal?: string; countries?: string }[];
   late?: number;
   late_countries: string[];
+  makers: string[];
 }
 
 export type Goods = { form?: string; material?: string; nature?: string; mass: number; count: number };
@@ -86,6 +87,7 @@ export interface Summary {
   corrections_omitted?: number;
   late_news?: number;
   lists_reports?: number;
+  lists_makers?: number;
 }
 
 // A verified bundle without subjects.

@@ -200,7 +200,8 @@ type Summary struct {
 	CorrectionsOmitted uint32          `protobuf:"varint,10,opt,name=corrections_omitted,json=correctionsOmitted,proto3" json:"corrections_omitted,omitempty"`
 	MadeIn             string          `protobuf:"bytes,11,opt,name=made_in,json=madeIn,proto3" json:"made_in,omitempty"`                    // the country of manufacture of the item itself
 	LateNews           bool            `protobuf:"varint,12,opt,name=late_news,json=lateNews,proto3" json:"late_news,omitempty"`             // set from version 2 on
-	ListsReports       bool            `protobuf:"varint,13,opt,name=lists_reports,json=listsReports,proto3" json:"lists_reports,omitempty"` // set in version 3, and only there
+	ListsReports       bool            `protobuf:"varint,13,opt,name=lists_reports,json=listsReports,proto3" json:"lists_reports,omitempty"` // set from version 3 on
+	ListsMakers        bool            `protobuf:"varint,14,opt,name=lists_makers,json=listsMakers,proto3" json:"lists_makers,omitempty"`    // set from version 4 on
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -322,6 +323,13 @@ func (x *Summary) GetLateNews() bool {
 func (x *Summary) GetListsReports() bool {
 	if x != nil {
 		return x.ListsReports
+	}
+	return false
+}
+
+func (x *Summary) GetListsMakers() bool {
+	if x != nil {
+		return x.ListsMakers
 	}
 	return false
 }
@@ -575,13 +583,13 @@ type Part struct {
 	Chains          []*Chain               `protobuf:"bytes,10,rep,name=chains,proto3" json:"chains,omitempty"`
 	Documents       []*Document            `protobuf:"bytes,11,rep,name=documents,proto3" json:"documents,omitempty"`                            // that still count
 	Files           []*File                `protobuf:"bytes,12,rep,name=files,proto3" json:"files,omitempty"`                                    // of the latest of them, except from behind a melt
-	NamesOmitted    bool                   `protobuf:"varint,13,opt,name=names_omitted,json=namesOmitted,proto3" json:"names_omitted,omitempty"` // more producers or refiners were stated than the origins list
+	NamesOmitted    bool                   `protobuf:"varint,13,opt,name=names_omitted,json=namesOmitted,proto3" json:"names_omitted,omitempty"` // more producers, refiners or makers were stated than the origins list
 	Grading         *Grading               `protobuf:"bytes,14,opt,name=grading,proto3" json:"grading,omitempty"`                                // of stones
 	Derived         bool                   `protobuf:"varint,15,opt,name=derived,proto3" json:"derived,omitempty"`                               // made of, or taken from, another item
 	Kimberley       bool                   `protobuf:"varint,16,opt,name=kimberley,proto3" json:"kimberley,omitempty"`                           // certificates cover all of it, or all rough that it was cut from
 	Gaps            []string               `protobuf:"bytes,17,rep,name=gaps,proto3" json:"gaps,omitempty"`                                      // it was "missing" or "outside" the ledger, and came back
 	Screening       *Screening             `protobuf:"bytes,18,opt,name=screening,proto3" json:"screening,omitempty"`
-	// Version 3 only.
+	// From version 3 on.
 	Reports        []*Report `protobuf:"bytes,19,rep,name=reports,proto3" json:"reports,omitempty"`                                      // on a single stone
 	ReportsOmitted uint32    `protobuf:"varint,20,opt,name=reports_omitted,json=reportsOmitted,proto3" json:"reports_omitted,omitempty"` // always tell the reader
 	unknownFields  protoimpl.UnknownFields
@@ -1608,6 +1616,8 @@ type Origin struct {
 	// From version 2 on.
 	Late          bool     `protobuf:"varint,24,opt,name=late,proto3" json:"late,omitempty"`                                       // it rests on a document that its first recorder filed after the goods moved on
 	LateCountries []string `protobuf:"bytes,25,rep,name=late_countries,json=lateCountries,proto3" json:"late_countries,omitempty"` // those of source and earlier that late news names, other than in a slip
+	// From version 4 on.
+	Makers        []string `protobuf:"bytes,26,rep,name=makers,proto3" json:"makers,omitempty"` // the stamps in the serials of all bars that it is or was
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1813,6 +1823,13 @@ func (x *Origin) GetLate() bool {
 func (x *Origin) GetLateCountries() []string {
 	if x != nil {
 		return x.LateCountries
+	}
+	return nil
+}
+
+func (x *Origin) GetMakers() []string {
+	if x != nil {
+		return x.Makers
 	}
 	return nil
 }
@@ -2736,7 +2753,7 @@ var File_custody_summary_v1_summary_proto protoreflect.FileDescriptor
 
 const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	" custody/summary/v1/summary.proto\x12\x12custody.summary.v1\x1a\x16custody/v1/event.proto\"\xde\x04\n" +
+	" custody/summary/v1/summary.proto\x12\x12custody.summary.v1\x1a\x16custody/v1/event.proto\"\x81\x05\n" +
 	"\aSummary\x122\n" +
 	"\x06status\x18\x01 \x01(\x0e2\x1a.custody.summary.v1.StatusR\x06status\x122\n" +
 	"\x06matter\x18\x02 \x01(\v2\x1a.custody.summary.v1.MatterR\x06matter\x12/\n" +
@@ -2751,7 +2768,8 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	" \x01(\rR\x12correctionsOmitted\x12\x17\n" +
 	"\amade_in\x18\v \x01(\tR\x06madeIn\x12\x1b\n" +
 	"\tlate_news\x18\f \x01(\bR\blateNews\x12#\n" +
-	"\rlists_reports\x18\r \x01(\bR\flistsReports\"b\n" +
+	"\rlists_reports\x18\r \x01(\bR\flistsReports\x12!\n" +
+	"\flists_makers\x18\x0e \x01(\bR\vlistsMakers\"b\n" +
 	"\n" +
 	"Correction\x12\x0e\n" +
 	"\x02of\x18\x01 \x01(\tR\x02of\x12\x0e\n" +
@@ -2870,7 +2888,7 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\x0fownership_as_of\x18\a \x01(\x04R\rownershipAsOf\x12\x18\n" +
 	"\arefiner\x18\b \x01(\tR\arefiner\x12\x1d\n" +
 	"\n" +
-	"refiner_id\x18\t \x01(\tR\trefinerId\"\x8b\b\n" +
+	"refiner_id\x18\t \x01(\tR\trefinerId\"\xa3\b\n" +
 	"\x06Origin\x122\n" +
 	"\x06source\x18\x01 \x01(\v2\x1a.custody.summary.v1.SourceR\x06source\x12\x1e\n" +
 	"\n" +
@@ -2902,7 +2920,8 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\fseveral_lots\x18\x16 \x01(\bR\vseveralLots\x12%\n" +
 	"\x0esame_countries\x18\x17 \x01(\bR\rsameCountries\x12\x12\n" +
 	"\x04late\x18\x18 \x01(\bR\x04late\x12%\n" +
-	"\x0elate_countries\x18\x19 \x03(\tR\rlateCountries\"\x83\x01\n" +
+	"\x0elate_countries\x18\x19 \x03(\tR\rlateCountries\x12\x16\n" +
+	"\x06makers\x18\x1a \x03(\tR\x06makers\"\x83\x01\n" +
 	"\bMentions\x12\x1c\n" +
 	"\tcountries\x18\x01 \x03(\tR\tcountries\x12\x1c\n" +
 	"\tproducers\x18\x02 \x03(\tR\tproducers\x12\x1a\n" +

@@ -7,14 +7,19 @@ import { classify, Refused, WrongProof } from "./errors.js";
 
 type Answer = { note?: Buffer; statements: FinalStatement__Output[] };
 
+const NEWEST_VERSION = 4;
 /** Version 1 is never asked for, because it hides what was reported after a sale. */
+const OLDEST_VERSION = 2;
+
+/** Asks for the newest version, and steps down while too few nodes sign a version. */
 export async function fetchSummaries(node: Connection, items: Buffer[]): Promise<Answer> {
-  try {
-    return await fetchVersion(node, items, 3);
-  } catch (thrown) {
-    const error = classify(thrown);
-    if (!(error instanceof Refused) || error.reason !== "METHOD_CLOSED") throw error;
-    return fetchVersion(node, items, 2);
+  for (let version = NEWEST_VERSION; ; version--) {
+    try {
+      return await fetchVersion(node, items, version);
+    } catch (thrown) {
+      const error = classify(thrown);
+      if (!(error instanceof Refused) || error.reason !== "METHOD_CLOSED" || version === OLDEST_VERSION) throw error;
+    }
   }
 }
 

@@ -141,6 +141,7 @@ func (s *Service) listedMention(goods *summary.Summary) (string, error) {
 	for _, part := range goods.Parts {
 		for _, o := range part.Origins {
 			m.add(o)
+			m.makers = append(m.makers, o.Makers...)
 		}
 		m.makers = append(m.makers, screen.Makers(part.Numbers)...)
 	}
