@@ -27,6 +27,8 @@ func TestCheckPage(t *testing.T) {
 		"version 3":         testVersion3,
 		"version 4":         testVersion4,
 		"version 5":         testVersion5,
+		"makers":            testMakers,
+		"dismissals":        testDismissedDocuments,
 		"calm links":        testCalmLinks,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,

@@ -16,10 +16,10 @@ import (
 
 // summarizing defines functions that trace a bundle, and that give an item in the form of the vectors.
 const summarizing = `
-	const traced = async (file, lists) => {
+	const traced = async (file, lists, edition) => {
 		const bytes = unbase64(file), state = await verifyBundle(bytes, { ledger: hex(sha256(parseBundle(bytes).entries[0].content)) });
 		if (lists) await verifyLists(unbase64(lists), state);
-		traceGoods(state);
+		traceGoods(state, edition);
 		return state;
 	};
 	const source = ({ kind, countries, producer, refiner }) => ({ kind, countries: countries.join(' '), producer, refiner });

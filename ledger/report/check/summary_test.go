@@ -280,10 +280,14 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 
 // summaryFile signs an item's summary, with the given concerns in place of the warning that the world has no advisories.
 func summaryFile(w *pt.World, item ledger.ItemID, concerns ...summary.Concern) []byte {
+	return signedFile(w, item, summary.Disclose(w.Graph().Item(item)), concerns...)
+}
+
+// signedFile is summaryFile for a body of any version.
+func signedFile(w *pt.World, item ledger.ItemID, body *summary.Summary, concerns ...summary.Concern) []byte {
 	members, report := w.Bundle()
-	body := summary.Disclose(w.Graph().Item(item))
 	body.Concerns = append(concerns, body.Concerns.Filter(func(c summary.Concern) bool { return c.Code != summary.NotChecked })...)
-	head := signed.Head{Version: signed.Version, Ledger: w.ID, Size: report.Checkpoint.Size, Root: report.Checkpoint.Root, At: w.Now}
+	head := signed.Head{Version: signed.VersionOf(body), Ledger: w.ID, Size: report.Checkpoint.Size, Root: report.Checkpoint.Root, At: w.Now}
 	head.Item = item
 	s := &signed.Summary{Payload: must(signed.Encode(head, body))}
 	s.Signatures = w.SignedByNodes(signed.PayloadType, s.Payload)
@@ -316,12 +320,12 @@ func testSummaryFiles(t *testing.T, b *browsertest.Browser) {
 	b.Shows("Stop: recalled", "in doubt")
 
 	b.Choose("Proof file", "pearl.summary", summaryFile(w, w.Make(shop, farmedPearl())[0]))
-	b.Shows(calm, "Farmed in Japan", telling.LacksLateNews)
+	b.Shows(calm, "Farmed in Japan")
 
 	v := readSummaryVectors()
 	b.Show(Offline(ledger.GenesisID(must(hex.DecodeString(v.Genesis)))))
 	b.Choose("Proof file", "two.summary", must(hex.DecodeString(v.Files[7].File)))
-	b.Shows("2 items", "Warning: lot amended", "An offered part")
+	b.Shows("2 items", "Warning: lot amended", "An offered part", "older version 1", telling.LacksLateNews)
 }
 
 func testSummaryLinks(t *testing.T, b *browsertest.Browser) {

@@ -193,6 +193,7 @@ const itemEffects = {
     const { party, body } = event, issuer = issuerFor(state, party, body.kind);
     while (item.within) item = item.within;
     event.byOwner = item.owners.includes(party);
+    event.onLiveGoods = item.status === 'live';
     event.unconfirmed = !event.byOwner && item.holder !== party && !issuer;
     event.signatures = issuer && body.own ? [{ event, issuer }] : [];
   },

@@ -73,8 +73,9 @@ function toldBySummary(summary) {
   const pieces = summary.goods.form === 'piece' ? summary.goods.count : 1, mark = restatedMark(summary);
   return {
     name: phrase(nameOf(summary.goods), summary.portion && '(an offered part of a lot)'),
-    origins: materialsOf(summary).map(({ name, place, partial, disputed, who, asides, alsoNamed }) => phrase(`${name}:`, disputed && 'disputed:',
-      place ? phrase(partial && 'some', `${place}, ${who}`) : 'unknown', (asides || alsoNamed) && `(${[asides, alsoNamed].filter(Boolean).join(', ')})`)),
+    origins: materialsOf(summary).map(({ name, place, partial, disputed, who, asides, makers, alsoNamed }) => phrase(`${name}:`, disputed && 'disputed:',
+      place ? phrase(partial && 'some', `${place}, ${who}`) : 'unknown',
+      (asides || makers || alsoNamed) && `(${[asides, makers, alsoNamed].filter(Boolean).join(', ')})`)),
     route: summaryRoute(summary), treatments: [summaryTreatments(summary), ...opinions(summary)].filter(Boolean).join(' · '), countries,
     mark,
     concerns: [
@@ -84,13 +85,13 @@ function toldBySummary(summary) {
   };
 }
 
-/** @type {(line: Line) => Told} */
-function toldByEntries({ subject, state }) {
+/** @type {(line: Line, edition?: number) => Told} The edition is the version of the declaration's summaries. */
+function toldByEntries({ subject, state }, edition = 1) {
   if (isSelfKept(state.name) || [...state.events.values()].some(needsSummary)) {
     const text = 'Without a summary, this page cannot show the origin, route or warnings of these goods.';
     return { name: 'not shown', origins: [], route: '', concerns: [...plainStops(subject), { code: 'not-checked', rank: 'warning', text }] };
   }
-  if (!state.traced) traceGoods(state);
+  if (!state.traced) traceGoods(state, edition);
   state.traced = true;
   const { goods } = subject, origins = originLines(goods), route = routeText(routeOf(partsOf(goods).flatMap(stagesOf), state.parties));
   const countries = sanctioned.filter(code => [...origins, route].some(text => text.includes(country(code))));
@@ -309,8 +310,8 @@ export async function declarationView(files, trust) {
   const { manifest, lines, summaries, signature, time, facts: computed, differing } = declaration;
   const byLabel = new Intl.Collator('en', { numeric: true });
   const items = lines.map(line => ({
-    ...line.summary ? toldBySummary(line.summary) : toldByEntries(line), label: manifest.ownItems.get(line.id)?.stock || line.id.slice(0, 8),
-    id: line.id,
+    ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, summaries[0]?.version),
+    label: manifest.ownItems.get(line.id)?.stock || line.id.slice(0, 8), id: line.id,
   })).sort((a, b) => byLabel.compare(a.label, b.label));
   const alerts = alertCards(declaration, items).filter(Boolean);
   const asShipped = manifest.own_word.as_shipped && el('p.caveat', 'According to the declarant, the goods are described as they were shipped, ',

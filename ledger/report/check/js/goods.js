@@ -2,6 +2,7 @@
 // each source. Where rounding or the limit on sources makes the rules drop one, it keeps it, and so never names fewer countries.
 import { discreditPapers, isRed, listedItem, listedNews } from './advice.js';
 import { sum, unique } from './bytes.js';
+import { isRemovedByDismissal } from './dismissal.js';
 import { handleOf } from './format.js';
 import { distinctWarnings, historyOf, recordedHistory } from './history.js';
 import { survivesMelts } from './melt.js';
@@ -10,19 +11,24 @@ import { attachPaper, settlePapers, stands } from './papers.js';
 import { countriesOf, isMined, isPrecious, sourceFields, sourceKey, unknownSource, unlistedGoods, widened } from './sources.js';
 import { compareExaminations } from './treatments.js';
 
-/** Gives every item its `goods`, its goods as they began (`whole`) and its `inputs`, the items that it was made of. */
-export function traceGoods(state) {
+/**
+ * Gives every item its `goods`, its goods as they began (`whole`) and its `inputs`, the items that it was made of.
+ * The edition is the version of summaries whose rules apply; only a stored declaration needs an older one. The rules on
+ * growth and places (SPEC.md sections 26.4 and 26.5) are about amendments, which the page leaves to a summary.
+ */
+export function traceGoods(state, edition = 4) {
   const events = [...state.events.values()], versions = [];
   settlePapers(state.events);
   discreditPapers([...state.items.values()], state.events);
   for (const event of events) {
     for (const item of event.made) item.inputs = event.named.slice(0, 1);
-    const changes = goodsEffects[event.type]?.(event.named[0], event, state) ?? [];
+    const changes = goodsEffects[event.type]?.(event.named[0], event, { items: state.items, edition }) ?? [];
     // All outputs of an event are made of the versions before it.
     const made = changes.map(({ item, from = [item], flow = 'same', goods, output }) => (
-      { item, event, goods, flow, output, from: from.map(input => input.version), papers: [], outer: [] }));
+      { item, event, goods, flow, output, from: from.map(input => input.version), papers: [], outer: [], makers: [] }));
     for (const version of made) Object.assign(version.item, { version, first: version.item.first ?? version, goods: { ...version.goods } });
     versions.push(...made);
+    if (edition >= 4) addMakers(event);
   }
   versions.forEach(weighVersion);
   versions.forEach(compareExaminations);
@@ -37,6 +43,15 @@ export function traceGoods(state) {
     const behind = item.news.filter(({ advisory }) => advisory.scope === 'behind_melt');
     const causes = new Map(behind.length ? events.map(event => [handleOf(item, event), event]) : []);
     for (const warning of behind) warning.survives = survivesMelts(item, warning, causes.get(warning.advisory.handle));
+  }
+}
+
+/** Gives the issuers of an event's bar serials to the present version of their item (SPEC.md section 26.1). */
+function addMakers({ type, body, named, made }) {
+  const records = { item_register: [body], correct: [body], transform: body.outputs }[type] ?? [];
+  for (const [i, { outside_ids: ids }] of records.entries()) {
+    const { version } = type === 'correct' ? named[0] : made[i];
+    version.makers.push(...ids.filter(id => id.kind === 'bar_serial').map(id => id.issuer));
   }
 }
 
@@ -243,9 +258,10 @@ const goodsEffects = {
   ruling({ goods }, { body }) {
     if (body.outcome === 'upheld') goods.outside_ids = goods.outside_ids.filter(id => JSON.stringify(id) !== JSON.stringify(body.outside_id));
   },
-  attest(named, paper, state) {
-    const { body } = paper, item = state.items.get(body.part) ?? named;
+  attest(named, paper, { items, edition }) {
+    const { body } = paper, item = items.get(body.part) ?? named;
     attachPaper(paper, item);
+    if (edition >= 4 && isRemovedByDismissal(paper)) paper.unconfirmed = true;
     paper.about = item;
     if (body.kind === 'grading_report') item.reports = [...item.reports ?? [], paper];
     if (body.kind !== 'grading_report' || !body.number || !stands(paper)) return;

@@ -36,7 +36,10 @@ export function recordedHistory(component, recalls) {
     ...recalls.filter(concerns).map(event => ({ code: 'recalled', event })),
   ]);
   const unconfirmed = [...new Set(filed.map(({ paper }) => paper).filter(paper => paper.unconfirmed))].sort((a, b) => a.index - b.index);
-  return { countries: countriesOf(stated), producers, refiners, warnings, notices: /** @type {Warning[]} */ ([]), unconfirmed, papers: filed.map(({ paper }) => paper) };
+  return {
+    countries: countriesOf(stated), producers, refiners, makers: sortedSet(pasts.flatMap(past => past.makers)),
+    warnings, notices: /** @type {Warning[]} */ ([]), unconfirmed, papers: filed.map(({ paper }) => paper),
+  };
 }
 
 /** @type {(paper: Paper) => Source} What it names and the record of its subject did not. */

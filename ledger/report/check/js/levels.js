@@ -32,7 +32,10 @@ function restate(component) {
 function carry(version, line, part, inflow) {
   return part.origin.map(source => {
     /** @type {Component} */
-    const component = { ...source, level: 0, basis: 0, issuers: [], mixedIn: [], past: { item: version.item, source, filed: [], supports: [], warnings: [], from: [] } };
+    const component = {
+      ...source, level: 0, basis: 0, issuers: [], mixedIn: [],
+      past: { item: version.item, source, makers: version.makers, filed: [], supports: [], warnings: [], from: [] },
+    };
     restate(component);
     if (inflow.length) derive(component, version, line, part, inflow);
     const { reported } = component;
@@ -109,7 +112,7 @@ function covers({ goods }, { body }, drawing) {
 }
 
 /** @type {(paper: Paper) => boolean} */
-function bearsOut(paper) {
+export function bearsOut(paper) {
   const { body, subject } = paper;
   const fits = String(body.countries) === String(countriesOf(subject.recorded)) || !body.countries.length && Boolean(body.origin_kind);
   return fits && !subject.contradicted && levelGiven(paper, 'origin') > 0;

@@ -39,6 +39,7 @@
  * @property {Version[]} from
  * @property {'same' | 'unsorted' | 'sorted' | 'joined' | 'line'} flow
  * @property {any} [output] that made it
+ * @property {string[]} makers the issuers of the bar serials that its item got
  * @property {Paper[]} papers about it
  * @property {Paper[]} outer about a whole piece that it was set in
  * @property {Component[][]} parts its own components, then those of each line
@@ -47,6 +48,7 @@
  *
  * @typedef {object} Standing What is known of a document beside its body.
  * @property {boolean} byOwner
+ * @property {boolean} onLiveGoods its item, or the outermost piece around that item, was live when it was filed
  * @property {boolean} unconfirmed
  * @property {{event: LedgerEvent, issuer: Issuer, denies?: boolean}[]} signatures
  * @property {number} basis
@@ -66,6 +68,7 @@
  * @typedef {object} Past A component's own history, and that of what it is made of.
  * @property {Item} item
  * @property {Source} source
+ * @property {string[]} makers those of its version
  * @property {{paper: Paper, main: boolean}[]} filed
  * @property {Warning[]} warnings
  * @property {Paper[]} supports the documents that bear it out

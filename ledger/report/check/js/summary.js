@@ -72,7 +72,7 @@ function parseSummary(payload) {
   const hasMakers = parts.some((/** @type {Part} */ { origin }) => origin.some(listsMakers));
   demandCanonical(version >= 4 ? body.lists_makers : !body.lists_makers && !hasMakers);
   const goods = body.matter.form === 'piece' ? { ...summaryGoods(body), bill: parts } : parts[0];
-  return { ...head, ...body, parts, goods };
+  return { version, ...head, ...body, parts, goods };
 }
 
 /** @type {(origin: Origin) => boolean} */

@@ -53,6 +53,8 @@ export interface Part extends Goods {
   description: { shape?: string };
   screening: { set?: number; former_omitted?: number };
   unlisted?: number;
+  derived?: number;
+  names_omitted?: number;
   nature_disputed: number;
   treatments: string[];
   found_treatments: string[];
@@ -67,6 +69,7 @@ export interface Part extends Goods {
 }
 
 export interface Summary {
+  version: number;
   ledger: string;
   id: string;
   cutOff: number;

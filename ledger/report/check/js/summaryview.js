@@ -137,12 +137,18 @@ function recordCard(summary, { members }) {
     el('h2', adverse ? 'The record itself is genuine' : 'This record is genuine'),
     el('p.soft', 'Unaltered since it was signed. ',
       adverse ? `It shows what was known ${asOf}.` : `No theft, recall or warning is on record against these goods ${asOf}.`),
-    !summary.late_news && el('small', schema.concerns.lacks_late_news),
+    summary.version < 4 && el('small', olderVersionText(summary.version)),
     el('small', `Your device checked the ${signers} on this summary, not the entries behind it.`),
     members.witnesses && el('small', `Witnessed by ${members.witnesses.join(', ')}, as your policy file demands.`),
     el('small', 'Ledger fingerprint: ', el('span.whole', fingerprintOf(members.ledger))),
     members.recoveries.length && el('small', `Ledger restored: ${recoveriesText(members)}`)));
 }
+
+/** @type {(version: number) => string} Names a version that is older than version 4, and says what it lacks. */
+const olderVersionText = version => phrase(`This summary has the older version ${version}.`,
+  version < 2 && schema.concerns.lacks_late_news,
+  version < 3 && 'It lacks the findings of laboratory reports.',
+  'It lacks the makers of bars that were melted or sawn, and it judges dismissed documents and changed records by older rules.');
 
 /** @type {(materials: Material[]) => string} */
 function originHeading(materials) {
@@ -159,7 +165,7 @@ function originHeading(materials) {
 }
 
 /** @type {(material: Material) => unknown} */
-function materialRow({ name, parts, place, partial, disputed, word, who, asides, alsoNamed, namedLate, sorted }) {
+function materialRow({ name, parts, place, partial, disputed, word, who, asides, makers, alsoNamed, namedLate, sorted }) {
   const mass = parts.every(part => part.mass) && weightTogether(parts);
   const claim = phrase(disputed && 'disputed: the record says', partial && 'some', place) + (partial ? '; the rest is unknown' : '');
   const sign = drawing(`icon-${!disputed && bases[word.basis ?? 0] || 'unknown'}`, 'says');
@@ -167,7 +173,8 @@ function materialRow({ name, parts, place, partial, disputed, word, who, asides,
   return el('li',
     el('p', capital(title), details.map(text => el('small', text)), mass && !name.includes(mass) && el('small', mass)),
     el('p', el('b', place ? capital(claim) : 'Unknown'), el('small', sign, place ? capital(who) : 'Not on record'),
-      asides && el('small', capital(asides)), sorted && el('small', "Sorted out of a mixed lot: this is the sorter's statement"),
+      asides && el('small', capital(asides)), makers && el('small', capital(makers)),
+      sorted && el('small', "Sorted out of a mixed lot: this is the sorter's statement"),
       alsoNamed && el(namedLate ? 'b.named' : 'small', capital(alsoNamed))));
 }
 
@@ -236,5 +243,5 @@ export function listedFileView(summaries, name, hash) {
 
 /** @type {(name: string) => unknown[]} */
 export const unlistedFileView = name => [el('p', el('strong.bad', 'Not in this summary. '),
-  `"${name}" is not among the latest documents that count. It may be withdrawn, older, or never filed. `,
+  `"${name}" is not among the latest documents that count. It may be withdrawn, older, from before a melt, or never filed. `,
   'A new scan or a copy saved again is another file.')];

@@ -6,7 +6,7 @@ import { isOpinion, treatmentByReports } from './opinions.js';
 import { schema } from './schema.js';
 import { COPY, ISSUER, SELLER, sortedSet } from './sources.js';
 import { confirmers, country, day, groupNames, isStone, kindWord, listed, noun, partLabel, phrase, qualified } from './words.js';
-import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTreatments } from './words.js';
+import { makersClause, routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTreatments } from './words.js';
 /** @import { Change, Concern, Origin, Part, Summary, Word } from './summarytypes.js' */
 
 /**
@@ -19,6 +19,7 @@ import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTre
  * @property {Word} word
  * @property {string} who
  * @property {string} asides
+ * @property {string} makers of the bars that any of its metals was made of, as a clause
  * @property {string} alsoNamed the other countries of the record, as a clause
  * @property {boolean} namedLate late news names one of those
  * @property {boolean} sorted
@@ -51,11 +52,19 @@ export function materialsOf(summary) {
       name: names[i], parts, word, place: placeClause(known, parts[0].nature === 'lab_grown'), partial: known.length < origins.length,
       disputed: known.some(o => o.disputed) || own.some(concern => namesOtherCountry(concern, known)),
       who: corrected ? "according to an owner's correction" : whoSaysOrigins(word, known), asides: originAsides(origins),
+      makers: makersOfParts(parts),
       alsoNamed: [...others.length ? [`the record also names ${listed(others.map(country))}`] : [], ...removedClauses(split.flatMap(s => s.removed))].join(', '),
       namedLate: origins.some(o => o.late_countries.some(code => others.includes(code))),
       sorted: own.some(({ code }) => code === 'sorted'),
     };
   });
+}
+
+/** @type {(parts: Part[]) => string} A part with too many makers lists none. */
+function makersOfParts(parts) {
+  const named = makersClause(sortedSet(parts.flatMap(part => part.origin).flatMap(origin => origin.makers)));
+  const mayLackMakers = parts.some(part => part.names_omitted && (part.material === 'metal' || part.unlisted));
+  return [named, mayLackMakers && 'the record names more businesses than this summary lists'].filter(Boolean).join(', ');
 }
 
 /** @type {(word: Word, origins: Origin[]) => string} The asides say who filed a late document. */

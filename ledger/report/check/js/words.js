@@ -7,7 +7,7 @@ import { saidOf } from './reports.js';
 import { replacedLead } from './route.js';
 import { schema } from './schema.js';
 import { toldCountries } from './slip.js';
-import { COPY, ISSUER, countriesOf, isMined, isPrecious } from './sources.js';
+import { COPY, ISSUER, countriesOf, isMined, isPrecious, sortedSet } from './sources.js';
 import { confirmersOf, gradesKey, gradingOf, namesOther, wordOfOrigins } from './standing.js';
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
@@ -268,14 +268,17 @@ function placeOf(components, findings, material) {
   return `disputed: ${listed(unique(findings.map(({ clause }) => clause)))}, but the record says ${text} (${who})${rest}`;
 }
 
-/** Returns '' if nothing at all is known. */
-export function originOf(components, material) {
+/** The page has no sanctions lists, so it names every maker of a bar, and not only a listed one. */
+export const makersClause = makers => makers.length ? `maker${makers.length > 1 ? 's' : ''} named on its bars: ${listed(makers)}` : '';
+
+/** Returns '' if nothing at all is known. The makers are those of all metals of the parts. */
+export function originOf(components, material, makers = []) {
   const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
   const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
   const findings = contraryFindings(components), place = placeOf(components, findings, material), said = countriesOf([...sources, ...place ? findings : []]);
   const earlier = unique(components.flatMap(toldCountries)).sort().filter(code => !said.includes(code));
   const notes = [
-    refiners.length && `refiner named: ${listed(refiners)}`, reported && `reported on ${day(reported)}`,
+    refiners.length && `refiner named: ${listed(refiners)}`, makersClause(makers), reported && `reported on ${day(reported)}`,
     earlier.length && `the record also names ${listed(earlier.map(country))}`,
   ].filter(Boolean);
   return notes.length ? `${place || 'not known'} (${notes.join(', ')})` : place;
@@ -332,7 +335,8 @@ function groupName(parts, alike) {
 /** One line for each group of stones and each metal, and one for all that is unknown. */
 export function originLines(goods) {
   const groups = originGroups(goods), labels = groupNames(groups);
-  const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf), parts[0].material));
+  const makersOf = parts => sortedSet(parts.flatMap(part => part.origin).flatMap(component => component.history().makers));
+  const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf), parts[0].material, makersOf(parts)));
   if (origins.every(origin => !origin)) return ['Not known'];
   if (groups.length === 1) return [capital(origins[0])];
   const unknown = labels.filter((_, i) => !origins[i]);
