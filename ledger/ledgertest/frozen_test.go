@@ -36,6 +36,8 @@ func TestFrozenVectors(t *testing.T) {
 		{"members.jsonl", 197, "8365e3af6b30be34f5c582901709647b4c89a4ac5f502d774551e7c36a8679f2"},    // up to version 5
 		{"version5.jsonl", 145, "dad1ddf3f25e82328795ca4ce4975374ad38cc7f134ca65087cb8b8642ddb5c5"},
 		{"revisions.jsonl", 26, "b703835355903926f8a411b68689f016a0bbe7a2732fffb043bf3e72953cf124"},
+		{"summaryreports.jsonl", 6, "2fae6fdecc14dad8466b93a056cc5eae19935264f4cc637abdccbcab68a90496"},
+		{"witnessed.json", 51, "3f4f3752b0858dd62d479f2a533fb6c20affc36553dbbf559acaafe5083c627e"},
 		{"selfkept.jsonl", 9, "cdf5963ffbb3e8e75f7eb531a1b4022b7ed1472d9233ebe712ca10be15d91eef"},
 		{"summaryexamples.jsonl", 17, "f1c6a390ca8416b1002eb627c304a14f957b31aec02a3708dd11ad7eb7a4e932"},
 		{"summaryrestatements.jsonl", 20, "2324e759f16d9fbcc73e792a8f8bf09437f7e53196b734ed6e363ff6522e1808"},

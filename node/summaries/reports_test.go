@@ -196,43 +196,27 @@ func TestWhichReportsAreListed(t *testing.T) {
 	for _, c := range reportCases {
 		t.Run(c.name, func(t *testing.T) {
 			w := newReportWorld(t)
-			var parts []string
-			for _, part := range w.version3(c.play(w)).Body.Parts {
-				var letters string
-				for _, r := range part.Reports {
-					letters += (r.Number + "-")[:1]
-				}
-				if part.ReportsOmitted > 0 {
-					letters += fmt.Sprint("+", part.ReportsOmitted)
-				}
-				parts = append(parts, letters)
-			}
-			if got := strings.Join(parts, ","); got != c.want {
+			if got := lettersOf(w.version3(c.play(w)).Body); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
 	}
 }
 
-func TestASummaryLists256Reports(t *testing.T) {
-	const stones = 65
-	w := newReportWorld(t)
-	id := w.Make(w.seller, pt.Piece(slices.Repeat([]*custodyv1.BillLine{pt.GemLine("sapphire", pt.Carat, "MG")}, stones)...))[0]
-	for n := range 4 * stones {
-		report, filer := w.report(id, "A"), w.seller
-		if report.BillLine = uint32(n/4 + 1); n == 4*stones-1 {
-			report.Own, report.Issuer, filer = true, "", w.lab
+// lettersOf describes the reports of a summary as reportCases do.
+func lettersOf(s *summary.Summary) string {
+	var parts []string
+	for _, part := range s.Parts {
+		var letters string
+		for _, r := range part.Reports {
+			letters += (r.Number + "-")[:1]
 		}
-		w.Do(filer, report)
+		if part.ReportsOmitted > 0 {
+			letters += fmt.Sprint("+", part.ReportsOmitted)
+		}
+		parts = append(parts, letters)
 	}
-	parts := w.version3(w.now(id)).Body.Parts
-	listed, omitted := 0, 0
-	for _, part := range parts {
-		listed, omitted = listed+len(part.Reports), omitted+part.ReportsOmitted
-	}
-	if last := parts[stones-1].Reports; listed != 256 || omitted != 4 || len(last) != 1 || !last[0].Own {
-		t.Errorf("%d reports are listed and %d omitted; the last stone has %s", listed, omitted, text(last))
-	}
+	return strings.Join(parts, ",")
 }
 
 // wantVersion2Within checks that each summary of version 3 is that of the whole log, that it has no id or plain hash,

@@ -37,6 +37,11 @@ class Component:
     warning: object = None  # the correct or downgrade that made it
     went_through: frozenset = frozenset()  # amendments
     keeps_only_origin: bool = False  # a restatement changed the part here
+    is_reset: bool = False  # by the event that made its version (19.5)
+    # Only version 4 (version4.py) sets these three.
+    second_report: Source = None
+    gain: int = 0
+    has_grown: bool = False
     # Only a replaced history has these two.
     amendment: object = None
     replaced: list = ()
@@ -83,13 +88,13 @@ def ever_stated(history):
     return names.union(*(d.new_names for c in history if c.is_main for d in c.documents if not d.is_unconfirmed))
 
 
-def weigh(timeline):
-    """Gives every version its parts."""
-    for v in timeline.versions:
-        derive(v)
-
-
 def derive(v):
+    """Gives a version its parts. The versions that went into it must have theirs."""
+    make_parts(v)
+    apply_documents(v)
+
+
+def make_parts(v):
     m = v.matter
     lines = [*enumerate(m.bill, 1), *[(UNLISTED, UNLISTED_MATTER)] * m.incomplete] if m.piece else [(0, m)]
     v.parts = [Part(v, line, matter, []) for line, matter in lines]
@@ -105,6 +110,9 @@ def derive(v):
     v.waiting = [] if v.parts else waiting
     for replaced in waiting:
         give(replaced, v.parts)
+
+
+def apply_documents(v):
     for part in v.parts:
         for d in v.documents:
             for c in part.components if d.version is not v or d.line in (0, part.line) else ():
@@ -124,10 +132,7 @@ def inputs_of(part):
 def new_component(part, source, micrograms, inputs):
     v, e, body = part.version, part.version.event, part.version.event.body
     c = Component(v, source, micrograms, is_main=source.metal == main_metal(part.matter))
-    process, removal = getattr(body, "process", 0), getattr(body, "line_removal", None)
-    is_divided_line = removal and (removal.count or removal.micrograms) and part.line in (0, removal.bill_line)
-    is_parted = e.type == "accept" or process in (Process.CUT, Process.SPLIT) or is_divided_line
-    allocation = process == Process.SPLIT and not v.matter.piece and body.outputs[v.item.position].allocation
+    allocation = getattr(body, "process", 0) == Process.SPLIT and not v.matter.piece and body.outputs[v.item.position].allocation
     is_downgraded = e.type == "downgrade" and part.line == body.bill_line
     is_reset = False
     if e.type == "correct" and part.line == 0:
@@ -136,18 +141,27 @@ def new_component(part, source, micrograms, inputs):
         is_reset = True
     elif allocation and len(inputs) > 1:
         inputs, is_reset = same_source(source, [inputs[a.component - 1] for a in allocation], part), True
-    elif not is_parted or part.matter.material == Material.METAL:
+    elif not is_parted(part) or part.matter.material == Material.METAL:
         inputs = same_source(source, inputs, part)
     c.reset()
     if inputs:
         inherit(c, inputs)
     if is_reset:
         c.reset()
+        c.is_reset = True
     if is_downgraded or is_reset and e.type == "correct":
         c.warning, c.is_corrected = e, c.is_corrected or e.type == "correct"
     if c.report and not fits(c.report.kind, part.matter):
         c.reset()
     return c
+
+
+def is_parted(part):
+    """Reports whether a part was cut, split or accepted, or is a share of a divided line."""
+    e = part.version.event
+    removal = getattr(e.body, "line_removal", None)
+    is_divided_line = removal and (removal.count or removal.micrograms) and part.line in (0, removal.bill_line)
+    return e.type == "accept" or getattr(e.body, "process", 0) in (Process.CUT, Process.SPLIT) or is_divided_line
 
 
 def same_source(source, inputs, part):

@@ -86,15 +86,19 @@ def reports_on(timeline, part):
                     yield d
 
 
+def keyed_hash(subject, document):
+    """Section 22.1."""
+    return hashlib.sha256(b"custody/summary-file/v1\n" + subject.stage.item.state.id + document.document_sha256).digest()[:16]
+
+
 def entry_of(d, subject):
     body = d.body
     if d.reviews and body.issuer not in d.reviews:
         raise NotImplementedError("a copy that another issuer confirmed")
     basis = ISSUER if d.signer or d.reviews else SELLER if body.own else COPY
-    keyed = hashlib.sha256(b"custody/summary-file/v1\n" + subject.stage.item.state.id + body.document_sha256).digest()[:16]
     return dict(document=dict(kind=body.kind, basis=basis, issuer=d.signer or body.issuer, count=1), own=body.own,
                 number=body.number if d.index < subject.stage.end else "", countries=list(body.countries),
-                treatments=list(body.treatments.codes) if body.treatments else [], hash=keyed)
+                treatments=list(body.treatments.codes) if body.treatments else [], hash=keyed_hash(subject, body))
 
 
 def lists_of(subject):

@@ -5,7 +5,7 @@ Given a file in the format of summaryrestatements.jsonl, it lists every summary 
 fields that restatements affect, and needs neither advisory lists (21.3) nor late news (24). So in version 2 it takes
 the present origins from the payload, and leaves out routes, chains and concerns with a via. Section 22.4 lists the fields.
 
-The modules build on each other in this order: changes, documents, amendments, timeline, origins, stages, edits, routes,
+The modules build on each other in this order: changes, documents, amendments, origins, timeline, stages, edits, routes,
 concerns, formers. They follow the text, but their author had also read the Go code.
 """
 import base64
@@ -19,7 +19,6 @@ from concerns import CODES, Concerns, month_text, pruned, read_edits
 from entries import ACTIVATION, Reader, read_entry
 from events import varint
 from formers import FORMERS_MAX, former_records, has_adopted, origin_of, slips_of
-from origins import weigh
 from routes import crossing_code, full_route, location_groups, part_chains, tariff_of
 from stages import Subject
 from tables import LEDGER, Nature, Process
@@ -67,7 +66,7 @@ def replay(log, entries, timeline_type=Timeline):
             log.resolve(entry.time, entry.payload)
         elif e := log.replay(raw):
             timeline.add(e)
-    weigh(timeline)
+    timeline.weigh()
     return timeline
 
 

@@ -5,7 +5,6 @@ from types import SimpleNamespace
 
 from changes import Goods
 from matter import carve
-from origins import derive
 from state import CONSUMED, Outside
 from timeline import NEVER, Version, is_undo, restatement_of
 
@@ -105,7 +104,7 @@ def horizon_of(item, cut_off):
     return horizon
 
 
-def last_stage(item, cut_off, horizon, portion=False):
+def last_stage(timeline, item, cut_off, horizon, portion=False):
     version = item.version_at(cut_off)
     for later in item.versions[item.versions.index(version) + 1:]:
         if later.event.index > horizon and later.event.type not in CORRECTING:
@@ -115,14 +114,14 @@ def last_stage(item, cut_off, horizon, portion=False):
         offer = next(e for e in item.events if e.index == cut_off)
         acceptance = SimpleNamespace(type="accept", body=offer.body, index=cut_off)
         version = Version(item, acceptance, carve(version.matter, offer.body.part)[0], [version], version.descriptions)
-        derive(version)
+        timeline.derive(version)
     return Stage(item, cut_off + 1, horizon, version)
 
 
 class Subject:
     def __init__(self, timeline, item, cut_off, portion, version):
         self.timeline, self.is_portion, self.version = timeline, portion, version
-        self.stage = last_stage(item, cut_off, cut_off if portion else horizon_of(item, cut_off), portion)
+        self.stage = last_stage(timeline, item, cut_off, cut_off if portion else horizon_of(item, cut_off), portion)
         self.last_stages, self.parts = [], []
         self.add_parts(self.stage, [])
 
@@ -130,7 +129,7 @@ class Subject:
         self.last_stages.append(stage)
         self.parts += [SubjectPart(part, stage, from_pieces) for part in stage.version.parts]
         for child in stage.matter.children:
-            inner = last_stage(self.timeline.items[child.id], stage.end - 1, stage.horizon)
+            inner = last_stage(self.timeline, self.timeline.items[child.id], stage.end - 1, stage.horizon)
             self.add_parts(inner, stage.version.for_set_items + from_pieces)
 
 

@@ -6,6 +6,7 @@ from amendments import Amendment
 from changes import Goods, Record
 from documents import Document
 from ids import key_id, party_id
+from origins import derive
 from state import Outside
 from tables import Process, RevisionKind
 
@@ -87,6 +88,14 @@ class Timeline:
         self.state, self.items, self.versions, self.documents = state, {}, [], {}
         self.parties = {}  # the admission of each dealer
 
+    def weigh(self):
+        """Gives every version its parts. Call it once, after the last event."""
+        for version in self.versions:
+            self.derive(version)
+
+    def derive(self, version):
+        derive(version)
+
     def add(self, e):
         e.index, e.time = self.state.index, self.state.now
         e.items = [self.items[item] for item in e.named()]
@@ -162,10 +171,10 @@ class Timeline:
             item.undone.append(a)
             return
         # The replaced record counts as having had the places of the goods that the item was parted from.
-        record, places, parent = record_of(body.goods), item.record.places, item.parted_from
-        while parent:
-            places = tuple(own or (given and other) for own, given, other in zip(places, record.places, parent.record.places))
-            parent = parent.parted_from
+        record, places, child = record_of(body.goods), item.record.places, item
+        while child.parted_from:
+            places = tuple(own or (given and other) for own, given, other in zip(places, record.places, self.places_of_parent(child)))
+            child = child.parted_from
         before = Goods(v.sources[0].matter, item.record._replace(places=places), v.sources[0].descriptions)
         dropped = body.revision and [d.line for d in body.revision.dropped]
         a = v.amendment = e.amendment = Amendment(e, item, before, Goods(v.matter, record, v.descriptions), dropped)
@@ -173,6 +182,9 @@ class Timeline:
         item.amendments.append(a)
         if a.is_of_lot:
             item.lot.lot_events.append(e)
+
+    def places_of_parent(self, child):
+        return child.parted_from.record.places
 
     def on_correct(self, e, body):
         item, old = e.items[0], e.items[0].record

@@ -12,6 +12,7 @@ import resolutions
 import restatements
 import rules
 import tree
+import witnessed
 from bundles import Bundle
 from checkpoints import Note, read_policy_file
 from ed25519 import holds, public_of, registrable
@@ -61,7 +62,9 @@ def check_all():
         if not path.name.startswith("summary"):
             check_history(path)
     check_restatements(VECTORS / "summaryrestatements.jsonl")
-    check_reports(VECTORS / "summarycases.jsonl")
+    check_reports(VECTORS / "summarycases.jsonl", "version 3")
+    check_reports(VECTORS / "summaryreports.jsonl")
+    check_witnessed(load(VECTORS / "witnessed.json"))
     check_export(VECTORS / "export")
     check_proofs(load(VECTORS / "proofs.json"))
     for folder in ("vectors", "versions"):
@@ -244,12 +247,18 @@ def check_restatements(path):
             expect(derived, given, f"{path.name}: {case['name']}, payload {number}, {name}")
 
 
-def check_reports(path):
-    cases = [case for case in map(json.loads, path.read_text(encoding="utf-8").splitlines()) if case["name"].startswith("version 3")]
+def check_reports(path, prefix=""):
+    cases = [case for case in map(json.loads, path.read_text(encoding="utf-8").splitlines()) if case["name"].startswith(prefix)]
     expect(bool(cases), True, f"{path.name}: a ledger with summaries of version 3")
     for case in cases:
         for number, name, derived, given in reports.comparisons(Log(unbase64(case["genesis"])), case):
             expect(derived, given, f"{path.name}: {case['name']}, payload {number}, {name}")
+
+
+def check_witnessed(v):
+    for case in v["cases"]:
+        for kind in ("summaries", "endorsement"):
+            expect(witnessed.result_of(kind, unhex(case[kind]), read_policy_file(case["policy"])), case["result"], f"{case['name']}: {kind}")
 
 
 def signed_event(v):
