@@ -22,6 +22,20 @@ func Makers(numbers []rules.OutsideID) (stamps []string) {
 	return stamps
 }
 
+// upstreamMakers returns the stamps of the bars that an origin was made of. Goods that came from another ledger have
+// those stamps among their earlier refiners.
+func upstreamMakers(o summary.Origin) []string {
+	stamps := slices.Clip(o.Makers)
+	for _, name := range o.Earlier.Refiners {
+		if isStamp(name) {
+			stamps = append(stamps, name)
+		}
+	}
+	return stamps
+}
+
+func isStamp(name string) bool { return name == strings.ToUpper(name) && !strings.Contains(name, " ") }
+
 // formerIssuers returns the issuers of the numbers that amendments took from a metal. A summary does not say which of
 // those numbers were serials. The concerns are those of the part.
 func formerIssuers(part summary.Part, concerns summary.Concerns) (stamps []string) {

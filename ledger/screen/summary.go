@@ -226,7 +226,7 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	if !o.Alloying {
 		f.Makers, f.formerIssuers = Makers(part.Numbers), formerIssuers(part, concerns)
 	}
-	f.upstreamMakers = o.Makers
+	f.upstreamMakers = upstreamMakers(o)
 	f.months = new(past.Dates)
 	f.addFormer(part, o, concerns)
 	return f

@@ -29,8 +29,7 @@ func (s *Screener) Mentions(countries, names []string) bool {
 		found, ok := s.mentioned.Load(name)
 		if !ok {
 			listed := nameList(slices.Concat(slices.Concat(s.producers, s.mines)...))
-			isStamp := name == strings.ToUpper(name) && !strings.Contains(name, " ")
-			found = listed.match(name) != no || isStamp && listed.match(s.stamps.spellOut(name)) != no
+			found = listed.match(name) != no || isStamp(name) && listed.match(s.stamps.spellOut(name)) != no
 			s.mentioned.Store(name, found)
 		}
 		return found.(bool)

@@ -33,7 +33,10 @@ type lateNews struct {
 }
 
 // lateNames are the countries and names that late news adds to one component. Each element is sorted.
-type lateNames struct{ firm, slips []provenance.Mentions }
+type lateNames struct {
+	firm, slips []provenance.Mentions
+	makers      makers
+}
 
 // lateHistory is the late news of a component, as far as it does not depend on the part. Many components share one.
 type lateHistory struct {

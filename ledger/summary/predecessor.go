@@ -39,6 +39,7 @@ type earlierOrigin struct {
 	metal       custodyv1.Metal
 	isMain      bool
 	firm, slips provenance.Mentions
+	makers      makers
 }
 
 func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
@@ -52,7 +53,8 @@ func (cache *Cache) earlierRecord(item *provenance.Item) earlierRecord {
 			mistaken := r.mistakenDocuments()
 			for n := range r.Origins {
 				o := r.origin(n, mistaken)
-				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, provenance.MentionsOf(o.Source).Union(o.AlsoNamed()), o.Slips})
+				firm := provenance.MentionsOf(o.Source).Union(o.AlsoNamed())
+				p.origins = append(p.origins, earlierOrigin{o.Metal, !o.Alloying, firm, o.Slips, r.makers(n)})
 			}
 			earlier.parts = append(earlier.parts, p)
 		}
@@ -148,6 +150,7 @@ func (r *record) inheritNames(component int, old earlierPart) {
 		if o.metal == metal || o.isMain && metal == provenance.MainMetal(r.Matter) {
 			names.firm = append(names.firm, o.firm)
 			names.slips = append(names.slips, o.slips)
+			names.makers = names.makers.join(o.makers)
 		}
 	}
 }

@@ -229,11 +229,9 @@ func (r record) summarize() Part {
 	mistaken := r.mistakenDocuments()
 	for i, o := range r.Origins {
 		p.Origins[i] = r.origin(i, mistaken)
-		if r.Matter.Material == custodyv1.Material_MATERIAL_METAL || r.Unlisted {
-			makers, complete := o.Makers()
-			p.Origins[i].Makers = makers
-			p.NamesOmitted = p.NamesOmitted || !complete
-		}
+		makers := r.makers(i)
+		p.Origins[i].Makers = makers.stamps
+		p.NamesOmitted = p.NamesOmitted || makers.isOmitted
 		if len(r.history.Amendments) > 0 {
 			p.Origins[i].Former = r.former(o.Component, p.Origins[i])
 		}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
@@ -24,62 +23,23 @@ import (
 // a restatement must not exceed what was registered for that producer.
 //
 // A line that a restatement adds counts as a registration, because such a line inherits no document and has its own warning.
-// The only other allowance is the surplus that TestWeighingAndRestatingGrowsAnOrigin describes.
+// The only other allowance is the surplus of a weighing, which TestNoDocumentedOriginGrows limits.
 func TestNoOriginGrows(t *testing.T) {
 	t.Parallel()
-	first := *searchSeed
-	if *searchFor > 0 && first == 0 {
-		first = uint64(rand.Uint32())
-	}
-	var histories, grown int
+	var grown int
 	accepted := acceptedOffers{}
-	end := time.Now().Add(*searchFor)
-	for seed := first; !t.Failed() && (seed < first+suitetest.Size[uint64](4, 30) || time.Now().Before(end)); seed++ {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h := newGrowthHistory(t, seed)
-			h.play(70)
-			accepted.add(h.lateHistory)
-			histories++
-			if h.check(t) {
-				grown++
-			}
-		})
-	}
+	searchSeeds(t, suitetest.Size[uint64](4, 30), func(t *testing.T, seed uint64) {
+		h := newGrowthHistory(t, seed)
+		h.play(70)
+		accepted.add(h.lateHistory)
+		if h.check(t) {
+			grown++
+		}
+	})
 	accepted.wantSalesAndMemos(t)
-	if t.Logf("%d histories from seed %d; in %d, only the mark kept the invariant", histories, first, grown); grown == 0 {
+	if t.Logf("in %d histories, only the mark kept the invariant", grown); grown == 0 {
 		t.Error("no history grew an origin, so the mark was not tested")
 	}
-}
-
-// The rules let goods weigh 0.5% more than their origins account for, and a restatement then adds that surplus to the
-// origins without ending their documents. The manual admits this gap, which only new rules can close.
-func TestWeighingAndRestatingGrowsAnOrigin(t *testing.T) {
-	t.Parallel()
-	const registered = 100 * pt.Carat
-	const rounds = 10
-	w := newRevisionWorld(t)
-	id := w.Make(w.seller, pt.Rough(minedBy("North Mining", registered)))[0]
-	w.Do(w.seller, w.ProducerRecord(id, 0, "CA"))
-	w.Pass(id, w.seller, w.buyer, sale)
-	level := w.today(id).Parts[0].Origins[0].Level
-
-	mass := uint64(registered)
-	for range rounds {
-		tolerance := mass * 5 / 1000
-		if _, rejection := w.Try(w.buyer, &custodyv1.Reweigh{Item: w.Ref(id), Mass: pt.Weighed(mass + tolerance + 1)}); rejection == nil {
-			t.Fatalf("one weighing added more than 0.5%% to %d micrograms", mass)
-		}
-		mass += tolerance
-		w.Do(w.buyer, &custodyv1.Reweigh{Item: w.Ref(id), Mass: pt.Weighed(mass)})
-		w.revise(w.buyer, id, pt.Rough(minedBy("North Mining", mass)))
-	}
-	s := w.today(id)
-	w.equal("unmarked weight", weightsOf(s).unmarked, producerWeights{"North Mining": mass})
-	w.equal("level of the origin", s.Parts[0].Origins[0].Level, level)
-
-	// One microgram that was not weighed first marks all of the goods.
-	w.revise(w.buyer, id, pt.Rough(minedBy("North Mining", mass+1)))
-	w.equal("unmarked weight after a plain raise", weightsOf(w.today(id)).unmarked, producerWeights{})
 }
 
 func minedBy(producer string, micrograms uint64) *custodyv1.OriginComponent {
@@ -344,7 +304,7 @@ func (h *growthHistory) check(t *testing.T) (hasGrown bool) {
 		}
 		var summaries map[ledger.ItemID]*summary.Summary
 		must(0, index.Read(t.Context(), log, entry.Index+1, func(view *advisories.View) error {
-			summaries = h.snapshot(Source{h.Genesis, log, view, signed.Head{Ledger: h.ID, Size: entry.Index + 1, At: h.Now}}).summaries
+			summaries = h.snapshot(Source{h.Genesis, log, view, signed.Head{Version: signed.VersionNewest, Ledger: h.ID, Size: entry.Index + 1, At: h.Now}}).summaries
 			return nil
 		}))
 		shown := weightsOf(slices.Collect(maps.Values(summaries))...)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -615,15 +616,27 @@ func describeLate(s *summary.Summary, withheld bool) string {
 	return strings.Join(list, ", ")
 }
 
+var graphsByEdition sync.Map
+
+// inEdition returns the graph of the same log as whole, in the edition of the source's version.
+func inEdition(t testing.TB, s Source, whole *provenance.Graph) *provenance.Graph {
+	key := [2]any{whole, s.edition()}
+	g, known := graphsByEdition.Load(key)
+	if !known {
+		g = wholeGraph(s)
+		graphsByEdition.Store(key, g)
+		t.Cleanup(func() { graphsByEdition.Delete(key) })
+	}
+	return g.(*provenance.Graph)
+}
+
 // bothVersions returns a node's summaries of a subject, which must be those of the whole log.
 func bothVersions(t testing.TB, s Source, whole *provenance.Graph, subject signed.Subject) (first, late *summary.Summary, withheld bool) {
 	t.Helper()
-	defer func(edition provenance.Edition) { whole.Edition = edition }(whole.Edition)
 	var bodies []*summary.Summary
 	for s.Head.Version = signed.Version; s.Head.Version <= signed.Version2; s.Head.Version++ {
 		got := must(s.Results(t.Context(), []signed.Subject{subject}))[0]
-		whole.Edition = s.edition() // both editions read entries alike
-		want := must(signed.Compute(whole, s.Head.Root, subject))
+		want := must(signed.Compute(inEdition(t, s, whole), s.Head.Root, subject))
 		if bodies = append(bodies, must(signed.Parse(got.Payload)).Body); !bytes.Equal(got.Payload, want) {
 			t.Fatalf("%+v:\n got %s\nwant %s", subject, text(bodies[len(bodies)-1]), text(must(signed.Parse(want)).Body))
 		}

@@ -76,3 +76,20 @@ func BenchmarkThousandRings(b *testing.B) {
 		})
 	}
 }
+
+// The buyer of a melted bar has only its summary. Before version 4, that summary does not show whose bar it was.
+func TestMeltedBarOfAListedRefineryIsNeverClear(t *testing.T) {
+	t.Parallel()
+	w := newRevisionWorld(t)
+	listed, other := w.melt(w.seller, w.goldBar("NORTHREFINERY")), w.melt(w.seller, w.goldBar("EXAMPLEREFINERY"))
+	w.Pass(listed, w.seller, w.buyer, sale)
+	rule := screen.Rule{Producers: []string{"North Refinery"}}
+	payloads := w.inVersions3And4("", w.subjects(listed, other)).Payloads
+	for i, want := range []screen.Verdict{screen.Undetermined, screen.Undetermined, screen.Undetermined, screen.Clear} {
+		s := must(signed.Parse(payloads[i]))
+		if reason := w.wantVerdict(s, rule, want); reason.NeedsEntries != (s.Version == signed.Version3) {
+			t.Errorf("version %d gives the reason %+v", s.Version, reason)
+		}
+		w.wantVerdict(s, screen.Rule{MinedIn: []string{"RU"}}, screen.Clear)
+	}
+}

@@ -45,13 +45,10 @@ func (w *lateWorld) set(by *pt.Party, id ledger.ItemID, lines ...*custodyv1.Bill
 	return w.Make(by, body)[0]
 }
 
-// latest returns a node's summary of version 2, which must be that of the whole log.
-func (w *lateWorld) latest(subject signed.Subject) (s *summary.Summary) {
+// latest returns a node's summary of the newest version, which must be that of the whole log.
+func (w *lateWorld) latest(subject signed.Subject) *summary.Summary {
 	w.Helper()
-	w.read(func(source Source, whole *provenance.Graph) {
-		_, s, _ = bothVersions(w.TB.(*testing.T), source, whole, subject)
-	})
-	return s
+	return w.summarize(subject).Body
 }
 
 func (w *lateWorld) today(id ledger.ItemID) *summary.Summary { return w.latest(w.now(id)) }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -23,64 +22,26 @@ import (
 )
 
 var (
-	searchFor  = flag.Duration("search", 0, "TestRevisionsWashNothing and TestNoOriginGrows: try random seeds for this long")
-	searchSeed = flag.Uint64("seed", 0, "TestRevisionsWashNothing, TestNoOriginGrows and TestChangedListsEveryChange: the first seed")
+	searchFor  = flag.Duration("search", 0, "the searches try fresh seeds for this long")
+	searchSeed = flag.Uint64("seed", 0, "the first seed of the searches")
 )
 
 // TestRevisionsWashNothing plays random trade, and compares the summaries before and after each revision and undo.
 func TestRevisionsWashNothing(t *testing.T) {
 	t.Parallel()
-	first := *searchSeed
-	if *searchFor > 0 && first == 0 {
-		first = uint64(rand.Uint32())
-	}
 	var revisions int
 	accepted := acceptedOffers{}
-	end := time.Now().Add(*searchFor)
-	for seed := first; !t.Failed() && (seed < first+suitetest.Size[uint64](8, 30) || time.Now().Before(end)); seed++ {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h := &revisionHistory{lateHistory: &lateHistory{lateWorld: newRevisionWorld(t), random: rand.New(rand.NewPCG(5, seed))}}
-			h.play(90)
-			accepted.add(h.lateHistory)
-			revisions += len(h.revised)
-			h.check(t)
-		})
-	}
+	searchSeeds(t, suitetest.Size[uint64](8, 30), func(t *testing.T, seed uint64) {
+		h := &revisionHistory{lateHistory: &lateHistory{lateWorld: newRevisionWorld(t), random: rand.New(rand.NewPCG(5, seed))}}
+		h.play(90)
+		accepted.add(h.lateHistory)
+		revisions += len(h.revised)
+		h.check(t)
+	})
 	accepted.wantSalesAndMemos(t)
 	if t.Logf("checked %d revisions", revisions); revisions == 0 {
 		t.Error("the rules accepted no revision")
 	}
-}
-
-// A restatement that gives a place to goods without one is taken to replace the place that their lot has at that entry.
-// Parts that were sold earlier then show that place, even if a later owner of the rest of the lot stated it.
-// Summaries are frozen, so only a new version of them can close this gap.
-func TestRestatingPassesOnAnotherOwnersPlace(t *testing.T) {
-	t.Parallel()
-	w := newRevisionWorld(t)
-	exportedFrom := func(country string, mass uint64) *custodyv1.ItemRegister {
-		goods := pt.Rough(pt.Mined(mass, "CA"))
-		goods.ExportedFrom = country
-		return goods
-	}
-	lot := w.parcel("CA")
-	_, parcel := w.sellPart(lot, w.shop, 20*pt.Carat)
-	portion := &custodyv1.Portion{Micrograms: 10 * pt.Carat}
-	offer := w.Offer(parcel, w.shop, w.buyer, sale, portion, false)
-	part := w.Make(w.buyer, &custodyv1.Accept{Item: w.Ref(parcel), Offer: offer[:], From: w.shop.ID[:], Received: portion})[0]
-
-	w.Pass(lot, w.seller, w.rival, sale)
-	w.revise(w.rival, lot, exportedFrom("RU", 30*pt.Carat))
-	w.equal("exports after the rival's restatement", len(w.today(part).Parts[0].Route.ExportedFrom), 0)
-
-	w.revise(w.shop, parcel, exportedFrom("BE", 10*pt.Carat))
-	shown := w.today(part).Parts[0]
-	w.equal("exports after the shop's restatement", shown.Route.ExportedFrom, []string{"RU"})
-	w.equal("screened exports", shown.Screening.ExportedFrom, summary.Place{Countries: []string{"RU"}, Known: true})
-	w.equal("what the shop is said to have replaced", w.today(parcel).Parts[0].Route.Replaced, []string{"RU"})
-
-	w.Do(w.shop, w.Undo(parcel))
-	w.equal("exports after the undo", len(w.today(part).Parts[0].Route.ExportedFrom), 0)
 }
 
 // revisionHistory is a lateHistory with memos, more bench work, revisions and undos.
@@ -245,7 +206,7 @@ func (h *revisionHistory) check(t *testing.T) {
 	defer index.Close()
 	at := func(size int) (s snapshot) {
 		must(0, index.Read(t.Context(), log, uint64(size), func(view *advisories.View) error {
-			s = h.snapshot(Source{h.Genesis, log, view, signed.Head{Ledger: h.ID, Size: uint64(size), At: h.Now}})
+			s = h.snapshot(Source{h.Genesis, log, view, signed.Head{Version: signed.VersionNewest, Ledger: h.ID, Size: uint64(size), At: h.Now}})
 			return nil
 		}))
 		return s
@@ -399,7 +360,7 @@ func endedConcerns(before, after *summary.Summary) (problems []string) {
 }
 
 // borrowedExport returns the country of export that a restatement borrows from the goods that its item was parted
-// from, for each piece or loose item that was made of the item earlier. See TestRestatingPassesOnAnotherOwnersPlace.
+// from, for each piece or loose item that was made of the item earlier. Only a seller's own word counts.
 func borrowedExport(before *provenance.Item, revision *provenance.Amendment) map[ledger.ItemID]provenance.Mentions {
 	if before.ExportedFrom != "" || revision.Before.ExportedFrom == "" {
 		return nil

@@ -50,7 +50,9 @@ func randomPolicy(random *rand.Rand, g *provenance.Graph) *screen.Policy {
 
 func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
 	outcomes := map[[2]screen.Verdict]int{}
-	histories(t, func(t *testing.T, _ Source, g *provenance.Graph) {
+	histories(t, func(t *testing.T, source Source, whole *provenance.Graph) {
+		source.Head.Version = signed.Version // later versions have late news, which the entries lack
+		g := inEdition(t, source, whole)
 		random := rand.New(rand.NewPCG(2, g.Size))
 		for _, item := range g.Items {
 			if item.Status != rules.Live {

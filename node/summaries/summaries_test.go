@@ -40,7 +40,8 @@ func withSource(t testing.TB, genesis *ledger.Genesis, id ledger.LedgerID, entri
 		must(0, index.Advance(t.Context(), log))
 	}
 	must(0, index.Read(t.Context(), log, uint64(size), func(view *advisories.View) error {
-		s := Source{genesis, log, view, signed.Head{Ledger: id, Size: uint64(size), At: must(ledger.DecodeEntry(entries[size-1])).RecordedAt}}
+		s := Source{genesis, log, view, signed.Head{Version: signed.VersionNewest, Ledger: id, Size: uint64(size)}}
+		s.Head.At = must(ledger.DecodeEntry(entries[size-1])).RecordedAt
 		use(s, wholeGraph(s))
 		return nil
 	}))

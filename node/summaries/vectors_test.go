@@ -60,6 +60,7 @@ func TestVectors(t *testing.T) {
 	seen := features{}
 	c.check(t, seen)
 	checkCases(t, seen)
+	checkVersion4Cases(t, seen)
 	seen.wantAll(t)
 }
 

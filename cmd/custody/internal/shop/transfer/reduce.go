@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -36,6 +37,8 @@ func (by Filer) reduce(p part, contest bool) part {
 	alone := len(p.mainOrigins()) == 1 && !p.Unlisted
 	p.Origins = slices.Clone(p.Origins)
 	for i, o := range p.Origins {
+		// The new record has no bars that the metal was made of, so their makers become earlier refiners.
+		o.Earlier.Refiners = set(o.Earlier.Refiners, without(o.Makers, screen.Makers(p.Numbers)...))
 		p.Origins[i] = by.reduceOrigin(p.Matter, o, alone && !o.Alloying, contest)
 	}
 	return p

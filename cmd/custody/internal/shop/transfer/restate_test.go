@@ -188,3 +188,19 @@ func TestOtherConcernNamesItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestMakerOfAMeltedBarIsCarriedOver(t *testing.T) {
+	w := pt.NewVersion4(t)
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "US")
+	bar := pt.Metal(custodyv1.Form_FORM_SINGLE, pt.Of(custodyv1.Metal_METAL_GOLD, pt.Recycled(pt.Gram)))
+	bar.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL, Issuer: "NORTHREFINERY", Number: "A1"}}
+	melted := w.Make(shop, w.Change(custodyv1.Process_PROCESS_MELT, w.Make(shop, bar), pt.GoldOutput(custodyv1.Form_FORM_BULK, pt.Gram)))[0]
+	g, err := Restate(summary.Of(w.Graph().Item(melted)), Filer{Acquisition: custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING, Country: "US", Now: w.Now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	screener := screen.NewScreener(&screen.Policy{Rules: []screen.Rule{{Producers: []string{"North Refinery"}}}})
+	if result := screener.Summary(melted, record(w, shop, g), w.Now, 0); result.Verdict != screen.Undetermined {
+		t.Errorf("the new record is %s, want undetermined", result.Verdict)
+	}
+}
