@@ -28,7 +28,7 @@ const (
 	IssuerRevoked                 // a document's issuer lost its accreditation for cause; no finding
 	Recalled                      // Origin, Nature, Treatment, Forgery, Sanctions or Theft
 	StolenNumber                  // goods reported stolen had one of its numbers first; no finding
-	Reused                        // a document is used beyond what it covers: Quantity, Number or File
+	Reused                        // a document is used beyond what it covers: Quantity, Number, File or Dropped
 )
 
 var kindNames = []string{"", "withdrawn", "denied", "contrary_finding", "issuer_revoked", "recalled", "stolen_number", "reused"}
@@ -99,6 +99,8 @@ const (
 	Quantity Finding = "quantity" // more was drawn on a certificate than it covers
 	Number   Finding = "number"   // another filing or stone has the same number
 	File     Finding = "file"     // another filing has the same file
+	// Dropped is a Number that the goods have dropped as a typing error. It is never red, and is in no signed list.
+	Dropped Finding = "dropped"
 )
 
 // Handle identifies an advisory of one item for as long as it stands. It tells a dealer nothing about the event

@@ -5,10 +5,10 @@ import "strings"
 // Text returns one plain sentence for a reader. It may contain Detail, which must be escaped like any user's text.
 func (a Advisory) Text() string {
 	what := a.what()
-	switch a.Scope {
-	case Related:
+	switch {
+	case a.Scope == Related && a.Finding != Dropped:
 		return "For other goods from the same parcel, " + what + "."
-	case BehindMelt:
+	case a.Scope == BehindMelt:
 		return "For some metal that was melted into this, " + what + "."
 	}
 	return strings.ToUpper(what[:1]) + what[1:] + "."
@@ -50,6 +50,8 @@ func (a Advisory) what() string {
 		switch a.Finding {
 		case Quantity:
 			return "a certificate was used for more than it covers" + aside(a.Detail)
+		case Dropped:
+			return "the record once had the number of another stone with a different weight, and was corrected"
 		case File:
 			return "another stone has an earlier or confirmed claim to the file of a report" + aside(a.Detail)
 		}

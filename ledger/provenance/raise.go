@@ -146,9 +146,13 @@ func (c *Component) raise(a *Attestation, limit strength) {
 // confirmsPlace reports whether a document bears out the recorded origin: it names exactly the
 // recorded countries, or a kind that has none. "BW or RU" does not show that goods are from BW.
 func (a *Attestation) confirmsPlace() bool {
+	return a.namesRecordedPlace() && !a.Contradicts() && a.Gives(claimOrigin) != unspecified
+}
+
+// namesRecordedPlace reports whether a document names exactly the recorded countries, or a kind of origin and no country.
+func (a *Attestation) namesRecordedPlace() bool {
 	b := a.Attest
-	same := slices.Equal(b.Countries, a.subject.recorded.Countries) || len(b.Countries) == 0 && b.OriginKind != 0
-	return same && !a.Contradicts() && a.Gives(claimOrigin) != unspecified
+	return slices.Equal(b.Countries, a.subject.recorded.Countries) || len(b.Countries) == 0 && b.OriginKind != 0
 }
 
 // covers reports whether a document is about all of its goods. One without a quantity is.

@@ -125,21 +125,9 @@ func (g *Graph) settle(a *Attestation) {
 		a.IssuerRevoked = nil
 		a.issuers = freeze(issuers)
 	}
-	if g.Edition >= Edition4 && a.isDismissedHearsay() {
+	if g.Edition >= Edition4 && a.Dismissed != nil && a.footing().IsHearsay(a.Basis == BasisIssuer, a.Stands()) {
 		a.Unconfirmed = true
 	}
-}
-
-// isDismissedHearsay reports whether a dismissal takes away all effect of the document (SPEC.md, section 26.3). What an
-// accredited issuer says always stays, and so does what an owner says of its own goods. So does a document that only
-// agrees with the record, because associations also dismiss such a document to lift a warning about its number.
-func (a *Attestation) isDismissedHearsay() bool {
-	if a.Dismissed == nil || a.Basis == BasisIssuer || a.byOwner && a.onLiveGoods {
-		return false
-	}
-	addsNothing := a.news().empty() && !a.Contradicts() && a.Past() == nil
-	isKimberley := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
-	return !addsNothing || !a.confirmsPlace() && !isKimberley
 }
 
 // Issuers returns who signed or confirmed the document, if its basis is BasisIssuer.

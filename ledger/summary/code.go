@@ -58,7 +58,7 @@ const (
 	DocumentsDiffer   Code = "documents-differ"   // Ground: "origin", with Found and Was, or "treatment"
 	FindingWithdrawn  Code = "finding-withdrawn"  // Ground: the reason; Found
 	DocumentWithdrawn Code = "document-withdrawn" // Ground: the reason
-	DocumentReused    Code = "document-reused"    // Ground: "quantity", "number" or "file"; Detail: the number
+	DocumentReused    Code = "document-reused"    // Ground: "quantity", "number", "file" or, as a note, "dropped"; Detail: the number
 	DeniedByOther     Code = "denied-by-other"    // Issuers: the accredited party that denied another issuer's document; or Ground: "file"
 	IssuerRevoked     Code = "issuer-revoked"
 	NumberContested   Code = "number-contested"

@@ -200,7 +200,7 @@ func (list Concerns) With(news ...Concern) Concerns {
 // WithView is like With for the concerns of a summary and those of a node's view. A view does not say whose claim to
 // a number counts; the summary's advisories do.
 func (list Concerns) WithView(view Concerns) Concerns {
-	if view.Has(NumberContested) && !list.Has(NotChecked, NumberContested, StolenNumber, DocumentReused) {
+	if view.Has(NumberContested) && !list.Adverse().Has(NotChecked, NumberContested, StolenNumber, DocumentReused) {
 		list = list.With(Concern{Code: ClaimedFirst})
 	}
 	return list.With(view...)
@@ -213,7 +213,7 @@ var refinements = map[Code][]Code{
 }
 
 func (c Concern) covers(vague Concern) bool {
-	sameNews := c.Code == vague.Code || slices.Contains(refinements[vague.Code], c.Code)
+	sameNews := c.Code == vague.Code || slices.Contains(refinements[vague.Code], c.Code) && !c.isOfDroppedNumber()
 	return sameNews && c.Past == vague.Past && c.Via == vague.Via && c.Scope == vague.Scope && (vague.Ground == "" || vague.Ground == c.Ground) &&
 		(vague.Detail == "" || vague.Detail == c.Detail) && len(without(vague.Found.Countries, c.Found.Countries...)) == 0
 }

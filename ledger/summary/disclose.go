@@ -59,6 +59,7 @@ func (cache *Cache) Disclose(item *provenance.Item) *Summary {
 		}
 	}
 	a.addTodaysNews(0, item)
+	a.warnOfShownNumbers()
 	a.dropRepeats()
 	a.concealLaterNames()
 	a.found = slices.DeleteFunc(a.found, func(c Concern) bool { return c.Code == InTransit })

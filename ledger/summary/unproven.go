@@ -91,6 +91,9 @@ func ofAdvisory(a advisory.Advisory) Concern {
 		c = Concern{Code: DocumentForged}
 	case a.Kind == advisory.Withdrawn && a.Finding == advisory.File:
 		c.Code = DocumentForged
+	case a.Finding == advisory.Dropped && a.Scope == advisory.Related: // the note is about no other goods
+		c.Rank = Note
+		return c
 	case a.Kind != advisory.Contrary:
 	case a.Finding == advisory.Nature:
 		c = Concern{Code: NatureFound, Found: Finding{Nature: strings.ReplaceAll(a.Detail, "_", "-")}}

@@ -188,6 +188,7 @@ var wordings = map[summary.Code]wording{
 		"mistake":   "{document} was withdrawn as a mistake",
 	}},
 	summary.DocumentReused: {"document reused", "another stone has an earlier or confirmed claim to a report number[ ({detail})]", map[string]string{
+		"dropped":  "the record once had the number of another stone with a different weight, and was corrected",
 		"quantity": "a certificate was used for more than it covers[ ({detail})]",
 		"file":     "another stone has an earlier or confirmed claim to the file of a report[ ({detail})]",
 	}},

@@ -47,7 +47,7 @@ func (v *View) Changed(party ledger.PartyID, since uint64) (changed []ledger.Ite
 // newsSince returns where the announcements from an entry on begin, each place with its last entry.
 func (v *View) newsSince(since uint64) (map[newsStart]uint64, error) {
 	latest := map[newsStart]uint64{}
-	topics := map[topic]uint64{}
+	topics, claims := map[topic]uint64{}, map[topic]uint64{}
 	read := 0
 	v.scanFrom(lateKey(lateNews, nil), since, func(index uint64, value []byte) bool {
 		var a announcement
@@ -57,6 +57,9 @@ func (v *View) newsSince(since uint64) (map[newsStart]uint64, error) {
 		}
 		for _, about := range a.Topics {
 			topics[about] = index
+		}
+		for _, about := range a.Claims {
+			claims[about] = index
 		}
 		read++
 		return read <= announcementsMax
@@ -68,6 +71,16 @@ func (v *View) newsSince(since uint64) (map[newsStart]uint64, error) {
 				latest[start] = max(latest[start], index)
 			}
 		})
+	}
+	for about, index := range claims {
+		if read > announcementsMax {
+			break
+		}
+		for _, c := range v.claimsOn(about) {
+			start := newsStart{c.Goods, c.Index}
+			latest[start] = max(latest[start], index)
+			read++
+		}
 	}
 	if read > announcementsMax {
 		return nil, ErrTooWide
@@ -113,7 +126,7 @@ func (v *View) successors(item ledger.ItemID) (list []ledger.ItemID) {
 	if !v.flagged(item) {
 		return nil
 	}
-	for _, f := range all[fact](&v.tables, key(keyFact, item[:]), 0) {
+	for _, f := range all[fact](v.tables, key(keyFact, item[:]), 0) {
 		if f.Kind == named {
 			list = append(list, f.Cause.Item)
 		}

@@ -26,7 +26,7 @@ func (v *View) claimsOn(about topic) []claim {
 		case !first.Listed:
 			return []claim{first.claim}
 		}
-		return all[claim](&v.tables, key(keyClaim, about[:]), rivalsMax)
+		return all[claim](v.tables, key(keyClaim, about[:]), rivalsMax)
 	})
 }
 
@@ -41,12 +41,15 @@ func (v *View) last(kind fateKind, c claim) (index uint64) {
 }
 
 func (v *View) fatesOf(item ledger.ItemID) []fate {
-	return v.statuses.get(item, func(item ledger.ItemID) []fate { return all[fate](&v.tables, key(keyStatus, item[:]), 0) })
+	return v.statuses.get(item, func(item ledger.ItemID) []fate { return all[fate](v.tables, key(keyStatus, item[:]), 0) })
 }
 
 // stands reports whether a claim counts. Neither a correction nor voiding the item ends one, but an undo does.
 func (v *View) stands(c claim) bool {
-	return !v.isUndone(c.Goods, c.Index) && !(c.Filed && v.reviewed(c.Index).void()) && v.last(struck, c) < c.Index
+	if c.Filed && (v.reviewed(c.Index).void() || v.isDismissedHearsay(c.Index)) {
+		return false
+	}
+	return !v.isUndone(c.Goods, c.Index) && v.last(struck, c) < c.Index
 }
 
 // isUndone reports whether an entry is a restatement of an item that was undone.
@@ -82,6 +85,9 @@ func (v *View) claimNews(c claim) (found []news) {
 		if c.Filed {
 			n.document = c.Event
 		}
+		if f == advisory.Dropped {
+			n.scope = advisory.Related
+		}
 		found = append(found, n)
 	}
 	if c.Of == advisory.Quantity {
@@ -93,8 +99,18 @@ func (v *View) claimNews(c claim) (found []news) {
 	kin := v.kin(c)
 	since := v.since(c, kin)
 	issuers := v.confirmers(c)
-	if len(issuers) == 0 && c.Single && slices.ContainsFunc(v.proofsOn(c.Topic), func(p proof) bool { return v.displaces(p, c, kin) }) {
-		raise(advisory.Reused, c.Of, 0)
+	var wasTypingError bool
+	reusedWith := func(isTypingError bool) {
+		if isTypingError {
+			wasTypingError = true
+		} else {
+			raise(advisory.Reused, c.Of, 0)
+		}
+	}
+	for _, p := range v.proofsOn(c.Topic) {
+		if len(issuers) == 0 && c.Single && v.displaces(p, c, kin) {
+			reusedWith(v.isTypingError(c, p.claim))
+		}
 	}
 	for _, other := range v.claimsOn(c.Topic) {
 		if other.Index > c.Index || other.Index == c.Index && other.Goods == c.Goods {
@@ -109,12 +125,24 @@ func (v *View) claimNews(c claim) (found []news) {
 		if len(issuers) > 0 && !v.replaces(c, other) && !shareParty(issuers, v.confirmers(other)) {
 			continue
 		}
-		if theft := v.last(stolen, other); c.Of == advisory.Number && theft > v.last(recovered, other) {
+		// A party that calls two records the same goods cannot also say that their common number was a typing error.
+		if v.isTypingError(other, c) && !v.replaces(c, other) {
+			continue
+		}
+		isTypingError := v.isTypingError(c, other) && !v.replaces(c, other)
+
+		// Dropping a number ends no stop, but a theft that is reported afterward starts none.
+		theft := v.last(stolen, other)
+		isStolen := c.Of == advisory.Number && theft > v.last(recovered, other)
+		if isStolen && !(isTypingError && theft > v.droppedAt(c)) {
 			raise(advisory.StolenNumber, "", theft)
 		}
 		if c.Single && other.Single && !v.succeeds(c, other) {
-			raise(advisory.Reused, c.Of, 0)
+			reusedWith(isTypingError)
 		}
+	}
+	if wasTypingError {
+		raise(advisory.Reused, advisory.Dropped, 0)
 	}
 	return found
 }

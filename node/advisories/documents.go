@@ -61,6 +61,9 @@ func (v *View) judge(index uint64) standing {
 // documentNews returns what a document says against its goods or, for a sibling, against their parcel.
 func (v *View) documentNews(f fact) (found []news) {
 	s := v.standingOf(f.Index)
+	if len(s.news) == 0 || v.isDismissedHearsay(f.Index) {
+		return nil
+	}
 	for _, n := range s.news {
 		if f.Kind == sibling {
 			n.scope, n.always = advisory.Related, true

@@ -13,12 +13,13 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/store"
 )
 
 const (
 	// format is the version of the keys and records. An index of another one is rebuilt.
-	format = 9
+	format = 10
 	// chunkEntries is the number of entries that are indexed in one batch.
 	chunkEntries = 1024
 	// patience is how long a read helps an index that lags before it gives up.
@@ -46,6 +47,7 @@ type Index struct {
 	checkSpace func() error
 	writing    chan struct{} // held while a chunk is indexed
 	traces     traceCache
+	isSelfKept bool
 
 	mu     sync.RWMutex // held for reading by every use of derived
 	closed bool
@@ -66,7 +68,9 @@ func Open(c Config, log store.Log) (*Index, error) {
 	if c.Store != nil {
 		derived.Subscribe(c.Store)
 	}
-	return &Index{derived: derived, checkSpace: c.CheckSpace, writing: make(chan struct{}, 1)}, nil
+	return &Index{
+		derived: derived, checkSpace: c.CheckSpace, writing: make(chan struct{}, 1), isSelfKept: selfkept.Is(c.Genesis.Name),
+	}, nil
 }
 
 // Close waits for running calls and writes the index out. A failure to write is only logged, because the next start
@@ -130,6 +134,7 @@ func (x *Index) Read(ctx context.Context, log store.Log, size uint64, use func(*
 	}
 	return x.whileOpen(func() error {
 		v := newView(ctx, x.derived, size, &x.traces)
+		v.isSelfKept = x.isSelfKept
 		err := use(v)
 		if v.err != nil {
 			return v.err

@@ -24,26 +24,41 @@ type reviewed struct {
 	denial     *fate  // by the issuer that it names
 	strangers  []fate // denials by other accredited parties
 	signatures []fate // of its own issuer
+
+	// Section 19.2 does not ask whom a copy names.
+	wasConfirmed bool   // by any accredited party, at any time
+	lastWords    []fate // the signature of an own document, or each party's last review of a copy
 }
 
 func (r reviewed) void() bool { return r.withdrawal != nil || r.denial != nil }
 
+// voidSince returns the entry that withdrew or denied the document, whichever came first, or 0.
+func (r reviewed) voidSince() (index uint64) {
+	for _, f := range []*fate{r.withdrawal, r.denial} {
+		if f != nil && (index == 0 || f.Index < index) {
+			index = f.Index
+		}
+	}
+	return index
+}
+
 func (v *View) reviewed(index uint64) reviewed {
 	return v.reviews.get(index, func(index uint64) reviewed {
 		r := reviewed{document: v.document(index)}
-		r.counts = r.Counts
 		if r.Signed {
 			r.signatures = []fate{{cause: r.cause, Kind: confirmed, Party: r.Party, Issuer: r.Issuer}}
 		}
 		var latest []fate // each party's last review
-		for _, f := range all[fate](&v.tables, key(keyFate, nil, index), 0) {
+		for _, f := range all[fate](v.tables, key(keyFate, nil, index), 0) {
 			if f.Kind == withdrawn {
 				r.withdrawal = &f
 			} else if !r.Own {
-				r.counts = r.counts || f.Kind == confirmed
+				r.wasConfirmed = r.wasConfirmed || f.Kind == confirmed
 				latest = append(slices.DeleteFunc(latest, func(o fate) bool { return o.Party == f.Party }), f)
 			}
 		}
+		r.counts = r.Counts || r.wasConfirmed
+		r.lastWords = slices.Concat(r.signatures, latest)
 		for _, f := range latest {
 			switch named := namesIssuer(r.Issuer, f.Issuer); {
 			case named && f.Kind == confirmed:

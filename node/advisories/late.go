@@ -284,7 +284,7 @@ func (v *View) earlierRecords(item ledger.ItemID) []provenance.Predecessor {
 		if !v.flagged(item) {
 			return nil
 		}
-		for _, f := range all[fact](&v.tables, key(keyFact, item[:]), 0) {
+		for _, f := range all[fact](v.tables, key(keyFact, item[:]), 0) {
 			switch {
 			case f.Kind == names:
 				list = append(list, provenance.Predecessor{Item: f.Cause.Item, Index: f.Index, Replaced: true})

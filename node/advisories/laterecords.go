@@ -3,6 +3,7 @@ package advisories
 import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -20,6 +21,10 @@ const (
 	lateMark        = 'M' // item, entry -> nothing: associations recalled it, or an accredited issuer found against it
 	lateEvent       = 'E' // id of an announced event -> its entry
 	lateDismissible = 'W' // id of a correction or of a listed claim, its entry, item -> nothing: the event counts for the item
+
+	lateNumbers       = 'I' // item, entry -> numberList
+	lateWeighing      = 'G' // item, entry -> weighing
+	lateDroppedNumber = 'O' // topic -> nothing: some record has dropped the number; no view reads it
 )
 
 func lateKey(kind byte, subject []byte, numbers ...uint64) []byte {
@@ -75,10 +80,33 @@ func (s *Said) fields(c *codec) {
 	c.names(&s.Names)
 }
 
+// numberList has the outside ids of an item after an entry that wrote them.
+type numberList struct {
+	Index   uint64
+	Numbers []rules.OutsideID
+}
+
+func (l *numberList) fields(c *codec) {
+	numbers(c, &l.Index)
+	list(c, &l.Numbers, c.number)
+}
+
+// weighing has the weights of an item after an entry that wrote its matter; see weightsIn.
+type weighing struct {
+	Index   uint64
+	Weights []uint64
+}
+
+func (w *weighing) fields(c *codec) {
+	numbers(c, &w.Index)
+	c.weights(&w.Weights)
+}
+
 // announcement says where an event may change the summaries of goods that it does not name.
 type announcement struct {
 	Starts []newsStart
 	Topics []topic // the lots of all goods that these are tied to
+	Claims []topic // all goods with a claim on one of these
 }
 
 // newsStart is an item, and all that was made of it from an entry on.
@@ -93,4 +121,5 @@ func (a *announcement) fields(c *codec) {
 		numbers(c, &s.From)
 	})
 	list(c, &a.Topics, func(t *topic) { c.fixed(t[:]) })
+	list(c, &a.Claims, func(t *topic) { c.fixed(t[:]) })
 }

@@ -66,10 +66,6 @@ func (r *revision) fields(c *codec) {
 	numbers(c, &r.Index)
 	numbers(c, &r.Removed)
 	c.fixed(r.Kept[:], r.Changed[:], r.Heirs[:])
-	// Other records end here, as released nodes wrote them.
-	if c.reading && len(c.b) == 0 || !c.reading && r.Kind == 0 {
-		return
-	}
 	numbers(c, &r.Kind)
 	list(c, &r.Dropped, func(line *uint32) { numbers(c, line) })
 	numbers(c, &r.Lines)
@@ -157,7 +153,7 @@ func (v *View) rewind(item ledger.ItemID, lines lineSet, at uint64) *rewinder {
 
 func (v *View) revisionsOf(item ledger.ItemID) []revision {
 	return v.revisions.get(item, func(item ledger.ItemID) []revision {
-		return all[revision](&v.tables, key(keyRevision, item[:]), 0)
+		return all[revision](v.tables, key(keyRevision, item[:]), 0)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,6 +86,8 @@ func (e *cause) fields(c *codec) {
 func (c *codec) items(ids *[]ledger.ItemID) { list(c, ids, func(id *ledger.ItemID) { c.fixed(id[:]) }) }
 func (c *codec) names(names *[]string)      { list(c, names, func(s *string) { texts(c, s) }) }
 
+func (c *codec) weights(micrograms *[]uint64) { list(c, micrograms, func(n *uint64) { numbers(c, n) }) }
+
 func (c *codec) number(id *rules.OutsideID) {
 	numbers(c, &id.Kind)
 	texts(c, &id.Issuer, &id.Number)
@@ -136,6 +139,8 @@ type document struct {
 	Hash     [32]byte
 	Names    []string // of its producer and refiner, and those of its past
 	Counts   bool     // it did not come from a stranger
+	Entitled bool     // it came from an owner, the holder or an accredited issuer
+	Footing  provenance.Footing
 	Own      bool
 	Signed   bool // its party issued it while accredited
 	Finds    bool // something against the record, a treatment included
@@ -177,7 +182,8 @@ func (d *document) fields(c *codec) {
 	c.names(&d.Names)
 	numbers(c, &d.Kind)
 	texts(c, &d.Issuer, &d.Number)
-	c.flags(&d.Counts, &d.Own, &d.Signed, &d.Finds)
+	numbers(c, &d.Footing)
+	c.flags(&d.Counts, &d.Entitled, &d.Own, &d.Signed, &d.Finds)
 	list(c, &d.Findings, func(f *finding) { f.fields(c) })
 }
 
@@ -289,6 +295,7 @@ type claim struct {
 	Nature   custodyv1.Nature
 	Origins  []string        // the countries recorded for the goods
 	TradeIn  []ledger.ItemID // sold goods that the registration says these are, with their parts
+	Weights  []uint64        // of the item, also for a claim on a line; see weightsIn
 	Spelling rules.PaperID
 	Covers   rules.Portion
 	Drawn    rules.Portion
@@ -309,6 +316,7 @@ func (e *claim) fields(c *codec) {
 	numbers(c, &e.Nature)
 	c.names(&e.Origins)
 	c.items(&e.TradeIn)
+	c.weights(&e.Weights)
 }
 
 // firstClaim is the first claim on a topic. Most topics never get a second one, and a claim alone is no news, so this

@@ -73,6 +73,8 @@ func indexStep(from *store.Step) error {
 		s.moved(item)
 	}
 	s.claimNumbers()
+	s.noteNumbers()
+	s.noteWeights()
 	s.noteReach()
 	s.noteLateNews()
 	return s.err

@@ -34,8 +34,12 @@ func (s *step) noteDismissal(dismissed ledger.EventID) {
 		return
 	}
 	d := s.document(attestation.Index)
-	if s.countsForGoods(d) && s.hasDismissibleContent(d) {
+	mayEndWhole := d.Footing != provenance.FootingFirm // see View.isDismissedHearsay
+	if s.countsForGoods(d) && (mayEndWhole || s.hasDismissibleContent(d)) {
 		s.announceSubjects(d)
+	}
+	if mayEndWhole {
+		s.announceClaimsOf(d, true)
 	}
 	if d.Lot != (ledger.ItemID{}) {
 		s.silence(d)

@@ -31,9 +31,10 @@ func (s *step) file(body *custodyv1.Attest) {
 	}
 	party, _ := s.Before.Party(s.Event.Party)
 	accredited := party.Accreditation.Covers(body.Kind)
+	entitled := has(outer, party.ID) || accredited
 	d := document{
 		cause: s.cause(), Party: party.ID, Subjects: []ledger.ItemID{subject}, Line: body.BillLine, Own: body.Own,
-		Counts: has(outer, party.ID) || accredited || party.Association, Signed: accredited && body.Own,
+		Counts: entitled || party.Association, Entitled: entitled, Signed: accredited && body.Own,
 		Names: slices.DeleteFunc([]string{body.Producer, body.Refiner}, func(name string) bool { return name == "" }),
 		Kind:  body.Kind, Issuer: body.Issuer, Number: body.Number,
 	}
@@ -51,6 +52,7 @@ func (s *step) file(body *custodyv1.Attest) {
 		}
 	}
 	d.Findings = findings(body, goods)
+	d.Footing = provenance.FootingOf(body, owns(outer, party.ID), outer.Status == rules.Live, s.withFormerParts(goods[0])...)
 	for _, name := range d.Names {
 		s.exposes(name, d.Subjects...)
 	}
@@ -78,6 +80,18 @@ func (s *step) file(body *custodyv1.Attest) {
 	} else if len(d.Findings) > 0 {
 		s.warnOwner(d)
 	}
+}
+
+// withFormerParts returns some goods and all items in them. As in section 19.2, a piece that was taken apart still
+// contains its items.
+func (s *step) withFormerParts(goods rules.Matter) []rules.Matter {
+	all := []rules.Matter{goods}
+	for i := 0; i < len(all); i++ {
+		for _, child := range all[i].Children {
+			all = append(all, s.matter(child))
+		}
+	}
+	return all
 }
 
 // exposePast makes the names of the goods' past count as those of their document.
@@ -234,7 +248,7 @@ func (s *step) claimDocument(body *custodyv1.Attest, item ledger.ItemID, goods r
 func (s *step) newClaim(item ledger.ItemID, goods rules.Matter) claim {
 	c := claim{
 		cause: s.cause(), Goods: item, Party: s.Event.Party, Nature: goods.Nature,
-		Single: goods.Form == custodyv1.Form_FORM_SINGLE && goods.Material != custodyv1.Material_MATERIAL_METAL,
+		Single: isSingleStone(goods), Weights: weightsIn(s.matter(item)),
 	}
 	for _, component := range goods.Origin {
 		c.Origins = append(c.Origins, strings.Fields(component.Countries)...)
@@ -290,6 +304,7 @@ func (s *step) claim(c claim, line uint32) {
 		s.flag(c.Goods)
 	}
 	s.put(k, &first)
+	s.announceIfDropped(c.Topic)
 }
 
 // listClaim records a claim under its topic and as a fact of its goods.

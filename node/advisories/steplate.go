@@ -274,7 +274,7 @@ func (s *step) noteLateNews() {
 			s.announce(item.ID, s.Index) // for later records that name it
 		}
 	}
-	if len(s.announced.Starts)+len(s.announced.Topics) > 0 {
+	if len(s.announced.Starts)+len(s.announced.Topics)+len(s.announced.Claims) > 0 {
 		s.put(lateKey(lateNews, nil, s.Index), &s.announced)
 		s.put(lateKey(lateEvent, s.Event.ID[:]), &statement{s.Index})
 	}
@@ -373,6 +373,7 @@ func (s *step) announceRefilings(copied document) {
 
 // announceFate announces that a document was withdrawn or reviewed.
 func (s *step) announceFate(d document) {
+	s.announceClaimsOf(d, d.Footing != provenance.FootingFirm && s.dismissed(d.Event, 0))
 	if d.Lot != (ledger.ItemID{}) {
 		s.announce(d.Lot, 0)
 	}

@@ -22,9 +22,13 @@ const (
 
 // View is the index at one size of the ledger. It is not safe for concurrent use.
 type View struct {
-	tables
-	ctx    context.Context
-	traces *traceCache
+	*tables
+	ctx        context.Context
+	traces     *traceCache
+	isSelfKept bool
+
+	edition provenance.Edition // zero for the view of signed lists
+	newest  *View              // see For
 
 	flags    memo[ledger.ItemID, bool]
 	news     memo[goods, []news]
@@ -45,10 +49,28 @@ type View struct {
 	challenged     memo[claimID, bool]
 	marked         memo[ledger.ItemID, bool]
 	bornTraded     memo[ledger.ItemID, bool]
+
+	drops        memo[numberClaim, uint64]
+	keptClaims   memo[topic, map[ledger.ItemID][]claim]
+	numberLists  memo[ledger.ItemID, []numberList]
+	weighings    memo[ledger.ItemID, []weighing]
+	claimWeights memo[numberClaim, []uint64]
 }
 
 func newView(ctx context.Context, table store.Table, size uint64, traces *traceCache) *View {
-	return &View{tables: tables{table: table, size: size}, ctx: ctx, traces: traces}
+	return &View{tables: &tables{table: table, size: size}, ctx: ctx, traces: traces}
+}
+
+// For returns the view whose lists feed the summaries of an edition. The view that [Index.Read] provides has the lists
+// that nodes sign, which also feed editions 1 to 3. Call For on that view. Both views share their first error.
+func (v *View) For(edition provenance.Edition) *View {
+	if edition < provenance.Edition4 {
+		return v
+	}
+	if v.newest == nil {
+		v.newest = &View{tables: v.tables, ctx: v.ctx, traces: v.traces, isSelfKept: v.isSelfKept, edition: provenance.Edition4}
+	}
+	return v.newest
 }
 
 func (v *View) flagged(item ledger.ItemID) bool { return v.flags.get(item, v.tables.flagged) }
@@ -119,7 +141,7 @@ func (v *View) Unconfirmed(item ledger.ItemID) ([]advisory.Advisory, []Cause) {
 		if !v.flagged(open[0]) {
 			continue
 		}
-		for _, f := range all[fact](&v.tables, key(keyStranger, open[0][:]), strangersMax) {
+		for _, f := range all[fact](v.tables, key(keyStranger, open[0][:]), strangersMax) {
 			found = append(found, v.unconfirmedNews(f.Index)...)
 		}
 		for part := range v.parts(open[0], v.size) {
@@ -216,7 +238,7 @@ func (v *View) selectedNews(g goods) (found []news, first lineSet) {
 // restatedBetween reports whether an item has a restatement, even an undone one, after one entry and up to another.
 func (v *View) restatedBetween(item ledger.ItemID, after, upTo uint64) bool {
 	revisions := v.everRevised.get(item, func(item ledger.ItemID) []revision {
-		return all[revision](&v.tables, key(keyRevision, item[:]), 0)
+		return all[revision](v.tables, key(keyRevision, item[:]), 0)
 	})
 	return slices.ContainsFunc(revisions, func(r revision) bool {
 		return r.Kind != 0 && !r.isUndo() && after < r.Index && r.Index <= upTo
@@ -239,7 +261,7 @@ func (v *View) newsOfInputs(in inputs) (found []news) {
 // localNews returns what the facts of one item say against it, in the order of their entries.
 func (v *View) localNews(item ledger.ItemID) (found []news) {
 	var claims []fact
-	for _, f := range all[fact](&v.tables, key(keyFact, item[:]), 0) {
+	for _, f := range all[fact](v.tables, key(keyFact, item[:]), 0) {
 		v.fail(v.ctx.Err())
 		from := len(found)
 		switch f.Kind {
@@ -269,8 +291,8 @@ func (v *View) localNews(item ledger.ItemID) (found []news) {
 }
 
 // dismissed reports whether associations dismissed an event after an entry.
-func (v *View) dismissed(event ledger.EventID, after uint64) (found bool) {
-	v.scan(key(keyDismissal, event[:]), func(index uint64, _, _ []byte) bool {
+func (t *tables) dismissed(event ledger.EventID, after uint64) (found bool) {
+	t.scan(key(keyDismissal, event[:]), func(index uint64, _, _ []byte) bool {
 		found = index > after
 		return !found
 	})

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
@@ -212,6 +213,10 @@ func (s advisoryService) ListAdvisories(request *custodyv1.ListAdvisoriesRequest
 
 func notices(ctx context.Context, snapshot *store.Snapshot, view *advisories.View, request *custodyv1.ListAdvisoriesRequest) (found []*custodyv1.ItemAdvisories, err error) {
 	c := callerOf(ctx)
+	// A dealer gets what its summaries say. An association gets all that signed lists have, so that it can dismiss that.
+	if c.kind != access.Reader {
+		view = view.For(provenance.Newest)
+	}
 	if len(request.Item) > 0 {
 		item, sight, err := advisedItem(ctx, snapshot, request.Item, "item")
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -38,7 +39,7 @@ func (l Ledger) Warned(ctx context.Context, since uint64, members []ledger.Party
 	}
 	var announced map[ledger.ItemID]uint64
 	err := l.Index.Read(ctx, l.Snapshot, l.Snapshot.Size(), func(view *advisories.View) error {
-		s.findAdvisories(view)
+		s.findAdvisories(view.For(provenance.Newest))
 		s.findCases(view)
 		return nil
 	})

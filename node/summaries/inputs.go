@@ -40,7 +40,7 @@ func (in *inputs) unchanged(ctx context.Context, s Source, size uint64) (bool, e
 		}
 	}
 	for i, question := range in.questions {
-		if err := ctx.Err(); err != nil || !reflect.DeepEqual(nonzero(question(s.View)), in.answers[i]) {
+		if err := ctx.Err(); err != nil || !reflect.DeepEqual(nonzero(question(s.view())), in.answers[i]) {
 			return false, err
 		}
 	}
@@ -92,7 +92,7 @@ func (r recorder) Predecessors(item ledger.ItemID) []provenance.Predecessor {
 }
 
 func (r recorder) advise(item ledger.ItemID, cutOff uint64) []advisory.Advisory {
-	return r.ask(func(v *advisories.View) any { return Source{View: v}.advise(item, cutOff) }).([]advisory.Advisory)
+	return r.ask(func(v *advisories.View) any { return listOf(v, item, cutOff) }).([]advisory.Advisory)
 }
 
 func (r recorder) refiled(about ledger.ItemID, index uint64) bool {

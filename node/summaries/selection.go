@@ -28,7 +28,7 @@ type selection struct {
 // selectEntries selects all entries on the subjects, their ancestors, the pieces that any of them was set in, their
 // earlier records, and the rest of each lot that its registrant corrected. It leaves out the [flood].
 func (s Source) selectEntries(ctx context.Context, subjects []signed.Subject) (*selection, error) {
-	recorded := recorder{s.View, &inputs{until: math.MaxUint64, answers: map[int]any{}}}
+	recorded := recorder{s.view(), &inputs{until: math.MaxUint64, answers: map[int]any{}}}
 	strangers := newFlood(s.View)
 	s.View = nil
 	c := &selection{s, recorded, map[ledger.ItemID][]uint64{}, map[uint64]*ledger.Event{}, map[uint64][]byte{}, strangers}
@@ -105,11 +105,10 @@ func (c selection) addAppealed(ctx context.Context) error {
 // reading asks the index only about the selected items. The others are in the graph because an event made them too, as
 // a melt does a hundred castings, and no summary reads their lists or earlier records.
 func (c selection) reading() provenance.Reading {
-	r := c.Reading()
-	r.Advise = c.selectedList
-	r.Refiled = c.index.refiled
-	r.Late = selectedNews{c.index, c.histories}
-	return r
+	return provenance.Reading{
+		Size: c.Head.Size, Time: c.Head.At, Whole: true,
+		Advise: c.selectedList, Refiled: c.index.refiled, Late: selectedNews{c.index, c.histories},
+	}
 }
 
 type selectedNews struct {

@@ -203,13 +203,20 @@ func (c selection) graph(ctx context.Context, edition provenance.Edition) (*prov
 
 // Reading returns how a graph of the ledger must be read for signed.Compute.
 func (s Source) Reading() provenance.Reading {
-	return provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise, Refiled: s.View.Refiled, Late: s.View}
+	return provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise, Refiled: s.view().Refiled, Late: s.view()}
 }
 
 func (s Source) advise(item ledger.ItemID, cutOff uint64) []advisory.Advisory {
-	list, _ := s.View.Advisories(item, cutOff)
+	return listOf(s.view(), item, cutOff)
+}
+
+func listOf(view *advisories.View, item ledger.ItemID, cutOff uint64) []advisory.Advisory {
+	list, _ := view.Advisories(item, cutOff)
 	return list
 }
+
+// view returns the view whose lists feed the summaries of the head's version.
+func (s Source) view() *advisories.View { return s.View.For(s.edition()) }
 
 // applyDecisions adds decisions that are not in the history of any chosen item.
 func (s Source) applyDecisions(b *provenance.Builder, indexes []uint64) error {
