@@ -105,14 +105,17 @@ func TestAlerts(t *testing.T) {
 	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken+"mailbox: {total_objects: 10}\n"), node.Restart(n.ctx)))
 	expect("CustodyBackupMissing", "CustodyPublicSite", "CustodyMailboxFillingUp")
 
-	// With the third node down neither history becomes final, so the node keeps running.
+	// With the third node down neither history becomes final, so the node keeps running. The node must not wait for its
+	// peers: after such a wait it signs nothing that contradicts a peer's head, and so may have no evidence to keep.
 	n.fork(node)
-	n.must(n.Nodes()[2].Stop(n.ctx))
-	n.restartWithout(n.Nodes()[2], node)
+	waiting, err := os.ReadFile(node.ConfigPath())
+	n.must(err)
+	n.neverWait(node)
+	n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), node.Restart(n.ctx)))
 	n.writeUntilEvidence(node)
 	expect("CustodyEvidence", "CustodyAlarm")
 
-	n.must(errors.Join(node.Stop(n.ctx), node.Start()))
+	n.must(errors.Join(node.Stop(n.ctx), os.WriteFile(node.ConfigPath(), waiting, 0o600), node.Start()))
 	expect("CustodyNodeWaitsForPeer")
 
 	if len(untested) > 0 {
