@@ -1,6 +1,7 @@
-"""Section 19.2, for the documents in the vectors of restatements.
+"""Section 19.2, for the documents in the vectors of restatements and of version 4.
 
-Those have no quantity, no part and no review, and no accredited issuer states an origin. Others raise NotImplementedError.
+Those cover their subject, and have no part and no review, and no accredited issuer states an origin.
+Others raise NotImplementedError.
 """
 from changes import main_metal
 from matter import Matter, Source
@@ -14,8 +15,9 @@ UNLISTED_MATTER = Matter(0, 0, origin={Source(): 0})
 class Document:
     def __init__(self, event, version, inner_versions, filer):
         body = event.body
-        if body.drawn or body.part or body.own and (body.countries or body.producer):
-            raise NotImplementedError("a document with a quantity, a part, or an issuer's own statement of origin")
+        is_partial = body.drawn and (version.matter.piece or body.drawn.micrograms < min(version.matter.mass, version.matter.book))
+        if is_partial or body.part or body.own and (body.countries or body.producer):
+            raise NotImplementedError("a document on less than an item, on a part, or with an issuer's own statement of origin")
         self.event, self.body, self.index, self.line = event, body, event.index, body.bill_line
         self.version, self.inner_versions = version, inner_versions
         self.withdrawal = self.dismissal = None

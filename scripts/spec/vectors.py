@@ -1,5 +1,6 @@
 """Section 20: derives and judges the test vectors."""
 import base64
+import functools
 import json
 import pickle
 
@@ -12,6 +13,7 @@ import resolutions
 import restatements
 import rules
 import tree
+import version4
 import witnessed
 from bundles import Bundle
 from checkpoints import Note, read_policy_file
@@ -64,6 +66,7 @@ def check_all():
     check_restatements(VECTORS / "summaryrestatements.jsonl")
     check_reports(VECTORS / "summarycases.jsonl", "version 3")
     check_reports(VECTORS / "summaryreports.jsonl")
+    check_version4(VECTORS / "summaryversion4.jsonl")
     check_witnessed(load(VECTORS / "witnessed.json"))
     check_export(VECTORS / "export")
     check_proofs(load(VECTORS / "proofs.json"))
@@ -252,6 +255,12 @@ def check_reports(path, prefix=""):
     expect(bool(cases), True, f"{path.name}: a ledger with summaries of version 3")
     for case in cases:
         for number, name, derived, given in reports.comparisons(Log(unbase64(case["genesis"])), case):
+            expect(derived, given, f"{path.name}: {case['name']}, payload {number}, {name}")
+
+
+def check_version4(path):
+    for case in map(json.loads, path.read_text(encoding="utf-8").splitlines()):
+        for number, name, derived, given in version4.comparisons(functools.partial(Log, unbase64(case["genesis"])), case):
             expect(derived, given, f"{path.name}: {case['name']}, payload {number}, {name}")
 
 

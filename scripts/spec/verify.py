@@ -7,7 +7,8 @@ if a vector disagrees or the bundle is refused.
 
 It shares no code with the ledger, needs Python 3.10 and its standard library only, and
 reads its tables from the specification. Of sections 19 and 22, it computes only what restatements
-affect (see restatements.py). It computes section 25, but not 21.3 and 24, and cannot check ML-DSA witnesses.
+affect (see restatements.py). It computes section 25 and most of section 26 (see version4.py), but not 21.3 and 24,
+and cannot check ML-DSA witnesses.
 """
 import argparse
 import json
