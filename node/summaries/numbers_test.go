@@ -45,8 +45,9 @@ func (w *lateWorld) registerStone(by *pt.Party, points uint64) ledger.ItemID {
 	return w.Make(by, numbered(points, trueNumber))[0]
 }
 
+// correctNumber gives goods a number that no other goods have.
 func (w *lateWorld) correctNumber(by *pt.Party, id ledger.ItemID) {
-	w.correct(by, id, &custodyv1.Correct{OutsideIds: reportIDs(otherNumber)})
+	w.correct(by, id, &custodyv1.Correct{OutsideIds: reportIDs(fmt.Sprint(2400000000 + len(w.Entries())))})
 }
 
 // mistyped has the seller register a stone with trueNumber, and correct the number at once.
@@ -270,12 +271,19 @@ func TestRecallPassesToARecordWithTheDroppedNumber(t *testing.T) {
 	w.want(w.inVersion(4, w.now(id)), "stop recalled")
 }
 
-// memoLie has the rival file a copy on a stone that it holds on memo, and give the stone back.
+// memoLie has the rival file a copy on a stone that it holds on memo.
 func (w *lateWorld) memoLie(lie func(ledger.ItemID)) ledger.ItemID {
 	id := w.Make(w.seller, minedStone(pt.Carat, "BW"))[0]
 	w.Pass(id, w.seller, w.rival, custodyv1.Mode_MODE_MEMO)
 	lie(id)
 	return id
+}
+
+func (w *lateWorld) namingProducer(id ledger.ItemID) *custodyv1.Attest {
+	d := w.Declaration(id, 0)
+	d.Producer = "Example Mining"
+	d.Claims[0].Claim = custodyv1.Claim_CLAIM_PRODUCER
+	return d
 }
 
 // A dismissed lie must leave the same summary as if nobody had filed it.
@@ -305,13 +313,8 @@ func TestDismissedLieLeavesNoTrace(t *testing.T) {
 		},
 	}
 	lies := map[string]func(w *lateWorld, id ledger.ItemID) *custodyv1.Attest{
-		"Russia": func(w *lateWorld, id ledger.ItemID) *custodyv1.Attest { return w.Declaration(id, 0, "RU") },
-		"a recalled producer": func(w *lateWorld, id ledger.ItemID) *custodyv1.Attest {
-			d := w.Declaration(id, 0)
-			d.Producer = "Example Mining"
-			d.Claims[0].Claim = custodyv1.Claim_CLAIM_PRODUCER
-			return d
-		},
+		"Russia":              func(w *lateWorld, id ledger.ItemID) *custodyv1.Attest { return w.Declaration(id, 0, "RU") },
+		"a recalled producer": (*lateWorld).namingProducer,
 		"a recalled file": func(w *lateWorld, id ledger.ItemID) *custodyv1.Attest {
 			d := w.gradingReport(id, "GIA", otherNumber)
 			d.DocumentSha256 = make([]byte, 32)

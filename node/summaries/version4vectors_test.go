@@ -220,6 +220,68 @@ var version4Examples = []example{
 		},
 	},
 	{
+		name: "dropped-number",
+		play: func(w *lateWorld) []signed.Subject {
+			first, second := w.mistyped(70), w.registerStone(w.rival, 100)
+			w.reportStolen(w.seller, first)
+			return w.subjects(second)
+		},
+		want: []string{
+			"diamond CA stated seller businesses=AE; stop stolen-number; warning document-reused number",
+			"version 4: diamond CA stated seller businesses=AE",
+		},
+	},
+	{
+		name: "dropped-number-of-a-later-stone",
+		play: func(w *lateWorld) []signed.Subject {
+			first, corrected := w.registerStone(w.rival, 100), w.registerStone(w.seller, 70)
+			early := w.now(corrected)
+			w.revise(w.seller, corrected, numbered(70, otherNumber))
+			w.reportStolen(w.rival, first)
+			return append(w.subjects(corrected, w.mistyped(120)), early)
+		},
+		want: []string{
+			"diamond CA stated seller businesses=BE; stop stolen-number; warning document-reused number; note amended owner",
+			"version 4: diamond CA stated seller businesses=BE; note document-reused dropped; note amended owner",
+			"diamond CA stated seller businesses=BE; stop stolen-number; warning document-reused number",
+			"version 4: diamond CA stated seller businesses=BE; stop stolen-number; note document-reused dropped",
+			"diamond CA stated seller businesses=BE; stop stolen-number; warning document-reused number",
+			"version 4: diamond CA stated seller businesses=BE; warning document-reused number",
+		},
+	},
+	{
+		name: "dropped-number-that-counts",
+		play: func(w *lateWorld) []signed.Subject {
+			w.registerStone(w.rival, 100)
+			alike, reported, sold := w.mistyped(98), w.mistyped(120), w.bought(numbered(130, trueNumber))
+			w.report(w.seller, reported, trueNumber)
+			w.revise(w.buyer, sold, numbered(130))
+			return w.subjects(alike, reported, sold)
+		},
+		want: []string{
+			"diamond CA stated seller businesses=BE; warning document-reused number",
+			"diamond CA stated seller businesses=BE; warning document-reused number",
+			"diamond CA stated seller businesses=BE,US; warning document-reused number; note amended owner",
+		},
+	},
+	{
+		name: "dismissed-lie-in-lists",
+		play: func(w *lateWorld) []signed.Subject {
+			w.Recall(&custodyv1.Recall{Producer: "Example Mining"})
+			held := w.memoLie(func(id ledger.ItemID) {
+				w.Dismiss(id, w.report(w.rival, id, trueNumber))
+				w.Dismiss(id, w.Do(w.rival, w.namingProducer(id)))
+			})
+			return w.subjects(held, w.registerStone(w.shop, 100))
+		},
+		want: []string{
+			"diamond BW stated seller businesses=BE; stop recalled origin",
+			"version 4: diamond BW stated seller businesses=BE",
+			"diamond CA stated seller businesses=CA; warning document-reused number",
+			"version 4: diamond CA stated seller businesses=CA",
+		},
+	},
+	{
 		name: "dismissed-lie",
 		play: func(w *lateWorld) []signed.Subject {
 			onMemo, admitted := w.stone(w.seller, "BW", ""), w.stone(w.seller, "BW", "")
