@@ -77,7 +77,7 @@ func testDeclarations(t *testing.T, b *browsertest.Browser) {
 	choose("varied.zip", "Signed declaration", "possibly plating")
 	choose("stolen.zip", "Stop: reported stolen", "The record names Russia", "Mined in Russia", "R-1")
 	b.Inspect("check-declaration")
-	choose("proof.zip", "owned 1 item", "INV-1", "The United States", "Example Jewelers", "Mined in Canada", "Belgium", "No theft")
+	choose("proof.zip", "owned 1 item", "INV-1", "The United States", "Example Jewelers", "Mined in Canada", "Belgium", "No theft", "older version")
 	testDeclarantsWarnings(t, b)
 	choose("declaration.xlsx", "The declarant signed declaration.xlsx.")
 	dropFiles(b, map[string][]byte{"declaration.html": append(declarationFile("declaration.html"), '.')})

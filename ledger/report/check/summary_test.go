@@ -146,7 +146,7 @@ func everyConcern() (all summary.Concerns) {
 			all = append(all, full, past)
 		}
 	}
-	return all
+	return append(all, summary.Concern{Code: summary.DocumentReused, Rank: summary.Note, Ground: "dropped"})
 }
 
 func farmedPearl() *custodyv1.ItemRegister {
@@ -183,10 +183,12 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 			payloads = append(payloads, must(hex.DecodeString(v.Payload)))
 		}
 	}
-	for line := range strings.Lines(string(must(os.ReadFile("../../testdata/vectors/summarycases.jsonl")))) {
-		var c struct{ Payloads [][]byte }
-		must(0, json.Unmarshal([]byte(line), &c))
-		payloads = append(payloads, c.Payloads...)
+	for _, file := range []string{"summarycases.jsonl", "summaryversion4.jsonl"} {
+		for line := range strings.Lines(string(must(os.ReadFile("../../testdata/vectors/" + file)))) {
+			var c struct{ Payloads [][]byte }
+			must(0, json.Unmarshal([]byte(line), &c))
+			payloads = append(payloads, c.Payloads...)
+		}
 	}
 	for seed := range uint64(3) {
 		h := pt.NewHistoryVersion4(t, seed)
@@ -224,7 +226,14 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 	}
 	add(crowded)
 
-	type told struct{ Texts, Origin, Earlier, Ranked []string }
+	// The page takes the names of countries from the browser, whose spellings are not always those of Go.
+	names := map[string]string{}
+	for _, code := range ledger.Countries() {
+		names[code] = telling.Country(code)
+	}
+	browsertest.Eval[bool](b, `names => Boolean(Intl.DisplayNames.prototype.of = code => names[code] ?? code)`, names)
+
+	type told struct{ Texts, Origin, Earlier, Ranked, Hidden []string }
 	for i, got := range each[told](b, true, `payload => {
 		const s = { ...parseSummary(unbase64(payload)), signers: [] };
 		const view = summaryView(s, { members: { name: '', ledger: s.ledger, policy: { nodes: [] }, recoveries: [] } }, 'h1');
@@ -237,6 +246,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 				...s.concerns.map(concernText)].map(text => text.replaceAll('\u00a0', ' ')),
 			Origin: materialsOf(s).flatMap(m => [m.name, m.place, ...m.disputed ? ['disputed'] : [m.place && m.who, m.asides, m.alsoNamed]]),
 			Earlier: s.parts.flatMap(part => part.origin).flatMap(o => o.earlier.countries),
+			Hidden: s.parts.flatMap(part => part.origin).flatMap(o => o.makers).filter(maker => !view.textContent.includes(maker)),
 			Ranked: [...view.querySelectorAll('[data-concern]')].map(({ dataset }) => dataset.rank + ' ' + dataset.concern).sort(),
 		};
 	}`, payloads) {
@@ -259,6 +269,9 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 			for _, o := range part.Origins {
 				want.Earlier = append(want.Earlier, o.Earlier.Countries...)
 			}
+		}
+		if len(got.Hidden) > 0 {
+			t.Errorf("summary %d: the page does not name the makers %q", i, got.Hidden)
 		}
 		slices.Sort(want.Ranked)
 		if !slices.Equal(got.Ranked, want.Ranked) || !slices.Equal(got.Earlier, want.Earlier) || len(got.Texts) != len(want.Texts) {

@@ -15,7 +15,7 @@ import { routeOf, stagesOf } from './route.js';
 import { opinions } from './opinions.js';
 import { schema } from './schema.js';
 import { isSelfKept, selfKeptNotice } from './selfkept.js';
-import { concernCard, listedFileView, onePiece, paragraphsOf, unlistedFileView } from './summaryview.js';
+import { concernCard, listedFileView, olderVersionText, onePiece, paragraphsOf, unlistedFileView } from './summaryview.js';
 import { changedStones, materialsOf, qualifiedConcern, summaryRoute, summaryTreatments } from './summarywords.js';
 import { band, concernView, headingOf } from './verdict.js';
 import { needsSummary } from './version4.js';
@@ -249,8 +249,12 @@ function goodsCard(items) {
       kinds.length > rows.length && el('small', `This page lists ${rows.length} of ${kinds.length} kinds of goods.`)));
 }
 
-/** @type {(lines: Line[]) => string} Returns '' if every line has late news. */
-const lateNewsNotice = lines => lines.every(line => line.summary?.late_news) ? '' : schema.concerns.lacks_late_news;
+/** @type {(lines: Line[]) => string} Returns '' if every line has a summary of version 4. */
+function lateNewsNotice(lines) {
+  const oldest = lines.reduce((version, line) => Math.min(version, line.summary?.version ?? 0), 4);
+  if (!oldest) return schema.concerns.lacks_late_news;
+  return oldest < 4 ? olderVersionText(oldest) : '';
+}
 
 /** @type {(declaration: Declaration, files: {matching: string[], unchecked: string[]}) => unknown} */
 function checkedCard({ manifest, members, lines, signature, facts: computed, differing }, { matching, unchecked }) {

@@ -145,7 +145,7 @@ function recordCard(summary, { members }) {
 }
 
 /** @type {(version: number) => string} Names a version that is older than version 4, and says what it lacks. */
-const olderVersionText = version => phrase(`This summary has the older version ${version}.`,
+export const olderVersionText = version => phrase(`The signed record has the older version ${version}.`,
   version < 2 && schema.concerns.lacks_late_news,
   version < 3 && 'It lacks the findings of laboratory reports.',
   'It lacks the makers of bars that were melted or sawn, and it judges dismissed documents and changed records by older rules.');
