@@ -2,8 +2,11 @@ package localnet_test
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -60,4 +63,44 @@ func startMixed(t *testing.T, released, leads string) mixedNetwork {
 		}
 	}
 	return mixedNetwork{network: n, leader: leader, today: followers[0], other: followers[1]}
+}
+
+// At every step of a rolling upgrade, also while a node is stopped, each running node serves the newest version of
+// summaries that it and a quorum have.
+func TestSummariesThroughoutAnUpgrade(t *testing.T) {
+	t.Parallel()
+	released := releasedProgram(t)
+	n := launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
+		return localnet.Found(ctx, localnet.Options{Dir: dataFolder(t), Program: program})
+	}, func(net *localnet.Net) {
+		for _, node := range net.Nodes() {
+			node.Program = released
+		}
+	})
+	n.admit()
+	stone := n.finalStone()
+	wantSummaries := func() {
+		running := slices.DeleteFunc(slices.Clone(n.Nodes()), func(node *localnet.Node) bool { return !node.Running() })
+		upgraded := slices.DeleteFunc(slices.Clone(running), func(node *localnet.Node) bool { return node.Program == released })
+		for _, node := range running {
+			want := uint8(signed.Version3)
+			if len(upgraded) >= 2 && node.Program != released {
+				want = signed.Version4
+			}
+			reader := n.clientAt(node, false)
+			failure := fmt.Sprintf("with %d of %d running nodes upgraded, %s serves no version %d", len(upgraded), len(running), node.Member.Node, want)
+			n.await(failure, func() bool { // the nodes may have to elect a leader first
+				found, err := reader.Summaries(n.ctx, stone)
+				return err == nil && found[stone] != nil && found[stone].Version == want
+			})
+		}
+	}
+	wantSummaries()
+	for _, node := range n.Nodes() {
+		n.must(node.Stop(n.ctx))
+		wantSummaries()
+		node.Program = programtest.Path(t, "custodyd")
+		n.must(node.Restart(n.ctx))
+		wantSummaries()
+	}
 }
