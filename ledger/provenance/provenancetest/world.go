@@ -175,7 +175,13 @@ func (w *World) Offer(id ledger.ItemID, from, to *Party, mode custodyv1.Mode, pa
 // Graph makes the graph of the whole log.
 func (w *World) Graph(subjects ...ledger.ItemID) *provenance.Graph {
 	w.Helper()
-	b := provenance.NewBuilder(w.ID, w.Genesis)
+	return w.GraphOf(provenance.Newest, subjects...)
+}
+
+// GraphOf is like Graph, for any edition.
+func (w *World) GraphOf(edition provenance.Edition, subjects ...ledger.ItemID) *provenance.Graph {
+	w.Helper()
+	b := edition.NewBuilder(w.ID, w.Genesis)
 	for _, a := range w.Applied {
 		if err := b.Apply(a); err != nil {
 			w.Fatal(err)

@@ -106,6 +106,16 @@ func VersionOf(body *summary.Summary) uint8 {
 	return Version4
 }
 
+// OldestVersion returns the lowest version of some summaries, or 0 if there are none.
+func OldestVersion(summaries []*Summary) (oldest uint8) {
+	for _, s := range summaries {
+		if oldest == 0 || s.Version < oldest {
+			oldest = s.Version
+		}
+	}
+	return oldest
+}
+
 // Encode returns a payload.
 func Encode(head Head, body *summary.Summary) ([]byte, error) {
 	payload, err := binary.Append(make([]byte, 0, 1024), binary.BigEndian, head)

@@ -193,7 +193,7 @@ func (d declared) Text(w io.Writer) {
 	for _, standIn := range slices.Sorted(maps.Keys(d.StandIns)) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
 	}
-	fmt.Fprintf(w, "\n%s\n", d.RestsOn())
+	fmt.Fprintf(w, "\n%s\n", words.Join(" ", d.Changed(), d.RestsOn()))
 	if how := paper.HowToFile(string(d.Declarant.For)); how != "" && len(d.Statements) > 0 {
 		fmt.Fprintf(w, "\nThe statement is at the end of the document. %s\n", how)
 	}

@@ -189,10 +189,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if d.NotWitnessed, err = s.core.Syncer.WitnessWarning(ids...); err != nil {
 		return nil, err
 	}
-	if len(goods.outdated) > 0 {
-		own.Outdated = true
-		d.Unsignable = changedSinceShipped(shippedGoods{s}.lineNames(goods, goods.outdated))
-	}
+	own.Outdated = len(goods.outdated) > 0
 	if len(batches) == 0 {
 		return nil, d.Omitted.Err()
 	}
@@ -232,6 +229,9 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
 		return nil, err
+	}
+	if d.IsUnsignable() {
+		d.Unsignable = tooOldToSignAsShipped(shippedGoods{s}.lineNames(goods, goods.outdated))
 	}
 	private, err := s.core.SyncedPrivateConcerns(ctx, slices.AppendSeq(slices.Clone(ids), maps.Keys(goods.lineOfPart))...)
 	if err != nil {

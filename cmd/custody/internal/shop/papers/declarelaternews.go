@@ -85,7 +85,7 @@ func (n laterNews) warnings() (all []declaration.LaterNews) {
 }
 
 // addLaterNews adds the news of each line as the declarant's warnings. It also puts the news after the declarant's name
-// for the line, where every released verifier shows it.
+// for the line, so that every list of the goods shows it.
 func (c *selection) addLaterNews(own *declaration.Declarant) {
 	own.LaterNews = map[string][]declaration.LaterNews{}
 	for line, news := range c.laterNews {

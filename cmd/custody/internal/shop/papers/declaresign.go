@@ -21,9 +21,15 @@ const keyWaitMax = 10 * time.Second
 // ChangedSinceShipped is the code of the reason why a declaration of goods as they were shipped stays unsigned.
 const ChangedSinceShipped fault.Code = "changed-since-shipped"
 
-func changedSinceShipped(lines string) error {
-	return fault.New(ChangedSinceShipped, "", "the record of %s has changed since the shipment, and the associations confirm "+
-		"your digital signature only for goods that are unchanged or that you have passed on; sign the statements by hand", lines)
+// notConfirmedAsShipped is for changed goods that the declarant cannot sign for, such as a memo that it has returned.
+func notConfirmedAsShipped(line string) error {
+	return fault.New(ChangedSinceShipped, "", "the record of %s has changed since the shipment, and the associations do not "+
+		"confirm that you own or hold the goods, or once owned them; sign the statements by hand", line)
+}
+
+func tooOldToSignAsShipped(lines string) error {
+	return fault.New(ChangedSinceShipped, "", "the record of %s has changed since the shipment, so your digital signature needs summaries "+
+		"of version 4, which too few nodes sign; declare again when the associations have upgraded, or sign the statements by hand", lines)
 }
 
 // CanSign reports whether SignDeclared applies.
@@ -87,11 +93,14 @@ func (s *Service) sign(ctx context.Context, d *Declared, signer business.Signer)
 		defer result.noteMissingWitnesses(issuance)
 		return s.core.Client.Endorse(ctx, by, goods)
 	})
+	if err == nil {
+		err = result.checkOutdatedLines()
+	}
 	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
 		items := slices.Concat(refused.Unrelated, refused.Outdated)
 		name := s.core.ItemName(items[0])
 		if !slices.ContainsFunc(items, func(id ledger.ItemID) bool { return d.changed[id].cutOff == 0 }) {
-			return nil, changedSinceShipped(name) // declaring again would not help
+			return nil, notConfirmedAsShipped(name) // declaring again would not help
 		}
 		return nil, fault.New(DeclarationOutdated, "", "declare again, or leave out %s: %w", name, err)
 	}
@@ -99,4 +108,19 @@ func (s *Service) sign(ctx context.Context, d *Declared, signer business.Signer)
 		return nil, err
 	}
 	return &result, nil
+}
+
+// checkOutdatedLines refuses a signed declaration with a line that changed after it was fetched. Verifiers would accept
+// that line, but nobody has compared it with today's record, and the change may be a correction.
+func (d *Declared) checkOutdatedLines() error {
+	var refused declaration.RelationError
+	for _, item := range d.Items {
+		if _, wasCompared := d.changed[item.ItemID()]; !wasCompared && d.Signature.IsOutdated(item.ID) {
+			refused.Outdated = append(refused.Outdated, item.ItemID())
+		}
+	}
+	if len(refused.Outdated) > 0 {
+		return &refused
+	}
+	return nil
 }

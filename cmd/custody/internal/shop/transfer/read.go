@@ -195,7 +195,7 @@ func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := declaration.VerifyFolder(context.Background(), unpacked, anchor.UnderOwnGenesis(), func(*provenance.Item, *summary.Summary) {})
+	p, err := declaration.VerifyFolder(context.Background(), unpacked, anchor.UnderOwnGenesis(), nil)
 	if err != nil {
 		return nil, altered(err)
 	}

@@ -254,8 +254,8 @@ func TestInvoiceIsDeclaredAsItArrived(t *testing.T) {
 					t.Log(step)
 					last = im.declare(im.request)
 					wantSameFacts(t, last, first)
-					WantEqual(t, "signed", last.Signed, !im.hasOutdatedLine(last))
-					WantEqual(t, "says why it is unsigned", last.Declarant.Outdated, !last.Signed)
+					WantEqual(t, "signed", last.Signed, true)
+					WantEqual(t, "says that the goods have changed", last.Declarant.Outdated, im.hasOutdatedLine(last))
 					Must(verifyArchive(im.Shop, fileOf(last.Proof, declaration.ArchiveFile)))
 				}
 			})
@@ -295,15 +295,15 @@ func TestSetStoneIsDeclaredLoose(t *testing.T) {
 		im.do(im.Fresh().Workshop.PlanAddition(ctx, stock.Target{Item: im.ring}, workshop.Supplies{Picks: []workshop.Pick{{Item: im.ruby}}}))
 		d := im.declare(im.request)
 		wantSameFacts(t, d, first)
-		WantEqual(t, "why it is unsigned", fault.CodeOf(d.NotSigned), papers.ChangedSinceShipped)
-		WantEqual(t, "the page offers to sign", d.CanSign(), false)
+		WantEqual(t, "relation to the set stone", d.Signature.Relations[im.stone.String()], signed.Outdated.String())
+		WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), declaration.ChangedNotice)
 		for _, destination := range []declaration.Destination{"", declaration.Customer} {
 			d := im.declare(papers.DeclareRequest{Invoice: im.request.Invoice, For: destination})
 			WantEqual(t, "totals for "+string(destination), string(Must(json.Marshal(d.Totals))), string(Must(json.Marshal(first.Totals))))
 			WantEqual(t, "items", len(d.Items), len(first.Items))
 		}
 
-		// Once the importer has passed the goods on, the associations confirm its signature again.
+		// Once the importer has passed the goods on, it signs as their seller.
 		for _, piece := range []ledger.ItemID{ring.Item, im.ring} {
 			im.do(im.Fresh().Retail.PlanSale(ctx, stock.Target{Item: piece}, retail.Sale{Customer: "Customer A", Country: "CA"}))
 		}

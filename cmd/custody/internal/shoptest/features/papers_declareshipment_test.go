@@ -73,8 +73,8 @@ func wantLines(t *testing.T, s *Shop, r papers.DeclareRequest, relation string, 
 	return d
 }
 
-// wantUnsignedCounts expects the count of each line in a declaration of goods that the declarant has changed since.
-func wantUnsignedCounts(t *testing.T, s *Shop, r papers.DeclareRequest, want string) {
+// wantShippedCounts expects the count of each line in a declaration of goods that the declarant has changed since.
+func wantShippedCounts(t *testing.T, s *Shop, r papers.DeclareRequest, want string) {
 	t.Helper()
 	r.For, r.Sign = declaration.US, true
 	d := Must(s.Fresh().Papers.Declare(t.Context(), r))
@@ -83,7 +83,7 @@ func wantUnsignedCounts(t *testing.T, s *Shop, r papers.DeclareRequest, want str
 		counts = append(counts, l.Count)
 	}
 	WantEqual(t, "counts", fmt.Sprint(counts), want)
-	WantEqual(t, "why it is unsigned", fault.CodeOf(d.NotSigned), papers.ChangedSinceShipped)
+	WantEqual(t, "signed, for changed goods", d.Signed && d.GoodsChanged(), true)
 }
 
 func wantSecret(t *testing.T, d *papers.Declared, secrets ...string) {
@@ -132,7 +132,7 @@ func TestBothSidesDeclareAShipment(t *testing.T) {
 
 		rival.AcceptAll(buyer.Ship(shipping.SaleShipment, rival, PartOf(part, "1ct/50")))
 		wantLines(t, seller, invoice, "former-owner", sold...)
-		wantUnsignedCounts(t, buyer, papers.DeclareRequest{Shipment: sale}, "[1 100]")
+		wantShippedCounts(t, buyer, papers.DeclareRequest{Shipment: sale}, "[1 100]")
 	})
 }
 
@@ -151,7 +151,7 @@ func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
 	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "written or spoken")
 
 	buyer.Take(t, Must(buyer.Stock.Item(received)).Stock, 3)
-	wantUnsignedCounts(t, buyer, invoice, "[12]")
+	wantShippedCounts(t, buyer, invoice, "[12]")
 }
 
 func TestExportIsThatOfTheShipment(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
 // oneLine is frozen, since the declarant's words are facts and Go's Unicode tables grow.
@@ -48,6 +49,7 @@ func assemble(own Declarant, names plainNames, batches []*Batch, fingerprint str
 		oldest = min(oldest, b.time)
 	}
 	d.ProofDay = dayOf(oldest)
+	d.SummaryVersion = signed.OldestVersion(signedSummaries(batches))
 	forms, purchases := pool[[]itemStatement]{}, pool[map[int][]Purchase]{}
 	for _, item := range items {
 		if err := item.complete(own, names); err != nil {

@@ -22,7 +22,7 @@ type Declarant struct {
 	Added map[string][]int `json:"added,omitempty"`
 	// Wordings replace the texts of statements.
 	Wordings []Wording `json:"wordings,omitempty"`
-	// LaterNews is by item. The writer repeats it in the item's name, for older verifiers.
+	// LaterNews is by item. The writer repeats it in the item's name.
 	LaterNews map[string][]LaterNews `json:"later_news,omitempty"`
 
 	// Reservations are an input of New, which fills in the three fields below from them.
@@ -57,7 +57,7 @@ type Heading struct {
 	Moved bool `json:"moved,omitempty"`
 	// AsShipped means that some goods have changed since their shipment, and that their summaries are from before.
 	AsShipped bool `json:"as_shipped,omitempty"`
-	// Outdated means that the declarant still owns or holds such goods, which rules out its signature.
+	// Outdated means that the declarant still owns or holds such goods.
 	Outdated bool `json:"outdated,omitempty"`
 
 	For       Destination `json:"for,omitempty"`

@@ -54,6 +54,8 @@ type Overview struct {
 	Basis proof.Basis `json:"basis"`
 	// Signed means that the archive has the declarant's signature and the associations' endorsement.
 	Signed bool `json:"signed"`
+	// SummaryVersion is the oldest version of the archive's summaries, or 0 if it has none.
+	SummaryVersion uint8 `json:"-"`
 
 	Fingerprint string      `json:"fingerprint"` // covers the bundles and the declarant's word
 	Ledger      string      `json:"ledger"`

@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -27,7 +26,7 @@ func must[T any](value T, err error) T {
 
 // Extract returns the lines of some subjects of a bundle, as archives up to release 0.8.0 may have them.
 func (s Source) Extract(ids []ledger.ItemID) (*Batch, error) {
-	return s.extract(ids, func(*provenance.Item, *summary.Summary) {})
+	return s.extract(ids, func(*provenance.Item) {})
 }
 
 // declare gives each item a bundle of its own. All goods and names in these tests are made up.

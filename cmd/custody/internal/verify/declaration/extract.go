@@ -47,7 +47,14 @@ type Source struct {
 	SummaryFile []byte
 }
 
-// Visitor gets an item of a bundle, and its summary with the news of the signed one beside the bundle.
+// edition returns the oldest version of the bundle's summaries. Only releases that knew no later rules wrote bundles
+// without summaries, so those have the first edition.
+func (s Source) edition() provenance.Edition {
+	return provenance.Edition(cmp.Or(signed.OldestVersion(s.Summaries), signed.Version))
+}
+
+// Visitor gets an item of a bundle, and its summary with the news of the signed one beside the bundle. Unlike the
+// facts of the declaration, both follow the newest edition, because they serve today's checks.
 type Visitor func(*provenance.Item, *summary.Summary)
 
 // signedAt returns when a checkpoint was first signed, in milliseconds.
@@ -58,7 +65,9 @@ func signedAt(proved *bundle.Report) uint64 {
 	return 1000 * slices.MinFunc(proved.Cosigned, func(a, b bundle.Cosigned) int { return cmp.Compare(a.At, b.At) }).At
 }
 
-func (s Source) extract(ids []ledger.ItemID, visit Visitor) (*Batch, error) {
+// extract returns the lines of some subjects of the bundle. It reads the entries as the archive's writer did, and
+// calls read with each item.
+func (s Source) extract(ids []ledger.ItemID, read func(*provenance.Item)) (*Batch, error) {
 	proved, lists := s.Proved, s.Lists
 	today := map[ledger.ItemID]*signed.Summary{}
 	for _, one := range s.Summaries {
@@ -73,7 +82,7 @@ func (s Source) extract(ids []ledger.ItemID, visit Visitor) (*Batch, error) {
 			return nil, fmt.Errorf("the bundle is not about item %s", id)
 		}
 	}
-	g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+	g, err := s.edition().OfBundle(proved, lists, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -89,12 +98,25 @@ func (s Source) extract(ids []ledger.ItemID, visit Visitor) (*Batch, error) {
 		if err != nil {
 			return nil, err
 		}
-		visit(g.Item(id), item.goods)
+		read(g.Item(id))
 		b.items = append(b.items, item)
 		b.signed = append(b.signed, today[id])
 		b.heads = append(b.heads, headOf(today[id]))
 	}
 	return b, nil
+}
+
+// visitItems reads the bundle again by the newest edition, and visits the items of its batch.
+func (s Source) visitItems(b *Batch, visit Visitor) error {
+	ids := b.ItemIDs()
+	g, err := provenance.OfBundleAdvised(s.Proved, s.Lists, ids...)
+	if err != nil {
+		return err
+	}
+	for i, id := range ids {
+		visit(g.Item(id), summaryOf(g.Item(id), b.signed[i]))
+	}
+	return nil
 }
 
 // ItemIDs returns the declared items of a batch.
@@ -119,15 +141,19 @@ func CheckLive(id ledger.ItemID, status rules.Status) error {
 	return nil
 }
 
+// summaryOf returns the summary of an item of a bundle, with the news of its signed summary. today may be nil.
+func summaryOf(i *provenance.Item, today *signed.Summary) *summary.Summary {
+	if today == nil {
+		return summary.Of(i)
+	}
+	s := (&proof.Summarized{Item: i.ID, Summary: today.Body, Signed: today, Entries: i}).Detailed()
+	addLaterDisputes(s, today.Body)
+	return s
+}
+
 // extractItem returns the line of an item of a bundle. today may be nil.
 func extractItem(i *provenance.Item, today *signed.Summary) (*Item, error) {
-	var s *summary.Summary
-	if today == nil {
-		s = summary.Of(i)
-	} else {
-		s = (&proof.Summarized{Item: i.ID, Summary: today.Body, Signed: today, Entries: i}).Detailed()
-		addLaterDisputes(s, today.Body)
-	}
+	s := summaryOf(i, today)
 	item, err := newItem(i.ID, s)
 	if err != nil {
 		return nil, err

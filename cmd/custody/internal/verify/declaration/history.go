@@ -32,7 +32,7 @@ func (h *History) Covers(item *Item) bool { return h.missing[item.id] == nil }
 
 // Add compares a verified bundle with the summaries of its subjects.
 func (h *History) Add(proved *bundle.Report) (err error) {
-	graphs := map[uint64]*provenance.Graph{}
+	graphs := map[reading]*provenance.Graph{}
 	for _, subject := range proved.Items {
 		s, head := h.missing[subject.ID], proved.Checkpoint
 		if s == nil {
@@ -41,12 +41,13 @@ func (h *History) Add(proved *bundle.Report) (err error) {
 		if s.Ledger != proved.Ledger || head.Size < s.Size || head.Size == s.Size && head.Root != s.Root {
 			return errors.New("it is older than the declaration, or of another ledger")
 		}
-		if graphs[s.Size] == nil {
-			if graphs[s.Size], err = graphAt(proved, s.Size); err != nil {
+		as := reading{s.Size, provenance.Edition(s.Version)}
+		if graphs[as] == nil {
+			if graphs[as], err = as.graphOf(proved); err != nil {
 				return err
 			}
 		}
-		item, err := graphs[s.Size].AsOf(s.Item, s.CutOff, s.Portion)
+		item, err := graphs[as].AsOf(s.Item, s.CutOff, s.Portion)
 		if err != nil {
 			return err
 		}
@@ -68,12 +69,18 @@ func (e *MismatchError) Error() string {
 	return fmt.Sprintf("the entries of item %s give %.300q, but its summary has %.300q", e.Item, e.Entries, e.Summary)
 }
 
-// graphAt returns the graph of a bundle's entries below a size.
-func graphAt(proved *bundle.Report, size uint64) (*provenance.Graph, error) {
+// reading says how the nodes read the ledger for a summary.
+type reading struct {
+	size    uint64
+	edition provenance.Edition
+}
+
+// graphOf returns the graph of a bundle's entries below the size.
+func (r reading) graphOf(proved *bundle.Report) (*provenance.Graph, error) {
 	then := *proved
-	then.Applied = slices.DeleteFunc(slices.Clone(then.Applied), func(a bundle.Applied) bool { return a.Index >= size })
-	then.Items = slices.DeleteFunc(slices.Clone(then.Items), func(i bundle.Item) bool { return i.Registered >= size })
-	return provenance.OfBundle(&then)
+	then.Applied = slices.DeleteFunc(slices.Clone(then.Applied), func(a bundle.Applied) bool { return a.Index >= r.size })
+	then.Items = slices.DeleteFunc(slices.Clone(then.Items), func(i bundle.Item) bool { return i.Registered >= r.size })
+	return r.edition.OfBundle(&then, nil)
 }
 
 // recordedFacts returns what follows from an item's own history. The rest of a summary may depend on any entry.

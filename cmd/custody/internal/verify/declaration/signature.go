@@ -116,15 +116,14 @@ func (p *Proof) withSignature(manifest, signature []byte, endorse Endorser) (*Pr
 	}
 	var refused RelationError
 	for i, s := range summaries {
-		id, relation := s.Item.String(), e.Relations[i]
-		p.Signature.Relations[id] = relation.String()
+		relation := e.Relations[i]
+		p.Signature.Relations[s.Item.String()] = relation.String()
 		switch {
 		case s.Ledger != e.Ledger || s.Size > e.Size:
 			return nil, fmt.Errorf("%w: it is of another ledger, or older than a summary", signed.ErrEndorsement)
 		case relation == signed.Unrelated:
 			refused.Unrelated = append(refused.Unrelated, s.Item)
-		case relation == signed.Outdated,
-			p.Bundles() == 0 && (relation != signed.Owner) != p.manifest.Declarant.NotOwned[id],
+		case !p.allowsRelation(relation, s),
 			items[i].Mass.Micrograms != heads[i].Matter.Mass, items[i].Count != heads[i].Matter.Count: // a bundle may end early
 			refused.Outdated = append(refused.Outdated, s.Item)
 		}
@@ -133,6 +132,27 @@ func (p *Proof) withSignature(manifest, signature []byte, endorse Endorser) (*Pr
 		return nil, &refused
 	}
 	return p, nil
+}
+
+// allowsRelation reports whether the declarant's word fits its relation to the goods of a summary.
+func (p *Proof) allowsRelation(relation signed.Relation, s *signed.Summary) bool {
+	own := p.manifest.Declarant
+	if relation == signed.Outdated { // this relation does not tell an owner from a holder
+		return own.AsShipped && s.Version >= signed.Version4
+	}
+	return p.Bundles() > 0 || (relation != signed.Owner) == own.NotOwned[s.Item.String()]
+}
+
+// IsOutdated reports whether the associations state that an item has changed since its summary.
+func (s *Signature) IsOutdated(item string) bool {
+	return s.Relations[item] == signed.Outdated.String()
+}
+
+// GoodsChanged reports whether the associations or the declarant say that the declarant has changed some of the goods
+// since their summaries. A verifier then begins with [ChangedNotice].
+func (p *Proof) GoodsChanged() bool {
+	isOutdated := func(item *Item) bool { return p.Signature.IsOutdated(item.ID) }
+	return p.Declarant.Outdated || p.Signature != nil && slices.ContainsFunc(p.Items, isOutdated)
 }
 
 // RelationsText says what the declarant was to the goods, such as "owned 3 items and was offered 1 item".
@@ -145,6 +165,7 @@ func (s *Signature) RelationsText() string {
 	for relation, clause := range [...]string{
 		signed.Owner: "owned %s", signed.Holder: "held %s of other owners", signed.Offered: "was offered %s",
 		signed.Seller: "had passed %s to an owner outside the ledger", signed.FormerOwner: "had formerly owned %s",
+		signed.Outdated: "owned or held %s that had changed since the shipment",
 	} {
 		if n := counts[signed.Relation(relation).String()]; n > 0 {
 			clauses = append(clauses, fmt.Sprintf(clause, telling.Count(n, "item")))

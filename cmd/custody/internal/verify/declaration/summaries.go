@@ -108,8 +108,10 @@ func (p *Proof) Summaries() (all []*signed.Summary) {
 }
 
 // SignedSummaries is like Summaries, and also returns those beside bundles.
-func (p *Proof) SignedSummaries() (all []*signed.Summary) {
-	for _, b := range p.batches {
+func (p *Proof) SignedSummaries() []*signed.Summary { return signedSummaries(p.batches) }
+
+func signedSummaries(batches []*Batch) (all []*signed.Summary) {
+	for _, b := range batches {
 		all = append(all, b.signed...)
 	}
 	return slices.DeleteFunc(all, func(s *signed.Summary) bool { return s == nil })

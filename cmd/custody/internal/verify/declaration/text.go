@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -30,6 +31,22 @@ func (o *Overview) Summary() string {
 
 // MovedNotice words Heading.Moved.
 const MovedNotice = "From an archive: records of these goods have moved to another ledger, and later news is missing."
+
+// ChangedNotice words Proof.GoodsChanged.
+const ChangedNotice = "Some of the goods have changed since they were shipped. They are described as they were then, and later corrections are not shown."
+
+// Changed returns ChangedNotice if a document must begin with it. Below version 4, RestsOn tells of the change.
+func (o *Overview) Changed() string {
+	if o.Declarant.Outdated && !o.IsUnsignable() {
+		return ChangedNotice
+	}
+	return ""
+}
+
+// IsUnsignable reports whether goods have changed, and the summaries are too old for a signature on such goods.
+func (o *Overview) IsUnsignable() bool {
+	return o.Declarant.Outdated && !o.Signed && o.SummaryVersion < signed.Version4
+}
 
 // Unchecked says which news the proof lacks. It is empty if it lacks none.
 func (o *Overview) Unchecked() string {
@@ -52,7 +69,7 @@ func (o *Overview) RestsOn() string {
 		texts = append(texts, "The goods are described as they were shipped, without later work or trade"+ownMark+".",
 			"Later news about parts or products of the goods may be missing.")
 	}
-	if o.Declarant.Outdated && !o.Signed {
+	if o.IsUnsignable() {
 		texts = append(texts, "The declarant cannot sign it digitally, because some of the goods have since been "+
 			"worked on, weighed, corrected or taken back"+ownMark+".")
 	}

@@ -78,7 +78,6 @@ func TestVectors(t *testing.T) {
 		}
 	}
 	delete(set, "Heading.Role")
-	delete(set, "Heading.AsShipped")
 	delete(set, "Heading.Outdated")
 	delete(set, "Declarant.Added")
 	delete(set, "Declarant.Wordings")

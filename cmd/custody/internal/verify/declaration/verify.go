@@ -16,17 +16,16 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
 // Verify verifies every bundle, summary and signature of an archive, computes the declaration from them, and compares it
 // with the one in the archive.
 func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error)) (*Proof, error) {
-	return VerifyEach(context.Background(), r, size, verify, func(*provenance.Item, *summary.Summary) {})
+	return VerifyEach(context.Background(), r, size, verify, nil)
 }
 
-// VerifyEach is Verify, and calls visit with each item that is declared from a bundle.
+// VerifyEach is Verify, and calls visit, unless it is nil, with each item that is declared from a bundle.
 // What visit saw counts only if it returns no error.
 func VerifyEach(ctx context.Context, r io.ReaderAt, size int64, verify bundleVerifier, visit Visitor) (*Proof, error) {
 	a, err := openArchive(r, size)
@@ -47,8 +46,8 @@ func VerifyFolder(ctx context.Context, folder fs.FS, verify bundleVerifier, visi
 
 func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit Visitor) (*Proof, error) {
 	var frozen released.Builder
-	each := func(i *provenance.Item, s *summary.Summary) {
-		if visit(i, s); a.Format == releasedFormat {
+	read := func(i *provenance.Item) {
+		if a.Format == releasedFormat {
 			frozen.Add(i.Graph(), i)
 		}
 	}
@@ -58,7 +57,7 @@ func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit Visit
 	for i := range batches {
 		var err error
 		if len(a.Bundles) > 0 {
-			batches[i], err = a.bundleBatch(i, verify, each)
+			batches[i], err = a.bundleBatch(i, verify, read, visit)
 		} else {
 			batches[i], err = a.summaryBatch(i, verify)
 		}
@@ -117,7 +116,7 @@ func (m *manifest) itemsCount() (count int) {
 
 type bundleVerifier = func(file []byte) (*bundle.Report, error)
 
-func (a *archive) bundleBatch(index int, verify bundleVerifier, visit Visitor) (_ *Batch, err error) {
+func (a *archive) bundleBatch(index int, verify bundleVerifier, read func(*provenance.Item), visit Visitor) (_ *Batch, err error) {
 	listed, name := a.Bundles[index], bundleName(index)
 	ids := make([]ledger.ItemID, len(listed.Items))
 	for i, text := range listed.Items {
@@ -149,7 +148,10 @@ func (a *archive) bundleBatch(index int, verify bundleVerifier, visit Visitor) (
 		}
 		s.Summaries = proved.Summaries
 	}
-	b, err := s.extract(ids, visit)
+	b, err := s.extract(ids, read)
+	if err == nil && visit != nil {
+		err = s.visitItems(b, visit)
+	}
 	return b, inMember(name, err)
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -65,7 +66,7 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Goods*", d.Declarant.Scope()},
 		{"Summary", d.Summary()},
 		{"Ledger", fmt.Sprintf("%s, at %d entries", selfkept.Name(d.LedgerName), d.Size)},
-		{"Proof", d.RestsOn()},
+		{"Proof", words.Join(" ", d.Changed(), d.RestsOn())},
 		{"Fingerprint", d.Fingerprint},
 		{ownMark, "The declarant's own statement, which the proof does not cover."},
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},

@@ -27,11 +27,12 @@ type issuer struct {
 	*pt.World
 	shop     *pt.Party
 	relation signed.Relation
-	goods    []signed.Subject // of the latest proof
+	edition  provenance.Edition // of the summaries
+	goods    []signed.Subject   // of the latest proof
 }
 
 func newIssuer(w *pt.World) *issuer {
-	return &issuer{World: w, shop: w.Admit(custodyv1.Role_ROLE_RETAILER, "BE"), relation: signed.Owner}
+	return &issuer{World: w, shop: w.Admit(custodyv1.Role_ROLE_RETAILER, "BE"), relation: signed.Owner, edition: provenance.Newest}
 }
 
 func (w *issuer) ring(country string) ledger.ItemID {
@@ -44,12 +45,12 @@ func (w *issuer) summaries(ids ...ledger.ItemID) ([]byte, *signed.Report) {
 
 func (w *issuer) editedSummaries(edit func(*signed.Summary), ids ...ledger.ItemID) ([]byte, *signed.Report) {
 	members, report := w.Bundle()
-	graph := w.Graph()
+	graph := w.GraphOf(w.edition)
 	var list []*signed.Summary
 	for _, id := range ids {
 		body := summary.Disclose(graph.Item(id))
 		body.Concerns = body.Concerns.Filter(func(c summary.Concern) bool { return c.Code != summary.NotChecked })
-		head := signed.Head{Version: signed.Version, Ledger: w.ID, Size: report.Checkpoint.Size, Root: report.Checkpoint.Root, At: w.Now}
+		head := signed.Head{Version: signed.VersionOf(body), Ledger: w.ID, Size: report.Checkpoint.Size, Root: report.Checkpoint.Root, At: w.Now}
 		head.Subject = signed.Subject{Item: id, CutOff: head.Size - 1}
 		s := &signed.Summary{Head: head, Body: body}
 		edit(s)
@@ -122,12 +123,11 @@ func (w *issuer) withEveryField() *Proof {
 	}, ring)))}))
 }
 
-// withReports declares a stone whose summary has version 3, and a report with every field.
+// withReports declares a stone whose summary has a report with every field.
 func (w *issuer) withReports() *Proof {
 	stone := w.Make(w.shop, pt.Gem("sapphire", "oval", pt.Mined(pt.Carat, "LK", "MG")))[0]
 	own := Declarant{Heading: Heading{Party: w.shop.ID.String()}}
 	return must(New(own, []*Batch{must(ExtractSummaries(w.editedSummaries(func(s *signed.Summary) {
-		s.Version, s.Body.LateNews, s.Body.ListsReports = signed.Version3, true, true
 		s.Body.Parts[0].ReportsOmitted = 1
 		document := summary.Document{
 			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, Basis: provenance.BasisIssuer, Issuer: "Lab One", Count: 1,
@@ -136,6 +136,21 @@ func (w *issuer) withReports() *Proof {
 		document.Issuer, document.ConfirmedByOther = "Lab Two", true
 		s.Body.Parts[0].Reports = []summary.Report{own, {Document: document, Treatments: []string{"N"}, Hash: own.Hash}}
 	}, stone)))}))
+}
+
+// shipped declares an item as it was shipped. The declarant does not say that it still has the changed goods.
+func (w *issuer) shipped(id ledger.ItemID) *Proof {
+	own := Declarant{Heading: Heading{Party: w.shop.ID.String(), AsShipped: true}}
+	return must(New(own, []*Batch{must(ExtractSummaries(w.summaries(id)))}))
+}
+
+// endorsedAs returns the signed archive of a proof with a relation that Proof.Sign may refuse.
+func (w *issuer) endorsedAs(relation signed.Relation, p *Proof) []byte {
+	m := unpack(fileOf(w.signed(p), ArchiveFile))
+	defer func(usual signed.Relation) { w.relation = usual }(w.relation)
+	w.relation = relation
+	w.reseal(m, w.shop)
+	return m.deflate("")
 }
 
 func (w *issuer) endorse(d signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
@@ -371,5 +386,13 @@ func writeVectors(t *testing.T) {
 	}
 	add("varied", "signed", fileOf(w.signed(w.draft(ids...)), ArchiveFile))
 	add("reports", "signed", fileOf(w.signed(w.withReports()), ArchiveFile))
+
+	changed := w.ring("CA")
+	add("as-shipped", "signed", w.endorsedAs(signed.Outdated, w.shipped(changed)))
+	add("as-shipped-unrelated", changed.String(), w.endorsedAs(signed.Unrelated, w.shipped(changed)))
+	add("outdated-not-as-shipped", changed.String(), w.endorsedAs(signed.Outdated, w.draft(changed)))
+	add("version-4", "signed", fileOf(w.signed(w.draft(changed)), ArchiveFile))
+	w.edition = provenance.Edition3
+	add("as-shipped-version-3", changed.String(), w.endorsedAs(signed.Outdated, w.shipped(changed)))
 	write("vectors.json", append(must(json.MarshalIndent(vectors, "", " ")), '\n'))
 }
