@@ -16,6 +16,7 @@ const (
 	Unreachable = 3 // no node could be asked; nothing was recorded
 	Unknown     = 4 // it may or may not be recorded; sending again is safe
 	Tampered    = 5 // something does not verify
+	NotChecked  = 6 // the proof verifies, but a document could not be checked against it
 )
 
 // Error is an error with an exit code of its own and, where the usual hint

@@ -10,6 +10,7 @@ const (
 	ExitUnreachable = exit.Unreachable
 	ExitUnknown     = exit.Unknown
 	ExitTampered    = exit.Tampered
+	ExitNotChecked  = exit.NotChecked
 )
 
 // ExitError is an error with an exit code and a hint of its own.

@@ -158,12 +158,13 @@ func (f *screenFlags) screenItem(a *cli.App, item string, with *screening.Screen
 	if err != nil {
 		return err
 	}
-	return a.Print(screenResult{[]*screen.Report{report}, with.Lists.CheckAll(report.MatchedNames())})
+	return a.Print(screenResult{Items: []*screen.Report{report}, matches: with.Lists.CheckAll(report.MatchedNames())})
 }
 
 // screenResult is the verdict on every item that was asked about.
 type screenResult struct {
-	Items   []*screen.Report `json:"items"`
+	Items []*screen.Report `json:"items"`
+	olderSummary
 	matches []screen.Match
 }
 
@@ -171,6 +172,7 @@ func (r screenResult) Text(w io.Writer) {
 	for _, report := range r.Items {
 		report.Text(w)
 	}
+	r.olderSummary.write(w)
 	writeHowToDecide(w, r.matches)
 }
 

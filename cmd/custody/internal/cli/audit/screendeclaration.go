@@ -56,7 +56,8 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 	if err != nil {
 		return err
 	}
-	if err := files.compare(p, &declarationResult{}); err != nil {
+	var compared declarationResult
+	if err := files.compare(p, &compared); err != nil {
 		return err
 	}
 	if f.moves && p.Bundles() == 0 {
@@ -88,7 +89,9 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 		items = append(items, screening.ScreenedItem{Label: words.OneLine(item.Label), Report: report})
 	}
 	return a.Print(screenedDeclaration{
-		screening.Summarize(with, items, nil), p.Fingerprint, p.ProofDay, p.Signed, p.Declarant.Moved, p.Corrections(), f.moves,
+		Screening: screening.Summarize(with, items, nil), Fingerprint: p.Fingerprint, ProofDay: p.ProofDay, Signed: p.Signed,
+		Moved: p.Declarant.Moved, GoodsChanged: p.GoodsChanged(), TextNotChecked: compared.unprovenDocuments,
+		Corrections: p.Corrections(), olderSummary: olderSummaryOf(p.SummaryVersion), withMoves: f.moves,
 	})
 }
 
@@ -124,12 +127,19 @@ type screenedDeclaration struct {
 	Signed      bool   `json:"signed"`
 	Moved       bool   `json:"moved,omitempty"`
 
-	Corrections declaration.Causes `json:"corrections,omitempty"`
+	GoodsChanged   bool               `json:"goods_changed,omitempty"`
+	TextNotChecked []string           `json:"text_not_checked,omitempty"` // the verdicts rest on the proof alone
+	Corrections    declaration.Causes `json:"corrections,omitempty"`
+	olderSummary
 
 	withMoves bool
 }
 
 func (r screenedDeclaration) Text(w io.Writer) {
+	if r.GoodsChanged {
+		fmt.Fprintf(w, "%s\n\n", declaration.ChangedNotice)
+	}
+	writeUnprovenText(w, r.TextNotChecked)
 	if !r.Signed {
 		fmt.Fprint(w, unsignedNotice)
 	}
@@ -146,5 +156,6 @@ func (r screenedDeclaration) Text(w io.Writer) {
 			item.Text(w)
 		}
 	}
+	r.olderSummary.write(w)
 	fmt.Fprintf(w, "The declaration's proof verifies, and has no news after %s. 'custody verify' says what it proves.\n", r.ProofDay)
 }

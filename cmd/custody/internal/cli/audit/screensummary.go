@@ -49,7 +49,7 @@ func (f *screenFlags) screenSummaries(a *cli.App, cmd *cobra.Command, path strin
 	if err != nil {
 		return cli.NotProven(path, err)
 	}
-	var screened screenResult
+	screened := screenResult{olderSummary: olderSummaryOf(signed.OldestVersion(verified.Summaries))}
 	var names []string
 	for _, s := range verified.Summaries {
 		report := with.Report(with.Summary(s.Item, s.Body, s.At, f.asOf), nil)

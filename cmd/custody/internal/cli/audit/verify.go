@@ -33,7 +33,9 @@ event, without any node. The content of the file says which it is. It is checked
 
 For a declaration of origin, give its folder, its proof.zip or its JSON file. The declaration
 is computed again from proof.zip and compared with the files that you gave. --history checks
-that the entries from an association fit a declaration that has only summaries.
+that the entries from an association fit a declaration that has only summaries. The exit
+code is 6 if the proof verifies, but this program does not write the text of a document.
+--out then writes the documents afresh.
 
 A file from a shop that keeps its records alone needs no genesis, and is only shown to be whole.
 It is refused if you name another genesis or a policy.
@@ -41,6 +43,7 @@ It is refused if you name another genesis or a policy.
 A bundle's advisories are read from NAME.advisories beside it. Warnings about the goods come
 first, and do not change the exit code. --document tells whether a file is one of the documents
 of a summary, bundle or declaration, and whether that still counts; if not, the command fails.
+The exit code is 6 if a summary does not list the file, but may have left it out.
 
 The keys of the associations may have changed since. A bundle shows that by itself. For
 the other files give --bundle too: any bundle of the ledger that is newer than the last
@@ -91,7 +94,11 @@ the members that this computer knows.`,
 			}
 			if declared != nil {
 				declared.history = history
-				return cmp.Or(a.Show(declared.verify(cmd.Context(), trust, out, documents)), documents.verdict())
+				r, err := declared.verify(cmd.Context(), trust, out, documents)
+				if err != nil {
+					return err
+				}
+				return cmp.Or(a.Print(r), documents.refusal(), r.textError(), documents.doubt())
 			}
 			if !ofGoods { // all other proofs are text
 				file = keyfile.DecodeText(file)
@@ -127,7 +134,7 @@ the members that this computer knows.`,
 			if err != nil {
 				return cli.NotProvenWith(trust, args[0], err)
 			}
-			return cmp.Or(a.Print(r), documents.verdict())
+			return cmp.Or(a.Print(r), documents.refusal(), documents.doubt())
 		},
 	}
 	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger; default: the policy of the genesis")

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -26,14 +27,42 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
+// codeTextNotChecked is the code of the error for a document that the archive lists, but that this program does not write.
+const codeTextNotChecked fault.Code = "text-not-checked"
+
 // declarationFiles are the files of a declaration that were given to verify.
 type declarationFiles struct {
 	archive string
-	copies  map[string]string // paths, by the name that declaration.Files has for them
-	history string            // the folder of --history
-	others  []string          // quoted names of further files in the folder
+	copies  []documentCopy
+	history string   // the folder of --history
+	others  []string // quoted names of further files in the folder
 
 	visit declaration.Visitor // if set, it gets the items of bundles, in place of the search for documents
+}
+
+// documentCopy is a file that claims to be a document of a declaration.
+type documentCopy struct {
+	path string
+	kind string // the name that declaration.Files has for it
+}
+
+// name quotes any name that the sender chose.
+func (c documentCopy) name() string {
+	if name := filepath.Base(c.path); name != c.kind {
+		return fmt.Sprintf("%q", name)
+	}
+	return c.kind
+}
+
+// documentKind returns the document that a file is named like, or "". A renamed copy, such as "Declaration (1).html",
+// must not pass as an unrelated file.
+func documentKind(name string) string {
+	name = strings.ToLower(name)
+	isDocument := strings.Contains(name, "declaration") && !strings.HasPrefix(name, "._") // macOS adds such files
+	if kind := "declaration" + filepath.Ext(name); isDocument && slices.Contains(declaration.Files, kind) {
+		return kind
+	}
+	return ""
 }
 
 // findDeclaration returns nil unless path is a declaration's folder, archive or JSON.
@@ -56,7 +85,7 @@ func findDeclaration(path string) (*declarationFiles, error) {
 		return &declarationFiles{archive: path}, nil
 	case bytes.Contains(start, []byte(`"custody-declaration/`)):
 		archive := proofIn(filepath.Dir(path))
-		return &declarationFiles{archive: archive, copies: map[string]string{declaration.JSONFile: path}}, nil
+		return &declarationFiles{archive: archive, copies: []documentCopy{{path, declaration.JSONFile}}}, nil
 	}
 	return nil, err
 }
@@ -75,7 +104,7 @@ func proofIn(folder string) string {
 }
 
 func declarationFolder(path string) (*declarationFiles, error) {
-	files := &declarationFiles{archive: proofIn(path), copies: map[string]string{}}
+	files := &declarationFiles{archive: proofIn(path)}
 	if files.archive == path {
 		return files, nil
 	}
@@ -85,10 +114,10 @@ func declarationFolder(path string) (*declarationFiles, error) {
 		if filepath.Join(path, name) == files.archive {
 			continue
 		}
-		if !slices.Contains(declaration.Files, name) {
-			files.others = append(files.others, fmt.Sprintf("%q", name))
+		if kind := documentKind(name); kind != "" {
+			files.copies = append(files.copies, documentCopy{filepath.Join(path, name), kind})
 		} else {
-			files.copies[name] = filepath.Join(path, name)
+			files.others = append(files.others, fmt.Sprintf("%q", name))
 		}
 	}
 	return files, err
@@ -113,7 +142,12 @@ type declarationResult struct {
 	Signature      *declaration.Signature   `json:"signature,omitempty"`
 	History        []string                 `json:"history,omitempty"` // the bundles that fit
 	LacksLateNews  bool                     `json:"lacks_late_news,omitempty"`
+	GoodsChanged   bool                     `json:"goods_changed,omitempty"`
+	olderSummary
 	anchor.Currency
+
+	unprovenDocuments []string // those of TextNotChecked that were given beside the archive
+	hasOtherWording   bool     // the JSON in the archive has the right facts, in sentences that this program does not write
 }
 
 type declaredItem struct {
@@ -152,6 +186,8 @@ func (files *declarationFiles) verify(ctx context.Context, trust anchor.Trust, o
 	r.Signature = p.Signature
 	r.SignedBy, r.Witnesses = p.Signers.Associations, p.Signers.Witnesses
 	r.LacksLateNews = p.LacksLateNews()
+	r.GoodsChanged = p.GoodsChanged()
+	r.olderSummary = olderSummaryOf(p.SummaryVersion)
 	r.Release = p.Release()
 	r.Statements = p.Statements
 	for _, item := range p.Items {
@@ -171,21 +207,24 @@ func (files *declarationFiles) verify(ctx context.Context, trust anchor.Trust, o
 
 // compare sorts the files into those that were checked and those that were not.
 func (files *declarationFiles) compare(p *declaration.Proof, r *declarationResult) error {
-	for _, name := range declaration.Files {
-		switch path := files.copies[name]; {
-		case name == declaration.ArchiveFile:
-			r.add(name, declaration.Recomputed)
-		case path == "":
-			r.NotChecked = append(r.NotChecked, name)
-		default:
-			match, err := compareCopy(p, path, name)
+	for _, kind := range declaration.Files {
+		copies := slices.DeleteFunc(slices.Clone(files.copies), func(c documentCopy) bool { return c.kind != kind })
+		switch {
+		case kind == declaration.ArchiveFile:
+			r.add(kind, declaration.Recomputed)
+		case len(copies) == 0:
+			r.NotChecked = append(r.NotChecked, kind)
+		}
+		for _, c := range copies {
+			match, err := compareCopy(p, c.path, kind)
 			if err != nil {
 				return err
 			}
-			r.add(name, match)
+			r.add(c.name(), match)
 		}
 	}
-	if p.ArchivedJSON == declaration.Recorded {
+	r.unprovenDocuments = slices.Clone(r.TextNotChecked)
+	if r.hasOtherWording = p.ArchivedJSON == declaration.Recorded; r.hasOtherWording {
 		r.add(declaration.ArchiveFile+"/"+declaration.JSONFile, p.ArchivedJSON)
 	}
 	r.NotChecked = append(r.NotChecked, files.others...)
@@ -201,11 +240,28 @@ func (r *declarationResult) add(name string, match declaration.Match) {
 	r.TextNotChecked = append(r.TextNotChecked, name)
 }
 
+// textError returns an error if a document was given that could not be computed again. A forger can put the hash of
+// any text into an archive, and can name any release, so the documents of an earlier release fail too.
+func (r *declarationResult) textError() error {
+	if len(r.unprovenDocuments) == 0 {
+		return nil
+	}
+	hint := "Do not rely on that text. The proof itself verifies: give " + declaration.ArchiveFile +
+		" with --out FOLDER to write the documents afresh, and read those."
+	if r.Written != "" {
+		hint = "Do not rely on that text. Read the fresh documents that --out wrote to " + r.Written + "."
+	}
+	return &cli.ExitError{
+		Err:  fault.New(codeTextNotChecked, "", "the text of %s could not be computed again", telling.List(r.unprovenDocuments, "and")),
+		Code: cli.ExitNotChecked, Hint: hint,
+	}
+}
+
 func (files *declarationFiles) verifyProof(
 	ctx context.Context, trust anchor.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
 ) (p *declaration.Proof, err error) {
 	visit := files.visit
-	if visit == nil {
+	if visit == nil && len(documents) > 0 {
 		visit = func(item *provenance.Item, _ *summary.Summary) { documents.search(item) }
 	}
 	switch archive, size, openErr := openRegular(files.archive); {
@@ -291,8 +347,14 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 	if r.Unsummarized > 0 {
 		r.NotShown = append(r.NotShown, "That nothing was later corrected or found on the rest of the goods' lots: signed summaries are missing.")
 	}
+	if r.Overview.SummaryVersion == 0 {
+		r.NotShown = append(r.NotShown, "That today's rules give the same origins: without summaries, the entries are read by the rules of version 1.")
+	}
 	if len(r.TextNotChecked) > 0 {
 		r.NotShown = slices.Insert(r.NotShown, 0, "That the text of "+telling.List(r.TextNotChecked, "and")+" says what the record says.")
+	}
+	if r.GoodsChanged {
+		r.NotShown = slices.Insert(r.NotShown, 0, "That the declarant has not corrected the record since the goods changed.")
 	}
 	if r.Unadvised > 0 {
 		r.NotShown = slices.Insert(r.NotShown, 0, "That no recall or other advisory stands against the goods: advisory lists are missing.")
@@ -320,11 +382,24 @@ func (r *declarationResult) concludeOnSummaries() {
 }
 
 const unsignedNotice = "UNSIGNED: nothing proves who made this declaration. Anybody with a copy can remove a signature, and\n" +
-	"change the name, the invoice or the choice of goods. Ask the declarant for a signed one, or, if later work\n" +
-	"on the goods rules that out, have the declarant confirm the fingerprint.\n\n"
+	"change the name, the invoice or the choice of goods. Ask the declarant for a signed one, or have the\n" +
+	"declarant confirm the fingerprint.\n\n"
+
+// writeUnprovenText warns of documents whose text this program does not write.
+func writeUnprovenText(w io.Writer, documents []string) {
+	if len(documents) > 0 {
+		fmt.Fprintf(w, "NOT CHECKED: the text of %s differs from what this program writes.\n"+
+			"Another release may have worded it, or somebody changed it together with the archive.\n"+
+			"Read the documents that 'custody verify --out FOLDER' writes instead.\n\n", telling.List(documents, "and"))
+	}
+}
 
 func (r *declarationResult) verdict() string {
-	start, source := "The declaration verifies", "the ledger's record"
+	subject := "The declaration"
+	if len(r.unprovenDocuments) > 0 {
+		subject = "The proof, without the documents,"
+	}
+	start, source := subject+" verifies", "the ledger's record"
 	if !r.Signed {
 		start += " only as an unsigned copy"
 	}
@@ -332,20 +407,13 @@ func (r *declarationResult) verdict() string {
 		source = "the summaries that the associations signed"
 	}
 	if r.Notice != "" {
-		start, source = "The declaration is whole", "the shop's own records"
+		start, source = subject+" is whole", "the shop's own records"
 	}
-	if len(r.TextNotChecked) == 0 {
+	if !r.hasOtherWording {
 		return fmt.Sprintf("%s: it follows from %s.", start, source)
 	}
-	verdict := fmt.Sprintf("%s: the quantities, origins, routes, totals and concerns in its JSON follow from %s.", start, source)
-	files := telling.List(r.TextNotChecked, "and")
-	if r.Signed {
-		return fmt.Sprintf("%s\nThe declarant signed %s.\nThe text is not this program's, and was not checked. "+
-			"--out FOLDER writes the files in this program's words.", verdict, files)
-	}
-	return fmt.Sprintf("ATTENTION: the text of %s was not checked.\n"+
-		"It differs from what this program writes. Another release may have worded it, or somebody changed it\n"+
-		"together with the archive, which is not signed. Read the files that --out FOLDER writes instead.\n\n%s", files, verdict)
+	return fmt.Sprintf("%s: the quantities, origins, routes, totals and concerns in its JSON follow from %s.\n"+
+		"The sentences in that JSON were not checked. --out FOLDER writes the files in this program's words.", start, source)
 }
 
 // writeShipment prints the declarant's word on what the declaration is for.
@@ -369,6 +437,10 @@ func writeShipment(w io.Writer, h declaration.Heading) {
 }
 
 func (r *declarationResult) Text(w io.Writer) {
+	if r.GoodsChanged {
+		fmt.Fprintf(w, "%s\n\n", declaration.ChangedNotice)
+	}
+	writeUnprovenText(w, r.unprovenDocuments)
 	if !r.Signed {
 		fmt.Fprint(w, unsignedNotice)
 	}
@@ -386,6 +458,7 @@ func (r *declarationResult) Text(w io.Writer) {
 	fmt.Fprintln(w)
 	r.Documents.write(w)
 	fmt.Fprintln(w, r.verdict())
+	r.olderSummary.write(w)
 	if r.LacksLateNews {
 		fmt.Fprintln(w, telling.LacksLateNews)
 	}

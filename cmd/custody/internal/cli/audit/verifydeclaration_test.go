@@ -88,19 +88,24 @@ func TestDeclarationInOtherWordsIsNotListedAsChecked(t *testing.T) {
 	if err := cli.WriteDeclaration(out, p); err != nil {
 		t.Fatal(err)
 	}
-	r := declaredJSON(t, out)
+	var r declarationResult
+	if err := json.NewDecoder(strings.NewReader(verifyDeclared(t, cli.ExitNotChecked, out, "-o", "json"))).Decode(&r); err != nil {
+		t.Fatal(err)
+	}
 	if !slices.Equal(r.Checked, []string{declaration.DocumentFile, declaration.ArchiveFile}) || len(r.TextNotChecked) != 3 || !slices.Equal(r.NotChecked, r.TextNotChecked) || r.Release == "" {
 		t.Errorf("%+v", r)
 	}
-	start, _, _ := strings.Cut(verifyDeclared(t, 0, out), r.Fingerprint)
-	demands(t, start, r.TextNotChecked...)
+	start, _, _ := strings.Cut(verifyDeclared(t, cli.ExitNotChecked, out), "\n")
+	demands(t, start, declaration.WorkbookFile, declaration.JSONFile)
+	verifyDeclared(t, cli.ExitNotChecked, filepath.Join(out, declaration.JSONFile))
+	verifyDeclared(t, cli.ExitDone, filepath.Join(out, declaration.ArchiveFile))
 }
 
 func TestSignedDeclarationInOtherWordsIsCalm(t *testing.T) {
 	t.Parallel()
 	const dir = "../../../../../ledger/testdata/vectors/declarations/"
 	text := verifyDeclared(t, 0, dir+"other-wording.zip", "--genesis", dir+"genesis.json")
-	demands(t, text, `"INV-1"`, "destination  US", "The declarant signed")
+	demands(t, text, `"INV-1"`, "destination  US", "sentences in that JSON were not checked")
 	if strings.Contains(text, "ATTENTION") || strings.Contains(text, unsignedNotice) {
 		t.Error(text)
 	}

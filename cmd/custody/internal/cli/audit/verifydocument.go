@@ -8,12 +8,17 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// codeCannotTell is the code of the error for a file that a summary does not list, but may have left out.
+const codeCannotTell fault.Code = "cannot-tell"
 
 // checkedFile is a reader's file, and the documents on record that have its hash.
 type checkedFile struct {
@@ -22,6 +27,8 @@ type checkedFile struct {
 	OnRecord bool            `json:"on_record"`
 	Counts   bool            `json:"counts"` // it is on record, and no filing of it is discredited
 	Filings  []filedDocument `json:"filings,omitempty"`
+	// CannotTell means that the file was not found, but that a summary may have left it out.
+	CannotTell bool `json:"cannot_tell,omitempty"`
 
 	hash        []byte
 	inSummaries bool // it was looked for in summaries, which do not list every document
@@ -103,12 +110,14 @@ func (files checkedFiles) searchSummary(s *signed.Summary) {
 		f.inSummaries = true
 		hash := summary.FileHash(s.Item, f.hash)
 		for n, part := range s.Body.Parts {
-			at := slices.IndexFunc(part.Files, func(listed summary.File) bool { return bytes.Equal(listed.Hash, hash) })
+			listed := filesOf(part)
+			at := slices.IndexFunc(listed, func(file summary.File) bool { return bytes.Equal(file.Hash, hash) })
 			if at < 0 {
+				f.CannotTell = f.CannotTell || mayOmitFiles(s.Body, part)
 				continue
 			}
 			d := filedDocument{
-				Item: s.Item.String(), Document: vocabulary.Word(part.Files[at].Kind), Counts: true,
+				Item: s.Item.String(), Document: vocabulary.Word(listed[at].Kind), Counts: true,
 				Text: "The signed summary lists it among the documents that count.",
 			}
 			if slices.ContainsFunc(s.Body.Concerns, func(c summary.Concern) bool {
@@ -123,15 +132,39 @@ func (files checkedFiles) searchSummary(s *signed.Summary) {
 				f.Filings = append(f.Filings, d)
 			}
 		}
+		f.CannotTell = f.CannotTell && !f.OnRecord
 	}
+}
+
+// filesOf returns the files of a part's latest documents, and those of its laboratory reports.
+func filesOf(part summary.Part) []summary.File {
+	files := slices.Clip(part.Files)
+	for _, report := range part.Reports {
+		files = append(files, summary.File{Kind: report.Document.Kind, Hash: report.Hash})
+	}
+	return files
+}
+
+// mayOmitFiles reports whether a part may have documents that count, but whose files its summary does not list.
+func mayOmitFiles(s *summary.Summary, part summary.Part) bool {
+	documentsCount := 0
+	for _, d := range part.Documents {
+		documentsCount += d.Count
+	}
+	mayBeMelted := part.Derived && part.Matter.Material == custodyv1.Material_MATERIAL_METAL
+	return mayBeMelted || documentsCount > s.FilesMax()
 }
 
 func (files checkedFiles) write(w io.Writer) {
 	for _, f := range files {
-		if !f.OnRecord && f.inSummaries {
-			fmt.Fprintf(w, "%s is NOT listed: no summary has this file. A summary has the latest documents that still count, "+
-				"and none from before a melt. A new scan or a copy saved again is another file.\n", f.File)
-		} else if !f.OnRecord {
+		switch {
+		case f.CannotTell:
+			fmt.Fprintf(w, "CANNOT TELL whether %s is on record: no summary lists this file, but the goods have more documents "+
+				"than a summary lists, or have metal that may have been melted since the file was recorded.\n", f.File)
+		case !f.OnRecord && f.inSummaries:
+			fmt.Fprintf(w, "%s is NOT listed: no summary has this file among the documents that still count. "+
+				"A new scan or a copy saved again is another file.\n", f.File)
+		case !f.OnRecord:
 			fmt.Fprintf(w, "%s is NOT on record: no document of these goods is this file. A new scan or a copy saved again is another file.\n", f.File)
 		}
 		for _, d := range f.Filings {
@@ -143,9 +176,25 @@ func (files checkedFiles) write(w io.Writer) {
 	}
 }
 
-// verdict returns an error unless every file is on record and counts.
-func (files checkedFiles) verdict() error {
+// doubt returns an error if the summaries cannot tell whether a file is on record.
+func (files checkedFiles) doubt() error {
 	for _, f := range files {
+		if f.CannotTell {
+			return &cli.ExitError{
+				Err: fault.New(codeCannotTell, "", "the summaries cannot tell whether %s is a document of these goods", f.File), Code: cli.ExitNotChecked,
+				Hint: "That is no sign of forgery. Ask the document's issuer, or ask the seller's association for the full history of the goods.",
+			}
+		}
+	}
+	return nil
+}
+
+// refusal returns an error if a file is not on record, or does not count.
+func (files checkedFiles) refusal() error {
+	for _, f := range files {
+		if f.CannotTell {
+			continue
+		}
 		if !f.Counts && f.inSummaries {
 			return &cli.ExitError{
 				Err: errors.New(f.File + " is not listed as a document of these goods"), Code: cli.ExitTampered,

@@ -36,6 +36,7 @@ type summaryResult struct {
 	Proves        []string             `json:"proves"`
 	NotShown      []string             `json:"does_not_prove"`
 	LacksLateNews bool                 `json:"lacks_late_news,omitempty"`
+	olderSummary
 	anchor.Currency
 }
 
@@ -67,6 +68,7 @@ func verifySummaries(file []byte, trust anchor.Trust, documents checkedFiles) (c
 		Kind: "summary", Checked: checkedSignatures, Ledger: members.Ledger.String(), Name: members.Genesis.Name,
 		Fingerprint: members.Ledger.Fingerprint(), Quorum: members.Policy.Quorum, Concerns: telling.ItemConcerns{},
 		Documents: documents, Currency: currency, Witnesses: members.Witnesses,
+		olderSummary: olderSummaryOf(signed.OldestVersion(report.Summaries)),
 	}
 	oldest := report.Summaries[0].At
 	for _, s := range report.Summaries {
@@ -136,6 +138,7 @@ func (r *summaryResult) Text(w io.Writer) {
 	} else {
 		fmt.Fprintln(w, "The summary verifies. The associations' signatures were checked, not the entries.")
 	}
+	r.olderSummary.write(w)
 	if r.LacksLateNews {
 		fmt.Fprintln(w, telling.LacksLateNews)
 	}
