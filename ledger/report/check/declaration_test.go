@@ -69,17 +69,39 @@ func testDeclarations(t *testing.T, b *browsertest.Browser) {
 	b.Show(Offline(id))
 	choose("declaration.html", "Not checked", "with its proof.zip")
 	choose("key-of-another.zip", "Refused")
+	wantTop := func(tone string, texts ...string) {
+		t.Helper()
+		top := browsertest.Eval[string](b, `() => { const top = document.getElementById('result').firstChild; return top.className + ': ' + top.innerText; }`)
+		for _, text := range append(texts, "verdict "+tone+":") {
+			if !strings.Contains(top, text) {
+				t.Errorf("the top of the page lacks %q: %s", text, top)
+			}
+		}
+	}
+	choose("version-4.zip", "owned 1 item")
+	wantTop("yes", "Genuine proof", "has not checked the text of any document")
+	b.Inspect("check-declaration-genuine")
+	choose("as-shipped.zip", "owned or held 1 item that had changed")
+	wantTop("open", "goods that have changed since", "later corrections are not shown")
+	b.Hides("older version")
+	b.Inspect("check-declaration-as-shipped")
 	choose("unsigned.zip", "Unsigned declaration", "nothing proves who declared")
-	b.Hides("No theft", "signed it")
+	b.Hides("No theft", "signed it", "Genuine")
+	wantTop("open", "Unsigned declaration")
 	choose("bundles.zip", "Signed declaration", "1 item,", "Botswana")
 	choose("bundles-false-origin.zip", "not confirmed", "Canada")
 	choose("own-word.zip", "From an archive")
 	choose("varied.zip", "Signed declaration", "possibly plating")
 	choose("stolen.zip", "Stop: reported stolen", "The record names Russia", "Mined in Russia", "R-1")
+	wantTop("no", "Genuine proof, with a stop")
 	b.Inspect("check-declaration")
-	choose("proof.zip", "owned 1 item", "INV-1", "The United States", "Example Jewelers", "Mined in Canada", "Belgium", "No theft", "older version")
+	choose("proof.zip", "owned 1 item", "INV-1", "The United States", "Example Jewelers", "Mined in Canada", "Belgium", "No theft")
+	wantTop("open", "Genuine proof", "older version 1")
 	testDeclarantsWarnings(t, b)
+	testUnlistedFiles(t, b)
 	choose("declaration.xlsx", "The declarant signed declaration.xlsx.")
+	wantTop("open", "documents not checked", "has not checked the text of declaration.xlsx")
+	b.Inspect("check-declaration-documents")
 	dropFiles(b, map[string][]byte{"declaration.html": append(declarationFile("declaration.html"), '.')})
 	b.Shows("Refused", "declaration.html")
 
@@ -119,5 +141,29 @@ func testDeclarantsWarnings(t *testing.T, b *browsertest.Browser) {
 	}`, fields)
 	if want := []string{"", "warning RU", "warning", "warning RU", "stop"}; !slices.Equal(got, want) {
 		t.Errorf("the page tells %q, expected %q", got, want)
+	}
+}
+
+// testUnlistedFiles looks for a file in summaries of one or two parts, at and above the number of files that they list.
+func testUnlistedFiles(t *testing.T, b *browsertest.Browser) {
+	type goods struct {
+		Derived                   bool
+		Material                  string
+		Version, Parts, Documents int
+		cannotTell                bool
+	}
+	cases := []goods{
+		{Version: 3, Parts: 1, Documents: 16}, {Version: 3, Parts: 1, Documents: 17, cannotTell: true},
+		{Version: 4, Parts: 2, Documents: 512}, {Version: 4, Parts: 2, Documents: 513, cannotTell: true},
+		{Version: 3, Parts: 1, Material: "metal"}, {Version: 3, Parts: 1, Derived: true, Material: "diamond"},
+		{Version: 4, Parts: 1, Derived: true, Material: "metal", cannotTell: true},
+	}
+	for i, got := range each[string](b, true, `async goods => {
+		const part = { derived: goods.Derived, material: goods.Material, documents: [{ count: goods.Documents }] };
+		return unlistedFileView([{ version: goods.Version, parts: Array(goods.Parts).fill(part) }], 'report.pdf')[0].textContent;
+	}`, cases) {
+		if strings.HasPrefix(got, "Cannot tell.") != cases[i].cannotTell {
+			t.Errorf("%+v: %s", cases[i], got)
+		}
 	}
 }

@@ -14,7 +14,7 @@ const traderShape = { name: '', country: '' };
 const manifestShape = {
   format: '', destination: '', key: '',
   own_word: {
-    party: '', name: '', address: '', day: '', for: '', omitted: [''], moved: false, as_shipped: false,
+    party: '', name: '', address: '', day: '', for: '', omitted: [''], moved: false, as_shipped: false, outdated: false,
     shipment: { invoice: '', day: '', memo: false, seller: traderShape, buyer: traderShape, exported_from: '' },
   },
   bundles: [{ sha256: '', advisories_sha256: '', summaries_sha256: '', items: [''] }],
@@ -34,7 +34,7 @@ const demandReadable = (...files) =>
   demand(sum(files.map(file => file.size)) <= pageBytesMax, 'unable', 'it is too large for this page; check it with “custody verify”');
 
 /** @type {(file: {name: string}) => string} */
-const baseName = ({ name }) => name.slice(name.lastIndexOf('/') + 1);
+export const baseName = ({ name }) => name.slice(name.lastIndexOf('/') + 1);
 
 /** @type {(file: Member) => Promise<Member[]>} Leaves out folders, and what file managers add. */
 async function filesIn(file) {

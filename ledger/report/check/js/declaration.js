@@ -84,9 +84,14 @@ async function verifySeal({ manifest, seal }, lines, trust) {
     for (const value of values) relations.push(relationCodes[value]);
   }
   demandFits(goods.every(({ ledger, size }) => ledger === moment.ledger && size <= moment.size));
-  const asDeclared = relations.every((relation, i) => relation && !['unrelated', 'outdated'].includes(relation) &&
-    (manifest.bundles.length || (relation === 'owner') === manifest.claimsToOwn(lines[i].id)));
-  demand(asDeclared, 'quorum', 'the goods, or their owner, were not as declared when it was signed');
+  /** @type {(relation: string, index: number) => boolean} */
+  function isAllowed(relation, i) {
+    if (!relation || relation === 'unrelated') return false;
+    // This relation does not tell an owner from a holder.
+    if (relation === 'outdated') return manifest.own_word.as_shipped && goods[i].version >= 4;
+    return manifest.bundles.length > 0 || (relation === 'owner') === manifest.claimsToOwn(lines[i].id);
+  }
+  demand(relations.every(isAllowed), 'quorum', 'the goods, or their owner, were not as declared when it was signed');
   return { time: Math.max(moment.time, cosignedAt(members)), relations };
 }
 

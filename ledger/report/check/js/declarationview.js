@@ -1,11 +1,11 @@
 // What the page shows of a declaration. Only the proofs and the manifest are shown, never its JSON or documents.
-import { compareDocuments, findArchive, openArchive } from './archive.js';
+import { baseName, compareDocuments, documentKind, findArchive, openArchive } from './archive.js';
 import { unique } from './bytes.js';
 import { withoutRecalculations } from './calm.js';
 import { concernsOf, plainStops } from './concerns.js';
 import { concernText } from './concerntext.js';
 import { claimedLedger, verifyDeclaration } from './declaration.js';
-import { drawing, el, facts, fold } from './dom.js';
+import { el, facts, fold } from './dom.js';
 import { groupedBy } from './facts.js';
 import { removedClauses, restatedMark, splitRemoved } from './fixes.js';
 import { partsOf, traceGoods } from './goods.js';
@@ -47,6 +47,7 @@ const destinationWords = { US: 'The United States', EU: 'The European Union', UK
 const relationWords = {
   'owner': 'owned %s', 'holder': 'held %s of other owners', 'offered': 'was offered %s',
   'seller': 'had passed %s to an owner outside the ledger', 'former-owner': 'had formerly owned %s',
+  'outdated': 'owned or held %s that had changed since the shipment',
 };
 
 /** @type {(count: number) => string} */
@@ -137,7 +138,7 @@ function alertCards({ manifest, signature, differing }, items) {
     !signature && concernCard('warning', 'Unsigned: nothing proves who declared', el('p',
       manifest.released && 'It is in an earlier format, which has no signature. ',
       'Anybody with a copy could have changed the name, the invoice or the choice of goods. Ask the declarant for a signed one, ',
-      'or, if later work on the goods rules that out, have the declarant confirm the fingerprint.')),
+      'or have the declarant confirm the fingerprint.')),
     ...adverseCards(items),
     ...['stop', 'warning'].map(rank => {
       const { lines } = sharedConcerns(own, rank);
@@ -249,11 +250,11 @@ function goodsCard(items) {
       kinds.length > rows.length && el('small', `This page lists ${rows.length} of ${kinds.length} kinds of goods.`)));
 }
 
-/** @type {(lines: Line[]) => string} Returns '' if every line has a summary of version 4. */
-function lateNewsNotice(lines) {
-  const oldest = lines.reduce((version, line) => Math.min(version, line.summary?.version ?? 0), 4);
-  if (!oldest) return schema.concerns.lacks_late_news;
-  return oldest < 4 ? olderVersionText(oldest) : '';
+/** @type {(lines: Line[]) => string} Says what the oldest summary or a bundle lacks. Returns '' if no line lacks anything. */
+function olderRecordNotice(lines) {
+  const oldest = lines.reduce((least, { summary }) => Math.min(least, summary?.version ?? least), 4);
+  const hasBareBundle = lines.some(line => !line.summary);
+  return phrase(oldest < 4 && olderVersionText(oldest), hasBareBundle && oldest > 1 && schema.concerns.lacks_late_news);
 }
 
 /** @type {(declaration: Declaration, files: {matching: string[], unchecked: string[]}) => unknown} */
@@ -265,11 +266,11 @@ function checkedCard({ manifest, members, lines, signature, facts: computed, dif
       computed ? `The associations' signatures on each item's summary, not the entries behind it.${agreement}` :
       "The associations' signatures on the goods' records. Without summaries, this page checks neither the declaration's data " +
       'and totals, nor later news of their lots. “custody verify” checks the data and totals.',
-    'The record': lateNewsNotice(lines),
+    'The record': olderRecordNotice(lines),
     'Files': matching.length && phrase(signature ? 'The declarant signed' : 'The unsigned proof lists', `${listed(matching)}.`,
       'Their text was not checked: compare it with this page.'),
     'Not checked': unchecked.length && phrase(`${someNames(unchecked)}.`,
-      !manifest.released && !matching.length && 'Choose the documents together with proof.zip to check them.'),
+      !manifest.released && !matching.length && 'Choose the documents together with proof.zip to see whether it lists them.'),
     'Fingerprint': [el('code', manifest.fingerprint), el('small', 'The document must show the same.')],
     'Ledger': [members.name, el('small', fingerprintOf(members.ledger))],
     'Witnessed by': witnesses && (listed(witnesses) || 'Several of the witnesses that your policy file demands'),
@@ -283,9 +284,45 @@ const otherLedgerView = (ledger, signed) => band('open', 'alert', signed ? 'Of a
   'Anybody can start a ledger, so its goods and concerns are not shown. Use the check page of an association that keeps it, ' +
   "or that association's genesis file. Take neither from the seller.");
 
-/** @type {(...cards: unknown[]) => unknown[]} */
-const selfKeptView = (...cards) => [
-  band('open', 'alert', "A shop's own records", selfKeptNotice,
+/** @type {(declaration: Declaration) => string[]} What a reader must know first. */
+function changedNotices({ manifest, signature }) {
+  const hasChanged = manifest.own_word.outdated || signature?.relations.includes('outdated');
+  return hasChanged ? ['Some of the goods have changed since they were shipped. They are described as they were then, ' +
+    'and later corrections are not shown.'] : [];
+}
+
+/** @type {(documents: string[]) => unknown} This page cannot write a document, so a forged text with a fitting hash passes here. */
+const textNotice = documents => el('span',
+  el('strong', `This page has not checked the text of ${someNames(documents) || 'any document'}. `),
+  'Rely on what is shown below, and not on a document or a printout.');
+
+/**
+ * Returns the band on top of a declaration. It is green only for a signed proof of version 4 that comes alone and has no warning.
+ * @type {(declaration: Declaration, found: {items: Labeled[], hasAlerts: boolean, documents: string[]}) => unknown}
+ */
+function declarationBand(declaration, { items, hasAlerts, documents }) {
+  const { manifest, signature, differing, time, lines } = declaration, changed = changedNotices(declaration);
+  const hasStop = items.some(item => [...item.concerns, ...toldByDeclarant(manifest, item.id ?? '').concerns].some(c => c.rank === 'stop'));
+  const scope = `${itemCount(items.length)}, as recorded on ${day(time)}. Anything recorded since is not shown.`;
+  /** @type {(tone: string, sign: string, heading: string, verdict: string) => unknown} */
+  const bandOf = (tone, sign, heading, verdict) => band(hasStop ? 'no' : tone, sign, heading, ...changed, verdict, textNotice(documents));
+  if (!signature) {
+    return bandOf('open', 'alert', 'Unsigned declaration', `Nothing proves who declared. The associations did sign the record of ${scope}`);
+  }
+  if (differing.length) return bandOf('open', 'alert', 'Declaration not confirmed', `Its figures differ from the signed summaries of ${scope}`);
+  const verdict = `Signed declaration of ${scope}${hasAlerts ? '' : ' No theft, recall or warning was on record.'}`;
+  if (hasStop) return bandOf('no', 'alert', 'Genuine proof, with a stop', verdict);
+  if (changed.length) return bandOf('open', 'alert', 'Genuine proof of goods that have changed since', verdict);
+  if (hasAlerts) return bandOf('open', 'alert', 'Genuine proof, with a warning', verdict);
+  if (documents.length) return bandOf('open', 'alert', 'Genuine proof; documents not checked', verdict);
+  const olderRecord = olderRecordNotice(lines);
+  if (olderRecord) return bandOf('open', 'yes', 'Genuine proof, in an older version', `${verdict} ${olderRecord}`);
+  return bandOf('yes', 'yes', 'Genuine proof', verdict);
+}
+
+/** @type {(cards: unknown[], first?: unknown[]) => unknown[]} */
+const selfKeptView = (cards, first = []) => [
+  band('open', 'alert', "A shop's own records", ...first, selfKeptNotice,
     'The proof is whole. That does not show who made it, or that it is true: anybody can make one, under any name.'),
   el('article.summary', ...cards),
 ];
@@ -293,8 +330,8 @@ const selfKeptView = (...cards) => [
 /** @type {(lines: Line[]) => {elements: unknown[]}} The view of a self-kept bundle or file of summaries. */
 export function selfKeptGoodsView(lines) {
   const items = lines.map((line, i) => ({ ...line.summary ? toldBySummary(line.summary) : toldByEntries(line), label: `Item ${i + 1}` }));
-  const notice = lateNewsNotice(lines);
-  return { elements: selfKeptView(adverseCards(items).filter(Boolean), goodsCard(items), notice && el('p.caveat', notice)) };
+  const notice = olderRecordNotice(lines);
+  return { elements: selfKeptView([adverseCards(items).filter(Boolean), goodsCard(items), notice && el('p.caveat', notice)]) };
 }
 
 /**
@@ -311,32 +348,30 @@ export async function declarationView(files, trust) {
     declaration = await verifyDeclaration(archive, { ledger });
     if (!isSelfKept(declaration.members.name)) return { elements: [otherLedgerView(ledger, Boolean(declaration.signature))] };
   }
-  const { manifest, lines, summaries, signature, time, facts: computed, differing } = declaration;
+  const { manifest, lines, summaries, facts: computed } = declaration;
   const byLabel = new Intl.Collator('en', { numeric: true });
   const items = lines.map(line => ({
     ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, summaries[0]?.version),
     label: manifest.ownItems.get(line.id)?.stock || line.id.slice(0, 8), id: line.id,
   })).sort((a, b) => byLabel.compare(a.label, b.label));
-  const alerts = alertCards(declaration, items).filter(Boolean);
+  const alerts = alertCards(declaration, items).filter(Boolean), documents = beside.filter(documentKind).map(baseName);
   const asShipped = manifest.own_word.as_shipped && el('p.caveat', 'According to the declarant, the goods are described as they were shipped, ',
     'without later work or trade. Later news about parts or products of the goods may be missing.');
   if (isSelfKept(declaration.members.name)) {
     const claims = declarantCards(declaration).at(-1), totals = computed && totalsCard(computed, summaries, true);
-    return { elements: selfKeptView(alerts, asShipped, claims, totals, goodsCard(items), checkedCard(declaration, compared)) };
+    const cards = [alerts, asShipped, claims, totals, goodsCard(items), checkedCard(declaration, compared)];
+    return { elements: selfKeptView(cards, [...changedNotices(declaration), textNotice(documents)]) };
   }
-  const heading = !signature ? 'Unsigned declaration' : differing.length ? 'Declaration not confirmed' : 'Signed declaration';
   return {
     elements: [
-      el('header.masthead', el('p.shop', drawing('icon-gem', 'icon'), 'Declaration of origin')),
+      declarationBand(declaration, { items, hasAlerts: alerts.length > 0, documents }),
       el('article.summary',
-        el('div', el('h1.name', heading), el('p.soft', `${itemCount(items.length)}, as recorded on ${day(time)}. Anything recorded since is not shown.`,
-          !alerts.length && ' No theft, recall or warning was on record.')),
         alerts, asShipped, declarantCards(declaration), computed && totalsCard(computed, summaries), goodsCard(items), checkedCard(declaration, compared),
         el('p.caveat', 'The associations confirm what was recorded, not that it is true, or that these are all the goods before you.')),
     ],
     findDocument: computed && ((/** @type {string} */ name, /** @type {string} */ hash) => {
       const found = listedFileView(summaries, name, hash).slice(0, labelsShownMax);
-      return found.length ? found : unlistedFileView(name);
+      return found.length ? found : unlistedFileView(summaries, name);
     }),
   };
 }

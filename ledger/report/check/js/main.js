@@ -68,7 +68,7 @@ async function signedView(file, token) {
     elements: summariesView(shown, { members, link, address: URL.createObjectURL(file) }),
     findDocument(name, hash) {
       const found = listedFileView(shown, name, hash);
-      return found.length ? found : unlistedFileView(name);
+      return found.length ? found : unlistedFileView(shown, name);
     },
   };
 }

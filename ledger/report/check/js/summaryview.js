@@ -1,5 +1,5 @@
 // What the page shows of verified summaries. Concerns and their ranks are the summary's own.
-import { hex, unique } from './bytes.js';
+import { hex, sum, unique } from './bytes.js';
 import { calmLine, calmLinesTellAll, isCalm, notesToldCalmly, withoutLot, withoutRecalculations } from './calm.js';
 import { concernText } from './concerntext.js';
 import { drawing, el, facts, fold } from './dom.js';
@@ -241,7 +241,18 @@ export function listedFileView(summaries, name, hash) {
   });
 }
 
-/** @type {(name: string) => unknown[]} */
-export const unlistedFileView = name => [el('p', el('strong.bad', 'Not in this summary. '),
-  `"${name}" is not among the latest documents that count. It may be withdrawn, older, from before a melt, or never filed. `,
-  'A new scan or a copy saved again is another file.')];
+/** @type {(summary: Summary) => boolean} Reports whether documents may count whose files the summary does not list (SPEC.md 26.8). */
+function mayOmitFiles({ parts, version }) {
+  const filesMax = version >= 4 ? Math.max(16, Math.floor(1024 / parts.length)) : 16;
+  return parts.some(part => part.derived && part.material === 'metal' || sum(part.documents.map(document => document.count)) > filesMax);
+}
+
+/** @type {(summaries: Summary[], name: string) => unknown[]} */
+export function unlistedFileView(summaries, name) {
+  if (summaries.some(mayOmitFiles)) {
+    return [el('p', el('strong', 'Cannot tell. '), `"${name}" is not listed, but these goods have more documents than a summary lists, `,
+      "or have metal that may have been melted since. That is no sign of forgery. Ask the document's issuer.")];
+  }
+  return [el('p', el('strong.bad', 'Not in this summary. '), `"${name}" is not among the documents that count. `,
+    'It may be withdrawn, or never filed. A new scan or a copy saved again is another file.')];
+}
