@@ -56,7 +56,9 @@ await seller.record(acceptance(returned, returned.openOffers[0]));
 const unknown = Buffer.alloc(20, 1);
 const { summaries, missing, file } = await buyer.summaries([...sold.map(({ item }) => item), unknown]);
 assert.deepEqual([summaries.length, missing], [40, [unknown]]);
-for (const summary of summaries) assert.deepEqual([summary.matter.mass, summary.lists_reports], [micrograms("0.29"), 1]); // version 3
+for (const { version, matter, parts } of summaries) {
+  assert.deepEqual([version, matter.mass, parts[0].origin[0].makers], [4, micrograms("0.29"), []]); // only metal has makers
+}
 writeFileSync(summariesPath, file!);
 
 const idle = buyer.watch((await buyer.list("owner")).size).next();
