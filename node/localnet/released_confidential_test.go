@@ -39,7 +39,7 @@ func releasedAlone(t *testing.T, commit string) {
 	r.useHome("alone")
 	r.custody("start", "--today", today)
 	r.says(r.Names["alone_sales"], "sales")
-	r.says(`{"signed": true}`, "verify", "alone-declaration")
+	r.says(`{"signed": true}`, r.withoutOldWording([]string{"verify", "alone-declaration"})...)
 	r.says(`{"registered": 0}`, "import", "list.csv", "--nature", "natural", "--currency", "USD", "--edits", "review.xlsx", "--check")
 	r.custody("sell", "A-3", "--yes")
 

@@ -187,13 +187,26 @@ func (r *released) again(kind string) {
 	count := 0
 	for _, result := range r.Results.Results {
 		if result.Kind == kind {
-			r.says(correctedOutput(result.Output, result.Arguments), result.Arguments...)
+			r.says(correctedOutput(result.Output, result.Arguments), r.withoutOldWording(result.Arguments)...)
 			count++
 		}
 	}
 	if count == 0 {
 		r.t.Errorf("no results of kind %q", kind)
 	}
+}
+
+// withoutOldWording changes a command that verifies the folder of a declaration, if today's program does not write the
+// text of its documents. That folder gets exit code 6, and the proof in it must verify by itself.
+func (r *released) withoutOldWording(arguments []string) []string {
+	r.t.Helper()
+	if arguments[0] != "verify" || !strings.HasSuffix(arguments[1], "declaration") {
+		return arguments
+	}
+	if code, _, _ := r.exits("", arguments...); code != 6 {
+		return arguments
+	}
+	return []string{"verify", filepath.Join(arguments[1], "proof.zip")}
 }
 
 var evidenceOfTwoHeads = regexp.MustCompile(`^evidence/(forked|two-heads|went-back)-`)

@@ -346,6 +346,21 @@ func TestRestatementsOfShippedGoods(t *testing.T) {
 	})
 }
 
+func TestCorrectionWhileSigningAsShippedIsNotSignedAway(t *testing.T) {
+	t.Parallel()
+	im := newImporter(t, NewMarket(t), true)
+	im.SetInPiece(stock.Target{Item: im.stone}, "gold 18k 4g")
+	openKey := im.Signer
+	im.Signer = func() (business.Signer, error) {
+		im.Signer = openKey
+		im.fixValue(im.ruby, "origin", "MM")
+		return openKey()
+	}
+	d := im.declare(im.request)
+	WantEqual(t, "signed, for changed goods", d.Signed && d.GoodsChanged(), true)
+	WantText(t, string(Must(json.Marshal(d.Totals))), `"MM"`)
+}
+
 func TestRestatedStoneOfAPieceRefusesItsInvoice(t *testing.T) {
 	onImporters(t, func(t *testing.T, im *importer) {
 		im.SetInPiece(stock.Target{Item: im.stone}, "gold 18k 4g")

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -60,6 +61,25 @@ func TestHistoryFitsASummaryOfEachVersion(t *testing.T) {
 	for w.edition = provenance.Edition1; w.edition <= provenance.Newest; w.edition++ {
 		if err := w.draft(part).History().Add(proved); err != nil {
 			t.Errorf("version %d: %v", w.edition, err)
+		}
+	}
+}
+
+func TestChangedGoodsAreSignedOnlyFromVersion4(t *testing.T) {
+	t.Parallel()
+	w := newIssuer(pt.NewVersion5(t))
+	ring := w.ring("CA")
+	w.relation = signed.Outdated
+	for edition, canSign := range map[provenance.Edition]bool{provenance.Edition3: false, provenance.Edition4: true} {
+		w.edition = edition
+		own := Declarant{Heading: Heading{Party: w.shop.ID.String(), AsShipped: true, Outdated: true}}
+		p := must(New(own, []*Batch{must(ExtractSummaries(w.summaries(ring)))}))
+		_, err := p.Sign(w.shop.Key, w.endorse)
+		if (err == nil) != canSign || p.IsUnsignable() == canSign {
+			t.Errorf("version %d: unsignable is %t, and signing gives %v", edition, p.IsUnsignable(), err)
+		}
+		if bytes.Contains(fileOf(p, DocumentFile), []byte(ChangedNotice)) != canSign {
+			t.Errorf("version %d: the document has the wrong notice", edition)
 		}
 	}
 }
