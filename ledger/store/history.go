@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
 // An item's history is read along the links of its entries, from the last one back.
@@ -14,7 +15,23 @@ import (
 // about sixteen others. What has one follows from the entry's leaf, which nobody who
 // signs an event can choose.
 
-func isLandmark(leaf merkle.Hash) bool { return leaf[0]%16 == 0 }
+const entriesPerLandmark = 16
+
+func isLandmark(leaf merkle.Hash) bool { return leaf[0]%entriesPerLandmark == 0 }
+
+// EstimateItemEntries estimates the number of entries that name an item, without reading any of them. Each entry adds
+// 16 with a chance of one in 16. The estimate stops once it has reached limit.
+func (s *Snapshot) EstimateItemEntries(item rules.Item, limit int) (entries int, err error) {
+	if item.LastIndex == item.Registered {
+		return 0, nil
+	}
+	from, to := landmarkKey(item.ID, item.Registered), landmarkKey(item.ID, item.LastIndex+1)
+	err = s.scan(from, to, "a landmark of an item", func(_, _ []byte) (bool, error) {
+		entries += entriesPerLandmark
+		return entries < limit, nil
+	})
+	return entries, err
+}
 
 // ItemEntries hands the entries that name an item to use, its registration first and
 // those from index from on, until use says stop; use may keep the bytes. An item that

@@ -25,6 +25,7 @@ type ledgerService struct {
 	workers   *workers     // record the writes of streams
 	trust     bundle.Trust // in the genesis
 	questions questions    // about outside ids
+	tallies   tallies      // of entries on items; see limitFloods
 	openCalls atomic.Int64 // unary writes that are being handled
 	// keyParties has the party of each key of the ledger that has signed here. It never changes.
 	keyParties sync.Map
@@ -210,7 +211,7 @@ func (s *ledgerService) submission(ctx context.Context, w *accepted, job *verifi
 	if f := s.refuseSeconds(ctx, w.events); f != nil {
 		return nil, f
 	}
-	if f := s.limitStrangers(ctx, w.events); f != nil {
+	if f := s.limitFloods(ctx, w.events); f != nil {
 		return nil, f
 	}
 	submission := make(ledger.Submission, len(verified))
