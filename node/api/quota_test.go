@@ -137,7 +137,9 @@ func TestAnOwnerFilesAtMost1000DocumentsOnAnItem(t *testing.T) {
 	}
 	w.Record(copies...)
 	const full = "1000 documents and corrections"
-	w.wantAppend(full, w.screening(w.owner), w.screening(w.owner))
+	group, err := client.NewGroup(w.Random(), 2)
+	noError(t, err)
+	w.wantAppend(full, w.screening(w.owner.In(group)), w.screening(w.owner.In(group)))
 	last := w.screening(w.owner)
 	w.wantAppend("", last)
 	w.wantAppend("", last) // a duplicate
@@ -160,24 +162,28 @@ func TestAnOwnerFilesAtMost1000DocumentsOnAnItem(t *testing.T) {
 	review := func(copied ledger.SignedEvent, outcome custodyv1.ReviewOutcome) ledger.SignedEvent {
 		return w.event(lab, &custodyv1.AttestReview{Item: w.lot.Item[:], Attestation: new(copied.ID())[:], Outcome: outcome})
 	}
-	var denials, reversals []ledger.SignedEvent
-	for _, copied := range copies[:150] {
-		denials = append(denials, review(copied, custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED))
-		reversals = append(reversals, review(copied, custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED))
+	const denied, confirmed = custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED, custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED
+	for _, copied := range copies[:101] {
+		w.wantAppend("", review(copied, denied))
 	}
-	w.wantAppend("", denials...)
 	w.wantAppend("", w.screening(lab))
-	w.wantAppend("never owned or held", reversals...)
+	for _, copied := range copies[:98] {
+		w.wantAppend("", review(copied, confirmed))
+	}
+	w.wantAppend("never owned or held", review(copies[98], confirmed))
+	w.wantAppend("", review(copies[101], denied))
 }
 
-func TestAnAssociationFilesAnyNumberOfDocuments(t *testing.T) {
+func TestAnAssociationRulesAnyNumberOfTimes(t *testing.T) {
 	w := newQuotaWorld(t)
-	var copies []ledger.SignedEvent
-	for range 1000 {
-		copies = append(copies, w.screening(w.Association(0)))
+	second := w.Association(1).Party()
+	for range 101 {
+		dispute := w.event(w.owner, &custodyv1.Dispute{Item: w.lot.Item[:], Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN})
+		w.Record(dispute)
+		w.wantAppend("", w.event(w.Association(0), &custodyv1.Ruling{
+			Item: w.lot.Item[:], Dispute: new(dispute.ID())[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: second[:],
+		}, w.Governance[1]))
 	}
-	w.Record(copies...)
-	w.wantAppend("", w.screening(w.Association(0)))
 }
 
 func TestAnOwnerHandlesAnItemAtMost10000Times(t *testing.T) {
