@@ -143,6 +143,9 @@ type Advisory struct {
 	// Otherwise, and always outside the scope Own, it is zero.
 	Document ledger.EventID `json:"-"`
 	Handle   Handle         `json:"handle"`
+	// Confirmed marks a Contrary finding on Related goods whose document is issuer-confirmed. The bytes of a list do not
+	// have this field. Only the lists that feed summaries of version 4 set it (SPEC.md, section 26.9).
+	Confirmed bool `json:"-"`
 }
 
 // Red reports whether the advisory counts against the goods themselves. Others are shown, but never as an alarm.

@@ -87,6 +87,9 @@ func (w Warning) advised() []byte {
 	}
 	a := *w.Advisory
 	a.Handle = advisory.Handle{}
+	if a.Confirmed {
+		return append(a.Append(nil), 1)
+	}
 	return a.Append(nil)
 }
 

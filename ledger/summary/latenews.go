@@ -421,6 +421,9 @@ type gist struct {
 }
 
 func (c Concern) gist() gist {
+	if c.Ground == Confirmed { // that ground says who found it
+		c.Ground = ""
+	}
 	f := c.Found
 	return gist{c.Code, c.Past, c.Ground, c.Detail, strings.Join(f.Countries, " "), f.Nature, strings.Join(f.Treatments, " ")}
 }

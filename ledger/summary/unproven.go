@@ -72,6 +72,10 @@ func OfAdvisories(counted, unconfirmed []advisory.Advisory) Concerns {
 	return List(found...)
 }
 
+// Confirmed is the ground of a finding on related goods whose document its issuer has signed or confirmed. Summaries
+// have that ground from version 4 on.
+const Confirmed = "confirmed"
+
 var (
 	advisoryScopes = map[advisory.Scope]Scope{advisory.Related: Related, advisory.BehindMelt: BehindMelt}
 	advisoryCodes  = map[advisory.Kind]Code{
@@ -103,6 +107,9 @@ func ofAdvisory(a advisory.Advisory) Concern {
 		c = Concern{Code: OriginFound, Found: Finding{Countries: provenance.FoundCountries(a)}}
 	default:
 		c = Concern{Code: OriginFound, Found: Finding{Kind: strings.ReplaceAll(a.Detail, "_", "-")}}
+	}
+	if a.Confirmed {
+		c.Ground = Confirmed
 	}
 	c.Scope = advisoryScopes[a.Scope]
 	return c

@@ -62,11 +62,22 @@ func Label(c summary.Concern) string {
 
 func codeLabel(code summary.Code) string { return cmp.Or(wordings[code].label, string(code)) }
 
-// IsParcelFinding reports whether a concern is what a document says of other goods from the same parcel, and names no
-// issuer who confirmed that. Any owner of such goods can cause it, and a summary does not say who did.
+// IsParcelFinding reports whether a concern is what a document says of other goods from the same parcel, and does not
+// say that the issuer confirmed that. Any owner of such goods can cause it, and a summary does not say who did.
 func IsParcelFinding(c summary.Concern) bool {
 	isFinding := c.Code == summary.OriginFound || c.Code == summary.NatureFound || c.Code == summary.TreatmentFound
-	return isFinding && c.Scope == summary.Related && len(c.Issuers) == 0
+	return isFinding && c.Scope == summary.Related && len(c.Issuers) == 0 && c.Ground != summary.Confirmed
+}
+
+// WithoutParcelFindings returns a summary for a consumer, who cannot weigh a copy that a rival may have filed on other
+// goods. A summary below version 4 keeps such findings, because it does not say which of them an issuer has confirmed.
+func WithoutParcelFindings(s *summary.Summary) *summary.Summary {
+	if !s.ListsMakers || !slices.ContainsFunc(s.Concerns, IsParcelFinding) {
+		return s
+	}
+	told := *s
+	told.Concerns = s.Concerns.Filter(func(c summary.Concern) bool { return !IsParcelFinding(c) })
+	return &told
 }
 
 // Clause words a concern for every output. It may contain a user's text, and has no control characters.

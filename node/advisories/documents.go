@@ -3,6 +3,7 @@ package advisories
 import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // standing is what has become of a document.
@@ -64,7 +65,9 @@ func (v *View) documentNews(f fact) (found []news) {
 	if len(s.news) == 0 || v.isDismissedHearsay(f.Index) {
 		return nil
 	}
+	isVouched := v.edition >= provenance.Edition4 && !v.isSelfKept && len(v.vouchers(v.reviewed(f.Index))) > 0
 	for _, n := range s.news {
+		n.isVouched = isVouched && n.kind == advisory.Contrary
 		if f.Kind == sibling {
 			n.scope, n.always = advisory.Related, true
 		}

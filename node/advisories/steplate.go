@@ -377,8 +377,12 @@ func (s *step) announceFate(d document) {
 	if d.Lot != (ledger.ItemID{}) {
 		s.announce(d.Lot, 0)
 	}
-	if _, reviewed := s.Event.Body.(*custodyv1.AttestReview); reviewed || s.countsForGoods(d) {
+	_, reviewed := s.Event.Body.(*custodyv1.AttestReview)
+	if reviewed || s.countsForGoods(d) {
 		s.announceSubjects(d)
+	}
+	if reviewed && len(d.Findings) > 0 { // summaries tell the whole parcel whether the issuer confirmed the finding
+		s.announce(s.birth(d.Subjects[0]).Parcel, 0)
 	}
 	if party, _ := s.Before.Party(s.Event.Party); party.Association { // it may discredit other filings of the file
 		s.announced.Topics = []topic{fileTopic(d.Hash[:])}

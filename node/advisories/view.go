@@ -104,6 +104,25 @@ type news struct {
 	document ledger.EventID // zero if it is about none
 	recorded string         // the name, if it rests on a producer of the record
 	unnamed  bool           // that name is from a later restatement, which the reader may not see
+
+	isVouched bool // it is a finding whose document is issuer-confirmed; only edition 4 says so
+}
+
+// isConfirmedInParcel reports whether news is an issuer's finding on related goods. Such news has limits of its own, so
+// that no unchecked copy can crowd it out.
+func (n news) isConfirmedInParcel() bool { return n.isVouched && n.scope == advisory.Related }
+
+// newsCounts counts news by all that has a limit of its own.
+type newsCounts struct {
+	byScopeAndKind [advisory.BehindMelt + 1][advisory.Reused + 1]int
+	confirmed      int
+}
+
+func (c *newsCounts) of(n news) *int {
+	if n.isConfirmedInParcel() {
+		return &c.confirmed
+	}
+	return &c.byScopeAndKind[n.scope][n.kind]
 }
 
 // goods is an item as it was after an entry.
@@ -316,10 +335,11 @@ func merge(found []news) []news {
 		return cmp.Or(identity(a, b), cmp.Compare(a.scope, b.scope), cmp.Compare(unknown(a), unknown(b)))
 	})
 	found = slices.CompactFunc(found, func(a, b news) bool { return identity(a, b) == 0 })
-	var counts [advisory.BehindMelt + 1][advisory.Reused + 1]int
+	var counts newsCounts
 	return slices.DeleteFunc(found, func(n news) bool {
-		counts[n.scope][n.kind]++
-		return counts[n.scope][n.kind] > 2*advisory.PerKindMax
+		count := counts.of(n)
+		*count++
+		return *count > 2*advisory.PerKindMax
 	})
 }
 
@@ -335,11 +355,11 @@ func (n news) coveredBy(closer news) bool {
 
 // present turns merged news into the advisories of an item, without anything that tells of later trade.
 func present(item ledger.ItemID, found []news) (list []advisory.Advisory, causes []Cause) {
-	var counts [advisory.BehindMelt + 1][advisory.Reused + 1]int
+	var counts newsCounts
 	for _, n := range found {
 		a := advisory.Advisory{
 			Kind: n.kind, Scope: n.scope, Finding: n.Finding, Detail: n.Detail[:min(len(n.Detail), detailMax)],
-			Handle: advisory.HandleOf(item, n.cause.Event),
+			Handle: advisory.HandleOf(item, n.cause.Event), Confirmed: n.isConfirmedInParcel(),
 		}
 		if n.unnamed { // whoever knows the id of the recall could recognize its handle
 			a.Handle = advisory.HandleOf(item, ledger.EventID{})
@@ -349,7 +369,7 @@ func present(item ledger.ItemID, found []news) (list []advisory.Advisory, causes
 		} else if n.kind == advisory.StolenNumber || n.kind == advisory.Reused {
 			a.Detail = ""
 		}
-		count := &counts[n.scope][n.kind]
+		count := counts.of(n)
 		switch {
 		case a.Red() && (*count == advisory.PerKindMax || slices.Contains(list, a)), !a.Red() && *count == 1:
 		case slices.ContainsFunc(found, n.coveredBy):

@@ -282,6 +282,22 @@ var version4Examples = []example{
 		},
 	},
 	{
+		name: "confirmed-finding-in-a-parcel",
+		play: func(w *lateWorld) []signed.Subject {
+			unchecked, rivals := w.twoBuyers()
+			w.copyFinding(rivals)
+			confirmed, rivals := w.twoBuyers()
+			w.answer(w.rival, rivals, "RU")
+			w.confirm(rivals, w.copyFinding(rivals))
+			return w.subjects(unchecked, confirmed)
+		},
+		want: []string{
+			"diamond BW stated seller businesses=BE,US; note nature-found related",
+			"diamond BW stated seller businesses=BE,US; note origin-found related",
+			"version 4: diamond BW stated seller businesses=BE,US; note nature-found related confirmed; note origin-found related",
+		},
+	},
+	{
 		name: "dismissed-lie",
 		play: func(w *lateWorld) []signed.Subject {
 			onMemo, admitted := w.stone(w.seller, "BW", ""), w.stone(w.seller, "BW", "")

@@ -115,6 +115,7 @@ func New(item *provenance.Item, d Details) *Certificate {
 // OfSummary makes the certificate of d.Summary, which a quorum has signed. soldAt is when the sale to the customer
 // was recorded, in Unix milliseconds, or 0.
 func OfSummary(d Details, soldAt uint64) *Certificate {
+	d.Summary = telling.WithoutParcelFindings(d.Summary)
 	d.Notes.Gold = cmp.Or(d.Notes.Gold, d.Layer)
 	if d.Words == nil {
 		d.Words = d.Notes

@@ -11,6 +11,10 @@ export function findingText({ nature, kind, countries = [], producer, refiner, t
   return [word('Nature', nature), place, ...names, treatmentWords(treatments)].filter(Boolean).join(', ');
 }
 
+/** @type {(concern: any) => boolean} As telling.IsParcelFinding. */
+export const isParcelFinding = ({ code, scope, ground, issuers = [] }) =>
+  ['origin-found', 'nature-found', 'treatment-found'].includes(code) && scope === 'related' && !issuers.length && ground !== 'confirmed';
+
 /** @type {(concern: any) => string} Takes a concern of a summary, or one that concerns.js has found in entries. */
 export function concernText(concern) {
   const { code, rank = 'warning', scope, via, material, ground = '', detail = '', issuers = [], found, was, count, changes = [] } = concern;
@@ -31,8 +35,7 @@ export function concernText(concern) {
   const chosen = !ground && !detail && cases?.bare || cases?.[ground] || cases?.[`:${detail}`] || text;
   /** @type {(formats: Record<string, string>, key: string, inner: string) => string} */
   const framed = (formats, key, inner) => Object.hasOwn(formats, key) ? formats[key].replace('%s', () => inner) : inner;
-  const isFinding = ['origin-found', 'nature-found', 'treatment-found'].includes(code);
-  const frame = isFinding && scope === 'related' && !issuers.length ? 'parcel-finding' : scope; // as telling.IsParcelFinding
+  const frame = isParcelFinding(concern) ? 'parcel-finding' : scope;
   const clause = framed(scopes, frame, framed(ways, via, chosen.replace(/\[([^{]*)\{(\w+)\}([^\]]*)\]|\{(\w+)\}/g, fill)));
   return `${capital(phrase(material && `${material}:`, clause, later && 'after the last entry shown'))}.`;
 }

@@ -1,7 +1,7 @@
 // What the page shows of verified summaries. Concerns and their ranks are the summary's own.
 import { hex, sum, unique } from './bytes.js';
 import { calmLine, calmLinesTellAll, isCalm, notesToldCalmly, withoutLot, withoutRecalculations } from './calm.js';
-import { concernText } from './concerntext.js';
+import { concernText, isParcelFinding } from './concerntext.js';
 import { drawing, el, facts, fold } from './dom.js';
 import { restatedMark } from './fixes.js';
 import { fingerprintOf } from './link.js';
@@ -58,9 +58,13 @@ export function onePiece(lot, pieces) {
   return { ...lot, parts, goods };
 }
 
+/** @type {(summary: Summary) => Summary} As telling.WithoutParcelFindings. */
+const withoutParcelFindings = summary =>
+  summary.version < 4 ? summary : { ...summary, concerns: summary.concerns.filter(concern => !isParcelFinding(concern)) };
+
 /** @type {(signed: Summary, context: SummaryContext, heading: string) => unknown} A link that names a piece shows one of a lot. */
 function summaryView(signed, context, heading) {
-  const whole = withoutRecalculations(signed);
+  const whole = withoutRecalculations(context.link ? withoutParcelFindings(signed) : signed);
   const pieces = context.link?.piece && ['piece', 'part'].includes(whole.goods.form ?? '') ? whole.goods.count : 1;
   const summary = pieces > 1 ? onePiece(whole, pieces) : whole;
   const { goods, parts } = summary, { link } = context, materials = materialsOf(summary);
