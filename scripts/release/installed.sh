@@ -110,7 +110,8 @@ custody party admit ravi.request --yes "${association[@]}" >>setup.log 2>&1
 stone=$(register --key ravi.key)
 custody bundle "$stone" -o before.custody --key ravi.key >>setup.log
 before=$(head_of_ledger)
-sha256sum /etc/custodyd/* /var/lib/custodyd/identity/* >kept.sha256
+# A running node keeps rewriting the two files that say how far it has signed.
+sha256sum /etc/custodyd/* /var/lib/custodyd/identity/* | grep -vE '/(final\.checkpoint|signed\.json)$' >kept.sha256
 stop
 
 echo '== the upgrade keeps everything'
