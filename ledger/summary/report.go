@@ -32,7 +32,7 @@ type Report struct {
 // addReports lists the reports on the single stones in the summary of an item.
 func (s *Summary) addReports(item *provenance.Item) {
 	s.ListsReports = true
-	if !s.MayHaveReports() {
+	if !s.mayHaveReports() {
 		return
 	}
 	type filed struct {
@@ -98,9 +98,9 @@ func isSingleStone(m rules.Matter) bool {
 	return isStone(m.Material) && m.Form == custodyv1.Form_FORM_SINGLE
 }
 
-// MayHaveReports reports whether a single stone has a document of a kind that version 3 lists. If not, version 3 has no
+// mayHaveReports reports whether a single stone has a document of a kind that version 3 lists. If not, version 3 has no
 // reports.
-func (s *Summary) MayHaveReports() bool { return slices.ContainsFunc(s.Parts, Part.mayHaveReports) }
+func (s *Summary) mayHaveReports() bool { return slices.ContainsFunc(s.Parts, Part.mayHaveReports) }
 
 func (p Part) mayHaveReports() bool {
 	return isSingleStone(p.Matter) && slices.ContainsFunc(p.Documents, func(d Document) bool { return isReport(d.Kind) })

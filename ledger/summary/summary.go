@@ -105,7 +105,7 @@ func Of(item *provenance.Item) *Summary {
 	cache := &Cache{}
 	records := cache.read(item)
 	s := cache.summarize(item, records, cache.assess(item, records).list())
-	if s.MayHaveReports() {
+	if s.mayHaveReports() {
 		s.addReports(item)
 	}
 	return s

@@ -3,6 +3,7 @@ package dealer_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -130,4 +131,33 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 		return nil
 	}))
 	WantEqual(t, "summary after a recovery", Must(s.Stock.Item(stone.Item)).Raw().Cached.At, 0)
+}
+
+// A book of release 0.8.0 has summaries of version 3, and no entry will ever make those stale.
+func TestUpgradeOutdatesCachedSummaries(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t)
+	seller, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
+	stone := seller.Stone("A-1")
+	seller.Do(seller.Shipping.PlanOffer(t.Context(), stone, shipping.Sending{
+		OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
+	}))
+	isCurrent := func() bool {
+		buyer.Records.KeepSummaryVersion()
+		return Must(buyer.Records.Summaries(stone.Item))[stone.Item].Current
+	}
+	if buyer.Fresh(); !isCurrent() {
+		t.Fatal("the summary is stale after a sync")
+	}
+	releasedMark := fmt.Sprint(buyer.Book.Ledger, " 2 ", records.LateNewsOf(buyer.Book).Size)
+	Must(0, buyer.Book.UpdateCopy(func(tx *book.Tx) error {
+		tx.SetSetting("late news", releasedMark)
+		return nil
+	}))
+	if isCurrent() {
+		t.Error("the summary that the earlier release cached still counts")
+	}
+	if buyer.Fresh(); !isCurrent() {
+		t.Error("the summary stays stale")
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -144,7 +145,7 @@ func (s *Syncer) encodeSummary(setup *records.Screening, row *book.Row, r *proof
 		return s.unchecked(stored), nil
 	case r.Signed == nil:
 		stored.Expires = uint64(s.Now().Add(records.UncheckedExpiry).UnixMilli())
-	case changesUnannounced(found.Summary) || !found.LateNews, !found.ListsReports && found.MayHaveReports():
+	case changesUnannounced(found.Summary), r.Signed.Version < signed.VersionNewest: // the nodes may be upgraded at any time
 		stored.Expires = uint64(s.Now().Add(summaryExpiry).UnixMilli())
 	}
 	if r.Signed != nil {
