@@ -86,13 +86,19 @@ function toldBySummary(summary) {
   };
 }
 
-/** @type {(line: Line, edition?: number) => Told} The edition is the version of the declaration's summaries. */
-function toldByEntries({ subject, state }, edition = 1) {
+/** @type {(state: unknown, lines: Line[]) => number} A bundle is read by the oldest version of its own summaries, or by version 1. */
+function editionOf(state, lines) {
+  const versions = lines.flatMap(line => line.state === state && line.summary?.version || []);
+  return versions.length ? Math.min(...unique(versions)) : 1;
+}
+
+/** @type {(line: Line, lines: Line[]) => Told} */
+function toldByEntries({ subject, state }, lines) {
   if (isSelfKept(state.name) || [...state.events.values()].some(needsSummary)) {
     const text = 'Without a summary, this page cannot show the origin, route or warnings of these goods.';
     return { name: 'not shown', origins: [], route: '', concerns: [...plainStops(subject), { code: 'not-checked', rank: 'warning', text }] };
   }
-  if (!state.traced) traceGoods(state, edition);
+  if (!state.traced) traceGoods(state, editionOf(state, lines));
   state.traced = true;
   const { goods } = subject, origins = originLines(goods), route = routeText(routeOf(partsOf(goods).flatMap(stagesOf), state.parties));
   const countries = sanctioned.filter(code => [...origins, route].some(text => text.includes(country(code))));
@@ -329,7 +335,7 @@ const selfKeptView = (cards, first = []) => [
 
 /** @type {(lines: Line[]) => {elements: unknown[]}} The view of a self-kept bundle or file of summaries. */
 export function selfKeptGoodsView(lines) {
-  const items = lines.map((line, i) => ({ ...line.summary ? toldBySummary(line.summary) : toldByEntries(line), label: `Item ${i + 1}` }));
+  const items = lines.map((line, i) => ({ ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, lines), label: `Item ${i + 1}` }));
   const notice = olderRecordNotice(lines);
   return { elements: selfKeptView([adverseCards(items).filter(Boolean), goodsCard(items), notice && el('p.caveat', notice)]) };
 }
@@ -351,7 +357,7 @@ export async function declarationView(files, trust) {
   const { manifest, lines, summaries, facts: computed } = declaration;
   const byLabel = new Intl.Collator('en', { numeric: true });
   const items = lines.map(line => ({
-    ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, summaries[0]?.version),
+    ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, lines),
     label: manifest.ownItems.get(line.id)?.stock || line.id.slice(0, 8), id: line.id,
   })).sort((a, b) => byLabel.compare(a.label, b.label));
   const alerts = alertCards(declaration, items).filter(Boolean), documents = beside.filter(documentKind).map(baseName);
