@@ -26,6 +26,7 @@ class Document:
             outermost = outermost.within
         self.by_owner = outermost.owned_by(event.party)
         self.is_unconfirmed = not (self.by_owner or outermost.custody == event.party or filer.accredited(body.kind))
+        self.by_issuer = bool(body.own and filer.accredited(body.kind))  # whether its basis is issuer
         self.goods = version.matter.bill[self.line - 1] if self.line else version.matter
         self.judge([part for m in (self.goods, *(v.matter for v in inner_versions)) for part in own_parts(m)])
 

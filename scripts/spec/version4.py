@@ -4,8 +4,8 @@ It derives each origin's makers, source, level and earlier names, and each part'
 twice, with and without the rules of section 26, so that each pair of vectors also shows that the rule makes the difference.
 It was written from the text of section 26, without the Go code of those rules.
 
-It has no advisory lists (21.3), and so lacks 26.2. Of section 24, it has only what 26.1 and 26.6 need. In a random
-ledger, it therefore leaves out each value that it cannot derive in version 3.
+It has no advisory lists (21.3), and so lacks 26.2 and 26.9. Of section 24, it has only what 26.1 and 26.6 need.
+In a random ledger, it therefore leaves out each value that it cannot derive in version 3.
 """
 import base64
 import copy
@@ -19,7 +19,7 @@ from reports import keyed_hash
 from restatements import pruned, read_payload, replay
 from routes import full_route
 from state import LIVE, Outside
-from tables import DocumentKind, Material, OriginKind, OutsideIdKind, Process
+from tables import DocumentKind, Material, OriginKind, OutsideIdKind, Process, ReviewOutcome
 from timeline import Timeline, restatement_of
 
 MAKERS_MAX = 48
@@ -27,7 +27,17 @@ GAIN_MICROGRAMS_MAX, GAIN_PERCENT_MAX = 2000, 2
 FILES_OF_PART, FILES_OF_SUMMARY = 16, 1024
 
 
-class Version4Timeline(Timeline):
+class Version3Timeline(Timeline):
+    """Adds the only review that the vectors have: an issuer confirms a copy that states no origin (19.2)."""
+
+    def on_attest_review(self, e, body):
+        d = self.documents[body.attestation]
+        if body.outcome != ReviewOutcome.CONFIRMED or d.body.own or d.stated != Source(kind=0):
+            raise NotImplementedError("a denial, or a review of an own document or of an origin")
+        d.is_unconfirmed, d.by_issuer = False, True
+
+
+class Version4Timeline(Version3Timeline):
     """Applies 26.3 to 26.6, and keeps what 26.1 needs."""
 
     def on_attest(self, e, body):
@@ -53,7 +63,7 @@ class Version4Timeline(Timeline):
 
     def weigh(self):
         for d in self.documents.values():
-            if d.dismissal and not (d.by_owner and d.was_live) and not only_agrees(d):
+            if d.dismissal and not d.by_issuer and not (d.by_owner and d.was_live) and not only_agrees(d):
                 d.is_unconfirmed = True
         super().weigh()
 
@@ -217,7 +227,7 @@ def values_of(timeline, payload):
 def comparisons(new_log, case):
     """Yields the number of a payload, the name of a value, the derived value, and the value in the vector."""
     entries, payloads = (list(map(base64.b64decode, case[field])) for field in ("entries", "payloads"))
-    timelines = replay(new_log(), entries), replay(new_log(), entries, Version4Timeline)
+    timelines = replay(new_log(), entries, Version3Timeline), replay(new_log(), entries, Version4Timeline)
     is_random = case["name"].startswith("seed")
     for at in range(0, len(payloads), 2):
         yield at + 1, "versions of the pair", [3, 4], [payload[0] for payload in payloads[at:at + 2]]
