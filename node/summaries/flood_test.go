@@ -97,9 +97,9 @@ func TestFloodedHistoriesEqualTheWholeLog(t *testing.T) {
 				h.Try(rival, h.Declaration(item.ID, 0, "RU"))
 			}
 		}
-		withSource(t, h.Genesis, h.ID, h.Entries(), len(h.Entries()), func(s Source, whole *provenance.Graph) {
+		withSource(t, h.Genesis, h.ID, h.Entries(), len(h.Entries()), func(s Source, _ *provenance.Graph) {
 			for s.Head.Version = signed.Version; s.Head.Version <= signed.VersionNewest; s.Head.Version++ {
-				whole = wholeGraph(s)
+				whole := wholeGraph(s)
 				for _, subject := range subjectsOf(whole) {
 					if !bytes.Equal(must(s.Payloads(t.Context(), []signed.Subject{subject}))[0], must(signed.Compute(whole, s.Head.Root, subject))) {
 						t.Fatalf("seed %d, version %d: %+v differs from the whole log", seed, s.Head.Version, subject)
