@@ -140,7 +140,7 @@ func (v *View) tradedBetween(item ledger.ItemID, from, until uint64) bool {
 	v.scan(lateKey(lateTrade, item[:]), func(index uint64, _, value []byte) bool {
 		if from <= index && index < until {
 			if sales++; !bytes.Equal(value, []byte{1}) {
-				sales -= 2
+				sales = max(sales-2, 0) // the voided release may have come before the first entry that counts
 			}
 		}
 		return index < until

@@ -222,6 +222,16 @@ var droppedCases = []struct {
 		w.revise(w.buyer, id, numbered(120))
 		return id
 	}},
+	{"a voided release from before the claim hides no sale", reused, reused, func(w *lateWorld) ledger.ItemID {
+		w.registerStone(w.rival, 100)
+		id := w.Make(w.seller, numbered(120))[0]
+		w.Do(w.seller, w.Sale(id, "US"))
+		w.revise(w.seller, id, numbered(120, trueNumber))
+		w.Do(w.seller, w.NeverLeft(id))
+		w.Pass(id, w.seller, w.buyer, sale)
+		w.revise(w.buyer, id, numbered(120))
+		return id
+	}},
 	{"the report is withdrawn after a sale", reused, reused, func(w *lateWorld) ledger.ItemID {
 		w.registerStone(w.rival, 100)
 		id := w.mistyped(120)
