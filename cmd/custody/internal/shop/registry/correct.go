@@ -57,9 +57,10 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 		p.Cosign(ledger.ScopeReceive, wire.PartyID(body.Holder))
 	}
 	if len(body.OutsideIds) > 0 && p.Record() != nil && records.IsContested(p.Record().View) {
-		text := "The old number stays in the record, and so does any warning about it."
+		text := "The old number stays in the record. So does any warning about it, unless the other stone clearly has another weight " +
+			"and yours was never sold with that number."
 		if s.canVoid(p.Record()) {
-			text += " To end that, void the registration and register the goods again."
+			text += " To end the warning in any case, void the registration and register the goods again."
 		}
 		p.Warn(business.Warning{Code: OldNumberStays, Routine: true, Message: text})
 	}
@@ -69,7 +70,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 	return p, s.core.FitRules(ctx, body)
 }
 
-// OldNumberStays is the code of the warning that a correction does not end the concerns about a contested number.
+// OldNumberStays is the code of the warning that a correction may not end the concerns about a contested number.
 const OldNumberStays fault.Code = "old-number-stays"
 
 // canVoid reports whether the business registered an item, owns it alone, and has not offered or worked on it.
