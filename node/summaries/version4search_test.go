@@ -150,6 +150,16 @@ var version4Rules = []version4Rule{
 		registration, _ := e.Body.(*custodyv1.ItemRegister)
 		return len(makersGivenBy(e))+len(registration.GetEarlierItem()) > 0
 	}), eachOrigin(func(_ *summary.Part, o *summary.Origin) { o.Makers = nil })},
+	{"confirmations", func(g *provenance.Graph, _ []*provenance.Item) bool {
+		return slices.ContainsFunc(g.Events, func(e *provenance.Event) bool {
+			document := g.Attestation(e.ID)
+			return document != nil && document.Basis == provenance.BasisIssuer && (document.FindsOtherNature() || document.Contradicts())
+		})
+	}, func(s *summary.Summary) {
+		s.Concerns = s.Concerns.Filter(func(c summary.Concern) bool {
+			return c.Scope != summary.Related || c.Code != summary.NatureFound && c.Code != summary.OriginFound
+		})
+	}},
 	{"growth", anyEvent(func(e *provenance.Event) bool { _, weighs := e.Body.(*custodyv1.Reweigh); return weighs }),
 		eachOrigin(func(p *summary.Part, o *summary.Origin) {
 			p.Kimberley, o.Level, o.Word, o.ProducerLevel, o.ProducerWord, o.Former = false, 0, summary.Word{}, 0, summary.Word{}, nil
