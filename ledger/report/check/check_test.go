@@ -30,6 +30,7 @@ func TestCheckPage(t *testing.T) {
 		"makers":            testMakers,
 		"dismissals":        testDismissedDocuments,
 		"calm links":        testCalmLinks,
+		"parcel findings":   testParcelFindings,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,
 		"who says so":       testWhoSaysSo,
