@@ -98,7 +98,7 @@ the members that this computer knows.`,
 				if err != nil {
 					return err
 				}
-				return cmp.Or(a.Print(r), documents.refusal(), r.textError(), documents.doubt())
+				return printVerified(a, r, documents, r.textError())
 			}
 			if !ofGoods { // all other proofs are text
 				file = keyfile.DecodeText(file)
@@ -134,7 +134,7 @@ the members that this computer knows.`,
 			if err != nil {
 				return cli.NotProvenWith(trust, args[0], err)
 			}
-			return cmp.Or(a.Print(r), documents.refusal(), documents.doubt())
+			return printVerified(a, r, documents, nil)
 		},
 	}
 	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger; default: the policy of the genesis")
@@ -144,6 +144,16 @@ the members that this computer knows.`,
 	cmd.Flags().StringVar(&history, "history", "", "for a declaration: `folder` that 'custody bundle --declaration' wrote")
 	cmd.Flags().StringArrayVar(&documentPaths, "document", nil, "a `file` to look for among the documents on record; may be repeated")
 	return cmd
+}
+
+// printVerified prints a result, and returns the error that decides the exit code. A file that does not count outranks
+// whatever could not be checked. textErr may be nil.
+func printVerified(a *cli.App, r cli.Result, documents checkedFiles, textErr error) error {
+	if err := a.Print(r); err != nil {
+		return err
+	}
+	refusal, doubt := documents.refusal(), documents.doubt()
+	return cmp.Or(refusal, textErr, doubt)
 }
 
 func verifyEvidence(file []byte, trust anchor.Trust) (cli.Result, error) {
