@@ -52,7 +52,7 @@ func TestFrozenVectors(t *testing.T) {
 }
 
 func TestFrozenVectorsOfArchives(t *testing.T) {
-	const count, want = 70, "8409602d69d42fd24bdc027c34b3821258085ae3cdbe0cb75c0b0aef11c63159"
+	const count, want = 75, "455a4bb35ecb13e343b35368faf72760bb527c617180c17b5b210c53ba707401"
 	read := func(name string) []byte { return must(os.ReadFile("../testdata/vectors/declarations/" + name)) }
 	var vectors []struct{ Name, Result, Fingerprint string }
 	must(0, json.Unmarshal(read("vectors.json"), &vectors))

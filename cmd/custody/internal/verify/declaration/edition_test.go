@@ -14,27 +14,30 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// partOfAMix returns stones from a mix of a recorded origin and a reported one. Only version 4 knows their origin.
-func (w *issuer) partOfAMix() ledger.ItemID {
-	recorded, reported := w.Make(w.shop, pt.Rough(pt.Mined(10*pt.Carat, "BR")))[0], w.Make(w.shop, pt.Rough(pt.Unknown(10*pt.Carat)))[0]
-	w.Do(w.shop, w.Declaration(reported, 0, "NG"))
-	mix := w.Make(w.shop, w.Change(custodyv1.Process_PROCESS_MERGE, []ledger.ItemID{recorded, reported}, pt.RoughOutput(20*pt.Carat)))
-	return w.Make(w.shop, w.Change(custodyv1.Process_PROCESS_SPLIT, mix, pt.RoughOutput(5*pt.Carat), pt.RoughOutput(15*pt.Carat)))[0]
+// grownParcel returns a parcel whose documented source has doubled by a weighing. Version 4 lowers its evidence.
+func (w *issuer) grownParcel() ledger.ItemID {
+	documented, unknown := w.Make(w.shop, pt.Rough(pt.Mined(5*pt.Carat, "CA")))[0], w.Make(w.shop, pt.Rough(pt.Unknown(995*pt.Carat)))[0]
+	w.Do(w.shop, w.Certificate(documented, "CA1", 5*pt.Carat, "CA"))
+	parcel := w.Make(w.shop, w.Change(custodyv1.Process_PROCESS_MERGE, []ledger.ItemID{documented, unknown}, pt.RoughOutput(1000*pt.Carat)))[0]
+	goods := pt.Rough(pt.Mined(10*pt.Carat, "CA"), pt.Unknown(995*pt.Carat))
+	w.Do(w.shop, &custodyv1.Reweigh{Item: w.Ref(parcel), Mass: goods.Mass})
+	w.Do(w.shop, w.Revision(parcel, goods))
+	return parcel
 }
 
 func TestStoredBundleIsReadByTheVersionOfItsSummaries(t *testing.T) {
 	t.Parallel()
 	w := newIssuer(pt.NewVersion5(t))
-	part, trust := w.partOfAMix(), must(bundle.TrustGenesis(w.GenesisFile))
+	parcel, trust := w.grownParcel(), must(bundle.TrustGenesis(w.GenesisFile))
 	withSummary := func(edition provenance.Edition) *Proof {
 		w.edition = edition
-		return w.bundled(part)
+		return w.bundled(parcel)
 	}
 	for name, c := range map[string]struct {
-		proof       *Proof
-		wantUnknown bool
+		proof        *Proof
+		isDocumented bool
 	}{
-		"no summary": {declare(w.World, Declarant{}, part), true},
+		"no summary": {declare(w.World, Declarant{}, parcel), true},
 		"version 1":  {withSummary(provenance.Edition1), true},
 		"version 3":  {withSummary(provenance.Edition3), true},
 		"version 4":  {withSummary(provenance.Edition4), false},
@@ -44,8 +47,8 @@ func TestStoredBundleIsReadByTheVersionOfItsSummaries(t *testing.T) {
 		p := must(VerifyEach(t.Context(), archive, archive.Size(),
 			func(file []byte) (*bundle.Report, error) { return bundle.Verify(file, trust) },
 			func(_ *provenance.Item, s *summary.Summary) { visited = s }))
-		if got := slices.ContainsFunc(p.Items[0].Materials, func(m *Material) bool { return m.Unknown() }); got != c.wantUnknown {
-			t.Errorf("%s: the origin is unknown: %t", name, got)
+		if got := slices.ContainsFunc(p.Items[0].Materials, func(m *Material) bool { return m.Evidence == "documented" }); got != c.isDocumented {
+			t.Errorf("%s: the origin is documented: %t", name, got)
 		}
 		if !visited.ListsMakers {
 			t.Errorf("%s: screening gets the entries without the makers of bars", name)
@@ -56,10 +59,10 @@ func TestStoredBundleIsReadByTheVersionOfItsSummaries(t *testing.T) {
 func TestHistoryFitsASummaryOfEachVersion(t *testing.T) {
 	t.Parallel()
 	w := newIssuer(pt.NewVersion5(t))
-	part := w.partOfAMix()
-	_, proved := w.Bundle(part)
+	parcel := w.grownParcel()
+	_, proved := w.Bundle(parcel)
 	for w.edition = provenance.Edition1; w.edition <= provenance.Newest; w.edition++ {
-		if err := w.draft(part).History().Add(proved); err != nil {
+		if err := w.draft(parcel).History().Add(proved); err != nil {
 			t.Errorf("version %d: %v", w.edition, err)
 		}
 	}
