@@ -194,6 +194,7 @@ func (v *version) carryAmended(a *Amendment) {
 		v.unplaced = []badPast{a.badPast(before, replaced, nil)}
 		return
 	}
+	passHiddenMakers(before, heirs)
 	dropsLines := a.IsRevision() && len(a.revised.oldLines) < len(before.lines)
 	if dropsLines || !slices.EqualFunc(before.parts(), v.parts(), func(a, b Part) bool { return sameMaterial(a.Matter, b.Matter) }) {
 		a.badPast(before, replaced, heirs).passTo(heirs)

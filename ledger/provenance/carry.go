@@ -96,7 +96,7 @@ func (v *version) derive(c *Component, line int, part rules.Matter, in *mix) {
 	default:
 		if b := in.of(c.Component, part.Origin); b != nil {
 			c.inherit(b)
-			v.countGain(c, line, part, b)
+			v.countGain(c, line, b)
 		}
 	}
 }

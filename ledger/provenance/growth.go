@@ -33,8 +33,8 @@ func (b *blend) gainOf(micrograms uint64) int64 {
 
 // countGain adds what a restatement changes to the gain of a component that keeps its origin. The blend is the
 // component before the restatement.
-func (v *version) countGain(c *Component, line int, part rules.Matter, before *blend) {
-	if !v.amendment.IsRevision() || v.item.graph.Edition < Edition4 || c.Metal != MainMetal(part) {
+func (v *version) countGain(c *Component, line int, before *blend) {
+	if !v.amendment.IsRevision() || v.item.graph.Edition < Edition4 {
 		return
 	}
 	if was := v.from[0].goods(v.amendment.lineBefore(line)); !was.Unweighed() {

@@ -36,9 +36,32 @@ func (v *version) stamp() {
 	if v.makers.items == nil {
 		return
 	}
-	for _, part := range v.parts() {
+	giveMakers(v.parts(), v.makers)
+}
+
+// passHiddenMakers gives the heirs of an amendment the makers of all earlier parts that list none. Otherwise an owner
+// could drop a line of metal, leave its makers with a stone, and add the metal again.
+func passHiddenMakers(before *version, heirs []Part) {
+	var hidden frozen[string]
+	for _, part := range before.parts() {
+		if !part.ListsMakers() {
+			for _, c := range part.Components {
+				hidden = joinMakers(hidden, c.makers)
+			}
+		}
+	}
+	giveMakers(heirs, hidden)
+}
+
+// ListsMakers reports whether a summary lists the makers of the part's components.
+func (p Part) ListsMakers() bool {
+	return p.Unlisted || p.Matter.Material == custodyv1.Material_MATERIAL_METAL
+}
+
+func giveMakers(parts []Part, makers frozen[string]) {
+	for _, part := range parts {
 		for n := range part.Components {
-			part.Components[n].makers = joinMakers(part.Components[n].makers, v.makers)
+			part.Components[n].makers = joinMakers(part.Components[n].makers, makers)
 		}
 	}
 }

@@ -18,7 +18,7 @@ func (m makers) join(other makers) makers {
 
 // makers returns those of one component, with those that it has inherited from earlier records of the same goods.
 func (r record) makers(component int) makers {
-	if !isMetal(r.Matter) && !r.Unlisted {
+	if !r.ListsMakers() {
 		return makers{}
 	}
 	stamps, isComplete := r.Components[component].Makers()

@@ -174,6 +174,22 @@ var version4Examples = []example{
 		},
 	},
 	{
+		name: "makers-left-with-a-stone",
+		play: func(w *lateWorld) []signed.Subject {
+			gold, stone := pt.GoldLine(10*pt.Gram), pt.DiamondLine(pt.Carat, custodyv1.Nature_NATURE_NATURAL)
+			ring := w.melt(w.seller, w.goldBar("EXAMPLEREFINERY"))
+			w.revise(w.seller, ring, pt.Piece(gold))
+			w.revise(w.seller, ring, pt.Piece(gold, stone))
+			w.revise(w.seller, ring, pt.Piece(stone), 1)
+			w.revise(w.seller, ring, pt.Piece(stone, gold))
+			return w.subjects(ring)
+		},
+		want: []string{
+			"diamond unspecified businesses=BE; gold unspecified businesses=BE; warning upgraded material:>diamond; warning upgraded material:>gold; note amended owner material:>diamond; note amended owner material:>gold; note amended owner fineness:10000>7500 weight:>10000000 origin:recycled>; note amended owner material:gold>",
+			"version 4: diamond unspecified businesses=BE; gold unspecified businesses=BE; warning upgraded material:>diamond; warning upgraded material:>gold; note amended owner material:>diamond; note amended owner material:>gold; note amended owner fineness:10000>7500 weight:>10000000 origin:recycled>; note amended owner material:gold>; makers of gold=EXAMPLEREFINERY; makers of other=EXAMPLEREFINERY",
+		},
+	},
+	{
 		name: "makers-of-a-sawn-bar",
 		play: func(w *lateWorld) []signed.Subject {
 			half := pt.GoldOutput(custodyv1.Form_FORM_BULK, 5*pt.Gram)
@@ -382,6 +398,32 @@ var version4Examples = []example{
 			"version 4: diamond CA stated seller businesses=BE; note amended owner",
 			"diamond CA documented copy businesses=BE; note amended owner; kimberley",
 			"diamond CA documented copy businesses=BE; note amended owner; kimberley",
+		},
+	},
+	{
+		name: "grown-lesser-metal",
+		play: func(w *lateWorld) []signed.Subject {
+			const bulk = custodyv1.Form_FORM_BULK
+			gold := pt.Of(custodyv1.Metal_METAL_GOLD, pt.Unknown(995*pt.Gram))
+			palladium := func(grams uint64) *custodyv1.OriginComponent {
+				return pt.Of(custodyv1.Metal_METAL_PALLADIUM, pt.Mined(grams*pt.Gram, "CA"))
+			}
+			output := func(origin ...*custodyv1.OriginComponent) *custodyv1.Output {
+				metal := pt.Metal(bulk, origin...)
+				return &custodyv1.Output{Material: metal.Material, Form: bulk, Mass: metal.Mass, Composition: metal.Composition}
+			}
+			inputs := append(w.Make(w.seller, pt.Metal(bulk, palladium(5))), w.Make(w.seller, pt.Metal(bulk, gold))...)
+			w.Do(w.seller, w.ProducerRecord(inputs[0], 0, "CA"))
+			alloy := w.Make(w.seller, w.Change(custodyv1.Process_PROCESS_MELT, inputs, output(gold, palladium(5))))
+
+			heavier := pt.Metal(bulk, gold, palladium(10))
+			w.Do(w.seller, &custodyv1.Reweigh{Item: w.Ref(alloy[0]), Mass: heavier.Mass})
+			w.revise(w.seller, alloy[0], heavier)
+			return w.subjects(w.Make(w.seller, w.Change(custodyv1.Process_PROCESS_REFINE, alloy, output(palladium(10)), output(gold)))[0])
+		},
+		want: []string{
+			"palladium CA documented copy businesses=BE; note amended owner fineness:9950>9900",
+			"version 4: palladium CA stated seller businesses=BE; note amended owner fineness:9950>9900",
 		},
 	},
 	{

@@ -109,7 +109,7 @@ def gain_of(part, c):
     if not c.made_of:
         return 0
     gains, before = sum(i.gain for i in c.made_of), sum(i.micrograms for i in c.made_of)
-    if (a := part.version.amendment) and a.is_restatement and c.is_main:
+    if (a := part.version.amendment) and a.is_restatement:
         old = next(old for old in part.version.sources[0].parts if old.line == a.old_line(part.line))
         if old.matter.weighed:
             return gains + c.micrograms - before
@@ -150,6 +150,10 @@ def makers_of_version(v):
     return makers | makers_of_version(v.undone) if v.undone else makers
 
 
+def lists_makers(part):
+    return part.line < 0 or part.matter.material == Material.METAL
+
+
 def makers_of(component):
     makers, found = set(), [component]
     for c in found:
@@ -157,6 +161,8 @@ def makers_of(component):
         # By 19.12, a part is no heir to its own earlier state, and the heir of an undone restatement gets only its sources.
         replaced = [part for history in c.inherited if history.made_of and not history.amendment.is_undone for part in history.replaced]
         earlier = [*c.made_of, *(old for part in replaced for old in part.components)]
+        if c.version.amendment and any(history.made_of and history.amendment is c.version.amendment for history in c.inherited):
+            earlier += [old for part in c.version.sources[0].parts if not lists_makers(part) for old in part.components]
         if c.version.event.type == "specify" and not c.made_of:
             earlier += [old for part in c.version.sources[0].parts if part.line < 0 for old in part.components]
         found += [other for other in earlier + traded_in_components(c) if other not in found]
@@ -206,8 +212,7 @@ def origin_with_makers(subject, part, c):
     shown = copy.copy(c)
     if c.second_report:
         shown.report, shown.level = c.second_report, STATED if c.second_report.kind else 0
-    has_makers = subject.version >= 4 and (part.matter.material == Material.METAL or part.line < 0)
-    makers = makers_of(c) if has_makers else []
+    makers = makers_of(c) if subject.version >= 4 and lists_makers(part) else []
     return dict(origin_of(shown), makers=makers if len(makers) <= MAKERS_MAX else [])
 
 
