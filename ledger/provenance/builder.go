@@ -260,7 +260,7 @@ func (b *Builder) say(event *Event) {
 			b.graph.recalledItems[ledger.ItemID(body.Item)] = true
 		}
 	case *custodyv1.Dismiss:
-		b.graph.dismissed[ledger.EventID(body.Event)] = event
+		b.dismiss(event, ledger.EventID(body.Event))
 	case *custodyv1.AttestWithdraw:
 		if a := b.graph.attestations[ledger.EventID(body.Attestation)]; a != nil {
 			a.Withdrawn, a.Reason = event, body.Reason

@@ -182,6 +182,8 @@ type Attestation struct {
 	signatures  frozen[signature]
 	issuers     frozen[Issuer]
 	subject     subject
+
+	outlastedDismissal bool // it stayed in force at its last dismissal
 }
 
 // Level gives how well the document bears out a claim; unspecified if it does not make

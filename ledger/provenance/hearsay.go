@@ -46,6 +46,10 @@ func (a *Attestation) footing() Footing {
 	return FootingNone
 }
 
+func (a *Attestation) isHearsay() bool {
+	return a.footing().IsHearsay(a.Basis == BasisIssuer, a.Stands())
+}
+
 // IsHearsay reports whether a dismissal takes away all effect of a document with this footing. The arguments are as
 // section 19.2 decides them, without advisory lists.
 func (f Footing) IsHearsay(hasBasisIssuer, stands bool) bool {

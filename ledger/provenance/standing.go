@@ -100,10 +100,29 @@ func (b *Builder) review(event *Event, body *custodyv1.AttestReview) {
 	a.signatures = freeze(append(others, signature{event, b.graph.Parties[event.Party].Accreditation, denies}))
 }
 
-// settle derives the basis of a document once all entries are known.
+// dismiss records a dismissal. A document that stays in force now is not removed by later bad news about it, because
+// the associations have not seen that news.
+func (b *Builder) dismiss(event *Event, dismissed ledger.EventID) {
+	b.graph.dismissed[dismissed] = event
+	if a := b.graph.attestations[dismissed]; a != nil {
+		then := *a
+		b.graph.settleBasis(&then)
+		a.outlastedDismissal = !then.isHearsay()
+	}
+}
+
+// settle derives the standing of a document once all entries are known.
 func (g *Graph) settle(a *Attestation) {
 	a.Expired = a.Attest.ExpiresMs != 0 && a.Attest.ExpiresMs < g.Time
 	a.Dismissed = g.dismissed[a.ID]
+	g.settleBasis(a)
+	if g.Edition >= Edition4 && a.Dismissed != nil && !a.outlastedDismissal && a.isHearsay() {
+		a.Unconfirmed = true
+	}
+}
+
+// settleBasis derives the basis of a document from the entries so far.
+func (g *Graph) settleBasis(a *Attestation) {
 	a.Basis = BasisCopy
 	if a.Attest.Own {
 		a.Basis = BasisSeller
@@ -124,9 +143,6 @@ func (g *Graph) settle(a *Attestation) {
 		a.Basis = BasisIssuer
 		a.IssuerRevoked = nil
 		a.issuers = freeze(issuers)
-	}
-	if g.Edition >= Edition4 && a.Dismissed != nil && a.footing().IsHearsay(a.Basis == BasisIssuer, a.Stands()) {
-		a.Unconfirmed = true
 	}
 }
 

@@ -25,8 +25,9 @@ func TestTheIndexEndsTheDocumentsThatTheGraphEnds(t *testing.T) {
 				}
 			}
 			h.Steps(40)
-			if seed%2 == 0 {
-				h.Do(h.Associations[0], &custodyv1.AccreditRevoke{Party: h.Issuer.ID[:], ForCause: true})
+			revocation := &custodyv1.AccreditRevoke{Party: h.Issuer.ID[:], ForCause: true}
+			if seed%3 == 0 {
+				h.Do(h.Associations[0], revocation)
 			}
 			before := h.Graph()
 			var documents []*provenance.Attestation
@@ -38,6 +39,10 @@ func TestTheIndexEndsTheDocumentsThatTheGraphEnds(t *testing.T) {
 					}
 				}
 			}
+			if seed%3 == 1 {
+				h.Do(h.Associations[0], revocation)
+			}
+			h.Steps(40)
 			after, log := h.Graph(), history{h.Genesis, h.ID, h.Entries()}
 			log.read(t, log.open(t, ""), log.log.Size(), func(v *View) {
 				for _, d := range documents {

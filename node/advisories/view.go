@@ -49,6 +49,7 @@ type View struct {
 	challenged     memo[claimID, bool]
 	marked         memo[ledger.ItemID, bool]
 	bornTraded     memo[ledger.ItemID, bool]
+	hearsay        memo[uint64, bool]
 
 	drops        memo[numberClaim, uint64]
 	keptClaims   memo[topic, map[ledger.ItemID][]claim]

@@ -356,6 +356,32 @@ var version4Examples = []example{
 		},
 	},
 	{
+		name: "forged-after-a-dismissal",
+		play: func(w *lateWorld) []signed.Subject {
+			forged := func(before, after bool) ledger.ItemID {
+				return w.memoLie(func(id ledger.ItemID) {
+					document := w.Do(w.rival, w.ProducerRecord(id, 0, "BW"))
+					if before {
+						w.Dismiss(id, document)
+					}
+					reason := custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED
+					w.Do(w.rival, &custodyv1.AttestWithdraw{Item: id[:], Attestation: document[:], Reason: reason})
+					if after {
+						w.Dismiss(id, document)
+					}
+				})
+			}
+			return w.subjects(forged(true, false), forged(false, true), forged(true, true))
+		},
+		want: []string{
+			"diamond BW stated seller businesses=BE; stop document-forged",
+			"diamond BW stated seller businesses=BE; stop document-forged",
+			"version 4: diamond BW stated seller businesses=BE",
+			"diamond BW stated seller businesses=BE; stop document-forged",
+			"version 4: diamond BW stated seller businesses=BE",
+		},
+	},
+	{
 		name: "grown-origin",
 		play: func(w *lateWorld) []signed.Subject {
 			parcel := w.mergeRough(w.certified(5*pt.Carat), w.Make(w.seller, pt.Rough(pt.Unknown(995*pt.Carat)))[0])

@@ -44,6 +44,11 @@ class Version4Timeline(Version3Timeline):
         super().on_attest(e, body)
         self.documents[e.id].was_live = outermost_of(e.items[0]).status == LIVE
 
+    def on_dismiss(self, e, body):
+        super().on_dismiss(e, body)
+        if d := self.documents.get(body.event):
+            d.outlasted_dismissal = outlasts_dismissal(d)
+
     def on_item_register(self, e, body):
         earlier = self.items.get(body.earlier_item)
         e.predecessor = earlier if earlier and isinstance(outermost_of(earlier).owner, Outside) else None
@@ -63,7 +68,7 @@ class Version4Timeline(Version3Timeline):
 
     def weigh(self):
         for d in self.documents.values():
-            if d.dismissal and not d.by_issuer and not (d.by_owner and d.was_live) and not only_agrees(d):
+            if d.dismissal and not d.outlasted_dismissal and not outlasts_dismissal(d):
                 d.is_unconfirmed = True
         super().weigh()
 
@@ -91,6 +96,11 @@ def outermost_of(item):
     while state.within:
         state = state.within
     return state
+
+
+def outlasts_dismissal(d):
+    """Section 26.3."""
+    return d.by_issuer or d.by_owner and d.was_live or only_agrees(d)
 
 
 def only_agrees(d):

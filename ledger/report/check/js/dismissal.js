@@ -6,7 +6,10 @@ import { ISSUER, countriesOf } from './sources.js';
 
 /** @type {(paper: Paper) => boolean} Whether a dismissal removes the whole document. The document must have its subject. */
 export const isRemovedByDismissal = paper =>
-  Boolean(paper.dismissed) && paper.basis !== ISSUER && !(paper.byOwner && paper.onLiveGoods) && !onlyAgrees(paper);
+  Boolean(paper.dismissed) && isHearsay(paper) && isHearsay({ ...paper.whenDismissed ?? paper, subject: paper.subject });
+
+/** @type {(paper: Paper) => boolean} */
+const isHearsay = paper => paper.basis !== ISSUER && !(paper.byOwner && paper.onLiveGoods) && !onlyAgrees(paper);
 
 /** @type {(paper: Paper) => boolean} Associations also dismiss an honest document, to lift a warning about its number. */
 function onlyAgrees(paper) {

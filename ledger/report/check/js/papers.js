@@ -14,9 +14,17 @@ export function settlePapers(events) {
     if (type === 'attest_withdraw') paper.withdrawn = event;
     if (type === 'attest_review' && !paper.body.own) takeReview(paper, event);
     if (type === 'accredit_revoke' && body.for_cause) revocations.set(body.party, event);
-    if (type === 'dismiss' && events.has(body.event)) events.get(body.event).dismissed = event;
+    if (type === 'dismiss' && events.has(body.event)) takeDismissal(events.get(body.event), event, revocations);
   }
   for (const event of events.values()) if (event.type === 'attest') settlePaper(event, revocations);
+}
+
+/** @type {(dismissed: Paper, event: LedgerEvent, revocations: Map<string, LedgerEvent>) => void} It may be any event. */
+function takeDismissal(dismissed, event, revocations) {
+  dismissed.dismissed = event;
+  if (dismissed.type !== 'attest' || dismissed.index > event.index) return;
+  dismissed.whenDismissed = { ...dismissed, whenDismissed: undefined };
+  settlePaper(dismissed.whenDismissed, revocations);
 }
 
 /** @type {(paper: Paper, event: LedgerEvent & {issuer: import('./sources.js').Issuer}) => void} */

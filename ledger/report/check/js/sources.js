@@ -60,6 +60,7 @@
  * @property {LedgerEvent} [denied]
  * @property {LedgerEvent} [issuerRevoked]
  * @property {LedgerEvent} [dismissed]
+ * @property {Paper} [whenDismissed] the document as it stood at its last dismissal
  * @property {Advisory} [advised] by which a list discredits it
  * @typedef {LedgerEvent & Standing} Paper
  *
