@@ -3,7 +3,9 @@ package localnet_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -33,6 +35,13 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 	}
 	l.mayLose, l.ranTwice = true, true
 	l.startCopy(liar, twin)
+	copyLog := func() string {
+		log, err := os.ReadFile(filepath.Join(l.machines[liar].dir, "copy.log"))
+		l.must(err)
+		return string(log)
+	}
+	// A copy refuses to start while the original answers at its old address.
+	l.await("the copy does not start", func() bool { return strings.Contains(copyLog(), "msg=listening") })
 	for _, node := range nodes {
 		l.start(node)
 	}
@@ -50,7 +59,7 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 		if bothCommit := probes[0].receipt != nil && probes[1].receipt != nil; bothCommit || !first.Running() || !second.Running() {
 			return ""
 		}
-		return "the two copies do not both lead"
+		return "the two copies do not both lead; the second one's log ends:\n" + lastLines([]byte(copyLog()), 10)
 	})
 
 	// 3. The second machine goes away.

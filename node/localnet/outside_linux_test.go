@@ -3,7 +3,6 @@ package localnet_test
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -45,10 +44,9 @@ func TestAgainstTheDemo(t *testing.T) {
 }
 
 func (n *network) unusedAddress() string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := localnet.FreeAddress()
 	n.must(err)
-	defer listener.Close()
-	return listener.Addr().String()
+	return address
 }
 
 // dashboard asks a real Prometheus every query of deploy/dashboard.json.
