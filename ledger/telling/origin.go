@@ -176,7 +176,7 @@ func weakestWord(origins []summary.Origin) (weakest summary.Word) {
 	return weakest
 }
 
-// asides returns, in brackets, the refiners, the date of a reported origin, and countries that were stated before,
+// asides returns, in brackets, the refiners and makers, the date of a reported origin, and countries that were stated before,
 // other than those that the sentence has said.
 func (g originGroup) asides(said ...string) string {
 	if notes := append(originNotes(g.origins, said...), g.removed.Clauses()...); len(notes) > 0 {
@@ -186,13 +186,14 @@ func (g originGroup) asides(said ...string) string {
 }
 
 func originNotes(origins []summary.Origin, said ...string) []string {
-	var refinedBy, refiners, earlier, notes []string
+	var refinedBy, refiners, makers, earlier, notes []string
 	var latest summary.Origin
 	for _, o := range origins {
 		refinedBy = addOnce(refinedBy, o.RefinedBy...)
 		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
 			refiners = addOnce(refiners, o.Refiner)
 		}
+		makers = addOnce(makers, o.Makers...)
 		latest.ReportedAt = max(latest.ReportedAt, o.ReportedAt)
 		latest.Late = latest.Late || o.Late
 		latest.ReportedMonth = max(latest.ReportedMonth, o.ReportedMonth)
@@ -210,6 +211,11 @@ func originNotes(origins []summary.Origin, said ...string) []string {
 	}
 	if len(refiners) > 0 {
 		notes = append(notes, "refiner named: "+List(refiners, "and"))
+	}
+	if slices.Sort(makers); len(makers) == 1 {
+		notes = append(notes, "maker named on its bars: "+makers[0])
+	} else if len(makers) > 1 {
+		notes = append(notes, "makers named on its bars: "+List(makers, "and"))
 	}
 	if reported := (Names{InWords: true}).Reported(latest); reported != "" {
 		notes = append(notes, reported)

@@ -103,3 +103,16 @@ func TestRemovedStoneKeepsItsCountry(t *testing.T) {
 		}
 	}
 }
+
+func TestOriginNamesTheMakerOfAMeltedBar(t *testing.T) {
+	w := pt.NewVersion5(t)
+	refiner := w.Admit(custodyv1.Role_ROLE_REFINER, "BE")
+	bar := pt.Metal(custodyv1.Form_FORM_SINGLE, pt.Of(custodyv1.Metal_METAL_GOLD, pt.Recycled(pt.Gram)))
+	bar.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL, Issuer: "NORTHREFINERY", Number: "A1"}}
+	melt := w.Change(custodyv1.Process_PROCESS_MELT, w.Make(refiner, bar), pt.GoldOutput(custodyv1.Form_FORM_BULK, pt.Gram))
+	for reader, s := range summariesOf(w, w.Make(refiner, melt)[0]) {
+		if got := telling.OriginOf(s); !strings.Contains(got, "(maker named on its bars: NORTHREFINERY)") {
+			t.Errorf("by %s: %s", reader, got)
+		}
+	}
+}
