@@ -44,6 +44,8 @@ type declarationFiles struct {
 type documentCopy struct {
 	path string
 	kind string // the name that declaration.Files has for it
+	// isStandIn means that only its type suggests that it is the document, which the folder lacks.
+	isStandIn bool
 }
 
 // name quotes any name that the sender chose.
@@ -57,12 +59,19 @@ func (c documentCopy) name() string {
 // documentKind returns the document that a file is named like, or "". A renamed copy, such as "Declaration (1).html",
 // must not pass as an unrelated file.
 func documentKind(name string) string {
-	name = strings.ToLower(name)
-	isDocument := strings.Contains(name, "declaration") && !strings.HasPrefix(name, "._") // macOS adds such files
-	if kind := "declaration" + filepath.Ext(name); isDocument && slices.Contains(declaration.Files, kind) {
-		return kind
+	if !strings.Contains(strings.ToLower(name), "declaration") {
+		return ""
 	}
-	return ""
+	return documentOfType(name)
+}
+
+// documentOfType returns the document that has the extension of a file, or "".
+func documentOfType(name string) string {
+	kind := "declaration" + strings.ToLower(filepath.Ext(name))
+	if strings.HasPrefix(name, "._") || !slices.Contains(declaration.Files, kind) { // macOS adds such files
+		return ""
+	}
+	return kind
 }
 
 // findDeclaration returns nil unless path is a declaration's folder, archive or JSON.
@@ -85,7 +94,7 @@ func findDeclaration(path string) (*declarationFiles, error) {
 		return &declarationFiles{archive: path}, nil
 	case bytes.Contains(start, []byte(`"custody-declaration/`)):
 		archive := proofIn(filepath.Dir(path))
-		return &declarationFiles{archive: archive, copies: []documentCopy{{path, declaration.JSONFile}}}, nil
+		return &declarationFiles{archive: archive, copies: []documentCopy{{path: path, kind: declaration.JSONFile}}}, nil
 	}
 	return nil, err
 }
@@ -109,14 +118,20 @@ func declarationFolder(path string) (*declarationFiles, error) {
 		return files, nil
 	}
 	entries, err := os.ReadDir(path)
+	hasDocument := map[string]bool{}
+	for _, entry := range entries {
+		hasDocument[documentKind(entry.Name())] = true
+	}
 	for _, entry := range entries {
 		name := entry.Name()
-		if filepath.Join(path, name) == files.archive {
-			continue
-		}
-		if kind := documentKind(name); kind != "" {
-			files.copies = append(files.copies, documentCopy{filepath.Join(path, name), kind})
-		} else {
+		named, ofType := documentKind(name), documentOfType(name)
+		switch file := filepath.Join(path, name); {
+		case file == files.archive:
+		case named != "":
+			files.copies = append(files.copies, documentCopy{path: file, kind: named})
+		case ofType != "" && ofType != declaration.JSONFile && !hasDocument[ofType]: // a genesis is JSON too
+			files.copies = append(files.copies, documentCopy{path: file, kind: ofType, isStandIn: true})
+		default:
 			files.others = append(files.others, fmt.Sprintf("%q", name))
 		}
 	}
@@ -131,7 +146,7 @@ type declarationResult struct {
 	Witnesses      witnessNames             `json:"witnesses,omitempty"`
 	Checked        []string                 `json:"files_checked"`
 	NotChecked     []string                 `json:"files_not_checked"`
-	TextNotChecked []string                 `json:"text_not_checked,omitempty"` // those of NotChecked that have their recorded hash
+	TextNotChecked []string                 `json:"text_not_checked,omitempty"` // those of NotChecked that claim to be its documents
 	Release        string                   `json:"release,omitempty"`
 	Written        string                   `json:"written,omitempty"`
 	Documents      checkedFiles             `json:"documents,omitempty"`
@@ -217,7 +232,9 @@ func (files *declarationFiles) compare(p *declaration.Proof, r *declarationResul
 		}
 		for _, c := range copies {
 			match, err := compareCopy(p, c.path, kind)
-			if err != nil {
+			if err != nil && c.isStandIn { // it may be an unrelated file, so it proves no forgery
+				match = declaration.Recorded
+			} else if err != nil {
 				return err
 			}
 			r.add(c.name(), match)
@@ -389,7 +406,7 @@ const unsignedNotice = "UNSIGNED: nothing proves who made this declaration. Anyb
 func writeUnprovenText(w io.Writer, documents []string) {
 	if len(documents) > 0 {
 		fmt.Fprintf(w, "NOT CHECKED: the text of %s differs from what this program writes.\n"+
-			"Another release may have worded it, or somebody changed it together with the archive.\n"+
+			"Another release may have worded it, or somebody changed it.\n"+
 			"Read the documents that 'custody verify --out FOLDER' writes instead.\n\n", telling.List(documents, "and"))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -136,6 +137,19 @@ func TestRenamedDocumentIsCompared(t *testing.T) {
 	e.custody(cli.ExitDone, "verify", folder)
 	write(t, folder, "Declaration (1).html", bytes.ReplaceAll(genuine, []byte("Russia"), []byte("Canada")))
 	e.custody(cli.ExitTampered, "verify", folder)
+}
+
+func TestFileInPlaceOfTheDocumentIsCompared(t *testing.T) {
+	t.Parallel()
+	e := newExporter(t)
+	folder := e.declare(e.Make(e.party, pt.Rough(pt.Mined(pt.Carat, "RU")))[0], provenance.Newest)
+	genuine := contentOf(t, folder, declaration.DocumentFile)
+	if err := os.Rename(filepath.Join(folder, declaration.DocumentFile), filepath.Join(folder, "Origin statement.html")); err != nil {
+		t.Fatal(err)
+	}
+	e.custody(cli.ExitDone, "verify", folder)
+	write(t, folder, "Origin statement.html", bytes.ReplaceAll(genuine, []byte("Russia"), []byte("Canada")))
+	e.custody(cli.ExitNotChecked, "verify", folder)
 }
 
 func TestDeclarationOfChangedGoodsSaysSoFirst(t *testing.T) {
