@@ -38,7 +38,7 @@ var promises = []promise{
 	{"what gRPC refuses has an outcome", "node/client.TestOutcomeOfWhatGRPCAnswersItself",
 		Edit{"node/client/errors.go", "case codes.ResourceExhausted, codes.Unimplemented, codes.InvalidArgument,", "case codes.ResourceExhausted, codes.InvalidArgument,"}},
 	{"old copies of all data folders do not start", "node/localnet.TestRollbackOfAllIsNotSilent",
-		Edit{"node/rollback.go", "&& !n.hasHead(noted) {", "&& false {"}},
+		Edit{"node/datadir/ledger.go", "&& !noted.IsIn(ledger) {", "&& false {"}},
 	{"a client believes no old state", "node/client.TestOldStateIsNotBelieved",
 		Edit{"node/client/final.go", "if size < seen {", "if false {"}},
 
