@@ -87,7 +87,7 @@ func TestANodeWithoutLateNewsStopsNoSummaries(t *testing.T) {
 
 	c.RequireSummaryVersion(signed.Version2)
 	found, err = c.Summaries(t.Context(), m.stone)
-	if err != nil || found[m.stone].Version != signed.Version3 {
+	if err != nil || found[m.stone].Version != signed.VersionNewest {
 		t.Errorf("after version 2 is required: %v, %v", found, err)
 	}
 }
@@ -136,7 +136,7 @@ func TestNoNodeSignsTheVersion(t *testing.T) {
 	if _, err := c.Summaries(t.Context(), m.stone); !errors.Is(err, client.ErrNoSummaries) {
 		t.Errorf("got %v, want ErrNoSummaries", err)
 	}
-	if got := m.refusals.Load(); got != 4 {
-		t.Errorf("the two older nodes were asked %d times, want once each for versions 3 and 2", got)
+	if got := m.refusals.Load(); got != 6 {
+		t.Errorf("the two older nodes were asked %d times, want once each for versions 4, 3 and 2", got)
 	}
 }
