@@ -61,7 +61,9 @@ func othersFindings(t *testing.T, w *world) {
 		}
 
 		const unchecked, inItsLot = "another owner's copy", "treatment found in its lot"
-		want("certificate", certificate(stones[0]), unchecked)
+		if text := html.UnescapeString(certificate(stones[0])); strings.Contains(text, unchecked) || strings.Contains(text, "Myanmar") {
+			t.Errorf("a consumer's certificate has a rival's unchecked copy: %.2500s", text)
+		}
 		want("certificate", certificate(stones[1]), inItsLot)
 		folder := seller.path("")
 		seller.types("declare", stones[1].label, "--out", folder)

@@ -19,7 +19,7 @@ func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
 	c := newCase(t)
 	c.importList()
 	c.sell()
-	c.host.restore(false)
+	c.restoreHost(false)
 	c.recordAgain()
 	if losses := must(c.Recovery.Losses()); len(losses) > 0 {
 		t.Errorf("still lost: %v", losses)
@@ -32,7 +32,7 @@ func TestSaleAfterALostDisputeIsRecordedAgain(t *testing.T) {
 	c := newCase(t)
 	c.loseDispute(stock.Target{Item: c.register(100)})
 	c.look()
-	c.host.restore(false)
+	c.restoreHost(false)
 	c.recordAgain()
 	if c.done[recordedAgain] != 2 {
 		t.Fatalf("%d entries were recorded again, want the registration and the dispute", c.done[recordedAgain])

@@ -71,7 +71,7 @@ func (c *computer) outage() {
 // restoreNode loses at least one sale. Keys are put right at once, and goods only at times.
 func (c *computer) restoreNode(withRecord bool) {
 	c.sell()
-	c.host.restore(withRecord)
+	c.restoreHost(withRecord)
 	rekeyed := filter(c.shops, func(s *firm) bool { return s.rekeyed })
 	if withRecord { // earlier backups are of no use after it
 		c.host.backUp()

@@ -184,6 +184,20 @@ func (c *computer) quit() {
 	c.Shop = nil
 }
 
+// restoreHost restores the node from its backup. Without the record of a recovery, a running program would take the
+// restored ledger for a second history, so its user restarts it.
+func (w *world) restoreHost(withRecord bool) {
+	w.host.restore(withRecord)
+	for _, s := range w.shops {
+		for _, c := range s.all() {
+			if !withRecord && c.Shop != nil {
+				c.quit()
+				c.open()
+			}
+		}
+	}
+}
+
 func (w *world) quitAll() {
 	for _, s := range w.shops {
 		for _, c := range s.all() {
