@@ -352,11 +352,18 @@ func endedConcerns(before, after *summary.Summary) (problems []string) {
 			return c.Code == summary.NatureFound && p.Matter.Nature == grown ||
 				c.Code == summary.OriginFound && slices.Equal(named.Countries, c.Found.Countries)
 		}
+		if c.Code == summary.DocumentReused && slices.ContainsFunc(after.Concerns, isDroppedNumber) {
+			continue // TestDroppedNumbersWashNothing checks when that may happen
+		}
 		if !mayBeAdopted && !slices.ContainsFunc(after.Parts, hasFound) && !slices.ContainsFunc(after.Concerns, remains) {
 			problems = append(problems, "it ended "+text(c)+", leaving "+text(after.Concerns))
 		}
 	}
 	return problems
+}
+
+func isDroppedNumber(c summary.Concern) bool {
+	return c.Code == summary.DocumentReused && c.Ground == "dropped"
 }
 
 // borrowedExport returns the country of export that a restatement borrows from the goods that its item was parted
@@ -386,11 +393,16 @@ func reachedOthers(before, after snapshot, revised ledger.ItemID, borrowed map[l
 	return problems
 }
 
-// notRestored allows for the recall of a producer whom the undone revision named.
+// notRestored allows for the recall of a producer whom the undone revision named. It also allows for a new warning about
+// a number, because an undone weight still counts when two stones with one number are compared (SPEC.md, section 26.2).
 func notRestored(before, restored *summary.Summary) []string {
+	mayBeNew := func(c summary.Concern) bool {
+		isAboutNumber := c.Code == summary.DocumentReused || c.Code == summary.StolenNumber
+		return c.Detail == "North Mining" || isAboutNumber && !before.Concerns.Adverse().Has(c.Code)
+	}
 	papers := func(s *summary.Summary) string {
 		s = withoutScreening(s)
-		s.Concerns = s.Concerns.Filter(func(c summary.Concern) bool { return c.Detail != "North Mining" })
+		s.Concerns = s.Concerns.Filter(func(c summary.Concern) bool { return !mayBeNew(c) })
 		return text(s)
 	}
 	if papers(before) == papers(restored) {
