@@ -167,12 +167,12 @@ chaos-origins: ## search for answers that land on the wrong goods, for DURATION;
 chaos-washing: ## search for ways to wash bad news out of goods, for DURATION; ARGS='-seed 5' repeats one story
 	$(GO) test ./cmd/custody/internal/shoptest/washing -count 1 -timeout 0 -v -run '^TestNothingWashes$$' -search $(DURATION) $(ARGS)
 
-chaos-revisions: ## search for amendments that end bad news or widen a document, for DURATION; ARGS='-seed 5' starts at that seed
-	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestRevisionsWashNothing$$' -search $(DURATION) $(ARGS)
+chaos-revisions: ## search for amendments and rules of summaries that end bad news or widen a document, for DURATION; ARGS='-seed 5' starts at that seed
+	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^Test(RevisionsWashNothing|DroppedNumbersWashNothing|Version4DiffersOnlyByItsRules)$$' -parallel 3 -search $(DURATION) $(ARGS)
 
 .PHONY: chaos-growth
 chaos-growth: ## search for restatements that grow an origin without the mark, for DURATION; ARGS='-seed 5' starts at that seed
-	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestNoOriginGrows$$' -search $(DURATION) $(ARGS)
+	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestNo(Documented)?OriginGrows$$' -parallel 2 -search $(DURATION) $(ARGS)
 
 .PHONY: chaos-lists
 chaos-lists: ## search for confirmed cells of stock lists that get lost, for DURATION; ARGS='-seed 5' starts at that seed
