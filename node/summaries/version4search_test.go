@@ -1,6 +1,7 @@
 package summaries
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -177,6 +178,7 @@ var version4Rules = []version4Rule{
 		return a != nil && a.After.ExportedFrom != "" && !e.Named[0].Begins()
 	}), nil},
 	{"dismissals", func(g *provenance.Graph, upstream []*provenance.Item) bool {
+		upstream = withEarlierRecords(g, upstream)
 		return slices.ContainsFunc(g.Events, func(e *provenance.Event) bool { // findings reach the other goods of a lot too
 			document := g.Attestation(e.ID)
 			sharesLot := func(item *provenance.Item) bool { return slices.Contains(upstream, item) }
@@ -186,6 +188,20 @@ var version4Rules = []version4Rule{
 	{"numbers", anyEvent(func(e *provenance.Event) bool {
 		return slices.ContainsFunc(slices.Concat(e.Named, e.Made), hadReportNumber)
 	}), nil},
+}
+
+// withEarlierRecords adds the items whose news a trade-in or a shared report number may pass on, and their ancestors.
+func withEarlierRecords(g *provenance.Graph, items []*provenance.Item) []*provenance.Item {
+	for n := 0; n < len(items); n++ {
+		registration, _ := items[n].MadeBy.Body.(*custodyv1.ItemRegister)
+		for _, other := range g.Items {
+			isEarlier := bytes.Equal(registration.GetEarlierItem(), other.ID[:]) || hadReportNumber(items[n]) && hadReportNumber(other)
+			if isEarlier && !slices.Contains(items, other) {
+				items = slices.Concat(items, provenance.Upstream(other))
+			}
+		}
+	}
+	return items
 }
 
 func hadReportNumber(item *provenance.Item) bool {
