@@ -7,8 +7,6 @@ cd "$(dirname "$0")/.."
 
 go=${GO:-go}
 fuzztime=${FUZZTIME:-10s}
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
 
 # A list of "package name" lines. 'go test -list' prints the names of a package
 # before the line that begins with "ok" and names the package.
@@ -22,23 +20,12 @@ if [ -z "$targets" ]; then
 	exit 1
 fi
 
-fuzz() {
-	"$go" test -run '^$' -fuzz "^$2\$" -fuzztime "$fuzztime" "$1" </dev/null 2>&1 | tee "$log"
-	return "${PIPESTATUS[0]}"
-}
-
-# Before Go 1.27 the fuzzer itself sometimes fails with this error when its time
-# is over, although it found nothing (go.dev/issue/75804).
-found_nothing() {
-	grep -qE '^ +context deadline exceeded$' "$log" && ! grep -qE 'Failing input written|panic|fuzzing process' "$log"
-}
-
 failed=()
 count=0
 while read -r package name; do
 	count=$((count + 1))
 	echo "fuzz: $package $name for $fuzztime"
-	if ! fuzz "$package" "$name" && ! found_nothing; then
+	if ! "$go" test -run '^$' -fuzz "^$name\$" -fuzztime "$fuzztime" "$package" </dev/null; then
 		failed+=("$package $name")
 	fi
 done <<<"$targets"

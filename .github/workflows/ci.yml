@@ -20,7 +20,7 @@ jobs:
       matrix:
         part: [tests, race, system]
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init # tests mount small file systems and make network namespaces
     steps:
       - uses: actions/checkout@v7

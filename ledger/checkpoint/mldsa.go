@@ -1,12 +1,11 @@
 package checkpoint
 
 import (
+	"crypto/mldsa"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/cloudflare/circl/sign/mldsa/mldsa44"
 )
 
 // mldsaNameBytesMax bounds the key name and the origin: each is signed behind one byte of length.
@@ -16,18 +15,18 @@ func newMLDSAKey(name string, public []byte) (Key, error) {
 	switch {
 	case !validKeyName(name) || len(name) > mldsaNameBytesMax:
 		return Key{}, fmt.Errorf("%.60q is not a key name", name)
-	case len(public) != mldsa44.PublicKeySize:
-		return Key{}, fmt.Errorf("an ML-DSA-44 key of %d bytes, expected %d", len(public), mldsa44.PublicKeySize)
+	case len(public) != mldsa.MLDSA44PublicKeySize:
+		return Key{}, fmt.Errorf("an ML-DSA-44 key of %d bytes, expected %d", len(public), mldsa.MLDSA44PublicKeySize)
 	}
 	return Key{Name: name, Type: MLDSACosignerKey, mldsa: string(public)}, nil
 }
 
 func (k Key) verifyMLDSA(c Checkpoint, at uint64, signature []byte) error {
-	var public mldsa44.PublicKey
-	if err := public.UnmarshalBinary(k.raw()); err != nil {
+	public, err := mldsa.NewPublicKey(mldsa.MLDSA44(), k.raw())
+	if err != nil {
 		return err
 	}
-	if len(c.Origin) > mldsaNameBytesMax || len(signature) != mldsa44.SignatureSize || !mldsa44.Verify(&public, k.subtreeMessage(c, at), nil, signature) {
+	if len(c.Origin) > mldsaNameBytesMax || mldsa.Verify(public, k.subtreeMessage(c, at), signature, nil) != nil {
 		return errors.New("not its ML-DSA-44 signature of this checkpoint")
 	}
 	return nil

@@ -1,6 +1,7 @@
 package cosign
 
 import (
+	"crypto/mldsa"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
@@ -11,8 +12,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cloudflare/circl/sign/mldsa/mldsa44"
-
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -20,16 +19,18 @@ import (
 
 func TestMLDSAWitnessFromConfigurationToBundle(t *testing.T) {
 	const name = "witness.example.org/w2"
-	public, private := mldsa44.NewKeyFromSeed(&[mldsa44.SeedSize]byte{1})
-	typed := append([]byte{6}, public.Bytes()...)
+	private, err := mldsa.NewPrivateKey(mldsa.MLDSA44(), make([]byte, mldsa.PrivateKeySize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	typed := append([]byte{6}, private.PublicKey().Bytes()...)
 	id, at := sha256.Sum256(append([]byte(name+"\n"), typed...)), binary.BigEndian.AppendUint64(nil, 1_800_000_000)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		request, _ := checkpoint.ParseAddCheckpoint(body)
 		note, _ := checkpoint.ParseNote(request.Note)
 		message := fmt.Appendf(nil, "subtree/v1\n\x00%c%s%s%c%s%s", len(name), name, at, len(note.Origin), note.Origin, make([]byte, 8))
-		signature := make([]byte, mldsa44.SignatureSize)
-		mldsa44.SignTo(private, append(binary.BigEndian.AppendUint64(message, note.Size), note.Root[:]...), nil, false, signature)
+		signature, _ := private.SignDeterministic(append(binary.BigEndian.AppendUint64(message, note.Size), note.Root[:]...), nil)
 		fmt.Fprintf(w, "— %s %s\n", name, base64.StdEncoding.EncodeToString(slices.Concat(id[:4], at, signature)))
 	}))
 	defer server.Close()

@@ -41,7 +41,7 @@ const auditorLinesMax = 71_000
 // auditorModules are the outside modules that custody-audit may link on Linux.
 var auditorModules = []string{
 	// Cryptography.
-	"filippo.io/age", "filippo.io/hpke", "github.com/cloudflare/circl", "github.com/oasisprotocol/curve25519-voi", "golang.org/x/crypto",
+	"filippo.io/age", "filippo.io/hpke", "github.com/oasisprotocol/curve25519-voi", "golang.org/x/crypto",
 
 	// gRPC.
 	"golang.org/x/net", "golang.org/x/text", "google.golang.org/genproto/googleapis/rpc", "google.golang.org/grpc", "google.golang.org/protobuf",

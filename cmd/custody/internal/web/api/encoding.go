@@ -2,13 +2,13 @@ package api
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"net/http"
 	"net/url"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
