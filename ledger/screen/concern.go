@@ -1,7 +1,6 @@
 package screen
 
 import (
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -47,14 +46,4 @@ func (r *Result) Include(news summary.Concerns) {
 func isNotChecked(c summary.Concern) bool { return c.Code == summary.NotChecked }
 
 // originText words an origin with its producer and refiners.
-func originText(o summary.Origin) string {
-	names := telling.Names{InWords: true}
-	who := rules.Source{Producer: o.Producer, Refiner: telling.List(o.Refiners(), "and")}
-	if who.Refiner == o.Refiner {
-		who.RefinerID = o.RefinerID
-	}
-	if by := names.Source(who); by != "" {
-		return names.Place(o) + ", " + by
-	}
-	return names.Place(o)
-}
+func originText(o summary.Origin) string { return telling.Names{InWords: true}.Provenance(o) }

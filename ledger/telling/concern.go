@@ -306,13 +306,13 @@ func enumOf[E interface {
 
 // Finding words what a document or a correction says of goods: Peru, refined by Example Refinery.
 func Finding(f summary.Finding) string {
-	return joinCommas(slices.DeleteFunc([]string{
+	return joinClauses([]string{
 		Declared(enumOf[custodyv1.Nature](f.Nature)),
 		Names{InWords: true}.Countries(phrase(f.Countries...), "or"),
 		Declared(enumOf[custodyv1.OriginKind](f.Kind)),
 		Names{}.Source(rules.Source{Producer: f.Producer, Refiner: f.Refiner}),
 		TreatmentWords(f.Treatments),
-	}, func(text string) bool { return text == "" }))
+	})
 }
 
 func accredited(issuers []summary.Issuer) string {

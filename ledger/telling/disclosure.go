@@ -44,33 +44,6 @@ func formerRoute(r summary.Route) []string {
 	return nil
 }
 
-// Place words the kind and countries of an origin: mined in Peru, harvested in Japan, recycled.
-func (n Names) Place(o summary.Origin) string {
-	n.harvested = o.Harvested
-	kind := n.kind(o.Kind)
-	switch {
-	case o.Countries == "":
-		return kind
-	case o.Unknown():
-		return kind + "; some of it from " + n.Countries(o.Countries, "or")
-	}
-	return kind + " in " + n.Countries(o.Countries, "or")
-}
-
-// Reported says when a later document reported an origin: "reported on 5 March 2026" or, of a signed summary,
-// "reported in March 2026". It returns "" if none did.
-func (n Names) Reported(o summary.Origin) string {
-	switch {
-	case o.ReportedAt != 0:
-		return "reported on " + n.Date(o.ReportedAt)
-	case o.Late:
-		return "reported in " + Month(o.ReportedMonth) + " by " + Recorder
-	case o.ReportedMonth != 0:
-		return "reported in " + Month(o.ReportedMonth)
-	}
-	return ""
-}
-
 // Month writes the month of a time in UTC: March 2026.
 func Month(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format("January 2006") }
 
@@ -83,14 +56,6 @@ func Gap(code string) string {
 		return "For a time, the goods or what they were made of were lost or stolen."
 	}
 	return "For a time, the record does not show who had the goods."
-}
-
-// RefinedBy names the accredited refiners that refined goods on the ledger. There must be one.
-func RefinedBy(refiners []string) string {
-	if len(refiners) == 1 {
-		return "refined by " + refiners[0] + ", an accredited refiner"
-	}
-	return "refined by the accredited refiners " + List(refiners, "and")
 }
 
 // Chain words the owners of a lot: earlier owners not recorded → a cutter in India → a retailer in Belgium.

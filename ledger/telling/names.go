@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -85,33 +84,6 @@ func (n Names) Countries(codes, conjunction string) string {
 		}
 	}
 	return List(list, conjunction)
-}
-
-// Origin says where a component came from: as recorded and, if that is unknown, as reported later.
-func (n Names) Origin(c provenance.Component) string {
-	text := n.kind(c.Kind)
-	switch countries := n.Countries(c.Countries, "or"); {
-	case countries == "":
-	case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
-		text += "; some of it " + countries
-	case strings.Contains(c.Countries, " "):
-		text += " in " + countries + "; nothing shows in which"
-	default:
-		text += " in " + countries
-	}
-	if refiners := c.RefinedBy(); len(refiners) > 0 {
-		text += "; " + RefinedBy(refiners)
-	}
-	if c.Refiner != "" && !slices.Contains(c.RefinedBy(), c.Refiner) {
-		text += "; refined by " + Refiner(c.Source)
-	}
-	if r := c.Reported; r != nil {
-		text += "; reported on " + n.Date(r.Document.RecordedAt) + ": " + n.Source(r.Source)
-	}
-	if c.Opinion != "" && c.Opinion != c.Said().Countries {
-		text += "; a laboratory's opinion: " + n.Countries(c.Opinion, "or")
-	}
-	return text
 }
 
 // Level is the word for how well a claim is shown.

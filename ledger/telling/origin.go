@@ -186,13 +186,9 @@ func (g originGroup) asides(said ...string) string {
 }
 
 func originNotes(origins []summary.Origin, said ...string) []string {
-	var refinedBy, refiners, makers, earlier, notes []string
+	var makers, earlier []string
 	var latest summary.Origin
 	for _, o := range origins {
-		refinedBy = addOnce(refinedBy, o.RefinedBy...)
-		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
-			refiners = addOnce(refiners, o.Refiner)
-		}
 		makers = addOnce(makers, o.Makers...)
 		latest.ReportedAt = max(latest.ReportedAt, o.ReportedAt)
 		latest.Late = latest.Late || o.Late
@@ -202,16 +198,7 @@ func originNotes(origins []summary.Origin, said ...string) []string {
 			said = addOnce(said, strings.Fields(o.Countries)...)
 		}
 	}
-	switch {
-	case len(refinedBy) == 0:
-	case slices.ContainsFunc(origins, func(o summary.Origin) bool { return len(o.RefinedBy) == 0 }):
-		notes = append(notes, "partly "+RefinedBy(refinedBy))
-	default:
-		notes = append(notes, RefinedBy(refinedBy))
-	}
-	if len(refiners) > 0 {
-		notes = append(notes, "refiner named: "+List(refiners, "and"))
-	}
+	notes := Refining(origins...)
 	if slices.Sort(makers); len(makers) == 1 {
 		notes = append(notes, "maker named on its bars: "+makers[0])
 	} else if len(makers) > 1 {

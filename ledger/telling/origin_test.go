@@ -55,3 +55,23 @@ func TestConcernsInQualifyOnlyTheText(t *testing.T) {
 		t.Errorf("got %q and %q", c.Material, c.Text)
 	}
 }
+
+func TestRefinerIsWordedOnce(t *testing.T) {
+	const gold, want = custodyv1.Metal_METAL_GOLD, "refined by Example Refinery (CID000001)"
+	m := rules.Matter{Material: custodyv1.Material_MATERIAL_METAL, Metal: gold, Mass: 1}
+	scrap := summary.Origin{Source: rules.Source{Metal: gold, Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}}
+	refined := scrap
+	refined.Refiner, refined.RefinerID = "Example Refinery", "CID000001"
+	notesOn := func(origins ...summary.Origin) string {
+		return Tag{}.OriginRows(&summary.Summary{Matter: m, Parts: []summary.Part{{Matter: m, Origins: origins}}})[0].Notes
+	}
+	if got := notesOn(refined); got != want {
+		t.Errorf("a certificate says %q, want %q", got, want)
+	}
+	if got := notesOn(refined, scrap); got != "partly "+want {
+		t.Errorf("of a mix, a certificate says %q", got)
+	}
+	if got := (Names{}).Source(refined.Source); got != "recycled, "+want {
+		t.Errorf("a source is %q", got)
+	}
+}

@@ -40,11 +40,6 @@ func (r *OriginRow) setNotes(own []string, removed RemovedStones) {
 // OnlyGrown reports whether Place says no more than Material does: that the stone is laboratory-grown.
 func (r OriginRow) OnlyGrown() bool { return r.onlyGrown }
 
-// Short returns Place for a list, where a country alone means mined there.
-func (r OriginRow) Short() string {
-	return strings.TrimPrefix(strings.TrimPrefix(r.Place, "mined in "), "the ")
-}
-
 // BasisLegend explains a basis in a table's legend.
 func BasisLegend(b provenance.Basis) string {
 	return [...]string{"Nobody has said", "Seller's statement", "Document on file, not verified", "Confirmed by an accredited issuer"}[b]

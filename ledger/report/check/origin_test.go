@@ -122,7 +122,7 @@ func testVersion3(t *testing.T, b *browsertest.Browser) {
 
 	ring, _ = w.EventfulRing()
 	show(ring)
-	b.Shows("Recalled", "mined in Peru, confirmed by Example Refinery", "refiner named: Example Refinery", "It does not count",
+	b.Shows("Recalled", "mined in Peru, confirmed by Example Refinery", "refined by Example Refinery", "It does not count",
 		"accredited by a.example.org and b.example.org", "the record also names Botswana", "of unknown nature", "Parts not listed",
 		"an owner has disclosed what the record left out: laboratory-grown", "In for repair with a retailer in Belgium", "Back with its owner",
 		"says that it has an earlier record", "Held by A private customer")

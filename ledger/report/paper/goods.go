@@ -178,12 +178,7 @@ func (d *Document) origin(origins []summary.Origin) string {
 			}
 			text = d.names().Place(o) + " (" + level + ")"
 		}
-		if len(o.RefinedBy) > 0 {
-			text += ", " + telling.RefinedBy(o.RefinedBy)
-		}
-		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
-			text += ", refiner " + telling.Refiner(o.Source)
-		}
+		text = strings.Join(append([]string{text}, telling.Refining(o)...), ", ")
 		if !slices.Contains(texts, text) {
 			texts = append(texts, text)
 		}

@@ -221,7 +221,7 @@ function totalRow({ material_code: code, origin_kind: kind, possible_countries: 
   const removed = removedStones.filter(stone => stone.countries.some(other => named.includes(other)));
   const others = named.filter(other => !removed.some(stone => stone.countries.includes(other)));
   const place = listed(countries.map(country), 'disjunction'), way = kind.endsWith('-in') ? kind.slice(0, -3) : word('OriginKind', kind) ?? kind;
-  const origin = kind === 'unknown' ? `unknown${place && `; some of it ${place}`}` : phrase(way, place && `in ${place}`);
+  const origin = kind === 'unknown' ? `unknown${place && `; some of it from ${place}`}` : phrase(way, place && `in ${place}`);
   return el('li', el('p', capital(materialWords(code))), el('p', el('b', capital(phrase(disputed && 'disputed:', origin))),
     el('small', totalWeight(mass, code.split('/')[0])), others.length && el('small', `The record also names ${listed(others.map(country))}`),
     removedClauses(removed).map(clause => el('small', capital(clause)))));

@@ -6,7 +6,7 @@ import { isOpinion, treatmentByReports } from './opinions.js';
 import { schema } from './schema.js';
 import { COPY, ISSUER, SELLER, sortedSet } from './sources.js';
 import { confirmers, country, day, groupNames, isStone, kindWord, listed, noun, partLabel, phrase, qualified } from './words.js';
-import { makersClause, routeText, sourcesOf, stonesOf, treatmentWords, whoSays, withUnknownTreatments } from './words.js';
+import { makersClause, routeText, sourcesOf, statedRefinersClause, stonesOf, treatmentWords, whoSays, withUnknownTreatments } from './words.js';
 /** @import { Change, Concern, Origin, Part, Summary, Word } from './summarytypes.js' */
 
 /**
@@ -112,13 +112,12 @@ function otherCountries(split) {
 /** @type {(origins: Origin[]) => string} Refiners, and the month of a reported origin. */
 function originAsides(origins) {
   const refinedBy = unique(origins.flatMap(o => o.refined_by));
-  const named = unique(origins.flatMap(o => o.refiner && !o.refined_by.includes(o.refiner) ? o.refiner : []));
   const reported = Math.max(0, ...origins.map(o => o.reported_month ?? 0));
   const reporter = origins.some(o => o.late) && `by ${schema.concerns.first_recorder}`;
   const refiners = refinedBy.length > 1 ? `the accredited refiners ${listed(refinedBy)}` : `${refinedBy}, an accredited refiner`;
   return [
     refinedBy.length && phrase(origins.some(o => !o.refined_by.length) && 'partly', 'refined by', refiners),
-    named.length && `refiner named: ${listed(named)}`,
+    statedRefinersClause(origins.map(o => o.refined_by.includes(o.refiner ?? '') ? {} : o)),
     reported && phrase('reported in', day(reported).replace(/^\d+\s/, ''), reporter),
   ].filter(Boolean).join(', ');
 }

@@ -83,7 +83,7 @@ export function gradingLines(goods) {
 
 function recordedText({ kind, countries, refiner }, material) {
   const places = listed(countries.map(country), 'disjunction');
-  const where = !places ? '' : kind === 'unknown' ? `; some of it ${places}` : ` in ${places}${countries.length > 1 ? '; nothing shows in which' : ''}`;
+  const where = !places ? '' : kind === 'unknown' ? `; some of it from ${places}` : ` in ${places}${countries.length > 1 ? '; nothing shows in which' : ''}`;
   return kindWord(kind, material === 'pearl') + where + (refiner ? `; refined by ${refiner}` : '');
 }
 
@@ -268,17 +268,23 @@ function placeOf(components, findings, material) {
   return `disputed: ${listed(unique(findings.map(({ clause }) => clause)))}, but the record says ${text} (${who})${rest}`;
 }
 
+/** Follows telling.Refining for the refiners that were only stated. Each of the sources may lack one. */
+export function statedRefinersClause(sources) {
+  const named = sources.filter(({ refiner }) => refiner).map(({ refiner, refiner_id: id }) => phrase(refiner, id && `(${id})`));
+  return named.length ? phrase(named.length < sources.length && 'partly', 'refined by', listed(unique(named))) : '';
+}
+
 /** The page has no sanctions lists, so it names every maker of a bar, and not only a listed one. */
 export const makersClause = makers => makers.length ? `maker${makers.length > 1 ? 's' : ''} named on its bars: ${listed(makers)}` : '';
 
 /** Returns '' if nothing at all is known. The makers are those of all metals of the parts. */
 export function originOf(components, material, makers = []) {
-  const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
+  const sources = components.map(saidOf);
   const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
   const findings = contraryFindings(components), place = placeOf(components, findings, material), said = countriesOf([...sources, ...place ? findings : []]);
   const earlier = unique(components.flatMap(toldCountries)).sort().filter(code => !said.includes(code));
   const notes = [
-    refiners.length && `refiner named: ${listed(refiners)}`, makersClause(makers), reported && `reported on ${day(reported)}`,
+    statedRefinersClause(sources), makersClause(makers), reported && `reported on ${day(reported)}`,
     earlier.length && `the record also names ${listed(earlier.map(country))}`,
   ].filter(Boolean);
   return notes.length ? `${place || 'not known'} (${notes.join(', ')})` : place;

@@ -166,7 +166,7 @@ func TestReplyIsNeverGuessed(t *testing.T) {
 		{Source: "mined"}:                                        "origin unknown",
 		{Source: "mined", Countries: "n/a", Refiner: "Unknown"}:  "origin unknown",
 		{Source: "Lab grown", Countries: "India"}:                "grown in India",
-		{Refiner: "Example Refinery", RefinerID: "cid 000000"}:   "origin unknown, refiner Example Refinery CID000000",
+		{Refiner: "Example Refinery", RefinerID: "cid 000000"}:   "origin unknown, refined by Example Refinery (CID000000)",
 		{Countries: "Atlantis"}:                                  refused,
 		{Countries: "Antarctica"}:                                refused,
 		{Countries: "Africa"}:                                    refused,

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -197,27 +198,23 @@ func (o Origin) IsGrown() bool { return o.Kind == grown || o.Kind == grownIn }
 // IsZero reports whether the origin says nothing, apart from earlier owners.
 func (o Origin) IsZero() bool { return o.Kind == 0 && o.Producer == "" && o.Refiner == "" }
 
-// String describes the origin: "mined in Botswana or Canada, producer Example Mining".
+// String describes the origin: "mined in Botswana or Canada, produced by Example Mining".
 func (o Origin) String() string { return o.Of("") }
 
 // Of is like String for a material as a request names it. Pearls are not mined.
 func (o Origin) Of(material string) string {
-	verb := "mined"
-	switch {
-	case o.Kind == farmedIn:
-		verb = "farmed"
-	case o.Kind == grownIn:
-		verb = "grown"
-	case isPearl(material):
-		verb = "harvested"
-	}
-	place := words.After(verb+" in ", telling.List(countryNames(o.Countries), "or"))
-	refiner := words.Join(" ", o.Refiner, o.RefinerID)
 	owners := words.After("earlier owners: ", telling.Chain(summary.Chain{Owners: o.Owners}))
 	if o.IsZero() && owners != "" {
 		return owners
 	}
-	return words.Join(", ", cmp.Or(place, words.InFull(o.Kind), "origin unknown"),
-		words.After("producer ", o.Producer), words.After("refiner ", refiner), owners,
-		words.After("also named: ", telling.List(countryNames(o.Beside), "and")))
+	source := rules.Source{Kind: o.Kind, Countries: strings.Join(o.Countries, " "), Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
+	names := telling.Names{InWords: true}
+	if isPearl(material) {
+		names = names.For(custodyv1.Material_MATERIAL_PEARL)
+	}
+	var unknown string
+	if o.Kind == 0 && len(o.Countries) == 0 {
+		unknown = "origin unknown"
+	}
+	return words.Join(", ", unknown, names.Source(source), owners, words.After("also named: ", names.Countries(strings.Join(o.Beside, " "), "and")))
 }

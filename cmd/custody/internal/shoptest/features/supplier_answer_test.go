@@ -140,7 +140,7 @@ func TestRowsAddToOrDepartFromTheirInvoice(t *testing.T) {
 	_, s := NewBuyer(t)
 	s.BuyRings(Castings, "R", 3)
 	table := s.Ask(Castings).Set(5, "Source", "recycled").Set(6, "Refiner", "Example Refinery").Set(7, "Remarks", "not this one")
-	const want = "[gold in 1 item (R-1): recycled, refiner Example Refinery gold in 1 item (R-3): recycled]"
+	const want = "[gold in 1 item (R-1): recycled, refined by Example Refinery gold in 1 item (R-3): recycled]"
 	if a := Must(s.PlanTable(table)); fmt.Sprint(a.ChangeGroups()) != want || len(a.Remarks) != 1 || a.Open != 4 {
 		t.Errorf("%v; %s; remarks %q", a.ChangeGroups(), a.Counts(), a.Remarks)
 	}

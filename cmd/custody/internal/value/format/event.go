@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -211,7 +212,7 @@ func (word wording) attest(b *custodyv1.Attest) string {
 	} else if b.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED || len(b.Countries) == 0 { // the goods may be pearls
 		text += words.After(", ", words.InFull(b.OriginKind))
 	}
-	text += refiner(b.Refiner, b.RefinerId)
+	text += words.After(", ", telling.StatedRefiner(rules.Source{Refiner: b.Refiner, RefinerID: b.RefinerId}))
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
 	}

@@ -123,13 +123,10 @@ func (s style) origin(o summary.Origin) string {
 		}
 		return text + " (" + telling.Level(max(level, stated)) + ")"
 	}
-	place := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(strings.Fields(o.Countries), "or")))
-	if o.Harvested || provenance.Cultivated(o.Kind) {
-		place = telling.Names{}.Place(o)
-	}
-	place = s.natures(place)
+	place := s.natures(words.Join(" ", words.Of(o.Metal), telling.Names{}.Place(o)))
 	mine := words.After(", mine ", o.Mine)
-	producer := words.After(", producer ", o.Producer)
+	producer := words.After(", ", telling.ProducedBy(o.Producer))
+	refiner := words.After(", ", telling.StatedRefiner(o.Source))
 	var ownership string
 	if o.StateOwnership != 0 {
 		ownership = ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOf)
@@ -139,13 +136,11 @@ func (s style) origin(o summary.Origin) string {
 		later += ", " + telling.RefinedBy(o.RefinedBy)
 	}
 	if max(o.Level, o.ProducerLevel) <= stated {
-		return place + mine + producer + refiner(o.Refiner, o.RefinerID) + ownership + " (stated)" + later
+		return place + mine + producer + refiner + ownership + " (stated)" + later
 	}
-	return at(place+refiner(o.Refiner, o.RefinerID), o.Level) + at(mine, stated) +
+	return at(place+refiner, o.Level) + at(mine, stated) +
 		at(producer, o.ProducerLevel) + at(ownership, stated) + later
 }
-
-func refiner(name, id string) string { return words.After(", refiner ", words.Join(" ", name, id)) }
 
 // Party prints a party id given as bytes by a node.
 func Party(b []byte) string {
