@@ -165,7 +165,7 @@ func TestReplyIsNeverGuessed(t *testing.T) {
 		{Countries: "recycled"}:                                  "recycled",
 		{Source: "mined"}:                                        "origin unknown",
 		{Source: "mined", Countries: "n/a", Refiner: "Unknown"}:  "origin unknown",
-		{Source: "Lab grown", Countries: "India"}:                "grown in India",
+		{Source: "Lab grown", Countries: "India"}:                "laboratory-grown in India",
 		{Refiner: "Example Refinery", RefinerID: "cid 000000"}:   "origin unknown, refined by Example Refinery (CID000000)",
 		{Countries: "Atlantis"}:                                  refused,
 		{Countries: "Antarctica"}:                                refused,
@@ -190,7 +190,7 @@ func TestReplyIsNeverGuessed(t *testing.T) {
 
 func TestEveryOfferedCountryIsUnderstood(t *testing.T) {
 	for _, row := range must(must(excelize.OpenReader(bytes.NewReader(must(answered().Workbook())))).GetRows(countrySheet))[1:] {
-		if o, err := (Reply{Countries: row[0]}).Parse(""); err != nil || o.String() != "mined in "+row[0] {
+		if o, err := (Reply{Countries: row[0]}).Parse(""); err != nil || strings.Replace(o.String(), " in the ", " in ", 1) != "mined in "+row[0] {
 			t.Errorf("%s: %s, %v", row[0], o, err)
 		}
 	}

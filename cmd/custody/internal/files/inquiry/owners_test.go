@@ -54,7 +54,7 @@ func TestFarmedOrGrown(t *testing.T) {
 		{pearl, Reply{Source: "unknown", GrownIn: "Japan"}, refused},
 		{"pearl", Reply{Source: "farmed"}, refused},
 		{"pearl", Reply{Countries: "Bahrain"}, "harvested in Bahrain"},
-		{stone, Reply{Countries: "grown in India/China"}, "grown in China or India"},
+		{stone, Reply{Countries: "grown in India/China"}, "laboratory-grown in China or India"},
 		{stone, Reply{Countries: "India"}, refused},
 		{stone, Reply{Source: "mined", GrownIn: "India"}, refused},
 		{"ruby", Reply{Source: "synthetic", GrownIn: "Asia", Owners: "various"}, "laboratory-grown"},
