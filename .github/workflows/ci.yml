@@ -83,12 +83,12 @@ jobs:
       # A release takes nothing from the caches of other runs.
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           check-latest: true
           cache: false
       - uses: actions/setup-node@v7 # npm builds the TypeScript package
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -32,7 +32,7 @@ $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022
 
 $tools/openapi-typescript cmd/custody/internal/web/api/openapi.json --output scripts/js/generated/api.d.ts >/dev/null
 $tools/eslint --config scripts/js/eslint.config.js scripts/js/story.js
-$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types scripts/js/story.js
+$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types --types node scripts/js/story.js
 
 # The build of the TypeScript package generates its types and runs tsc, also on its examples and tests.
 examples=scripts/first/typescript
@@ -40,5 +40,5 @@ examples=scripts/first/typescript
 npm run --silent --prefix $examples build
 $tools/eslint --config scripts/js/eslint.typescript.config.js $examples/{.,src,test}/*.ts
 $tools/eslint --config scripts/js/eslint.config.js $examples/{.,verifier}/*.js
-$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types $examples/{build,verifier/sha2}.js
+$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types --types node $examples/{build,verifier/sha2}.js
 npm test --silent --prefix $examples
