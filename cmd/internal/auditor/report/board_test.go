@@ -1,6 +1,7 @@
 package report
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -191,6 +192,35 @@ func TestWitnessDoesNotConvictAcrossARecovery(t *testing.T) {
 		f.Convicted, f.WitnessCluster = []string{"c.example.org"}, c.cluster
 		if f.excuseFollowers([]bundle.Recovery{recovery}); len(f.Convicted) != c.convicted || len(f.Answerable) != 1-c.convicted {
 			t.Errorf("%+v: %+v", c, f)
+		}
+	}
+}
+
+func TestRecallsAreCounted(t *testing.T) {
+	l := newTrade(t, 3)
+	a, b := l.Founders[0], l.Founders[1]
+	recall := func(producer string) ledger.EventID {
+		return l.Do(a, &custodyv1.Recall{Producer: producer, Ground: custodyv1.RecallGround_RECALL_GROUND_SANCTIONS, Second: b.ID[:]}, b.Key)
+	}
+	lifted := recall("Example Mining")
+	recall("Example Gems")
+	l.waitUntil(dayOf(time.February, 2))
+	recall("Example Gold")
+	l.Do(a, &custodyv1.Dismiss{Event: lifted[:], Second: b.ID[:]}, b.Key)
+	l.waitUntil(dayOf(time.March, 2))
+	recall("Example Pearls")
+
+	facts := l.report(dayOf(time.February, 1), dayOf(time.March, 1))
+	if want := (Recalls{Issued: 1, Lifted: 1, InForce: 2}); facts.Trade.Recalls != want {
+		t.Errorf("%+v, want %+v", facts.Trade.Recalls, want)
+	}
+	for version, namesTrace := range map[Version]bool{ForBoard: false, ForAuditor: true} {
+		var page strings.Builder
+		if err := WriteHTML(&page, facts, version); err != nil {
+			t.Fatal(err)
+		}
+		if html := page.String(); !strings.Contains(html, "2 in force") || strings.Contains(html, "custody trace") != namesTrace {
+			t.Errorf("version %d says: %s", version, regexp.MustCompile(`(?s)<dt>Recalls.*?</dd>`).FindString(html))
 		}
 	}
 }

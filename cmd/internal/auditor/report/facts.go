@@ -225,6 +225,14 @@ type Trade struct {
 	Businesses       int `json:"businesses"`        // admitted by the period's end, even if suspended since
 	ActiveBusinesses int `json:"active_businesses"` // that recorded an entry in the period
 	tally.Tally
+	Recalls Recalls `json:"recalls"`
+}
+
+// Recalls counts the associations' recalls of goods, documents and producers.
+type Recalls struct {
+	Issued  int `json:"issued"`   // in the period
+	Lifted  int `json:"lifted"`   // in the period
+	InForce int `json:"in_force"` // at the end of the period
 }
 
 // Goods is what the entries say about weights.

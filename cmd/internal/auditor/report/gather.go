@@ -109,6 +109,7 @@ type gatherer struct {
 	growth  *growthTracker
 	trade   Trade
 	active  map[ledger.PartyID]bool
+	recalls map[ledger.EventID]bool // in force
 
 	// These two cover the whole ledger.
 	policies []ledger.Policy         // that were in force
@@ -124,7 +125,8 @@ func newGatherer(genesis *ledger.Genesis, state *audit.State, period Span, forks
 		genesis: genesis, state: state, period: period,
 		splitter: auditor.NewSplitter(genesis, state),
 		entries:  newEntries(period), changes: []Change{}, weights: newWeigher(period), growth: newGrowthTracker(),
-		active: map[ledger.PartyID]bool{}, policies: []ledger.Policy{genesis.Policy()}, leaves: map[uint64]*merkle.Hash{},
+		active: map[ledger.PartyID]bool{}, recalls: map[ledger.EventID]bool{},
+		policies: []ledger.Policy{genesis.Policy()}, leaves: map[uint64]*merkle.Hash{},
 	}
 	for _, one := range forks {
 		g.leaves[one.Shared] = nil
@@ -168,6 +170,7 @@ func (g *gatherer) applyEntry(block rules.Block) {
 		if e.Candidate.Event != nil {
 			applied := provenance.Applied{Event: e.Candidate.Event, Index: e.Entry.Index, RecordedAt: e.Entry.RecordedAt, Changes: block.Changes}
 			g.countTrade(applied.Event, g.period.contains(at))
+			g.countRecall(applied.Event, g.period.contains(at))
 			g.weights.apply(applied, at)
 			g.growth.apply(applied, g.state, g.period.contains(at))
 		}
@@ -193,6 +196,24 @@ func (g *gatherer) countTrade(event *ledger.Event, isInPeriod bool) {
 		g.active[event.Party] = true
 		g.trade.ActiveBusinesses++
 	}
+}
+
+// countRecall takes an event from before the period's end.
+func (g *gatherer) countRecall(event *ledger.Event, isInPeriod bool) {
+	counts := &g.trade.Recalls
+	switch body := event.Body.(type) {
+	case *custodyv1.Recall:
+		g.recalls[event.ID] = true
+		if isInPeriod {
+			counts.Issued++
+		}
+	case *custodyv1.Dismiss:
+		if isInPeriod && g.recalls[ledger.EventID(body.Event)] {
+			counts.Lifted++
+		}
+		delete(g.recalls, ledger.EventID(body.Event))
+	}
+	counts.InForce = len(g.recalls)
 }
 
 // endPeriod notes the ledger as it is, unless the period has ended before. Ledger time never runs backward.
