@@ -10,10 +10,10 @@ func (a *app) tablesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tables DIR --genesis FILE [--state FILE]",
 		Short: "Audit the ledger, and write it as tables for SQL or a spreadsheet",
-		Long: `Audit the whole ledger, and write its events, parties, transfers, items, origins and
-documents as CSV files into a new folder. The folder appears only if the audit holds.
+		Long: `Audit the whole ledger, and write its final events, parties, transfers, items, origins,
+documents and recalls as CSV files into a new folder, which appears only if the audit holds.
 With --state, the ledger must also continue the checkpoint that your audits saved.
-The file schema.sql explains each column, and loads the tables into SQLite.
+The file schema.sql explains each column, and loads the tables and views into SQLite.
 The tables hold every member's trade, so only you can read the folder.`,
 		Args: arguments("DIR"),
 	}

@@ -134,12 +134,12 @@ func readTables(t *testing.T, folder string) map[string][][]string {
 }
 
 func checkCells(d writtenTables, _ auditortest.World) {
-	cells := map[string]bool{}
+	cells, addedByScript := map[string]bool{}, map[string]string{"links": "WHERE how != 'same number'"}
 	for name, records := range readTables(d.t, d.folder) {
 		loaded := query[struct {
 			Columns string
 			Rows    int
-		}](d, fmt.Sprintf("SELECT group_concat(name) AS columns, (SELECT count(*) FROM %s) AS rows FROM pragma_table_info('%[1]s')", name))[0]
+		}](d, fmt.Sprintf("SELECT group_concat(name) AS columns, (SELECT count(*) FROM %s %s) AS rows FROM pragma_table_info('%[1]s')", name, addedByScript[name]))[0]
 		if loaded.Columns != strings.Join(records[0], ",") || loaded.Rows != len(records)-1 || loaded.Rows == 0 {
 			d.t.Errorf("%s has the columns %v and %d rows, but SQLite has %+v", name, records[0], len(records)-1, loaded)
 		}
@@ -302,15 +302,21 @@ func checkReconcile(d writtenTables, _ auditortest.World) {
 func checkQueries(d writtenTables, w auditortest.World) {
 	page, _ := os.ReadFile("../../docs/auditor/tables.md")
 	blocks := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	if len(blocks) != 4 {
-		d.t.Fatalf("the page has %d queries, and this test knows 4", len(blocks))
+	if len(blocks) != 7 {
+		d.t.Fatalf("the page has %d queries, and this test knows 7", len(blocks))
 	}
 	var events []provenance.Applied
 	state := d.replay(func(applied provenance.Applied, _ rules.View) { events = append(events, applied) })
 	checkMonthQuery(d, blocks[0][1], events)
 	checkTrailQuery(d, blocks[1][1], events)
 	checkCountryQuery(d, blocks[2][1], slices.Collect(maps.Keys(w.Items)), state)
-	checkSampleQuery(d, blocks[3][1])
+	for _, block := range blocks[3:6] { // the tests of the views check the answers
+		if len(d.sqlite(block[1])) == 0 {
+			d.t.Errorf("no answer to %s", block[1])
+		}
+	}
+	checkSampleQuery(d, blocks[6][1])
+	checkOwners(d, w, state)
 }
 
 func parameter(name string, value any) string {
@@ -389,8 +395,31 @@ func checkCountryQuery(d writtenTables, sql string, items []ledger.ItemID, state
 	for _, row := range query[struct{ Item string }](d, parameter("country", "BW"), sql) {
 		got[row.Item] = true
 	}
+	maps.DeleteFunc(got, func(item string, _ bool) bool { return !want[item] })
 	if len(want) == 0 || !maps.Equal(got, want) {
-		d.t.Errorf("%d items may come from Botswana, want %d", len(got), len(want))
+		d.t.Errorf("the query has %d of the %d items that are recorded as from Botswana", len(got), len(want))
+	}
+}
+
+// checkOwners demands all existing goods, each with the owner of its outermost piece.
+func checkOwners(d writtenTables, w auditortest.World, state rules.View) {
+	got, want := map[string]string{}, map[string]string{}
+	for id := range w.Items {
+		item, _ := state.Item(id)
+		for item.Status == rules.Live && item.Set() {
+			item, _ = state.Item(item.Within)
+		}
+		if owner := item.Owner(); item.Status == rules.Live && owner.Outside != nil {
+			want[id.String()] = "outside"
+		} else if item.Status == rules.Live {
+			want[id.String()] = owner.Party.String()
+		}
+	}
+	for _, row := range query[struct{ Item, Owner string }](d, "SELECT item, owner FROM goods") {
+		got[row.Item] = row.Owner
+	}
+	if !maps.Equal(got, want) {
+		d.t.Errorf("the view has %d goods, want %d, or an owner differs", len(got), len(want))
 	}
 }
 

@@ -1,16 +1,14 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"io"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/tables/tablestest"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
@@ -19,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -105,29 +102,12 @@ func (d writtenTables) replay(use func(provenance.Applied, rules.View)) *audit.S
 	return state
 }
 
-// sqlite runs commands on the database in the folder. Any warning, such as one about a row's length, fails the test.
 func (d writtenTables) sqlite(commands ...string) []byte {
 	d.t.Helper()
-	if _, err := exec.LookPath("sqlite3"); err != nil {
-		suitetest.Missing(d.t, "sqlite3")
-	}
-	var warnings bytes.Buffer
-	cmd := exec.CommandContext(d.t.Context(), "sqlite3", append([]string{"-json", "ledger.db"}, commands...)...)
-	cmd.Dir, cmd.Stderr = d.folder, &warnings
-	out, err := cmd.Output()
-	if err != nil || warnings.Len() > 0 {
-		d.t.Fatalf("%q: %v\n%.2000s", commands, err, &warnings)
-	}
-	return out
+	return tablestest.SQLite(d.t, d.folder, commands...)
 }
 
-// query returns the rows of the last command.
-func query[Row any](d writtenTables, commands ...string) (rows []Row) {
+func query[Row any](d writtenTables, commands ...string) []Row {
 	d.t.Helper()
-	if out := d.sqlite(commands...); len(out) > 0 {
-		if err := json.Unmarshal(out, &rows); err != nil {
-			d.t.Fatalf("%q: %v", commands, err)
-		}
-	}
-	return rows
+	return tablestest.Query[Row](d.t, d.folder, commands...)
 }

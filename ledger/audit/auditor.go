@@ -39,12 +39,17 @@ type Auditor struct {
 	// order, and must apply it to State.
 	Apply func(rules.Block)
 
-	resumed bool // Run was called before, and has read the copies
+	finalMax uint64 // size of the largest final checkpoint that a source has in the latest run
+	resumed  bool   // Run was called before, and has read the copies
 	// compared has the head at which compareShort last found no fault in a source, by the source's position.
 	// It holds for comparedFor only, because a recovery replaces the state.
 	compared    map[int]TreeHead
 	comparedFor *State
 }
+
+// OfferedFinalSize returns the size of the largest final checkpoint that a source has. Apply may call it, although the
+// checkpoint is verified only at the end of the run.
+func (a *Auditor) OfferedFinalSize() uint64 { return a.finalMax }
 
 // Report is the outcome of an audit.
 type Report struct {
@@ -151,6 +156,7 @@ func newRun(a *Auditor) *auditRun {
 	if a.comparedFor != a.State {
 		a.compared, a.comparedFor = map[int]TreeHead{}, a.State
 	}
+	a.finalMax = 0
 	base := a.State.base().clone()
 	return &auditRun{
 		Auditor:  a,
@@ -180,7 +186,6 @@ type auditRun struct {
 	trees    map[uint64]*edge
 	policies []policySince // in force from start on
 	words    []word        // of this run
-	finalMax uint64        // size of the largest final checkpoint that a source has
 	report   *Report
 	// reference is the source that the state was brought forward from last, or
 	// that was found to have all that was verified before.

@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/tables/tablestest"
+	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -88,6 +91,20 @@ func TestDemo(t *testing.T) {
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
 		t.Errorf("the demo left processes behind: %v", left)
+	}
+}
+
+func TestViewsOfTheDemoMissNoGoods(t *testing.T) {
+	suitetest.NeedLong(t)
+	dir, _ := played(t)
+	export, tables := filepath.Join(dir, exportDir), filepath.Join(t.TempDir(), "tables")
+	write := exec.CommandContext(t.Context(), programtest.Path(t, "custody-audit"), "tables", tables, "--genesis", filepath.Join(export, tile.GenesisPath), "--dir", export)
+	if out, err := write.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	tablestest.SQLite(t, tables, ".read schema.sql")
+	if demanded := tablestest.Compare(t, tables, export); demanded["origins"] < 100 {
+		t.Errorf("the summaries demand only %v", demanded)
 	}
 }
 

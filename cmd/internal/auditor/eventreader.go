@@ -13,7 +13,7 @@ import (
 
 // eventReader applies verified blocks one entry at a time, and shows each entry with the state after it.
 type eventReader struct {
-	state        *audit.State
+	auditor      *audit.Auditor
 	splitter     *Splitter
 	use          func(provenance.Applied, rules.View) error
 	associations []rules.Party // changed by entries without an event, and given again with the next event
@@ -24,12 +24,14 @@ type eventReader struct {
 type StateAfter struct {
 	rules.View
 	Kind ledger.Kind // of the entry
+	// FinalSize is the size of the largest final checkpoint of any source. The audit verifies that checkpoint last.
+	FinalSize uint64
 }
 
 // newEventReader returns a reader that calls use with each entry and a StateAfter. Applied.Event is nil for a
 // handover, an activation and a recovery.
-func newEventReader(genesis *ledger.Genesis, state *audit.State, use func(provenance.Applied, rules.View) error) *eventReader {
-	return &eventReader{state: state, splitter: NewSplitter(genesis, state), use: use}
+func newEventReader(genesis *ledger.Genesis, a *audit.Auditor, use func(provenance.Applied, rules.View) error) *eventReader {
+	return &eventReader{auditor: a, splitter: NewSplitter(genesis, a.State), use: use}
 }
 
 // Err returns the first error.
@@ -42,14 +44,14 @@ func (r *eventReader) Apply(block rules.Block) {
 		if !isReproduced {
 			r.err = cmp.Or(r.err, errors.New("the rules give another entry for its event; keep this message, and ask another association's node"))
 		}
-		r.state.Apply(rules.Block{Entries: single.Entries, Changes: changes})
+		r.auditor.State.Apply(rules.Block{Entries: single.Entries, Changes: changes})
 		r.associations = append(r.associations, changes.Parties...)
 		if e.Candidate.Event != nil {
 			changes.Parties, r.associations = r.associations, nil
 		}
 		if r.err == nil {
 			applied := provenance.Applied{Event: e.Candidate.Event, Index: e.Entry.Index, RecordedAt: e.Entry.RecordedAt, Changes: changes}
-			r.err = r.use(applied, StateAfter{View: r.state, Kind: e.Entry.Kind})
+			r.err = r.use(applied, StateAfter{View: r.auditor.State, Kind: e.Entry.Kind, FinalSize: r.auditor.OfferedFinalSize()})
 		}
 	}
 }

@@ -45,8 +45,10 @@ func ReplayAgainst(ctx context.Context, p Program, where Where, stateFile string
 	}
 	defer closeAll()
 	bars := progress{program: p}
-	events := newEventReader(genesis, state, use)
-	report, err := (&audit.Auditor{State: state, Sources: sources, Progress: bars.show, Apply: events.Apply}).Run(ctx)
+	auditor := &audit.Auditor{State: state, Sources: sources, Progress: bars.show}
+	events := newEventReader(genesis, auditor, use)
+	auditor.Apply = events.Apply
+	report, err := auditor.Run(ctx)
 	bars.done()
 	if err != nil {
 		return nil, err

@@ -19,10 +19,14 @@ import (
 // rowWriter turns the entries of a ledger, in their order, into the rows of all tables.
 type rowWriter struct {
 	events, parties, transfers, itemVersions, contents, origins, documents *table
+	links, statements, backing, recalls                                    *table
 
 	eventTypes map[protoreflect.FullName]string // the name of the field of Event that holds a body, by the body's message
 	partyIDs   map[ledger.PartyID]bool
 	before     map[ledger.ItemID]beforeTransfer
+
+	names         map[string]bool // of all producers and refiners
+	recallEntries []provenance.Applied
 }
 
 func newRowWriter(files *fileSet) *rowWriter {
@@ -36,6 +40,11 @@ func newRowWriter(files *fileSet) *rowWriter {
 		origins:  files.create("origins", "entry item part line material metal kind countries mine producer refiner micrograms weight unit"),
 		documents: files.create("documents",
 			"entry item part line kind own issuer number country issued_at expires_at claims countries producer treatments micrograms weight unit sha256"),
+		links:      files.create("links", "entry item source how line same_lot"),
+		statements: files.create("statements", "entry item material topic value"),
+		backing:    files.create("backing", "entry item line has_document"),
+		recalls:    files.create("recalls", "entry ground recalled topic value"),
+		names:      map[string]bool{},
 		eventTypes: map[protoreflect.FullName]string{}, partyIDs: map[ledger.PartyID]bool{}, before: map[ledger.ItemID]beforeTransfer{},
 	}
 	bodies := new(custodyv1.Event).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
@@ -81,6 +90,11 @@ func (w *rowWriter) writeEntry(applied provenance.Applied, state auditor.StateAf
 		w.writeItemVersion(entry, item, lineageOf(item, applied), state)
 		w.rememberForTransfers(item)
 	}
+	for _, l := range linksOf(applied) {
+		w.links.add(entry, l.item.String(), l.source.String(), l.how, number(l.line), flag(l.isSameLot))
+	}
+	w.writeStatements(entry, applied, state)
+	w.writeBacking(entry, applied, state)
 }
 
 // particulars are the columns of an event that depend on its type.
@@ -140,6 +154,10 @@ func particularsOf(event *ledger.Event) (p particulars) {
 		p.refersTo = body.Hold
 	case *custodyv1.Incident:
 		p.detail = word(body.Kind)
+	case *custodyv1.AccreditRevoke:
+		if body.ForCause {
+			p.detail = "for cause"
+		}
 	case *custodyv1.Recall:
 		p.detail = word(body.Ground)
 	case *custodyv1.Dismiss:
@@ -150,14 +168,7 @@ func particularsOf(event *ledger.Event) (p particulars) {
 
 func (w *rowWriter) writeDocument(entry string, document *custodyv1.Attest, state rules.View) {
 	// The goods that the document is about decide the unit of its weight.
-	subject := document.Item
-	if len(document.Part) > 0 {
-		subject = document.Part
-	}
-	goods, _ := state.Matter(ledger.ItemID(subject))
-	if line := int(document.BillLine); line > 0 && line <= len(goods.Bill) {
-		goods = goods.Bill[line-1]
-	}
+	goods := subjectOf(document, state)[0]
 	micrograms, inUnit, unit := weight(document.Drawn.GetMicrograms(), goods.Material)
 	claims := list(document.Claims, "; ", func(c *custodyv1.ClaimMade) string { return word(c.Claim) + ": " + word(c.Level) })
 	w.documents.add(entry, itemID(document.Item), itemID(document.Part), number(document.BillLine), word(document.Kind), flag(document.Own),
@@ -166,7 +177,7 @@ func (w *rowWriter) writeDocument(entry string, document *custodyv1.Attest, stat
 		micrograms, inUnit, unit, hex.EncodeToString(document.DocumentSha256))
 }
 
-// writeParties writes every party as it is after the last entry, in the order of admission.
+// writeParties writes every party as it is in a state, in the order of admission.
 func (w *rowWriter) writeParties(state rules.View) {
 	var parties []rules.Party
 	for id := range w.partyIDs {

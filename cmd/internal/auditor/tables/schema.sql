@@ -58,7 +58,7 @@ CREATE TABLE item_versions ( -- an item as it is after each entry that names or 
   count INTEGER,
   micrograms INTEGER, weight REAL, unit TEXT, -- gross
   outside_ids TEXT, -- such as the numbers of reports and bars
-  flags TEXT,       -- lost, stolen, damaged, disputed, on-hold; recalls are only in events
+  flags TEXT,       -- lost, stolen, damaged, disputed, on-hold; for recalls, see the view recalled_goods
   PRIMARY KEY (item, entry)
 );
 
@@ -76,7 +76,7 @@ CREATE TABLE contents ( -- what each version of an item consists of, including t
   micrograms INTEGER, weight REAL, unit TEXT
 );
 
-CREATE TABLE origins ( -- the recorded origin of those contents; what documents say about it is in documents
+CREATE TABLE origins ( -- the recorded origin of those contents; for later answers and findings, see the view goods_by_country
   entry INTEGER REFERENCES events,
   item TEXT,
   part TEXT,
@@ -111,9 +111,40 @@ CREATE TABLE documents ( -- as filed; a withdrawal, review or dismissal is a lat
   sha256 TEXT     -- of the document's file
 );
 
--- Each item as it is after the last entry.
-CREATE VIEW items AS
-  SELECT * FROM item_versions v WHERE entry = (SELECT max(entry) FROM item_versions WHERE item = v.item);
+CREATE TABLE links ( -- every way in which the history of an item includes the history of another
+  entry INTEGER REFERENCES events,
+  item TEXT,
+  source TEXT,
+  how TEXT,        -- a process such as cut or melt; part of a lot; set in the item; earlier record of a trade-in; same number
+  line INTEGER,    -- the line of the source's bill that the item was taken from, or 0
+  same_lot INTEGER -- 1 if the item comes from this source alone, and was not melted
+);
+
+CREATE TABLE statements ( -- what any record or document says of an item, even if it was corrected or withdrawn since
+  entry INTEGER REFERENCES events,
+  item TEXT,
+  material TEXT, -- empty for a whole piece, a place and a number
+  topic TEXT,    -- origin: a country where the goods were mined, grown or recycled
+                 -- place: a country where they were worked or documented, that they left, or their customs origin
+                 -- name: a producer or refiner. document: the hash of a file. report number, other number
+                 -- recall: the id of the recalled item, which may be a piece around this item
+  value TEXT
+);
+
+CREATE TABLE backing ( -- when a recorded origin began to need a document, and when the origin got one
+  entry INTEGER REFERENCES events,
+  item TEXT,
+  line INTEGER,
+  has_document INTEGER -- 1 if the entry files somebody else's document that bears out the whole origin
+);
+
+CREATE TABLE recalls ( -- as issued; an event of the type dismiss lifts a recall
+  entry INTEGER REFERENCES events,
+  ground TEXT,
+  recalled TEXT, -- an item, the hash of a document, or the name of a producer or refiner
+  topic TEXT,    -- with value, the statements that the recall covers; a name has a row for each spelling
+  value TEXT
+);
 
 .import --csv --skip 1 events.csv events
 .import --csv --skip 1 parties.csv parties
@@ -122,6 +153,10 @@ CREATE VIEW items AS
 .import --csv --skip 1 contents.csv contents
 .import --csv --skip 1 origins.csv origins
 .import --csv --skip 1 documents.csv documents
+.import --csv --skip 1 links.csv links
+.import --csv --skip 1 statements.csv statements
+.import --csv --skip 1 backing.csv backing
+.import --csv --skip 1 recalls.csv recalls
 
 UPDATE item_versions SET count = NULL WHERE count = '';
 UPDATE item_versions SET micrograms = NULL, weight = NULL WHERE micrograms = '';
@@ -134,4 +169,18 @@ CREATE INDEX events_by_party ON events (party);
 CREATE INDEX item_versions_by_entry ON item_versions (entry);
 CREATE INDEX contents_by_version ON contents (entry, item);
 CREATE INDEX origins_by_version ON origins (entry, item);
+CREATE INDEX statements_by_value ON statements (topic, value, entry);
+
+-- Goods may be those that had their report number before, or that had their other number and were voided.
+INSERT INTO links
+  WITH numbered AS (
+    SELECT *, max(iif(topic = 'report number' OR item IN (SELECT item FROM item_versions WHERE status = 'voided'), entry, NULL))
+      OVER (PARTITION BY topic, value ORDER BY entry RANGE BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
+    FROM statements WHERE topic IN ('report number', 'other number')
+  )
+  SELECT DISTINCT later.entry, later.item, earlier.item, 'same number', 0, 0
+  FROM numbered later JOIN statements earlier USING (topic, value)
+  WHERE earlier.entry = before AND earlier.item != later.item;
+CREATE INDEX links_by_item ON links (item);
+CREATE INDEX links_by_source ON links (source);
 COMMIT;

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -21,6 +22,9 @@ import (
 
 //go:embed schema.sql
 var schema string
+
+//go:embed views.sql
+var views string
 
 // Result says which ledger the tables show, and how large they are.
 type Result struct {
@@ -39,7 +43,7 @@ type File struct {
 
 // Text prints the result for a person.
 func (r *Result) Text(w io.Writer) {
-	fmt.Fprintf(w, "tables: entries 0 to %d verified, root %s\n", r.Size-1, r.Root)
+	fmt.Fprintf(w, "tables: entries 0 to %d verified and final, root %s\n", r.Size-1, r.Root)
 	for _, file := range r.Files {
 		fmt.Fprintf(w, "  %-17s %9d rows\n", file.Name, file.Rows)
 	}
@@ -47,7 +51,7 @@ func (r *Result) Text(w io.Writer) {
 	fmt.Fprintf(w, "To load the tables, run this in the folder: sqlite3 ledger.db \".read schema.sql\"\n")
 }
 
-// Write audits the sources, and writes the tables into a new folder. After any error, that folder does not exist.
+// Write audits the sources, and writes the final entries into a new folder. After any error, that folder does not exist.
 // The ledger must continue the checkpoint that was saved with stateFile, unless that name is empty.
 func Write(ctx context.Context, p auditor.Program, where auditor.Where, stateFile, folder string) (*Result, error) {
 	// 1. Find mistakes before the audit, which may take long.
@@ -88,12 +92,20 @@ func fill(ctx context.Context, p auditor.Program, where auditor.Where, stateFile
 	defer files.close()
 	rows := newRowWriter(files)
 	rows.writeGenesis(genesis)
+	written := uint64(1) // entries
 
 	// A full disk ends the audit at once.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	state, err := auditor.ReplayAgainst(ctx, p, where, stateFile, func(applied provenance.Applied, state rules.View) error {
-		rows.writeEntry(applied, state.(auditor.StateAfter))
+		after := state.(auditor.StateAfter)
+		if applied.Index < after.FinalSize {
+			rows.writeEntry(applied, after)
+			written++
+		}
+		if applied.Index+1 == after.FinalSize {
+			rows.writeParties(after)
+		}
 		if files.err != nil {
 			stop()
 		}
@@ -105,13 +117,17 @@ func fill(ctx context.Context, p auditor.Program, where auditor.Where, stateFile
 	if err != nil {
 		return nil, err
 	}
-	rows.writeParties(state)
+	head, _ := state.Final()
+	if head.Size != written || written == 1 {
+		err := errors.New("tables: the sources have no final checkpoint of entries after the genesis, or did not give all its entries")
+		return nil, &exit.Error{Code: exit.Unreachable, Err: err, Hint: p.RetryHint}
+	}
+	rows.writeRecalls()
 
-	head := state.TreeHead()
 	result := &Result{Ledger: state.LedgerID().String(), Size: head.Size, Root: head.Root.String()}
 	if result.Files, err = files.finish(); err != nil {
 		return nil, err
 	}
-	script := fmt.Sprintf("-- Ledger %s\n-- Entries 0 to %d, root %s\n%s", result.Ledger, result.Size-1, result.Root, schema)
+	script := fmt.Sprintf("-- Ledger %s\n-- Entries 0 to %d, root %s\n%s", result.Ledger, result.Size-1, result.Root, schema+views)
 	return result, keyfile.WriteNew(filepath.Join(folder, "schema.sql"), []byte(script), 0o600)
 }
