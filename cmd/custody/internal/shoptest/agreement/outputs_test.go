@@ -40,6 +40,11 @@ func TestOutputsAgree(t *testing.T) {
 				// The table has corrections that only a book keeps. TestEverySlip has the fixes of rules version 5.
 				outputsAgree(t, newWorldOn(t, ledger.RulesVersion4, confidential))
 			})
+			t.Run("generated "+name, func(t *testing.T) {
+				suitetest.NeedLong(t)
+				t.Parallel()
+				historiesAgree(t, newWorldOf(t, confidential))
+			})
 		}
 	}
 }

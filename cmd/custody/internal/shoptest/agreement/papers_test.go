@@ -2,7 +2,6 @@ package agreement
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"math/rand/v2"
 	"path/filepath"
@@ -135,14 +134,11 @@ func (r *randomGoods) make(turn int) {
 
 // summaryOf returns the summary of an item with the book's corrections, and as it is recorded.
 func (b *company) summaryOf(item ledger.ItemID) (told, recorded *summary.Summary) {
-	a := b.newApp(io.Discard, io.Discard)
-	defer a.Close()
-	must(0, a.ChooseProfile())
-	s := must(shop.Open(&a.Account))
-	defer s.Close()
-	recorded = must(s.FreshSummary(b.t.Context(), nil, item)).Summary
-	told = new(*recorded)
-	unrecorded.ApplyCorrections(told, must(s.Item(item)).Concerns.Filter(summary.Concern.Corrects))
+	b.withShop(func(s *shop.Service) {
+		recorded = must(s.FreshSummary(b.t.Context(), nil, item)).Summary
+		told = new(*recorded)
+		unrecorded.ApplyCorrections(told, must(s.Item(item)).Concerns.Filter(summary.Concern.Corrects))
+	})
 	return told, recorded
 }
 

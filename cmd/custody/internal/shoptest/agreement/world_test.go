@@ -210,18 +210,25 @@ func (b *company) newApp(stdout, stderr io.Writer) *cli.App {
 	}}
 }
 
-// label gives stock numbers to goods.
-func (b *company) label(all []*goods) {
+// withShop opens the company's book for the length of a call.
+func (b *company) withShop(use func(*shop.Service)) {
 	a := b.newApp(io.Discard, io.Discard)
 	defer a.Close()
 	must(0, a.ChooseProfile())
 	s := must(shop.Open(&a.Account))
 	defer s.Close()
-	must(0, s.Sync(b.t.Context()))
-	for i, g := range all {
-		g.label = fmt.Sprintf("G-%03d", i)
-		must(0, s.SetLabel(g.item, business.Label{Stock: g.label}))
-	}
+	use(s)
+}
+
+// label gives stock numbers to goods.
+func (b *company) label(all []*goods) {
+	b.withShop(func(s *shop.Service) {
+		must(0, s.Sync(b.t.Context()))
+		for i, g := range all {
+			g.label = fmt.Sprintf("G-%03d", i)
+			must(0, s.SetLabel(g.item, business.Label{Stock: g.label}))
+		}
+	})
 }
 
 func (b *company) runIn(a *cli.App, args ...string) int {
