@@ -1,7 +1,6 @@
 package epcis
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -14,17 +13,19 @@ type subject struct {
 	item        ledger.ItemID
 	summary     *summary.Summary
 	corrections []*object // see AddCorrection
+	lacksEvents bool      // see AddSummary
 }
 
 func (d *Document) summaries() (all []*object) {
 	for _, s := range d.subjects {
-		all = append(all, summaryObject(s.item, s.summary, s.corrections))
+		all = append(all, s.object())
 	}
 	return all
 }
 
-// summaryObject returns the concerns, treatments and route of an item. Much of that is in no event of the item.
-func summaryObject(id ledger.ItemID, s *summary.Summary, corrections []*object) *object {
+// object returns the concerns, origin, treatments and route of an item. Much of that is in no event of the item.
+func (item subject) object() *object {
+	s := item.summary
 	concerns := []*object{}
 	for _, c := range telling.Concerns(telling.WithoutRecalculations(s).Concerns.Public()) {
 		o := &object{}
@@ -47,21 +48,48 @@ func summaryObject(id ledger.ItemID, s *summary.Summary, corrections []*object) 
 		}
 	}
 	o := &object{}
-	o.add("item", itemURI(id))
-	o.add("concerns", append(concerns, corrections...))
+	o.add("item", itemURI(item.item))
+	o.add("concerns", append(concerns, item.corrections...))
 	var texts []string
+	if item.lacksEvents {
+		texts = append(texts, WithoutEvents)
+	}
 	if s.EndsAtSale {
 		texts = append(texts, telling.EndsAtSale)
 	}
-	if slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return slices.ContainsFunc(p.Origins, summary.Origin.HasLateNews) }) {
-		texts = append(texts, telling.OriginOf(s)) // no event has it
+	if s.LacksLateNews() {
+		texts = append(texts, telling.LacksLateNews)
 	}
-	if texts != nil {
-		o.add("text", strings.Join(texts, " "))
+	o.add("text", strings.Join(append(texts, telling.OriginOf(s)), " "))
+	if notes := originNoteObjects(s); notes != nil {
+		o.add("originNotes", notes)
 	}
 	o.add("treatments", treatments)
 	o.add("route", routeObject(s.Route()))
 	return o
+}
+
+// originNoteObjects returns what the fixes in the record mean for the origin, such as the mark of a restatement.
+func originNoteObjects(s *summary.Summary) (notes []*object) {
+	for _, note := range telling.OriginNotesOf(s) {
+		o := &object{}
+		o.add("code", string(note.Code))
+		o.add("rank", note.Rank.String())
+		o.add("text", note.Text)
+		notes = append(notes, o)
+	}
+	return notes
+}
+
+// WithoutEvents is the text of an item that AddSummary has added.
+const WithoutEvents = "This document has no events of this item, because they would show other businesses' confidential trade."
+
+// AddSummary adds an item that the graph lacks, because its entries are confidential. The document has no events of it.
+// Call it before Encode.
+func (d *Document) AddSummary(item ledger.ItemID, s *summary.Summary) {
+	d.subjects = append(d.subjects, subject{item: item, summary: s, lacksEvents: true})
+	ledgerPart, sizePart, _ := strings.Cut(d.ID, ":at:")
+	d.ID = ledgerPart + ":" + item.String() + ":summary:at:" + sizePart
 }
 
 func routeObject(r summary.Route) *object {

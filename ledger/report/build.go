@@ -18,7 +18,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// New makes the report of items of a graph: of its subjects, if none are given.
+// New makes the report of items of a graph, or of its subjects if none are given, followed by Options.Summarized.
 // Time and memory are in proportion to the graph for each item.
 func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Report {
 	if len(items) == 0 {
@@ -26,54 +26,59 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	}
 	b := &builder{
 		graph: g, names: telling.Names{Parties: options.Names, Graph: g, InWords: options.InWords}, pieces: options.Pieces,
-		named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...), late: lateOrigins{}, precision: precision{scale: options.InWords},
-		restated: map[ledger.ItemID]bool{}, mayEndEarly: !g.Whole,
+		named: map[ledger.PartyID]bool{}, upstream: provenance.Upstream(items...), precision: precision{scale: options.InWords},
+		holdings: options.Holdings, mayEndEarly: !g.Whole,
+	}
+	var all []goods
+	for _, item := range items {
+		all = append(all, goodsOfEntries(item, options.Summaries.Of(item)))
+	}
+	for _, seen := range options.Summarized {
+		all = append(all, goodsOfSummary(seen))
 	}
 	r := &Report{
-		Format: Format, Title: options.Title, Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
-		Stated: len(items) > 0, Upstream: len(b.upstream), letterhead: options.Letterhead, itemNames: map[string]string{},
-		Concerns: telling.ItemConcerns{}, since: slices.Clone(options.Since),
+		Format: Format, Title: cmp.Or(options.Title, b.title(all)), Ledger: g.Ledger.String(), LedgerName: g.Name, Size: g.Size, Time: g.Time,
+		Stated: len(all) > 0, Upstream: len(b.upstream) + len(options.Summarized), letterhead: options.Letterhead,
+		itemNames: map[string]string{}, Concerns: telling.ItemConcerns{}, since: slices.Clone(options.Since),
 	}
 	for _, item := range b.upstream {
-		r.itemNames[item.ID.String()] = b.what(item)
+		r.itemNames[item.ID.String()] = b.ancestorName(item)
 	}
-	var parts []provenance.Part
+
+	// Each item by itself.
+	var parts []summary.Part
 	lacksLateNews := false
-	shown := slices.Clone(items) // with their latest values
-	for n, item := range items {
-		s := options.Summaries.Of(item)
-		own, values := withoutAdopted(item.Parts(), s), s
-		if restated := s.RestatedSince(item); restated != nil {
-			b.restated[item.ID] = true
-			r.noteRestated(item)
-			shown[n] = restatedItem(item, restated)
-			own, values = restatedParts(item, restated), restated
-			r.itemNames[item.ID.String()] = b.what(shown[n])
-		} else {
-			b.late.take(own, s)
+	for _, item := range all {
+		if item.isRestated {
+			r.noteRestated(item.id)
 		}
-		parts = append(parts, b.late.apply(own)...)
-		lacksLateNews = lacksLateNews || values.LacksLateNews()
-		r.Items = append(r.Items, b.item(shown[n], own, values))
-		r.Concerns.AddIn(item.ID.String(), s, s.Concerns.Public())
-		r.Flags = append(r.Flags, flagsOf(item.ID, s)...)
-		r.Stated = r.Stated && item.Stated
+		parts = append(parts, item.facts.Parts...)
+		lacksLateNews = lacksLateNews || item.facts.LacksLateNews()
+		r.itemNames[item.id.String()] = b.what(item)
+		r.Items = append(r.Items, b.item(item))
+		r.Concerns.AddIn(item.id.String(), item.concerns, item.concerns.Concerns.Public())
+		r.Flags = append(r.Flags, flagsOf(item.id, item.concerns)...)
+		r.Stated = r.Stated && (item.entries != nil && item.entries.Stated || item.seen != nil && item.seen.IsCurrent)
 	}
 	r.Flags = slices.Concat(r.since, r.Flags)
-	r.Weakest, r.Coverage = telling.Level(provenance.Weakest(parts)), b.coverage(parts)
-	r.Totals = b.totals(shown, parts, b.late)
+
+	// All items together.
+	r.Weakest, r.Coverage = weakest(parts), b.coverage(parts)
+	r.Totals = b.totals(all, parts)
 	r.Begins = b.begins()
 	r.Changes = b.changes()
-	r.pearls = slices.ContainsFunc(parts, func(p provenance.Part) bool { return p.Matter.Material == custodyv1.Material_MATERIAL_PEARL })
-	r.Unknown = b.unknown(items, parts, r.Begins)
+	r.pearls = slices.ContainsFunc(parts, func(p summary.Part) bool { return p.Matter.Material == custodyv1.Material_MATERIAL_PEARL })
+	r.Unknown = b.unknown(parts, r.Begins)
+	r.Parties = b.parties()
+
+	// What the report rests on.
 	r.Notice = selfkept.NoticeOf(g.Name)
 	r.NotShown = notShown(r.Stated, options.Bundle != nil, unstated(items))
 	if lacksLateNews {
 		r.NotShown = append(r.NotShown, "What earlier owners learned after the goods had left them, such as an origin.")
 	}
-	r.Parties = b.parties()
-	if r.Title == "" {
-		r.Title = b.title(shown)
+	if len(options.Summarized) > 0 {
+		r.NotShown = append(r.NotShown, fmt.Sprintf(confidentialFormat, telling.Count(len(options.Summarized), "item")))
 	}
 	if options.Bundle != nil {
 		sum := sha256.Sum256(options.Bundle)
@@ -85,30 +90,40 @@ func New(g *provenance.Graph, options Options, items ...*provenance.Item) *Repor
 	return r
 }
 
+const confidentialFormat = "The earlier history of %s, because other businesses' trade is confidential. The facts on such goods are " +
+	"from their signed summary, which 'custody bundle ITEM --summary' saves as proof. One node says who holds and owns them."
+
 // unstated counts the items upstream of which more may have been said.
 func unstated(items []*provenance.Item) int {
 	unchecked := slices.DeleteFunc(slices.Clone(items), (*provenance.Item).UpstreamChecked)
 	return len(slices.DeleteFunc(provenance.Upstream(unchecked...), func(i *provenance.Item) bool { return i.Stated }))
 }
 
-func (b *builder) what(i *provenance.Item) string {
-	if b.names.InWords && b.restated[i.ID] { // the full name would list the parts of the entries
-		return cmp.Or(b.pieces[i.ID], telling.Goods(i.Matter))
+// what names an item that was asked about.
+func (b *builder) what(g goods) string {
+	if b.names.InWords {
+		return telling.NameOf(g.facts, b.pieces[g.id])
 	}
+	return telling.Goods(g.facts.Matter)
+}
+
+// ancestorName names an item that the goods were made of.
+func (b *builder) ancestorName(i *provenance.Item) string {
 	if b.names.InWords {
 		return telling.Name(i, b.pieces[i.ID])
 	}
 	return telling.Goods(i.Matter)
 }
 
-func (b *builder) title(items []*provenance.Item) string {
-	if len(items) == 1 && b.names.InWords {
-		return b.what(items[0])
+func (b *builder) title(all []goods) string {
+	if len(all) != 1 {
+		return fmt.Sprintf("shipment of %d items", len(all))
 	}
-	if len(items) == 1 {
-		return fmt.Sprintf("%s, %s", telling.Goods(items[0].Matter), telling.GoodsWeight(items[0].Matter.Mass, items[0].Matter.Material))
+	if b.names.InWords {
+		return b.what(all[0])
 	}
-	return fmt.Sprintf("shipment of %d items", len(items))
+	m := all[0].facts.Matter
+	return fmt.Sprintf("%s, %s", telling.Goods(m), telling.GoodsWeight(m.Mass, m.Material))
 }
 
 // builder carries what the parts of a report share.
@@ -119,8 +134,7 @@ type builder struct {
 	pieces   map[ledger.ItemID]string
 	upstream []*provenance.Item
 	named    map[ledger.PartyID]bool
-	late     lateOrigins
-	restated map[ledger.ItemID]bool // the items whose values are those of a signed summary
+	holdings map[ledger.ItemID]Holding
 
 	mayEndEarly bool // an item without a statement may have later entries
 }
@@ -132,6 +146,9 @@ func (b *builder) name(id ledger.PartyID) string {
 }
 
 func (b *builder) who(h rules.Holder) string {
+	if h.Is(ledger.PartyID{}) { // a node leaves out whom the reader may not learn of
+		return "another business"
+	}
 	if h.Outside == nil {
 		b.named[h.Party] = true
 	} else {
@@ -140,78 +157,141 @@ func (b *builder) who(h rules.Holder) string {
 	return b.names.Holder(h)
 }
 
-func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.Summary) Item {
-	m, known := i.Matter, b.late.apply(parts)
+// item describes goods by their summary, and adds what their entries say of parties and documents.
+func (b *builder) item(g goods) Item {
+	s, m := g.facts, g.facts.Matter
 	r := Item{
-		Item: i.ID.String(), What: b.what(i) + telling.NatureMark(s.Parts...), Status: status(i), Form: vocabulary.Word(m.Form),
-		Mass: b.mass(m.Mass, m.Material), Count: m.Count,
-		HSCode: i.HSCode, HSWords: vocabulary.HSWords(i.HSCode), ProcessedIn: i.ProcessedIn, CustomsOrigin: i.CustomsOrigin, ExportedFrom: i.ExportedFrom,
-		Contested: i.Contested, Held: b.who(i.Custody),
-		Weakest: telling.Level(provenance.Weakest(known)), Coverage: b.coverage(known),
-		Treatments: treatments(m.Treatments), Described: described(i), Route: s.Route(), treated: telling.Treatments(s),
-	}
-	if m.Form != custodyv1.Form_FORM_PIECE {
-		r.Treatments = treatments(s.Parts[0].Treatments())
-	}
-	if b.names.InWords && i.Set() {
-		r.Status = "set in a piece"
+		Item: g.id.String(), What: b.what(g) + telling.NatureMark(s.Parts...), Status: b.status(g), Form: vocabulary.Word(m.Form),
+		Material: telling.Declared(m.Material), Stage: telling.Declared(m.Stage), Model: telling.Declared(m.Model),
+		Mass: b.mass(m.Mass, m.Material), Count: m.Count, HSCode: s.HSCode, HSWords: vocabulary.HSWords(s.HSCode),
+		Weakest: weakest(s.Parts), Coverage: b.coverage(s.Parts), Route: s.Route(), OriginNotes: telling.OriginNotesOf(s),
+		Treatments: treatments(m.Treatments), Described: described(s.Description), treated: telling.Treatments(s),
+		Notices: telling.Sentences(telling.ConcernsOf(s).Filter(func(c summary.Concern) bool { return c.Scope != "" })),
 	}
 	r.Mass.Basis = telling.Declared(m.Basis)
-	if i.Declared != nil && i.Declared.Declared != "" {
-		r.Mass.Declared = i.Declared.Declared + " " + vocabulary.UnitWord(i.Declared.Unit)
+	if m.Form != custodyv1.Form_FORM_PIECE {
+		r.Treatments, r.Described = treatments(s.Parts[0].Treatments()), described(s.Parts[0].Description)
 	}
-	r.Material = telling.Declared(m.Material)
 	if m.Nature != 0 {
 		r.Nature = vocabulary.Value(m.Nature)
 	}
-	r.Stage = telling.Declared(m.Stage)
 	if m.Count > 0 {
 		r.CountBasis = vocabulary.Word(m.CountBasis)
 	}
-	r.Model = telling.Declared(m.Model)
+	for _, id := range s.Numbers {
+		r.OutsideIDs = append(r.OutsideIDs, Number{Kind: vocabulary.Word(id.Kind), Issuer: id.Issuer, Number: id.Number})
+	}
+	for index := range s.Parts {
+		r.Parts = append(r.Parts, b.part(g, index))
+	}
+	b.addHolding(&r, g)
+	if g.entries == nil {
+		b.addSummarizedHistory(&r, g.seen)
+		return r
+	}
+	if !g.isRestated {
+		addParticulars(&r, g)
+	}
+	b.addHistory(&r, g)
+	return r
+}
+
+// addParticulars adds the values of the record that a summary does not have.
+func addParticulars(r *Item, g goods) {
+	i := g.entries
+	r.ProcessedIn, r.CustomsOrigin, r.ExportedFrom = i.ProcessedIn, i.CustomsOrigin, i.ExportedFrom
+	r.Gradings = telling.Gradings(i)
 	for _, id := range i.OutsideIDs {
-		r.OutsideIDs = append(r.OutsideIDs, Number{Kind: vocabulary.Word(id.Kind), Issuer: id.Issuer, Number: id.Number, Struck: id.Struck != nil})
+		if id.Struck != nil {
+			r.OutsideIDs = append(r.OutsideIDs, Number{Kind: vocabulary.Word(id.Kind), Issuer: id.Issuer, Number: id.Number, Struck: true})
+		}
 	}
-	of := uint64(0)
-	for _, share := range i.Title {
-		of += uint64(share.Parts)
-	}
-	for _, share := range i.Title {
-		r.Owned = append(r.Owned, Owner{Owner: b.who(share.Owner), Parts: share.Parts, Of: of})
-	}
-	for n, part := range parts {
-		r.Parts = append(r.Parts, b.part(part, s, n))
-	}
-	r.OriginNotes = telling.OriginNotesOf(s)
 	for _, c := range i.Claims {
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
-	if b.restated[i.ID] { // the rest is history, which only the entries have
-		i = b.graph.Item(i.ID)
-		parts = i.Parts()
-	} else {
-		r.Gradings = telling.Gradings(i)
+	isCorrectedInBook := i.Matter.Mass != g.facts.Matter.Mass || !slices.Equal(i.Matter.Composition, g.facts.Matter.Composition)
+	if isCorrectedInBook {
+		return
 	}
-	r.Papers = b.papers(i, parts)
+	if i.Declared.GetDeclared() != "" {
+		r.Mass.Declared = i.Declared.Declared + " " + vocabulary.UnitWord(i.Declared.Unit)
+	}
+	if i.Fineness > 0 {
+		r.Described = append(r.Described, Field{"fineness", fmt.Sprintf("%d.%d", i.Fineness/10, i.Fineness%10)})
+	}
+}
+
+// addHistory adds who had the goods, and who filed or changed what.
+func (b *builder) addHistory(r *Item, g goods) {
+	i := g.entries
+	r.Contested = i.Contested
+	r.Papers = b.papers(i, i.Parts())
 	r.Holders = b.holders(i)
 	r.Gaps = b.gaps(i)
 	r.Open = b.open(i)
 	r.Corrections = b.names.Corrections(i)
-	r.Notices = telling.Sentences(telling.ConcernsOf(s).Filter(func(c summary.Concern) bool { return c.Scope != "" }))
-	r.UpstreamChecked = i.UpstreamChecked()
-	return r
+	r.UpstreamChecked = i.UpstreamChecked() || g.facts.LateNews
+	if last := len(r.Holders) - 1; last >= 0 && PieceIsUnknown(i) {
+		isUnchanged := r.Holders[last].Holder == r.Held && r.Holders[last].Owner == r.Owned[0].Owner
+		r.Holders[last].EndUnknown = !isUnchanged
+	}
 }
 
-func status(i *provenance.Item) string {
+// addSummarizedHistory is addHistory without a graph. Earlier owners and documents have no names there.
+func (b *builder) addSummarizedHistory(r *Item, seen *Summarized) {
+	s := seen.Summary
+	r.Summarized, r.UpstreamChecked = true, true
+	r.Holders = []Holder{}
+	r.Contested = s.Concerns.Has(summary.NumberContested)
+	r.Gradings = slices.Concat(telling.GradingsOf(s), telling.Opinions(s))
+	r.Corrections = b.names.CorrectionsOf(s)
+	addOnce := func(list *[]string, text string) {
+		if !slices.Contains(*list, text) {
+			*list = append(*list, text)
+		}
+	}
+	for _, part := range s.Parts {
+		for _, chain := range part.Chains {
+			addOnce(&r.Chains, telling.Chain(chain))
+		}
+		for _, d := range part.Documents {
+			addOnce(&r.Documents, telling.DocumentNameOf(d))
+		}
+		for _, code := range part.Gaps {
+			if gap := (Gap{Item: r.Item, Kind: code, Text: telling.Gap(code)}); !slices.Contains(r.Gaps, gap) {
+				r.Gaps = append(r.Gaps, gap)
+			}
+		}
+	}
+	for _, entry := range seen.Entries {
+		entry.Party = b.name(entry.By)
+		r.Entries = append(r.Entries, entry)
+	}
+}
+
+func (b *builder) status(g goods) string {
+	var within ledger.ItemID
+	if g.entries != nil {
+		within = g.entries.Within
+	} else {
+		within = g.seen.Holding.Within
+	}
+	if b.names.InWords && within != (ledger.ItemID{}) {
+		return "set in a piece"
+	}
+	return status(g.facts.Status, within)
+}
+
+func status(s rules.Status, within ledger.ItemID) string {
 	switch {
-	case i.Status == rules.Voided:
+	case s == rules.Voided:
 		return "registration taken back"
-	case i.Status == rules.Consumed:
+	case s == rules.Consumed:
 		return "used up by a change of matter"
-	case i.Status == rules.Destroyed:
+	case s == rules.Destroyed:
 		return "destroyed"
-	case i.Set():
-		return "set in " + i.Within.String()
+	case within != ledger.ItemID{}:
+		return "set in " + within.String()
 	}
 	return "live"
 }
@@ -231,14 +311,13 @@ func treatments(codes []string) []Field {
 	return list
 }
 
-func described(i *provenance.Item) []Field {
+func described(d *custodyv1.Description) []Field {
 	var list []Field
 	add := func(name, value string) {
 		if value != "" {
 			list = append(list, Field{name, value})
 		}
 	}
-	d := i.Description
 	add("shape", d.GetShape())
 	add("species", d.GetSpecies())
 	add("colour", d.GetColour())
@@ -247,15 +326,15 @@ func described(i *provenance.Item) []Field {
 	add("cut", d.GetCut())
 	add("size", telling.Size(d, " × ", func(um uint32) string { return fmt.Sprintf("%d.%03d", um/1000, um%1000) }))
 	add("growth", telling.Declared(d.GetGrowth()))
-	if i.Fineness > 0 {
-		add("fineness", fmt.Sprintf("%d.%d", i.Fineness/10, i.Fineness%10))
-	}
 	return list
 }
 
-func (p precision) coverage(parts []provenance.Part) []Coverage {
+// weakest words the level of the weakest component.
+func weakest(parts []summary.Part) string { return telling.Level(provenance.Weakest(forSums(parts))) }
+
+func (p precision) coverage(parts []summary.Part) []Coverage {
 	var list []Coverage
-	for _, c := range provenance.Cover(parts) {
+	for _, c := range provenance.Cover(forSums(parts)) {
 		unweighed := 0
 		for _, count := range c.Unweighed {
 			unweighed += count
@@ -268,59 +347,6 @@ func (p precision) coverage(parts []provenance.Part) []Coverage {
 		})
 	}
 	return list
-}
-
-func (b *builder) part(p provenance.Part, item *summary.Summary, index int) Part {
-	m, s, concerns := p.Matter, item.Parts[index], item.Concerns.OfPart(index+1)
-	r := Part{Item: p.Item.ID.String(), Line: p.Line, What: telling.Goods(m), Mass: b.mass(m.Mass, m.Material), Count: m.Count, Treatments: treatments(s.Treatments())}
-	if b.names.InWords && !b.restated[p.Item.ID] {
-		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
-	}
-	r.What += telling.NatureMark(s)
-	r.Unlisted = p.Unlisted
-	r.NatureUnknown = m.NatureUnknown()
-	for k, c := range p.Components {
-		var own summary.Origin
-		var removed telling.RemovedStones
-		if k < len(s.Origins) {
-			own, removed = telling.SplitRemoved(item, index, s.Origins[k])
-		}
-		r.Components = append(r.Components, b.component(c, m.Material, concerns, removed))
-		if b.restated[p.Item.ID] {
-			r.Components[k].restate(b.names.For(m.Material), own)
-		} else if o := b.late.of(p, k); o.HasLateNews() {
-			o, _ = telling.SplitRemoved(item, index, o)
-			r.Components[k].addLateNews(b.names.For(m.Material), c, o)
-		}
-		for _, clause := range removed.Clauses() {
-			r.Components[k].Text += "; " + clause
-		}
-	}
-	if len(p.Components) == 0 {
-		r.Components = []Component{{Mass: r.Mass, Kind: "unknown", Evidence: "unknown", Unknown: true, Text: "unknown: nothing was declared"}}
-	}
-	return r
-}
-
-func (b *builder) component(c provenance.Component, material custodyv1.Material, concerns summary.Concerns, removed telling.RemovedStones) Component {
-	r := Component{
-		Mass: b.mass(c.Micrograms, material), Kind: vocabulary.Value(c.Kind), Countries: strings.Fields(c.Countries), Mine: c.Mine, Producer: c.Producer,
-		OwnershipAsOf: c.OwnershipAsOf, Evidence: telling.Level(c.Level), Papers: indexes(c.Papers()),
-		Disputed: c.Disputed, Sorted: c.Sorted, Corrected: c.Corrected, Text: b.names.For(material).Origin(c),
-		Unknown: c.Said().Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
-	}
-	o := c.Origin()
-	o.Warnings = slices.DeleteFunc(o.Warnings, func(w provenance.Warning) bool { return concerns.HasAdopted(summary.OfWarning(w)) })
-	b.addOrigin(&r, o, removed)
-	if c.Opinion != c.Said().Countries {
-		r.Opinion = strings.Fields(c.Opinion)
-	}
-	r.Metal = telling.Declared(c.Metal)
-	if c.Producer != "" {
-		r.ProducerEvidence = telling.Level(c.ProducerLevel)
-	}
-	r.Ownership = telling.Declared(c.StateOwnership)
-	return r
 }
 
 func indexes(papers []*provenance.Attestation) []uint64 {
@@ -591,4 +617,14 @@ func (b *builder) parties() []Party {
 	}
 	slices.SortFunc(list, func(a, b Party) int { return strings.Compare(a.Party, b.Party) })
 	return list
+}
+
+// mayBeLate reports whether a document that the entries do not count may count in a signed summary.
+func mayBeLate(a *provenance.Attestation) bool {
+	if !a.Unconfirmed || a.Attest.Kind != custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
+		return false
+	}
+	return a.Party == a.About.MadeBy.Party || slices.ContainsFunc(a.About.Amendments, func(fix *provenance.Amendment) bool {
+		return fix.Event.Party == a.Party && fix.Event.Index < a.Index && !fix.KeepsOriginOf(0)
+	})
 }

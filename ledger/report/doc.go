@@ -8,6 +8,8 @@
 // blends: there is no percentage of known origin, and the headline is the weakest
 // component. It proves nothing by itself; the bundle does, whose SHA-256 it names.
 //
+// The facts and warnings of an item come from its summary. Its entries add the parties, days and documents.
+//
 // The JSON form has the field names of the types here. They are stable: fields may
 // be added, and Format changes if one changes its meaning. Masses are integers of
 // micrograms, times are unix milliseconds, indexes are those of entries; countries

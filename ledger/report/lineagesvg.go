@@ -37,7 +37,7 @@ const drawingStyle = `.lineage { --paper: #fff; --box: #e9eff5; color: #14171a; 
 func (l *Lineage) SVG(w io.Writer) error {
 	// Without it, a phone lays the file out as wide as a desk screen.
 	const viewport = `<meta xmlns="http://www.w3.org/1999/xhtml" name="viewport" content="width=device-width, initial-scale=1"/>`
-	_, err := io.WriteString(w, l.drawing(viewport, l.adverse(), l.Notice))
+	_, err := io.WriteString(w, l.drawing(viewport, l.adverse(), strings.Join(append(l.OriginNotes.Texts(), l.Notice), " ")))
 	return err
 }
 
@@ -78,7 +78,10 @@ func (d *drawing) tree(b *box, x int) {
 	name, title, dotted, details := b.text, b.text, false, []string(nil)
 	if b.node >= 0 {
 		n := &d.lineage.Nodes[b.node]
-		name, title = n.name, fmt.Sprintf("Item %s, %s; %s, by %s", n.Item, n.Status, n.Made, n.Party)
+		name, title = n.name, fmt.Sprintf("Item %s, %s; %s", n.Item, n.Status, n.Made)
+		if n.Party != "" {
+			title += ", by " + n.Party
+		}
 		dotted, details = n.Unknown, n.details
 	}
 	if d.drawn[b] {

@@ -26,6 +26,9 @@ func (l *Lineage) Tree(w io.Writer, lines int) error {
 	for _, c := range l.adverse() {
 		fmt.Fprintln(w, c.Ranked())
 	}
+	for _, text := range l.OriginNotes.Texts() {
+		fmt.Fprintln(w, text)
+	}
 	seen := make([]bool, len(l.Nodes))
 	open := []visit{{node: l.subject()}}
 	written := 0
@@ -76,7 +79,11 @@ func (n *Node) write(w io.Writer, prefix, below string, again bool) error {
 		_, err := fmt.Fprintf(w, "%s%s, %s  %s  (see above)\n", prefix, n.What, n.Mass.Text, n.Item)
 		return err
 	}
-	text := fmt.Sprintf("%s%s, %s  %s  (%s, %s)\n", prefix, n.What, n.Mass.Text, n.Item, n.Made, telling.Date(n.Time))
+	made := n.Made
+	if n.Time != 0 {
+		made += ", " + telling.Date(n.Time)
+	}
+	text := fmt.Sprintf("%s%s, %s  %s  (%s)\n", prefix, n.What, n.Mass.Text, n.Item, made)
 	for _, origin := range n.Origins {
 		text += fmt.Sprintf("%s     origin %s\n", below, origin)
 	}

@@ -28,6 +28,10 @@ type Options struct {
 	Since []Flag
 	// Summaries are used where given. Their private concerns are left out.
 	Summaries summary.Known
+	// Holdings has a node's word on who has the items for which PieceIsUnknown holds.
+	Holdings map[ledger.ItemID]Holding
+	// Summarized has further items, which the graph lacks.
+	Summarized []*Summarized
 }
 
 // Report is the disclosure report of some items.
@@ -44,7 +48,7 @@ type Report struct {
 	Weakest    string     `json:"weakest"`           // level of the weakest component of all items
 	Coverage   []Coverage `json:"coverage"`          // of all items together
 	Totals     Totals     `json:"totals"`            // of all items together
-	Items      []Item     `json:"items"`             // in the order of asking
+	Items      []Item     `json:"items"`             // in the order of asking; summarized ones last
 	Begins     []Begin    `json:"begins"`            // where the record of anything upstream begins
 	Unknown    []string   `json:"unknown"`           // what is not known, in plain words
 	Flags      []Flag     `json:"flags,omitempty"`   // Options.Since, then Concerns under older codes
@@ -120,6 +124,12 @@ type Item struct {
 	UpstreamChecked bool `json:"upstream_checked"`
 
 	Route summary.Route `json:"route"`
+
+	// Summarized means that the earlier entries are confidential. The next fields then stand for Holders and Papers.
+	Summarized bool     `json:"summarized,omitempty"`
+	Chains     []string `json:"chains,omitempty"`    // the owners, by role and country
+	Documents  []string `json:"documents,omitempty"` // by kind and public issuer
+	Entries    []Entry  `json:"entries,omitempty"`   // that the reader may see
 
 	treated string // the treatments of all parts, in words
 }
@@ -269,6 +279,8 @@ type Holder struct {
 	Index  uint64 `json:"from_index"`
 	To     uint64 `json:"to_ms,omitempty"` // 0 for now
 	How    string `json:"how"`
+	// EndUnknown means that To is 0 only because the entries lack what became of the piece that the item is set in.
+	EndUnknown bool `json:"end_unknown,omitempty"`
 }
 
 // Gap is something that the record of an item does not show.

@@ -27,8 +27,10 @@ func (r *Report) Text(w io.Writer) {
 	}
 	p("  ledger            %s, %d entries, %s\n", selfkept.Name(r.LedgerName), r.Size, telling.Moment(r.Time))
 	p("  weakest level     %s\n", r.Weakest)
-	p("  made of           %s, including the goods themselves; the record begins in %s\n",
-		telling.Count(r.Upstream, "item"), telling.Count(len(r.Begins), "place"))
+	if !slices.ContainsFunc(r.Items, func(i Item) bool { return i.Summarized }) {
+		p("  made of           %s, including the goods themselves; the record begins in %s\n",
+			telling.Count(r.Upstream, "item"), telling.Count(len(r.Begins), "place"))
+	}
 	for _, c := range r.Coverage {
 		p("  %-17s %s: weakest %s%s\n", c.Substance, c.Text, c.Weakest, levels(c))
 	}
@@ -54,7 +56,9 @@ func (r *Report) Text(w io.Writer) {
 			p("  %-10s %-8s only from there %s, may be from there %s\n", c.Substance, cmp.Or(c.Country, "unknown"), c.OnlyText, c.MayText)
 		}
 	}
-	p("\nThe record begins\n")
+	if len(r.Begins) > 0 {
+		p("\nThe record begins\n")
+	}
 	for _, b := range r.Begins[:min(len(r.Begins), rowsMax)] {
 		p("  %s  entry %d  %s: %s, by %s\n", telling.Date(b.Time), b.Index, b.What, b.Acquired, b.Party)
 	}
@@ -145,10 +149,22 @@ func (i Item) text(w io.Writer) {
 		until := "now"
 		if h.To != 0 {
 			until = telling.Date(h.To)
+		} else if h.EndUnknown {
+			until = "not shown"
 		}
 		p("  %s to %-10s  %s; owned by %s (%s)\n", telling.Date(h.From), until, h.Holder, h.Owner, h.How)
 	}
 	more(w, len(i.Holders))
+	for _, chain := range i.Chains {
+		p("  owners: %s\n", chain)
+	}
+	if len(i.Documents) > 0 {
+		p("  documents: %s\n", telling.List(i.Documents, "and"))
+	}
+	for _, e := range i.Entries[:min(len(i.Entries), rowsMax)] {
+		p("  %s  entry %d  %s %s\n", telling.Date(e.Time), e.Index, e.Party, e.What)
+	}
+	more(w, len(i.Entries))
 	for _, g := range i.Gaps[:min(len(i.Gaps), rowsMax)] {
 		p("  gap: %s %s\n", g.Item, g.Text)
 	}

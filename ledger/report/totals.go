@@ -7,25 +7,27 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func (p precision) totals(items []*provenance.Item, parts []provenance.Part, late lateOrigins) Totals {
-	t := Totals{Items: len(items)}
-	for _, item := range items {
-		words := vocabulary.HSWords(item.HSCode)
-		if item.HSCode == "" {
+func (p precision) totals(all []goods, parts []summary.Part) Totals {
+	t := Totals{Items: len(all)}
+	for _, g := range all {
+		s := g.facts
+		words := vocabulary.HSWords(s.HSCode)
+		if s.HSCode == "" {
 			words = "no code declared"
 		}
-		t.HS = p.addTotal(t.HS, item.HSCode, words, item.Matter, item.Matter.Material)
+		t.HS = p.addTotal(t.HS, s.HSCode, words, s.Matter, s.Matter.Material)
 	}
 	for _, part := range parts {
 		m := part.Matter
 		t.Materials = p.addTotal(t.Materials, "", materialName(m), m, m.Material)
 	}
-	t.Countries = p.countries(parts, late)
+	t.Countries = p.countries(parts)
 	slices.SortFunc(t.HS, func(a, b Total) int { return strings.Compare(a.Code, b.Code) })
 	slices.SortFunc(t.Materials, func(a, b Total) int { return strings.Compare(a.Words, b.Words) })
 	return t
@@ -53,10 +55,10 @@ func (p precision) addTotal(list []Total, code, words string, m rules.Matter, ma
 	return list
 }
 
-func (p precision) countries(parts []provenance.Part, late lateOrigins) []Country {
+func (p precision) countries(parts []summary.Part) []Country {
 	type key struct{ country, substance string }
 	rows := map[key]*Country{}
-	add := func(country string, material custodyv1.Material, c provenance.Component, sure bool) {
+	add := func(country string, material custodyv1.Material, c summary.Origin, sure bool) {
 		k := key{country, telling.Substance(material, c.Metal)}
 		if rows[k] == nil {
 			rows[k] = &Country{Country: k.country, Substance: k.substance}
@@ -74,21 +76,18 @@ func (p precision) countries(parts []provenance.Part, late lateOrigins) []Countr
 		r.MayText = p.sum(r.May, r.MayUnweighed > 0, material)
 	}
 	for _, part := range parts {
-		for k, c := range part.Components {
-			said := c.Said()
-			if said.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || provenance.Cultivated(said.Kind) {
+		for _, o := range part.Origins {
+			if o.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || provenance.Cultivated(o.Kind) {
 				continue
 			}
-			mined := said.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || said.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
+			mined := o.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || o.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
 			if !mined {
-				add("", part.Matter.Material, c, true)
+				add("", part.Matter.Material, o, true)
 			}
-			possible := strings.Fields(said.Countries)
-			possible = slices.Concat(possible, contraryCountries(c), late.of(part, k).LateCountries)
-			slices.Sort(possible)
-			possible = slices.Compact(possible)
+			// Every country that the summary names is possible, so the origin is sure only if there is no other.
+			possible := slices.Concat(strings.Fields(o.Countries), o.AlsoNamed().Countries)
 			for _, country := range possible {
-				add(country, part.Matter.Material, c, mined && len(possible) == 1 && !c.Disputed)
+				add(country, part.Matter.Material, o, mined && len(possible) == 1 && !o.Disputed)
 			}
 		}
 	}
@@ -100,18 +99,6 @@ func (p precision) countries(parts []provenance.Part, late lateOrigins) []Countr
 		return cmp.Or(strings.Compare(a.Substance, b.Substance), strings.Compare(a.Country, b.Country))
 	})
 	return list
-}
-
-// contraryCountries returns the countries that standing findings name against the origin of a component.
-func contraryCountries(c provenance.Component) (codes []string) {
-	for _, w := range c.Origin().Warnings {
-		if w.Advisory != nil {
-			codes = append(codes, provenance.FoundCountries(*w.Advisory)...)
-		} else if w.Code == provenance.WarningContrary && !provenance.Cultivated(w.Document.Attest.OriginKind) {
-			codes = append(codes, w.Document.Attest.Countries...)
-		}
-	}
-	return codes
 }
 
 // materialName names a material with its nature and stage.

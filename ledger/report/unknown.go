@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,7 +17,7 @@ import (
 const sentencesMax = 40
 
 // unknown says in plain words what is not known.
-func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, begins []Begin) []string {
+func (b *builder) unknown(parts []summary.Part, begins []Begin) []string {
 	var list sentences
 	var together []string // in words, one sentence has all of which nothing is known
 	for _, part := range parts {
@@ -37,11 +38,10 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 		if part.Matter.NatureUnknown() {
 			list.add("%s: whether it is natural is unknown.", what(part.Matter.Mass, 0))
 		}
-		if len(part.Components) == 0 {
+		if len(part.Origins) == 0 {
 			list.add("%s: nobody declared where it came from.", what(part.Matter.Mass, 0))
 		}
-		for _, c := range part.Components {
-			c.Source = c.Said()
+		for _, c := range part.Origins {
 			goods, countries := what(c.Micrograms, c.Metal), strings.Fields(c.Countries)
 			switch {
 			case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && len(countries) > 0:
@@ -58,11 +58,11 @@ func (b *builder) unknown(items []*provenance.Item, parts []provenance.Part, beg
 				list.add("%s may all be from %s: the record does not say which.", goods, b.names.Countries(c.Countries, "or from"))
 			}
 			if c.Level == custodyv1.Evidence_EVIDENCE_STATED && !b.names.InWords { // a page has a column for that
-				if c.Reported != nil {
+				if c.Recorded != nil {
 					list.add("%s: its origin was unknown when it was recorded, and is stated by a later document.", goods)
-				} else if c.Basis > provenance.BasisSeller {
+				} else if c.Word.Basis > provenance.BasisSeller {
 					list.add("%s: its origin is stated only; the documents on it do no more than state it.", goods)
-				} else if len(c.Papers()) > 0 {
+				} else if len(c.Papers) > 0 {
 					list.add("%s: its origin is stated only; documents are the seller's own, or support only a part of what it was joined from.", goods)
 				} else {
 					list.add("%s: its origin is stated only; no valid document supports it.", goods)

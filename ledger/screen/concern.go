@@ -44,6 +44,3 @@ func (r *Result) Include(news summary.Concerns) {
 }
 
 func isNotChecked(c summary.Concern) bool { return c.Code == summary.NotChecked }
-
-// originText words an origin with its producer and refiners.
-func originText(o summary.Origin) string { return telling.Names{InWords: true}.Provenance(o) }

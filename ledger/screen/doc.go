@@ -38,6 +38,7 @@
 //
 // Bad news needs no rule: goods with an unsettled concern of their summary are never clear. Nor
 // are goods with documents or ancestors whose later fate the graph does not show. Otherwise a sale would clear them.
+// [Screener.Report] also calls nothing clear that lacks the late news of a signed summary.
 //
 // A [Watchlist] compares the names behind goods with sanctions lists. An equal name flags them, and a
 // similar one leaves them undetermined until a person decides.

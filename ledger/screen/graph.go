@@ -26,7 +26,7 @@ type Result struct {
 	Route        summary.Route
 	Treatments   string // in words
 
-	LacksLateNews bool // it rests on entries, or on a summary of version 1
+	LacksLateNews bool // it rests on entries, or on a summary of version 1; see Screener.Report
 }
 
 // NeedsEntries reports whether the entries would settle a reason that a summary cannot.
@@ -96,18 +96,17 @@ func (s *Screener) Moves(g *provenance.Graph, item *provenance.Item) []Moved {
 	return s.SummarizedMoves(item, summary.Of(item))
 }
 
-// SummarizedMoves is like Moves for a summary as Summarized takes it. Its late news counts only for the item's own moves.
+// SummarizedMoves is like Moves for a summary as Summarized takes it. What that summary knows beyond the entries also
+// counts for the moves of what the item was made of.
 func (s *Screener) SummarizedMoves(item *provenance.Item, today *summary.Summary) []Moved {
 	var moves []Moved
-	notChecked := today.Concerns.Filter(isNotChecked) // the item's list covers its ancestors
+	news := newsOf(item, today)
 	for _, at := range lineage(item) {
 		read := sync.OnceValues(func() (summary.Summary, []entries) {
-			if at == item && today.LateNews {
+			if at == item {
 				return *today, s.entriesOf(at)
 			}
-			goods := summary.Of(at)
-			goods.Concerns = slices.DeleteFunc(goods.Concerns, isNotChecked).With(notChecked...)
-			return *goods, s.entriesOf(at)
+			return *news.addTo(at), s.entriesOf(at)
 		})
 		matter := at.Created
 		for _, e := range at.Events {

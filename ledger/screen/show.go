@@ -136,9 +136,14 @@ func NewReport(p *Policy, r Result, moves []Moved) *Report {
 	return report
 }
 
-// Report is like NewReport, and names the lists.
+// Report is like NewReport, for a person who acts on the verdict. It names the lists. A result that lacks late news
+// keeps all that its entries prove, but what would be clear is undetermined, with the reason "not checked".
 func (s *Screener) Report(r Result, moves []Moved) *Report {
-	report := NewReport(s.policy, r, moves)
+	moves = slices.Clone(moves)
+	for i := range moves {
+		moves[i].Result = moves[i].Result.clearOnlyIfChecked()
+	}
+	report := NewReport(s.policy, r.clearOnlyIfChecked(), moves)
 	report.Lists = s.lists.Lists()
 	report.Caveat = s.lists.Caveat()
 	report.Note = s.Note()

@@ -139,7 +139,7 @@ func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) Comp
 	}
 	c := ComponentResult{
 		Line: part.Line, What: what(part.Matter, o), Material: telling.Material(part.Matter, o.Metal),
-		Origin: originText(o), Unknown: o.Unknown(), SaysSo: telling.WhoSaysOfOrigin(o), Producer: producer,
+		Origin: telling.Names{InWords: true}.Provenance(o), Unknown: o.Unknown(), SaysSo: telling.WhoSaysOfOrigin(o), Producer: producer,
 		Verdict: j.verdict, Covered: j.covered, Reasons: j.reasons, Loose: j.loose, MetalMicrograms: metalMicrograms(part.Matter, o),
 	}
 	c.NoRule = len(s.policy.Rules) > 0 && !j.ruled && j.loose == Clear

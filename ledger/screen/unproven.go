@@ -64,7 +64,7 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
 				Item: u.Item, Component: c.Number, What: what(m, said), MetalMicrograms: metalMicrograms(m, said),
-				Material: telling.Material(m, c.Metal), Origin: originText(said), Unknown: said.Unknown(),
+				Material: telling.Material(m, c.Metal), Origin: telling.Names{InWords: true}.Provenance(said), Unknown: said.Unknown(),
 				SaysSo:  "as its owner registered it, not verified",
 				Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,
 			})

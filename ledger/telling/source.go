@@ -3,9 +3,7 @@ package telling
 import (
 	"cmp"
 	"slices"
-	"strings"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -40,23 +38,6 @@ func (n Names) Source(s rules.Source) string {
 	}
 	o.Kind = cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_MINED)
 	return n.Provenance(o)
-}
-
-// Origin says where a component came from: as recorded and, if that is unknown, as reported later.
-func (n Names) Origin(c provenance.Component) string {
-	o := summary.Origin{Source: c.Source, RefinedBy: c.RefinedBy(), Harvested: n.harvested}
-	clauses := []string{n.Place(o)}
-	if !o.Unknown() && strings.Contains(c.Countries, " ") {
-		clauses = append(clauses, "nothing shows in which")
-	}
-	clauses = append(clauses, Refining(o)...)
-	if r := c.Reported; r != nil {
-		clauses = append(clauses, n.Reported(summary.Origin{ReportedAt: r.Document.RecordedAt})+": "+n.Source(r.Source))
-	}
-	if c.Opinion != "" && c.Opinion != c.Said().Countries {
-		clauses = append(clauses, "a laboratory's opinion: "+n.Countries(c.Opinion, "or"))
-	}
-	return strings.Join(clauses, "; ")
 }
 
 // Reported says when a later document reported an origin: "reported on 5 March 2026" or, of a signed summary,

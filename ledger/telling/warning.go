@@ -2,7 +2,6 @@ package telling
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -19,15 +18,4 @@ func (n Names) Warning(w provenance.Warning) string {
 		text += AskAssociation
 	}
 	return text
-}
-
-// Earlier lists what was once stated about a component and is not part of its origin now; "" if nothing.
-func (n Names) Earlier(o provenance.Origin) string {
-	earlier := o.Earlier()
-	refiners := slices.DeleteFunc(earlier.Refiners, func(name string) bool { return slices.Contains(o.RefinedBy(), name) })
-	names := slices.Concat(earlier.Producers, refiners)
-	for i, code := range earlier.Countries {
-		names = slices.Insert(names, i, n.Countries(code, ""))
-	}
-	return List(names, "and")
 }

@@ -31,14 +31,17 @@ type Stated struct {
 	// the values that follow from the summary. One node supplies the holder, owners and offers in Item, without
 	// proof.
 	Summary *signed.Summary
+	// MayBeRestated means that the item has later entries, and that the nodes gave no summary of it. The description in
+	// Item is then the first one, which an owner may have changed.
+	MayBeRestated bool
 }
 
 // FinalItem returns an item's state at a final checkpoint, without trusting any one node. It verifies the
 // checkpoint, a quorum's signatures of the state, and the event that made the item, and derives the view from them.
 // For confidential goods, see [Stated.Summary].
 //
-// The view's description ignores restatements. For the current description, use [Client.GetItem] or
-// [Client.Summaries].
+// If the record was amended or corrected, the description in the view is that of the item's signed summary. It then
+// lacks the places of processing, customs origin and export; [Client.Summaries] has the route.
 func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, error) {
 	var stated *Stated
 	seen := c.FinalSeen()
@@ -54,6 +57,9 @@ func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, er
 		if from, _ := c.Confidential(ctx); from != 0 { // or one node could choose the weaker answer
 			return c.finalSummarized(ctx, item)
 		}
+	}
+	if err == nil && stated.Statement.LastIndex > stated.Statement.Registered {
+		err = c.describeAsOfNow(ctx, stated)
 	}
 	return keep(stated, err)
 }

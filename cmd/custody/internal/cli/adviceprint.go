@@ -48,8 +48,9 @@ var printAdvice = advice{
 	declaration.TooLarge:      "; declare the goods in several parts, with --list or --supplier",
 
 	proof.NoSummary: "The goods are not checked, because too few associations sign summaries just now. Try again later.",
-	proof.Confidential: "'custody show ITEM' has the origin and the earlier owners by role, and 'custody bundle ITEM --summary -o FILE' saves that " +
-		"as the associations signed it. For the full history, ask your association.",
+	proof.Confidential: "'custody show ITEM' and 'custody report ITEM' have the origin and the earlier owners by role, 'custody screen ITEM' " +
+		"has the verdict, and 'custody bundle ITEM --summary -o FILE' saves the facts " +
+		"as the associations signed them. For the full history, ask your association.",
 	proof.OwnersProve: "You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: ${owners:text}.",
 	proof.NoTrust: ": say --policy FILE, or --genesis FILE or " + GenesisVariable + ". The policy file names the associations whose signatures count; " +
 		"ask one of them for it ('custody policy' writes it), not the seller. Or scan the QR code on your certificate with a phone",

@@ -28,30 +28,47 @@ func (f *BundleFlags) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.policy, "policy", "", "with --bundle: policy `file` of the ledger; default: the policy of the genesis")
 }
 
-// Bundle returns a bundle that verified and its graph, which is about the items named
-// or else all of the bundle.
-func Bundle(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
+// Goods is what a reader gets of the items that a command names.
+type Goods struct {
+	proof.Record
+	// Confidential has the items that the record lacks, because their entries would show other businesses' trade.
+	Confidential []ledger.ItemID
+	// IsFile means that the record is from --bundle, so that no node may be asked.
+	IsFile bool
+}
+
+// ReadGoods returns a verified record, which is about the items named or else all of the bundle.
+func ReadGoods(a *App, cmd *cobra.Command, items []string, from BundleFlags) (Goods, error) {
 	if from.bundle == "" {
-		return fetchProof(a, cmd, items, from)
+		return fetchGoods(a, cmd, items, from)
 	}
 	if from.Offer != "" {
-		return nil, nil, Usage(cmd, "a --bundle or an --offer: not both")
+		return Goods{}, Usage(cmd, "a --bundle or an --offer: not both")
 	}
 	about, err := ParseItems(a, items)
 	if err != nil {
-		return nil, nil, err
+		return Goods{}, err
 	}
-	file, proved, err := ReadBundle(a, from.bundle, from.policy)
+	goods := Goods{IsFile: true}
+	if goods.File, goods.Report, err = ReadBundle(a, from.bundle, from.policy); err != nil {
+		return Goods{}, err
+	}
+	trust, err := proof.NewTrust(&a.Account, from.policy)
 	if err != nil {
-		return nil, nil, err
+		return Goods{}, err
 	}
-	lists, err := proof.ReadAdvisories(from.bundle, proved)
-	if err != nil {
-		return nil, nil, NotProven(from.bundle, err)
+	if goods.Lists, err = proof.ReadAdvisories(from.bundle, goods.Report); err != nil {
+		return Goods{}, NotProven(from.bundle, err)
 	}
-	proof.PiecesFirst(proved)
-	g, err := provenance.OfBundleAdvised(proved, lists, about...)
-	return file, g, err
+	if goods.Summaries, err = proof.ReadSummaries(from.bundle, goods.Report, trust); err != nil {
+		return Goods{}, NotProven(from.bundle, err)
+	}
+	if goods.Summaries != nil && len(goods.Summaries) == 0 {
+		a.Warn(errors.New(proof.UnfitSummaries(from.bundle)))
+	}
+	proof.PiecesFirst(goods.Report)
+	goods.Graph, err = provenance.OfBundleAdvised(goods.Report, goods.Lists, about...)
+	return goods, err
 }
 
 // ReadBundle verifies a file against a policy file, or against the genesis if that is "".
@@ -81,31 +98,37 @@ func ParseItems(a *App, items []string) ([]ledger.ItemID, error) {
 	return ids, nil
 }
 
-func fetchProof(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byte, *provenance.Graph, error) {
+func fetchGoods(a *App, cmd *cobra.Command, items []string, from BundleFlags) (goods Goods, _ error) {
 	if from.policy != "" {
-		return nil, nil, Usage(cmd, "--policy goes with --bundle; what a node gives is checked against the genesis")
+		return goods, Usage(cmd, "--policy goes with --bundle; what a node gives is checked against the genesis")
 	}
 	ids, err := BundleItems(a, cmd, items, "", from.Offer)
 	if err != nil {
-		return nil, nil, err
+		return goods, err
 	}
 	c, err := a.Client()
 	if err != nil {
-		return nil, nil, err
+		return goods, err
 	}
 	if from.Offer != "" {
 		_, proved, err := proof.OfferBundle(cmd.Context(), c, from.Offer)
 		if err != nil {
-			return nil, nil, err
+			return goods, err
 		}
 		ids = proof.Subjects(proved)
 	}
-	var record proof.Record
+	if goods.Record, err = proof.FetchRecord(cmd.Context(), c, ids...); !errors.Is(err, client.ErrRefused) {
+		return goods, err
+	}
+	goods.Record = proof.EmptyRecord(c)
+	if goods.Confidential, ids = proof.SplitConfidential(cmd.Context(), c, ids, err); len(ids) == 0 {
+		return goods, nil
+	}
 	err = a.FetchSelection(c, ids, func(ids []ledger.ItemID) (err error) {
-		record, err = proof.FetchRecord(cmd.Context(), c, ids...)
+		goods.Record, err = proof.FetchRecord(cmd.Context(), c, ids...)
 		return err
 	})
-	return record.File, record.Graph, err
+	return goods, err
 }
 
 // FetchSelection calls fetch with those items whose records nodes give, and passes the others to Omit.
@@ -131,13 +154,12 @@ func (a *App) Omit(omitted records.Omissions) {
 	}
 }
 
-// ItemGraph is the graph of Bundle, for a command that has no policy file and takes no offer.
-func ItemGraph(a *App, cmd *cobra.Command, items []string, path string) (*provenance.Graph, error) {
+// ReadItem is ReadGoods for a command that has no policy file and takes no offer.
+func ReadItem(a *App, cmd *cobra.Command, items []string, path string) (Goods, error) {
 	if _, _, err := a.Genesis(); err != nil {
-		return nil, err
+		return Goods{}, err
 	}
-	_, g, err := Bundle(a, cmd, items, BundleFlags{bundle: path})
-	return g, err
+	return ReadGoods(a, cmd, items, BundleFlags{bundle: path})
 }
 
 const listBytesMax = 1 << 20

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Bundle is 'custody bundle'.
@@ -28,8 +30,10 @@ func Bundle(a *cli.App) *cobra.Command {
 		Short: "Fetch one file that proves items to anybody, without any node",
 		Long: `Fetch one file that proves items to anybody, without any node: every event on
 them back to their registration, every party and key behind these, and what
-several associations state about them now. A second file, NAME.advisories, has the
-signed list of recalls, withdrawn documents and findings that concern them. Send both.
+several associations state about them now. Two more files go with it. NAME.advisories
+has the signed list of recalls, withdrawn documents and findings that concern them.
+NAME.summary has their signed summaries, with what earlier owners learned after a sale.
+Send all three.
 
 The file is about the stones set in a piece too.
 What an item was made of is in it up to the event that used it up. With --upstream the
@@ -119,6 +123,13 @@ verify --bundle'.`,
 			if err != nil {
 				return err
 			}
+			signedSummaries, unsummarized, err := proof.FetchSummaries(cmd.Context(), c, report)
+			if err == nil && signedSummaries != nil {
+				err = cmp.Or(cli.MustBeNew(out), proof.CheckSummariesPath(out, report))
+			}
+			if err != nil {
+				return err
+			}
 			if err := cli.WriteNew(out, file); err != nil {
 				return err
 			}
@@ -135,6 +146,16 @@ verify --bundle'.`,
 			}
 			if r.Advisories, err = proof.WriteAdvisories(out, lists); err != nil {
 				return err
+			}
+			if signedSummaries != nil {
+				r.Summaries = proof.SummariesPath(out)
+				if err := keyfile.Write(r.Summaries, signedSummaries, 0o644); err != nil {
+					return err
+				}
+			}
+			if unsummarized > 0 {
+				a.Warn(fmt.Errorf("the nodes gave no signed summary of %s as the bundle has them, so no reader can screen those as clear",
+					telling.Count(unsummarized, "item")))
 			}
 			for _, i := range report.Items {
 				if upstream || slices.Contains(asked, i.ID) {
@@ -182,6 +203,7 @@ func warnOfUnsignedNews(a *cli.App, items []ledger.ItemID) {
 type bundleWritten struct {
 	File       string   `json:"file"`
 	Advisories string   `json:"advisories_file,omitempty"`
+	Summaries  string   `json:"summaries_file,omitempty"`
 	Bytes      int      `json:"bytes"`
 	Items      []string `json:"items"`
 	Size       uint64   `json:"size"`
@@ -197,8 +219,8 @@ func (r *bundleWritten) Text(w io.Writer) {
 		return
 	}
 	fmt.Fprintf(w, "%s: %d bytes prove %s up to entry %d.\n", r.File, r.Bytes, telling.Count(len(r.Items), "item"), r.Size-1)
-	if r.Advisories != "" {
-		fmt.Fprintf(w, "  %s has what was said of them since; send both files.\n", r.Advisories)
+	if beside := words.Join(" and ", r.Advisories, r.Summaries); beside != "" {
+		fmt.Fprintf(w, "  send it with %s, for what was said of them since.\n", beside)
 	} else if r.Beyond > 0 {
 		fmt.Fprintf(w, "  upstream are %d more; it shows them until they were used up, not what was said of them later.\n", r.Beyond)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -28,7 +27,8 @@ which GS1 software reads.
 
 Of an item: everything upstream of it too, from a bundle that is fetched and verified,
 or with --bundle from a file, without any node. The events follow the record. What your
-book corrects, such as a karat, is a concern in custody:summaries.
+book corrects, such as a karat, is a concern in custody:summaries. Under confidential
+trade, the document of bought goods has their summary and no events.
 
 With --range the entries from A up to but not including B. What an entry changes is
 known only from those before it, so the whole log is read from entry 0 and audited
@@ -93,33 +93,9 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		document, size = epcis.OfRange(g, from, to), g.Size
 		a.WarnOfAllCorrections()
 	} else {
-		g, err := cli.ItemGraph(a, cmd, args, flags.bundle)
-		if err != nil {
+		var err error
+		if document, size, err = itemDocument(a, cmd, args, flags.bundle); err != nil {
 			return err
-		}
-		p := papers.NewPrintout(nil, g)
-		if flags.bundle == "" {
-			a.AddNews(cmd.Context(), p)
-			a.WarnOfHistory()
-		}
-		if a.BookPath() != "" {
-			s, err := a.Shop()
-			if err == nil && flags.bundle == "" {
-				err = s.Papers.SyncBook(cmd.Context())
-			}
-			if err == nil {
-				err = p.ApplyBook(s.Papers)
-			}
-			if err != nil {
-				a.Warn(fmt.Errorf("going on without the suppliers' answers that only your book has: %w", err))
-			}
-		}
-		document, size = epcis.OfSummarized(g, p.Summaries(), g.Subjects...), g.Size
-		for _, item := range g.Subjects {
-			for _, found := range a.BookCorrections(item.ID) {
-				correction := found.Concern.Concern
-				document.AddCorrection(item.ID, correction, declaration.CorrectionText("seller", p.Summaries().Of(item), correction))
-			}
 		}
 	}
 	if flags.out == "" {
@@ -130,6 +106,47 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		return err
 	}
 	return a.Print(&epcisWritten{File: flags.out, Events: document.Written(), Size: size})
+}
+
+// itemDocument returns the document of an item or a bundle, and the size of the ledger that it is from.
+func itemDocument(a *cli.App, cmd *cobra.Command, args []string, bundlePath string) (*epcis.Document, uint64, error) {
+	goods, err := cli.ReadItem(a, cmd, args, bundlePath)
+	if err != nil {
+		return nil, 0, err
+	}
+	p, err := a.Printout(cmd.Context(), goods)
+	if err != nil {
+		return nil, 0, err
+	}
+	if len(goods.Confidential) == 0 {
+		a.WarnOfHistory(goods)
+	}
+	if a.BookPath() != "" {
+		s, err := a.Shop()
+		if err == nil && !goods.IsFile {
+			err = s.Papers.SyncBook(cmd.Context())
+		}
+		if err == nil {
+			err = p.ApplyBook(s.Papers)
+		}
+		if err != nil {
+			a.Warn(fmt.Errorf("going on without the suppliers' answers that only your book has: %w", err))
+		}
+	}
+	g, summaries := goods.Graph, p.Summaries()
+	document := epcis.OfSummarized(g, summaries, g.Subjects...)
+	for _, item := range goods.Confidential {
+		document.AddSummary(item, summaries[item])
+		a.Warn(errors.New("the document has the item's summary and no events, because other businesses' trade is confidential; " +
+			"'custody history ITEM' has your own entries, and your association can export all of them"))
+	}
+	for _, item := range p.Items() {
+		for _, found := range a.BookCorrections(item) {
+			correction := found.Concern.Concern
+			document.AddCorrection(item, correction, declaration.CorrectionText("seller", summaries[item], correction))
+		}
+	}
+	return document, g.Size, nil
 }
 
 // parseRange reads A:B with A below B.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,7 +14,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -42,7 +47,8 @@ for this time only. These rules are built in:
                 a name like a listed one, a theft, a hold, a finding, a recall
 
 The record is fetched and verified, or with --bundle taken from a file, without
-any node. A declaration's folder or proof.zip is verified first, and needs no key.
+any node. Without the .summary file beside a bundle, nothing is clear.
+A declaration's folder or proof.zip is verified first, and needs no key.
 With --moves the answer is given for every movement too: was the rule
 in force for these goods when they moved?
 
@@ -123,19 +129,28 @@ func (f *screenFlags) screenAll(a *cli.App, with *screening.Screener) error {
 }
 
 func (f *screenFlags) screenBundle(a *cli.App, cmd *cobra.Command, args []string, with *screening.Screener) error {
-	g, err := cli.ItemGraph(a, cmd, args, f.bundle)
+	goods, err := cli.ReadItem(a, cmd, args, f.bundle)
 	if err != nil {
 		return err
 	}
-	var screened screenResult
-	var names []string
-	for _, item := range g.Subjects {
-		var moved []screen.Moved
-		if f.moves {
-			moved = with.Moves(g, item)
+	var noted map[ledger.ItemID]summary.Concerns
+	if a.BookPath() != "" {
+		s, err := a.Shop()
+		if err == nil {
+			noted, err = s.Screening.BookConcerns()
 		}
-		report := with.Report(with.Item(g, item, f.asOf), moved)
-		if list, ok := item.Advisories(); ok {
+		if err != nil {
+			return err
+		}
+	}
+	screened := screenResult{olderSummary: olderSummaryOf(signed.OldestVersion(slices.Collect(maps.Values(goods.Summaries))))}
+	var names []string
+	for _, item := range goods.Graph.Subjects {
+		record := goods.Summarized(item)
+		report := screening.ScreenRecord(with, record, noted[item.ID], f.moves)
+		if record.Signed != nil {
+			report.Notices = append(report.Notices, "The files have no news after "+telling.Moment(record.Signed.At)+". For later news, ask for new files.")
+		} else if list, ok := item.Advisories(); ok {
 			report.Notices = append(report.Notices, "The file has no advisory after "+telling.Moment(list.At)+". For later ones, ask for a new file.")
 		}
 		screened.Items = append(screened.Items, report)

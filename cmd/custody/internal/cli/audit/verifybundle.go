@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -36,7 +37,14 @@ func verifyBundle(path string, file []byte, trust anchor.Trust, documents checke
 	if err != nil {
 		return nil, err
 	}
-	r, err := newBundleResult(report, lists, trust, documents)
+	summaries, err := proof.ReadSummaries(path, report, trust)
+	if err != nil {
+		return nil, err
+	}
+	r, err := newBundleResult(proof.Record{Report: report, Lists: lists, Summaries: summaries}, trust, documents)
+	if err == nil && summaries != nil && len(summaries) == 0 && len(report.Items) > 0 {
+		r.Unchecked = append(r.Unchecked, proof.UnfitSummaries(path))
+	}
 	if err == nil && lists != nil && len(lists) == 0 && len(report.Items) > 0 {
 		r.Unchecked = append(r.Unchecked, proof.AdvisoriesPath(path)+" is for other goods, and was left out.")
 	}
@@ -64,6 +72,7 @@ type bundleResult struct {
 	Proves        []string                `json:"proves"`
 	NotShown      []string                `json:"does_not_prove"`
 	LacksLateNews bool                    `json:"lacks_late_news,omitempty"`
+	olderSummary
 	anchor.Currency
 }
 
@@ -107,11 +116,13 @@ type holderSpan struct {
 	At     uint64 `json:"from_ms"`
 }
 
-func newBundleResult(b *bundle.Report, lists advisory.Lists, trust anchor.Trust, documents checkedFiles) (*bundleResult, error) {
+func newBundleResult(record proof.Record, trust anchor.Trust, documents checkedFiles) (*bundleResult, error) {
+	b, lists := record.Report, record.Lists
 	r := &bundleResult{
 		Kind: "bundle", Ledger: b.Ledger.String(), Name: b.Genesis.Name, Size: b.Checkpoint.Size, Root: b.Checkpoint.Root.String(),
 		Quorum: b.Policy.Quorum, Changes: b.Handovers, Fingerprint: b.Ledger.Fingerprint(), Documents: documents,
-		Concerns: telling.ItemConcerns{}, LacksLateNews: len(b.Items) > 0, Witnesses: b.Witnesses,
+		Concerns: telling.ItemConcerns{}, Witnesses: b.Witnesses,
+		olderSummary: olderSummaryOf(signed.OldestVersion(slices.Collect(maps.Values(record.Summaries)))),
 	}
 	for _, c := range b.Cosigned {
 		r.Cosigned = append(r.Cosigned, signatures.CosignedBy{Association: c.Association, Node: c.Node, At: c.At * 1000})
@@ -140,7 +151,8 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust anchor.Trust,
 		if err != nil {
 			return nil, err
 		}
-		found := telling.WithoutRecalculations(summary.Of(g.Item(i.ID)))
+		found := telling.WithoutRecalculations(record.Summarized(g.Item(i.ID)).Joined())
+		r.LacksLateNews = r.LacksLateNews || found.LacksLateNews()
 		r.EndsAtSale = r.EndsAtSale || found.EndsAtSale
 		item.Route = found.Route()
 		item.Treated = telling.Treatments(found)
@@ -296,6 +308,7 @@ func (r *bundleResult) Text(w io.Writer) {
 	if r.LacksLateNews {
 		fmt.Fprintln(w, telling.LacksLateNews)
 	}
+	r.olderSummary.write(w)
 	if r.EndsAtSale {
 		fmt.Fprintln(w, telling.EndsAtSale)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -24,21 +24,24 @@ func Lineage(a *cli.App) *cobra.Command {
 		Short: "Show everything that an item was made of, back to where its record begins",
 		Long: `Show everything that an item was made of, back to where its record begins, as a
 tree, as a drawing (--svg FILE) or as data (-o json). What appears below an item is
-what it was made of; it is taken from a bundle that is verified first.`,
+what it was made of; it is taken from a bundle that is verified first. Under
+confidential trade, the lineage of bought goods has only the steps that you may see.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			_, g, err := cli.Bundle(a, cmd, args, from)
+			goods, err := cli.ReadGoods(a, cmd, args, from)
 			if err != nil {
 				return err
 			}
-			if !cmd.Flags().Changed("bundle") {
-				a.WarnOfHistory()
-			}
-			p, _, err := printoutOf(a, cmd, nil, g)
+			a.WarnOfHistory(goods)
+			p, _, err := printoutOf(a, cmd, goods)
 			if err != nil {
 				return err
 			}
+			if err := a.AddInputs(cmd.Context(), p, goods); err != nil {
+				return err
+			}
+			item := p.Items()[0]
 			if svg != "" {
-				if err := keyfile.StreamNew(svg, 0o644, drawingOf(p, g.Subjects[0]).SVG); err != nil {
+				if err := keyfile.StreamNew(svg, 0o644, drawingOf(p, item).SVG); err != nil {
 					return err
 				}
 			}
@@ -47,7 +50,7 @@ what it was made of; it is taken from a bundle that is verified first.`,
 				lines = 0
 			}
 			p.Names = nil // programs match ids
-			return a.Print(lineageResult{p.Lineage(g.Subjects[0]), lines})
+			return a.Print(lineageResult{p.Lineage(item), lines})
 		},
 	}
 	from.Add(cmd)
@@ -56,12 +59,12 @@ what it was made of; it is taken from a bundle that is verified first.`,
 	return cmd
 }
 
-// drawingOf returns a lineage for a file. Its figures follow the record, so its notice has the book's corrections.
-func drawingOf(p *papers.Printout, item *provenance.Item) *report.Lineage {
+// drawingOf returns a lineage for a file. Its notice has the book's corrections.
+func drawingOf(p *papers.Printout, item ledger.ItemID) *report.Lineage {
 	lineage := p.Lineage(item)
 	for _, flag := range p.Since {
 		isCorrection := flag.Code == report.FlagCorrected || flag.Code == report.FlagRestated
-		if isCorrection && flag.Item == item.ID.String() {
+		if isCorrection && flag.Item == item.String() {
 			lineage.Notice = words.Join(" ", lineage.Notice, flag.Text)
 		}
 	}

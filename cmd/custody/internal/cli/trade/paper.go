@@ -55,15 +55,15 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			}
 			form.Kind = paper.Kind(args[0])
 			form.Date = a.Now()
-			g, err := cli.ItemGraph(a, cmd, args[1:], bundlePath)
-			if proof.IsConfidential(err) {
+			goods, err := cli.ReadItem(a, cmd, args[1:], bundlePath)
+			if len(goods.Confidential) > 0 {
 				return printSummaryForm(a, args[1], form, html)
 			}
 			if err != nil {
 				return err
 			}
-			proof.DropMaterials(g)
-			p, private, err := printoutOf(a, cmd, nil, g)
+			proof.DropMaterials(goods.Graph)
+			p, private, err := printoutOf(a, cmd, goods)
 			if err != nil {
 				return err
 			}

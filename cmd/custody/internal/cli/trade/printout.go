@@ -8,18 +8,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // printoutOf adds the private book if there is one: an auditor prints from a bundle alone. Unless the goods are
 // from a file, it adds a node's news. It warns of private concerns, and returns them. It fails if a read of the book does.
-func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*papers.Printout, []papers.Unprinted, error) {
-	p := papers.NewPrintout(bundle, g)
-	offline := cmd.Flags().Changed("bundle")
-	if !offline {
-		a.AddNews(cmd.Context(), p)
+func printoutOf(a *cli.App, cmd *cobra.Command, goods cli.Goods) (*papers.Printout, []papers.Unprinted, error) {
+	p, err := a.Printout(cmd.Context(), goods)
+	if err != nil {
+		return nil, nil, err
 	}
+	offline := goods.IsFile
 	if a.BookPath() == "" {
 		return p, nil, nil
 	}
@@ -41,11 +39,7 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 		a.Warn(fmt.Errorf("going on without your own numbers and names, and without your screening: %w", err))
 		return p, nil, nil
 	}
-	ids := make([]ledger.ItemID, len(g.Subjects))
-	for i, item := range g.Subjects {
-		ids[i] = item.ID
-	}
-	private, err := s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{Items: ids, Offline: offline})
+	private, err := s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{Items: p.Items(), Offline: offline})
 	if book.IsFailedRead(err) {
 		return nil, nil, err
 	}

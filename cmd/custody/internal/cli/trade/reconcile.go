@@ -36,7 +36,8 @@ are your own.
 
 Where the whole log may be read it is, and is audited first: from all nodes, or from
 --dir, --data or --tiles as 'custody audit' does. A dealer's own books are made of
-proofs of everything that it has and had. The output says which.
+proofs of everything that it has and had. The output says which. Under confidential
+trade, ask your association once you have had goods from another member.
 
 Exit code 5: there are findings.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -122,6 +123,13 @@ func reconcileOwn(ctx context.Context, a *cli.App, c *client.Client, party ledge
 		bar.Set(uint64(done))
 	})
 	bar.Done()
+	if proof.IsConfidential(err) { // a balance without the bought goods would report findings that are none
+		return reconcileResult{}, &cli.ExitError{
+			Code: cli.ExitRefused, Err: fmt.Errorf("a balance needs the entries of the goods that you had from other members: %w", err),
+			Hint: "Ask your association or an auditor to run 'custody reconcile " + party.String() + "'. " +
+				"Your own figures are in 'custody purchases', 'custody sales' and 'custody list'.",
+		}
+	}
 	if err != nil {
 		return reconcileResult{}, err
 	}

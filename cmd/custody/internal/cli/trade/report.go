@@ -23,23 +23,28 @@ func Report(a *cli.App) *cobra.Command {
 borne out, who had them, gaps, open disputes and holds, and what is unknown: the
 disclosure report of a piece or of the items of an offer.
 
-Everything is taken from a bundle, freshly fetched or read from a file, that is
-verified first. With --html the report is written as one file that prints on A4 and
-Letter and needs no network; --attach puts the bundle into it. No figure is blended:
-each substance stands by itself, and the headline is the weakest component.`,
+The facts are those of the signed summary, and the parties are from the entries. Both
+are verified first. With --bundle they are read from a file and the .summary beside it.
+Under confidential trade, the earlier owners of bought goods appear only by role.
+
+With --html the report is written as one file that prints on A4 and Letter and needs
+no network; --attach puts the bundle into it. No figure is blended: each substance
+stands by itself, and the headline is the weakest component.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, g, err := cli.Bundle(a, cmd, args, from)
+			goods, err := cli.ReadGoods(a, cmd, args, from)
 			if err != nil {
 				return err
 			}
 			if len(args) == 0 {
-				proof.DropMaterials(g)
+				proof.DropMaterials(goods.Graph)
 			}
-			if !cmd.Flags().Changed("bundle") {
-				a.WarnOfHistory()
+			if attach && len(goods.Confidential) > 0 {
+				return cli.Usage(cmd, "--attach needs the entries, and those of goods that came from a member are confidential: "+
+					"leave --attach out, and send the file of 'custody bundle ITEM --summary -o FILE' with the report")
 			}
-			p, _, err := printoutOf(a, cmd, file, g)
+			a.WarnOfHistory(goods)
+			p, _, err := printoutOf(a, cmd, goods)
 			if err != nil {
 				return err
 			}
@@ -50,6 +55,9 @@ each substance stands by itself, and the headline is the weakest component.`,
 				p.Since = append(p.Since, report.Flag{Code: report.FlagOmitted, Text: note})
 			}
 			if html != "" {
+				if err := a.AddInputs(cmd.Context(), p, goods); err != nil {
+					return err
+				}
 				write := func(w io.Writer) error { return p.WriteReport(w, title, attach) }
 				if err := keyfile.StreamNew(html, 0o644, write); err != nil {
 					return err

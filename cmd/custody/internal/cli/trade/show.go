@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -105,13 +106,34 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID, details bool
 	if err != nil {
 		return err
 	}
+	now, _ := s.Client.GetItem(ctx, item, client.Linearizable) // it only adds to what is proven
+	if stated.Summary == nil {
+		// A statement has only the weight and the count. The item's parts are from its signed summary.
+		found, err := proof.SignedSummaries(ctx, s.Client, item)
+		if errors.Is(err, client.ErrTampered) {
+			return err
+		}
+		if signed := found[item]; signed != nil && !signed.Portion && signed.Body.Matter.Mass == stated.Statement.Micrograms {
+			stated.Item.Matter = client.MatterOf(signed.Body)
+			stated.Item.Matter.Children = now.GetItem().GetMatter().GetChildren()
+		}
+	}
 	r, err := newShownItem(ctx, s, stated.Item)
 	if err != nil {
 		return err
 	}
-	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
+	if err := r.followPiece(ctx, s, stated.Item); err != nil {
+		return err
+	}
+	if len(now.GetItem().GetStolenNumbers()) > 0 {
 		a.Warn(errors.New(a.Reader().Choose("one node says that goods with the same number are reported stolen; call your association",
 			"goods with the same number are reported stolen")))
+	}
+	if len(stated.Item.Within) > 0 && stated.Summary == nil {
+		a.Warn(errors.New("the item is set in a piece, whose holder and owner are reported by one node without proof; --final on the piece proves them"))
+	}
+	if stated.MayBeRestated {
+		a.Warn(errors.New("the nodes gave no signed summary, so later changes of the description are reported by one node without proof"))
 	}
 	if stated.Summary != nil {
 		a.Warn(errors.New("trade is confidential: the associations signed what the goods are; who holds and owns them is reported by one node without proof"))

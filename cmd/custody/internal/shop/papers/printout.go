@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -11,8 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/advisory"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
@@ -31,9 +30,9 @@ type Printout struct {
 	// Unfit says why the record of one delivery must not go to a buyer. WriteReport and Form return it.
 	Unfit error
 
-	bundle       []byte
-	lists        advisory.Lists
-	graph        *provenance.Graph
+	record       proof.Record
+	seen         []*seenItem // the goods whose entries are confidential; see AddSeen
+	holdings     map[ledger.ItemID]report.Holding
 	summaries    summary.Known // of the subjects
 	repairs      []string      // since the sale, as sentences
 	self         ledger.PartyID
@@ -45,19 +44,19 @@ type Printout struct {
 	sale         book.Trade // of the first subject, if a customer has it
 }
 
-// NewPrintout returns the printout of a verified bundle and its graph.
-func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
+// NewPrintout returns the printout of the subjects of a verified record.
+func NewPrintout(record proof.Record) *Printout {
 	p := &Printout{
-		bundle: bundle, graph: g, summaries: summary.Known{},
+		record: record, summaries: summary.Known{}, holdings: map[ledger.ItemID]report.Holding{},
 		pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{},
 	}
-	for _, item := range g.Subjects {
-		p.summaries[item.ID] = summary.Of(item)
+	for _, item := range record.Graph.Subjects {
+		p.summaries[item.ID] = record.Summarized(item).Joined()
 	}
 	return p
 }
 
-// Printout fetches and verifies the record of items, and adds the private book.
+// Printout fetches and verifies the record of items, and adds the private book. It fails if their entries are confidential.
 func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printout, error) {
 	if err := s.core.SyncForPaper(ctx); err != nil {
 		return nil, err
@@ -66,22 +65,51 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 	if err != nil {
 		return nil, err
 	}
-	p := NewPrintout(record.File, record.Graph)
-	p.lists = record.Lists
+	return s.printoutOf(ctx, record)
+}
+
+// ReportPrintout is Printout for a report, which describes goods by their summary if their entries are confidential.
+func (s *Service) ReportPrintout(ctx context.Context, item ledger.ItemID) (*Printout, error) {
+	p, err := s.Printout(ctx, item)
+	if !proof.IsConfidential(err) {
+		return p, err
+	}
+	if p, err = s.printoutOf(ctx, proof.EmptyRecord(s.core.Client), item); err != nil {
+		return nil, err
+	}
+	return p, s.AddSeenInputs(ctx, p)
+}
+
+func (s *Service) printoutOf(ctx context.Context, record proof.Record, confidential ...ledger.ItemID) (p *Printout, err error) {
+	p = NewPrintout(record)
 	if p.Names, err = s.core.ReadNames(); err != nil {
 		return nil, err
 	}
 	if err := p.AddNews(ctx, s.core.Client); err != nil {
 		return nil, err
 	}
+	if err := s.AddSeen(ctx, p, confidential); err != nil {
+		return nil, err
+	}
 	return p, p.AddBook(s)
+}
+
+// Items returns the goods of the printout: those with entries, and then those that AddSeen has added.
+func (p *Printout) Items() (items []ledger.ItemID) {
+	for _, item := range p.record.Graph.Subjects {
+		items = append(items, item.ID)
+	}
+	for _, seen := range p.seen {
+		items = append(items, seen.ID)
+	}
+	return items
 }
 
 // AddBook adds the business's letterhead, and its names and numbers for the goods.
 func (p *Printout) AddBook(s *Service) error {
 	b := s.book
-	g := p.graph
-	if len(g.Subjects) == 0 {
+	g := p.record.Graph
+	if len(p.summaries) == 0 {
 		return nil
 	}
 	own, err := b.Business()
@@ -99,21 +127,32 @@ func (p *Printout) AddBook(s *Service) error {
 	if err := p.ApplyBook(s); err != nil {
 		return err
 	}
-	var subjects []ledger.ItemID
-	for _, subject := range g.Subjects {
-		subjects = append(subjects, subject.ID)
-		for _, item := range append([]*provenance.Item{subject}, subject.Children...) {
-			label, err := b.PrivateOf(item.ID)
+	for _, subject := range p.Items() {
+		items := []ledger.ItemID{subject}
+		if entries := g.Item(subject); entries != nil {
+			for _, child := range entries.Children {
+				items = append(items, child.ID)
+			}
+		}
+		for _, item := range items {
+			label, err := b.PrivateOf(item)
 			if err != nil {
 				return err
 			}
-			p.stockNumbers[item.ID] = cmp.Or(label.Stock, p.stockNumbers[subject.ID])
-			if item.Matter.Form == custodyv1.Form_FORM_PIECE {
-				p.pieces[item.ID] = format.PaperName(format.WithoutOldSize(label.Name, label.Details), p.summaries.Of(item))
+			p.stockNumbers[item] = cmp.Or(label.Stock, p.stockNumbers[subject])
+			goods := p.summaries[item]
+			if goods == nil && g.Item(item).Matter.Form == custodyv1.Form_FORM_PIECE { // a piece that is set in the subject
+				goods = summary.Of(g.Item(item))
+			}
+			if goods != nil && goods.Matter.Form == custodyv1.Form_FORM_PIECE {
+				p.pieces[item] = format.PaperName(format.WithoutOldSize(label.Name, label.Details), goods)
 			}
 		}
 	}
-	p.Unfit = s.checkDeliveries(subjects...)
+	p.Unfit = s.checkDeliveries(p.Items()...)
+	if len(g.Subjects) == 0 {
+		return nil
+	}
 	sales, err := b.TradesOf(g.Subjects[0].ID, book.CustomerSales)
 	for _, sale := range sales {
 		if e, outside := g.Event(sale.Event), g.Subjects[0].Owner().Outside; e != nil && outside != nil && e.Index == outside.Since {
@@ -128,14 +167,14 @@ func (s *Service) SyncBook(ctx context.Context) error { return s.core.SyncForPap
 
 // ApplyBook gives the summaries the book's corrections and the suppliers' contrary answers. AddBook does that too.
 func (p *Printout) ApplyBook(s *Service) error {
-	for _, subject := range p.graph.Subjects {
-		known, err := s.core.Stock.SummaryOf(subject.ID, p.summaries[subject.ID])
+	for _, item := range p.Items() {
+		known, err := s.core.Stock.SummaryOf(item, p.summaries[item])
 		if err != nil {
 			return err
 		}
-		p.summaries[subject.ID] = known.Summary
+		p.summaries[item] = known.Summary
 		for _, text := range correctionTexts(known) {
-			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
+			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: item.String(), Text: text})
 		}
 	}
 	return nil
@@ -144,27 +183,30 @@ func (p *Printout) ApplyBook(s *Service) error {
 // Summaries returns those of the subjects.
 func (p *Printout) Summaries() summary.Known { return p.summaries }
 
-// Bundle returns the file that proves the printout.
-func (p *Printout) Bundle() []byte { return p.bundle }
+// Record returns the bundle that proves the printout. Its file is nil if all entries are confidential.
+func (p *Printout) Record() proof.Record { return p.record }
 
-// Advisories returns the file that travels beside the bundle, or nil if there is none.
-func (p *Printout) Advisories() ([]byte, error) {
-	if len(p.lists) == 0 {
-		return nil, nil
+// Lineage returns the drawing of what one of the Items was made of.
+func (p *Printout) Lineage(item ledger.ItemID) (l *report.Lineage) {
+	g, seen := p.record.Graph, p.summarized()
+	if at := slices.IndexFunc(seen, func(s *report.Summarized) bool { return s.ID == item }); at >= 0 {
+		l = report.NewSummarizedLineage(g, seen[at], p.Names)
+	} else {
+		l = report.NewLineageOf(g, g.Item(item), p.summaries[item], p.Names)
 	}
-	return p.lists.Encode()
+	l.NamePieces(g, p.pieces)
+	return l
 }
 
-// Lineage returns the drawing of what an item was made of.
-func (p *Printout) Lineage(item *provenance.Item) *report.Lineage {
-	l := report.NewLineageOf(p.graph, item, p.summaries.Of(item), p.Names)
-	l.NamePieces(p.graph, p.pieces)
-	return l
+func (p *Printout) reportOptions(title string) report.Options {
+	return report.Options{
+		Title: title, Bundle: p.record.File, Since: p.Since, Summaries: p.summaries, Holdings: p.holdings, Summarized: p.summarized(),
+	}
 }
 
 // Report returns the origin report with ids and codes. The title may be empty.
 func (p *Printout) Report(title string) *report.Report {
-	return report.New(p.graph, report.Options{Title: title, Bundle: p.bundle, Since: p.Since, Summaries: p.summaries})
+	return report.New(p.record.Graph, p.reportOptions(title))
 }
 
 // WriteReport writes the origin report as HTML. The title may be empty; attach embeds the bundle.
@@ -173,13 +215,14 @@ func (p *Printout) WriteReport(w io.Writer, title string, attach bool) error {
 		return p.Unfit
 	}
 	var lineages []*report.Lineage
-	for _, item := range p.graph.Subjects[:min(len(p.graph.Subjects), lineagesMax)] {
+	items := p.Items()
+	for _, item := range items[:min(len(items), lineagesMax)] {
 		lineages = append(lineages, p.Lineage(item))
 	}
-	return report.New(p.graph, report.Options{
-		Title: title, Bundle: p.bundle, Attach: attach, InWords: true, Names: p.Names, Pieces: p.pieces, Letterhead: p.letterhead,
-		Since: p.Since, Summaries: p.summaries,
-	}).HTML(w, lineages...)
+	o := p.reportOptions(title)
+	o.Attach, o.InWords = attach, true
+	o.Names, o.Pieces, o.Letterhead = p.Names, p.pieces, p.letterhead
+	return report.New(p.record.Graph, o).HTML(w, lineages...)
 }
 
 // FormRequest asks for a form of the trade.
@@ -206,5 +249,5 @@ func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 	if r.To == (ledger.PartyID{}) {
 		d.Customer = cmp.Or(words.OneLine(r.Customer), p.sale.Name)
 	}
-	return paper.Fill(r.Kind, p.graph, p.graph.Subjects, d)
+	return paper.Fill(r.Kind, p.record.Graph, p.record.Graph.Subjects, d)
 }

@@ -21,7 +21,7 @@ import (
 // AddNews takes the concerns from signed summaries. Without those, it adds one node's word.
 func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 	found, err := proof.SignedSummaries(ctx, c, slices.Collect(maps.Keys(p.summaries))...)
-	for _, item := range p.graph.Subjects {
+	for _, item := range p.record.Graph.Subjects {
 		s := p.summaries[item.ID]
 		if err != nil {
 			s.Concerns = s.Concerns.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoNews})
@@ -35,7 +35,7 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 		both := &proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}
 		hasLaterFix := both.EntriesLackFix()
 		err = p.addNodeNews(ctx, c, item, s, hasLaterFix)
-		p.summaries[item.ID] = both.Detailed()
+		p.summaries[item.ID] = both.Joined()
 		if hasLaterFix {
 			const text = "Its record was corrected after the last entry shown here, so some of these values are wrong. " +
 				"A certificate or a declaration has the right ones."

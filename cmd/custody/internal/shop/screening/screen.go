@@ -235,6 +235,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 	if err != nil {
 		return nil, err
 	}
+	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	var moved []screen.Moved
 	if moves {
 		_, g, err := proof.UpstreamGraph(ctx, s.core.Client, item)
@@ -243,7 +244,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 		}
 		upstream := *r
 		upstream.Entries = g.Subjects[0]
-		moved = with.SummarizedMoves(upstream.Entries, upstream.Detailed())
+		moved = upstream.Moves(with.Screener, noted[item])
 	}
 	view, news, err := records.FetchNews(ctx, s.core.Client, item)
 	if r.Signed != nil {
@@ -255,10 +256,25 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 			partners, err = s.partnersOf(ctx, with, []book.Copy{{ID: item, View: view}})
 		}
 	}
-	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	result := partners[item].screen(with, r, noted[item])
 	result.Include(noted[item].With(news...))
 	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)
+}
+
+// BookConcerns returns what the book has against goods beyond their record. It asks no node.
+func (s *Service) BookConcerns() (map[ledger.ItemID]summary.Concerns, error) {
+	return s.core.Unrecorded.ConcernsBeyondRecord()
+}
+
+// ScreenRecord screens an item of a bundle, and asks no node. noted has the concerns of the reader's book, if any.
+func ScreenRecord(with *Screener, r *proof.Summarized, noted summary.Concerns, moves bool) *screen.Report {
+	var moved []screen.Moved
+	if moves {
+		moved = r.Moves(with.Screener, noted)
+	}
+	result := knownPartners{}.screen(with, r, noted)
+	result.Include(noted)
+	return reportOf(with, r, result, moved)
 }
 
 // screenHeld screens goods of another owner by a node's description, while no quorum signs their summary.

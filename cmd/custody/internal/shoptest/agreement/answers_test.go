@@ -65,8 +65,9 @@ const ofGoods = ofCountries | ofWarnings | ofMark
 // answerers lists the outputs. Another file may add to it in an init function.
 var answerers = []answerer{
 	{name: "show", gives: ofGoods | ofOwner | ofWeight, open: reads(func(h *history) saying { return h.readShow() })},
-	{name: "show --final", gives: ofGoods | ofOwner | ofWeight, open: reads(func(h *history) saying { return h.readShow("--final") })},
-	{name: "final read", gives: ofWeight, open: openFinalRead},
+	{name: "show --final", gives: ofGoods | ofOwner | ofWeight, applies: isKept,
+		open: reads(func(h *history) saying { return h.readShow("--final") })},
+	{name: "final read", gives: ofWeight, applies: isKept, open: openFinalRead},
 	{name: "report", gives: ofGoods | ofOwner | ofWeight, open: reads(func(h *history) saying { return h.readReport() })},
 	{name: "report --bundle", gives: ofGoods | ofOwner | ofWeight, applies: (*history).hasBundle,
 		open: reads(func(h *history) saying { return h.readReport("--bundle", h.owner.bundle(h.goods)) })},
@@ -92,6 +93,9 @@ var answerers = []answerer{
 }
 
 func isWhole(h *history) bool { return !h.isSet }
+
+// isKept selects the goods that have a final read, since associations state only how goods stand now.
+func isKept(h *history) bool { return !h.isSold }
 
 func (h *history) id() string { return h.item.String() }
 
@@ -253,7 +257,7 @@ type screenedItem struct {
 
 // readScreening gives the verdict on the item, or "clear" if any of its moves is clear.
 func (h *history) readScreening(args ...string) saying {
-	output := h.owner.json(append([]string{"screen", policy}, args...)...)
+	output := h.owner.json(append([]string{"screen", "--rules=us"}, args...)...)
 	items := decode[struct{ Items []screenedItem }](output).Items
 	item := items[slices.IndexFunc(items, func(i screenedItem) bool { return i.Item == h.id() })]
 	a := h.readJSON(output)
@@ -297,7 +301,7 @@ func openQRPage(t *testing.T, w *world) func(*history) saying {
 	return func(h *history) saying {
 		browser.Open(w.owner.link(h.goods))
 		browser.Shows("on this summary")
-		return readText(browsertest.Eval[string](browser, `() => document.getElementById('result').textContent`))
+		return readText(browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`))
 	}
 }
 

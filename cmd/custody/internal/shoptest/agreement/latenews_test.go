@@ -1,12 +1,14 @@
 package agreement
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
@@ -35,10 +37,15 @@ func lateNews(t *testing.T, b *company, all []*goods) {
 				t.Errorf("declaration.json: %s: according to %s", g, m.WhoSays)
 			}
 		}
-		if !b.confidential {
-			lateEntries(t, b, g)
-			if file := b.bundle(g); !lacks(b.json("verify", file)) || !lacks(b.json("screen", "--bundle", file, policy)) {
-				t.Errorf("%s: a reader of a bundle does not say that it lacks late news", g)
+		lateEntries(t, b, g)
+		if hasEntries(g) {
+			file := b.bundle(g)
+			if lacks(b.json("verify", file) + b.json("screen", "--bundle", file, policy)) {
+				t.Errorf("%s: a reader of a bundle and its summary says that it lacks late news", g)
+			}
+			must(0, os.Remove(proof.SummariesPath(file)))
+			if !lacks(b.json("verify", file)) || !lacks(b.json("screen", "--bundle", file, policy)) {
+				t.Errorf("%s: a reader of a bundle alone does not say that it lacks late news", g)
 			}
 		}
 	})
@@ -87,7 +94,7 @@ func lateEntries(t *testing.T, b *company, g *goods) {
 		t.Errorf("report: %s: has the origin: %t", g, known)
 	}
 	lineage := b.json("lineage", id)
-	if l := decode[report.Lineage](lineage); (l.Notice != "") != (len(l.Nodes) > 1) {
+	if l := decode[report.Lineage](lineage); (l.Notice != "") != (len(l.Nodes) > 1 || !hasEntries(g)) {
 		t.Errorf("lineage: %s: %d items, notice %q", g, len(l.Nodes), l.Notice)
 	}
 	if !pattern.MatchString(lineage) {

@@ -48,7 +48,6 @@ type row struct {
 	unadvised bool // it is read from a bundle without its advisory file
 
 	boughtBack bool // another member has owned its lot
-	signedOnly bool // no bundle has it
 	lateNews   bool // even the quick suite gives it to every output, on both kinds of ledger
 }
 
@@ -97,7 +96,7 @@ var rows = []*row{
 	{news: "downgraded", want: "warning downgraded", says: "fill", early: steps{copyOf("Example Laboratory"), downgraded}},
 	{news: "amended after a report", want: "warning upgraded, note amended",
 		early: steps{copyOf("Example Laboratory"), heavier, amended}},
-	{news: "rest of the lot amended", want: "warning lot-amended", signedOnly: true, impossible: noPast,
+	{news: "rest of the lot amended", want: "warning lot-amended", impossible: noPast,
 		is: steps{parcel}, early: steps{halved}, late: steps{restAmended}},
 	{news: "stop in its past", want: "stop other-stop", early: steps{hadElsewhere("other-stop")}},
 	{news: "warning in its past", want: "warning other-warning", early: steps{hadElsewhere("other-warning")}},
@@ -110,17 +109,17 @@ var rows = []*row{
 		early: steps{copyOf("Other Institute"), denied}},
 
 	{news: "late Russia", lateNews: true, flag: countryListed, origin: `Russia|\bRU\b`, against: "mined-in-russia",
-		signedOnly: true, is: steps{unknownOrigin, byMaker}, early: steps{fromMaker}, late: steps{makerAnswers(&custodyv1.Attest{Countries: []string{"RU"}})}},
-	{news: "late recycled", lateNews: true, origin: "recycled", signedOnly: true,
+		is: steps{unknownOrigin, byMaker}, early: steps{fromMaker}, late: steps{makerAnswers(&custodyv1.Attest{Countries: []string{"RU"}})}},
+	{news: "late recycled", lateNews: true, origin: "recycled",
 		impossible: reasons{ancestor: "metal is not cut", billLine: "a line of the piece has the gold"},
 		is:         steps{gold, unknownGold, byMaker}, early: steps{fromMaker},
 		late: steps{makerAnswers(&custodyv1.Attest{OriginKind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED})}},
-	{news: "late stop", lateNews: true, want: "stop stolen", unknown: true, signedOnly: true, is: steps{unknownOrigin, byMaker}, early: steps{fromMaker},
+	{news: "late stop", lateNews: true, want: "stop stolen", unknown: true, is: steps{unknownOrigin, byMaker}, early: steps{fromMaker},
 		late: steps{makerAnswers(&custodyv1.Attest{Past: &custodyv1.Past{Concerns: []*custodyv1.PastConcern{{Code: "stolen"}}}})}},
-	{news: "rest of the lot is grown", lateNews: true, want: "warning nature-found", signedOnly: true, impossible: noPast,
+	{news: "rest of the lot is grown", lateNews: true, want: "warning nature-found", impossible: noPast,
 		is: steps{parcel}, early: steps{halved}, late: steps{restFoundGrown}},
 	{news: "Russia sorted away", lateNews: true, want: "note sorted", flag: countryListed,
-		origin: `Russia|\bRU\b`, against: "russia-once-stated", signedOnly: true,
+		origin: `Russia|\bRU\b`, against: "russia-once-stated",
 		impossible: noPast, is: steps{parcel}, early: steps{sortedFromRussian}},
 
 	{news: "listed supplier", want: "warning supplier-listed", private: true, inBook: true, early: steps{boughtFrom(listedSupplier)}},

@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -49,9 +50,9 @@ func TestOutputsAgree(t *testing.T) {
 	}
 }
 
-// hasEntries reports whether the seller gets a bundle of the goods, and that has their news.
+// hasEntries reports whether the seller gets a bundle of the goods, and the bundle's files have their news.
 func hasEntries(g *goods) bool {
-	return !g.signedOnly && !g.ownWord && !(g.confidential && (g.registrant != g.seller || g.boughtBack))
+	return !g.ownWord && !(g.confidential && (g.registrant != g.seller || g.boughtBack || g.buyer != nil))
 }
 
 func outputsAgree(t *testing.T, w *world) {
@@ -309,6 +310,7 @@ func (b *company) bundle(all ...*goods) string {
 	b.types(withIDs(all, "bundle", "-o", file+".custody")...)
 	if all[0].unadvised {
 		must(0, os.Remove(file+advisory.Extension))
+		must(0, os.Remove(file+signed.Extension))
 	}
 	return file + ".custody"
 }
@@ -322,6 +324,9 @@ func proofs(t *testing.T, b *company, all []*goods) {
 		check(t, "report JSON", details|describes, inJSON(b.json("report", "--bundle", file)), some...)
 		check(t, "report", describes, inGroupedText(b.types("report", "--bundle", file)), some...)
 		check(t, "EPCIS", details|describes, inJSON(b.types("epcis", "--bundle", file)), some...)
+		if !some[0].unadvised {
+			checkScreening(t, b, filter(some, func(g *goods) bool { return !g.private }), "--bundle="+file, describes)
+		}
 		for _, form := range []string{"us-loose", "us-jewelry", "eu-origin"} {
 			filed := map[string][]string{}
 			points := decode[paper.Document](b.json("paper", form, "--bundle", file))

@@ -73,9 +73,7 @@ func checkMultipliedParcel(t *testing.T, confidential bool) {
 		bought := cmp.Or(accepted.Received, accepted.Item).String()
 		read("show "+bought, "show "+bought+" -o json", "page item/"+bought, "api items/"+bought,
 			"paper certificate "+bought, "paper certificate "+bought+" --html {out}.html")
-		if !confidential {
-			read("report " + bought)
-		}
+		read("report "+bought, "lineage "+bought, "epcis "+bought)
 
 		folder := p.path("")
 		p.types("declare", bought, "--out", folder)

@@ -14,6 +14,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -61,9 +63,25 @@ func UpstreamGraph(ctx context.Context, c *client.Client, ids ...ledger.ItemID) 
 
 // Record is a verified bundle, its advisory lists and the graph of both.
 type Record struct {
-	File  []byte
-	Lists advisory.Lists // nil if no quorum signed them
-	Graph *provenance.Graph
+	File   []byte
+	Report *bundle.Report
+	Lists  advisory.Lists // nil if no quorum signed them
+	Graph  *provenance.Graph
+	// Summaries has those from the file beside the bundle; see ReadSummaries.
+	Summaries map[ledger.ItemID]*signed.Summary
+}
+
+// EmptyRecord returns a record of no goods, whose graph only names the client's ledger.
+func EmptyRecord(c *client.Client) Record {
+	return Record{Graph: &provenance.Graph{Ledger: c.LedgerID(), Name: c.Genesis().Name}}
+}
+
+// Summarized returns an item of the graph with its signed summary, or else with the summary of its entries.
+func (r Record) Summarized(item *provenance.Item) *Summarized {
+	if s := r.Summaries[item.ID]; s != nil {
+		return &Summarized{Item: item.ID, Summary: s.Body, Signed: s, Entries: item}
+	}
+	return &Summarized{Item: item.ID, Summary: summary.Of(item), Entries: item}
 }
 
 // FetchRecord returns the record of items, with what is upstream of them.
@@ -75,7 +93,7 @@ func FetchRecord(ctx context.Context, c *client.Client, ids ...ledger.ItemID) (r
 	if r.Lists, err = FetchAdvisories(ctx, c, with.Report); err != nil {
 		return r, err
 	}
-	r.File = with.File
+	r.File, r.Report = with.File, with.Report
 	r.Graph, err = provenance.OfBundleAdvised(with.Report, r.Lists, ids...)
 	return r, err
 }

@@ -52,3 +52,22 @@ func Select(ctx context.Context, c *client.Client, ids []ledger.ItemID, fetch fu
 	}
 	return omitted, fetch(rest)
 }
+
+// SplitConfidential explains the refusal of a bundle of items. It returns the items whose entries would show other
+// businesses' trade, and the rest.
+func SplitConfidential(ctx context.Context, c *client.Client, ids []ledger.ItemID, refusal error) (confidential, rest []ledger.ItemID) {
+	if !refusesItem(refusal) || len(ids) > proofItemsMax {
+		return nil, ids
+	}
+	for _, id := range ids {
+		if len(ids) > 1 {
+			_, _, refusal = c.Bundle(ctx, id)
+		}
+		if IsConfidential(refusal) {
+			confidential = append(confidential, id)
+		} else {
+			rest = append(rest, id)
+		}
+	}
+	return confidential, rest
+}

@@ -94,6 +94,14 @@ func (r *Summarized) Detailed() *summary.Summary {
 	return s
 }
 
+// Joined is Detailed with the signed summary's owner, whom the entries of a set part do not show.
+// Stored declarations are computed again with Detailed, so its result must not change.
+func (r *Summarized) Joined() *summary.Summary {
+	s := r.Detailed()
+	s.Owner = r.Summary.Owner
+	return s
+}
+
 // isSameNews ignores the values that nodes round or conceal.
 func isSameNews(own, disclosed summary.Concern) bool {
 	own.At = disclosed.At
@@ -112,7 +120,16 @@ func (r *Summarized) Screen(with *screen.Screener, asOf uint64, suppliers ...str
 	if r.Entries == nil {
 		return with.Summary(r.Item, r.Summary, r.Signed.At, asOf, suppliers...)
 	}
-	return with.Summarized(r.Entries, r.Detailed(), asOf)
+	result := with.Summarized(r.Entries, r.Detailed(), asOf)
+	if r.Signed != nil {
+		result.AdvisedUntil = max(result.AdvisedUntil, r.Signed.At)
+	}
+	return result
+}
+
+// Moves screens each movement in the entries, which must be set. noted has the concerns of the reader's book.
+func (r *Summarized) Moves(with *screen.Screener, noted summary.Concerns) []screen.Moved {
+	return with.SummarizedMoves(r.Entries, r.Detailed().WithAnswers(noted))
 }
 
 // Timeouts of one request for summaries.

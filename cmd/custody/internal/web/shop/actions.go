@@ -24,10 +24,7 @@ func (p *itemPage) families() (prints, bench, away, papers family) {
 	prints.title, bench.title, away.title, papers.title = "Print", "Bench work", "Return or scrap", "Add a document or border crossing"
 	isAnothers := (p.State == stock.Borrowed || p.State == stock.Waiting) && !p.Repair
 	if p.Missing == "" && (len(p.Holders) > 0 || !isAnothers) {
-		prints.forms = []string{"certificate", "label", "share", "transfer", "warranty"}
-		if len(p.Holders) > 0 {
-			prints.forms = append(prints.forms, "report")
-		}
+		prints.forms = []string{"certificate", "label", "share", "transfer", "warranty", "report"}
 		if p.Goods.GetMaterial() == custodyv1.Material_MATERIAL_DIAMOND {
 			prints.forms = append(prints.forms, "us-grandfathered")
 		}

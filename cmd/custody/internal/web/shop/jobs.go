@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -29,6 +30,7 @@ type outcome struct {
 	Paper      []byte
 	Bundle     []byte // proves Paper
 	Advisories []byte // travel beside Bundle
+	Summaries  []byte // likewise
 	Imported   *importResult
 	Mails      []*mailOffer
 	Orders     *ordersView
@@ -194,6 +196,9 @@ func (v *visit) sendBundle() error {
 	name, file := "proof.custody", p.Bundle
 	if v.R.URL.Query().Has("advisories") {
 		name, file = "proof"+advisory.Extension, p.Advisories
+	}
+	if v.R.URL.Query().Has("summaries") {
+		name, file = "proof"+signed.Extension, p.Summaries
 	}
 	if file == nil {
 		return site.ErrNoPage

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -101,14 +102,21 @@ func shareLink(t *task) error {
 }
 
 func printReport(t *task) error {
-	p, err := t.Dealer.Papers.Printout(t.Ctx, t.Line.ID)
+	p, err := t.Dealer.Papers.ReportPrintout(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}
-	t.Bundle = p.Bundle()
-	t.notify(papers.HistoryWarnings(t.Ctx, t.Dealer.Client))
-	if t.Advisories, err = p.Advisories(); err != nil {
-		return err
+	if record := p.Record(); record.File != nil {
+		t.Bundle = record.File
+		t.notify(papers.HistoryWarnings(t.Ctx, t.Dealer.Client))
+		if len(record.Lists) > 0 {
+			if t.Advisories, err = record.Lists.Encode(); err != nil {
+				return err
+			}
+		}
+		if t.Summaries, _, err = proof.FetchSummaries(t.Ctx, t.Dealer.Client, record.Report); err != nil {
+			return err
+		}
 	}
 	return t.printItem(func(w io.Writer) error { return p.WriteReport(w, "", false) })
 }
