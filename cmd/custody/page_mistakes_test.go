@@ -55,7 +55,7 @@ func TestPageCatchesMistakes(t *testing.T) {
 
 	_, certificate := pageGet(shop.Address + post("certificate", "") + "/paper")
 	wantText(t, certificate, "Sold on 3 February 2020, recorded on ")
-	_, proof := pageGet(shop.Address + post("report", "", "Save the proof file", "It reveals") + "/proof")
+	_, proof := pageGet(shop.Address + post("report", "", "Save the proof file", "The proof file reveals") + "/proof")
 	sure(0, os.WriteFile(filepath.Join(shop.home, "proof.custody"), []byte(proof), 0o600))
 	wantText(t, shop.types("verify", "proof.custody"), "The bundle verifies", "1 association of 1", "ends at the change of owner")
 

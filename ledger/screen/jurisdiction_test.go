@@ -23,7 +23,7 @@ func setWord[E vocabulary.Enum](field *E, word string) bool {
 // madeUpGoods reads parts such as "diamond, mined=BW CA, set", joined by " + ". Stones are natural, polished and
 // weigh 1 ct by default.
 func madeUpGoods(t testing.TB, text string) (goods *summary.Summary, word Declared) {
-	goods = &summary.Summary{}
+	goods = &summary.Summary{LateNews: true}
 	for part := range strings.SplitSeq(text, " + ") {
 		p := summary.Part{Matter: rules.Matter{
 			Form: custodyv1.Form_FORM_SINGLE, Mass: 200_000, Nature: custodyv1.Nature_NATURE_NATURAL, Stage: custodyv1.Stage_STAGE_POLISHED,

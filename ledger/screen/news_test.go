@@ -28,7 +28,7 @@ func TestRedAdvisoriesNeedNoRule(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := NewScreener(NoRules())
-		return s.Report(s.Item(g, g.Item(half), 0), nil)
+		return NewReport(s.policy, s.Item(g, g.Item(half), 0), nil)
 	}
 	if got := screened(nil); got.Verdict != Undetermined || got.Concerns[0].Code != summary.NotChecked {
 		t.Errorf("without a list: %+v", got)

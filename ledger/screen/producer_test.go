@@ -71,7 +71,7 @@ func TestALaterClaimOfTheNumberChangesNoVerdict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return s.Report(s.Item(g, g.Item(stone), asOf), nil)
+		return NewReport(s.policy, s.Item(g, g.Item(stone), asOf), nil)
 	}
 	_, empty := w.Advise(proved, stones[0])
 	_, reused := w.Advise(proved, stones[1], advisory.Advisory{Kind: advisory.Reused, Scope: advisory.Own, Finding: advisory.Number})

@@ -80,11 +80,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 			c := Must(certify(t, shop, item))
 			WantText(t, book.JSONText(c), `"code":"lot-amended"`, `"checked":"signatures"`)
 			WantEqual(t, "listed as amended", Must(shop.Fresh().Stock.Item(item)).Concerns.Has(summary.LotAmended), true)
-			if p, err := shop.Papers.Printout(ctx, item); confidential {
-				WantEqual(t, "report", fault.CodeOf(err), proof.Confidential)
-			} else {
-				WantText(t, book.JSONText(Must(p, err).Report("")), `"code":"lot-amended"`)
-			}
+			WantText(t, book.JSONText(Must(shop.Papers.ReportPrintout(ctx, item)).Report("")), `"code":"lot-amended"`)
 		}
 	})
 }
