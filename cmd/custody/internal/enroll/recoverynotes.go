@@ -115,6 +115,7 @@ var topicOfNote = map[string]string{
 	string(book.SupplierRequest):  "requests to suppliers",
 	string(book.StandingAnswer):   "suppliers' answers",
 	string(book.OfferedWarnings):  "warnings that came with offers",
+	string(book.LateWarnings):     "sellers' warnings",
 	string(book.ReceivedProposal): "proposed corrections",
 	string(book.OutgoingProposal): "proposed corrections",
 	string(book.SupplierSaid):     "suppliers' answers",

@@ -99,9 +99,9 @@ func New(core *dealer.Core) *Service {
 	s.Oversight = oversight.New(core, s.Trades)
 	s.Till = till.New(core, s.Retail, s.Trades, s.Payments, s.Returns)
 	s.Stocktake = stocktake.New(core)
-	s.Intake = stockimport.New(core, s.Registry, s.Received)
-	s.Relay = relay.New(core, s.Supplier, s.Shipments, s.ShipmentMail, s.Papers)
 	s.Proposals = proposals.New(core, s.Registry, s.ShipmentMail, s.Supplier)
+	s.Intake = stockimport.New(core, s.Registry, s.Proposals, s.Received)
+	s.Relay = relay.New(core, s.Supplier, s.Shipments, s.ShipmentMail, s.Papers, s.Proposals)
 	s.ShipmentMail.TakeOther = s.takeLetter
 	s.Undo = undo.New(core, s.Registry, s.Trades, s.Returns, s.Workshop)
 	core.Connect(dealer.Hooks{

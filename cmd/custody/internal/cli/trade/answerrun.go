@@ -198,6 +198,7 @@ func (r *answerResult) advice(g origin.AnswerGroup) string {
 		return "To publish it all the same: " + attest + ", with --producer or --refiner"
 	case g.Code == origin.SaysContrary:
 		return "Ask the supplier which is right. Until then your papers give both origins, and the goods get no link or QR code.\n" +
+			"  Members who have bought such goods are warned too, without the supplier's name.\n" +
 			"  To file the answer as a finding, for every later owner to see: custody answer " + words.Quote(r.Supplier) + " --file-finding"
 	case g.Code == origin.SaysMore:
 		return "The rest of the answer counts, and your book keeps its file."

@@ -42,7 +42,7 @@ func (f *misreadFlags) add(cmd *cobra.Command) {
 func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
 	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
 		if f.kept {
-			return s.Registry.PlanKept(a.Context())
+			return s.Proposals.PlanKept(a.Context())
 		}
 		request := registry.Misread{Right: f.right}
 		for _, item := range items {

@@ -239,6 +239,7 @@ func (r *inbox) Text(w io.Writer) {
 	}
 	for _, c := range r.Customers {
 		fmt.Fprintf(w, "     %s: %s\n", c.Name, c.Status())
+		writeQuestions(w, "       ", c.FirstOpen())
 	}
 	if len(r.Arrivals) > 0 {
 		fmt.Fprintln(w, "From earlier owners, in the last week ('custody declare' has it)")

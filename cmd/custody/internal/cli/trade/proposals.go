@@ -23,7 +23,8 @@ func Proposals(a *cli.App) *cobra.Command {
 that you sold to a member sends that member a proposal, which goes on to later buyers.
 
 Until you adopt a proposal, your papers say that a supplier contradicts the record. Declining
-only takes it out of your inbox. 'custody undo --fix ITEM' takes an adoption back.`,
+only takes it out of your inbox. 'custody undo --fix ITEM' takes an adoption back.
+An origin that was unknown is adopted as your supplier's statement, and restates nothing.`,
 		RunE: func(*cobra.Command, []string) error {
 			if adopt+decline+withdraw == "" {
 				return listProposals(a)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
@@ -27,7 +28,8 @@ import (
 
 // Reply is 'custody reply'.
 func Reply(a *cli.App) *cobra.Command {
-	var to, folder string
+	var action cli.Action
+	var to, folder, question, answer string
 	var matches []string
 	var dismiss bool
 	cmd := &cobra.Command{
@@ -38,10 +40,14 @@ invoice that it has asked about or that has news. Open the .eml file in your mai
 and send it; this command sends nothing. For web mail, attach the .zip file beside it.
 
 Without a name, list the customers that have asked or have yet to hear some news.
-A customer's request goes to 'custody import' first. Members of your ledger need no reply.`,
+A customer's request goes to 'custody import' first.
+
+A member of your ledger gets no e-mail. Its questions are listed with ids. Answer one with
+--question and --origin, or ask your own supplier. Until then the member is told nothing.`,
 		Example: `  custody reply
   custody reply "Corner Shop" --to shop@example.org --out replies
-  custody reply "Corner Shop" --match A-17=RG-101`,
+  custody reply "Corner Shop" --match A-17=RG-101
+  custody reply --question 3fa9c2d1 --origin Canada`,
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			name := strings.Join(args, " ")
@@ -53,6 +59,15 @@ A customer's request goes to 'custody import' first. Members of your ledger need
 			switch {
 			case err != nil:
 				return err
+			case (question == "") != (answer == "") || question != "" && (name != "" || dismiss || to != "" || len(chosen) > 0):
+				return cli.Usage(cmd, "give --question and --origin together, and without a customer")
+			case question != "":
+				defer s.Relay.Exchange(cmd.Context())
+				return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
+					return s.Relay.PlanAnswer(a.Context(), question, answer)
+				})
+			case a.DryRun || cmd.Flags().Changed("request-id"):
+				return cli.Usage(cmd, "--dry-run and --request-id go only with --question")
 			case name == "" && (dismiss || to != "" || len(chosen) > 0) || dismiss && len(chosen) > 0:
 				return cli.Usage(cmd, "name the customer, with either --match or --dismiss")
 			case len(chosen) > 0 && (to != "" || cmd.Flags().Changed("out")):
@@ -77,7 +92,10 @@ A customer's request goes to 'custody import' first. Members of your ledger need
 	f.StringVar(&folder, "out", ".", "`folder` for the files; none is overwritten")
 	f.StringArrayVar(&matches, "match", nil, "`THEIRS=OURS`: only say which of your stock numbers or invoices the customer's number means, or none; may be repeated")
 	f.BoolVar(&dismiss, "dismiss", false, "drop the customer's requests and news without a reply")
-	return cli.Everyday(cmd)
+	f.StringVar(&question, "question", "", "answer the member's question with this `id`")
+	f.StringVar(&answer, "origin", "", "with --question: the `origin`, such as Canada or recycled, or else unknown")
+	f.BoolVarP(&action.Yes, "yes", "y", false, "with --question: do not ask")
+	return cli.Everyday(action.AddRequestFlags(a, cmd))
 }
 
 // parseMatches reads the values of --match.
@@ -154,6 +172,7 @@ func (l customerList) Text(w io.Writer) {
 
 func writeCustomer(w io.Writer, c *relay.Customer) {
 	fmt.Fprintf(w, "%s: %s\n", c.Name, c.Status())
+	writeQuestions(w, "  ", c.Questions)
 	for _, u := range c.Unmatched[:min(len(c.Unmatched), rowsShown)] {
 		writeUnmatched(w, u)
 	}
@@ -166,6 +185,15 @@ func writeCustomer(w io.Writer, c *relay.Customer) {
 	}
 	if len(c.Unmatched) > 0 {
 		fmt.Fprintf(w, "  To say which of your sales is meant: custody reply %s --match THEIRS=OURS\n", words.Quote(c.Name))
+	}
+}
+
+func writeQuestions(w io.Writer, indent string, questions []relay.Question) {
+	for _, q := range questions {
+		fmt.Fprintf(w, "%s%s  %s\n", indent, q.ID, q)
+	}
+	if len(questions) > 0 {
+		fmt.Fprintf(w, "%sTo answer: custody reply --question %s --origin COUNTRY, or --origin unknown\n", indent, questions[0].ID)
 	}
 }
 

@@ -27,6 +27,14 @@ type Action struct {
 	Finish func(context.Context) string
 }
 
+// OfNotes returns an action that only writes notes, until plans are added to it.
+func OfNotes(question, text string, notes ...book.Note) *Batch {
+	return &Batch{Action: &Action{
+		Question: question, Text: text, Notes: notes,
+		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
+	}}
+}
+
 // Whole describes an Action in the Summary of the action's first event.
 type Whole struct {
 	Shipment string                  `json:"shipment,omitzero"` // empty for a new shipment

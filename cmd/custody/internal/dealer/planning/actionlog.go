@@ -229,6 +229,9 @@ func (r *Request) Steps(receipts []ledger.Receipt) (steps []book.Step) {
 	return steps
 }
 
+// UndoEdits returns the notes of NoteUntilUndone, for an action that logs its steps itself.
+func (p *Plan) UndoEdits() []book.Edit { return p.undoEdits }
+
 // NoteUntilUndone writes a note with the plan's event. Undoing the action gives the note another value.
 func (p *Plan) NoteUntilUndone(n book.Note, undone string) {
 	p.change.Notes = append(p.change.Notes, n)

@@ -255,8 +255,8 @@ func (s *Service) addRepairConcerns(item *Item, repairs unrecorded.RepairParts, 
 	}
 }
 
-// membersToTell returns the members that bought goods or a part of them, hold them or are offered them. Those members
-// see only the record, so the business has to tell them what its book says against it.
+// membersToTell returns the members that bought goods or a part of them, hold them or are offered them. The record
+// does not show them what the book says against it, and a letter may go unread, so the inbox names them.
 func (b *Builder) membersToTell(item *Item) (members []ledger.PartyID, err error) {
 	add := func(member ledger.PartyID) {
 		if member != (ledger.PartyID{}) && !slices.Contains(members, member) {

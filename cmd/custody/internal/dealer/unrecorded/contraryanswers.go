@@ -71,10 +71,29 @@ func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 	return c
 }
 
-// findAnswers follows each contrary answer to the goods that have material of its lot today.
-// It includes the answers that came with offers.
+// findAnswers returns the contrary answers of the business's own suppliers, and those that sellers have warned of.
 func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
-	if len(p.objections)+len(p.received) == 0 {
+	own, err := p.ownAnswers()
+	if err != nil || len(p.received) == 0 {
+		return own, err
+	}
+	repairs, err := p.repairParts()
+	if err != nil {
+		return nil, err
+	}
+	all := make(map[ledger.ItemID]summary.Concerns, len(own))
+	for item, answers := range own {
+		all[item] = slices.Clone(answers)
+	}
+	if err := p.addReceived(all, summary.AnswerUnrecorded); err != nil {
+		return nil, err
+	}
+	return all, p.addReceivedOfRepairs(all, repairs)
+}
+
+// findOwnAnswers follows each contrary answer in the book to the goods that have material of its lot today.
+func (p *snapshot) findOwnAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+	if len(p.objections) == 0 {
 		return nil, nil
 	}
 	var sources []ledger.ItemID
@@ -106,7 +125,9 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 			goods := summaries[item]
 			if goods == nil { // a part of a lot that was split off by its sale, so the book has no row for it
 				for _, answer := range answers {
-					answer.Material = ""
+					if place.Line == 0 { // a piece has other materials too
+						answer.Material = ""
+					}
 					add(item, answer)
 				}
 				continue
@@ -123,10 +144,7 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 			}
 		}
 	}
-	if err := p.addReceived(all, summary.AnswerUnrecorded); err != nil {
-		return nil, err
-	}
-	return all, p.addReceivedOfRepairs(all, repairs)
+	return all, nil
 }
 
 // presentSummaries is presentSummary for those of some items that the book has.

@@ -205,7 +205,7 @@ func (s *Finder) newsInSummaries() (map[ledger.ItemID]bool, error) {
 func (s *Finder) CustomerNewsMark() (string, error) {
 	return s.Book.MarkOfNotes(book.CustomerNews.Kind(), book.CustomerKnowsAnswers.Kind(), book.SupplierSaid.Kind(), book.ContraryAnswers.Kind(),
 		ReceivedProposals.Kind(), OutgoingProposals.Kind(), book.ToldProposals.Kind(), offeredWarnings.Kind(), book.AddedNames.Kind(),
-		book.SanctionsList.Kind(), book.MatchDecision.Kind())
+		LateWarningNotes.Kind(), book.SanctionsList.Kind(), book.MatchDecision.Kind())
 }
 
 // ToldNote returns the note that the buyer of sold goods knows a summary of them.

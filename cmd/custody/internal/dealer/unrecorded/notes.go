@@ -9,6 +9,7 @@ import (
 var (
 	wordingNote       = book.Bind[readout.Wording](book.ListedRow) // the part of a row that this package reads
 	offeredWarnings   = book.Bind[[]OfferWarning](book.OfferedWarnings)
+	LateWarningNotes  = book.Bind[LateWarnings](book.LateWarnings)
 	UnmatchedNotes    = book.Bind[Unmatched](book.UnplacedNews)
 	ReceivedProposals = book.Bind[Received](book.ReceivedProposal)
 	OutgoingProposals = book.Bind[Outgoing](book.OutgoingProposal)

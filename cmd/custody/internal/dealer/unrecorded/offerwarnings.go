@@ -35,6 +35,8 @@ type OfferWarning struct {
 	Cause WarningCause `json:"cause"`
 	// Proposed marks a correction that the sender will propose once the goods are bought.
 	Proposed bool `json:"proposed,omitzero"`
+	// Late marks a warning that reached an owner only after its purchase. The sender's LateWarnings can end it.
+	Late bool `json:"late,omitzero"`
 
 	// Placed says that the warning is about the material at Item and Line, and not about the goods as a whole.
 	Placed bool          `json:"placed,omitzero"`
@@ -89,17 +91,28 @@ func OfferedWarningsNote(offer ledger.EventID, warnings []OfferWarning) book.Not
 type receivedWarning struct {
 	OfferWarning
 	sender ledger.PartyID
+	entry  uint64        // of the offer
 	goods  ledger.ItemID // as offered; an accepted part of a lot is a new item
 }
 
 // source returns the item whose heirs have the warning.
 func (w receivedWarning) source() ledger.ItemID { return cmp.Or(w.Item, w.goods) }
 
-// readReceivedWarnings returns the warnings that came with offers, and that still count.
+// readReceivedWarnings returns the warnings that came with offers or after purchases, and that still count.
 func readReceivedWarnings(b *book.Book) (all []receivedWarning, _ error) {
+	lateLists, err := readLateLists(b)
+	if err != nil {
+		return nil, err
+	}
+	for _, list := range lateLists {
+		for _, w := range list.warnings {
+			o := list.purchase
+			all = append(all, receivedWarning{OfferWarning: w, sender: o.Event.Party, entry: o.Entry, goods: o.Received})
+		}
+	}
 	byOffer, err := offeredWarnings.All(b)
 	if err != nil || len(byOffer) == 0 {
-		return nil, err
+		return all, err
 	}
 	offers, err := b.OffersNoted(offeredWarnings.Kind())
 	if err != nil {
@@ -123,8 +136,9 @@ func readReceivedWarnings(b *book.Book) (all []receivedWarning, _ error) {
 			hasProposal = hasProposal || p.From == o.Event.Party && p.Item == goods && p.Bought >= o.Entry
 		}
 		for _, w := range byOffer.Of(o.Event.ID) {
-			if !w.Proposed || !hasProposal {
-				all = append(all, receivedWarning{OfferWarning: w, sender: o.Event.Party, goods: goods})
+			isReplaced := w.Proposed && hasProposal || w.Late && slices.ContainsFunc(lateLists, func(l lateList) bool { return l.replaces(o) })
+			if !isReplaced {
+				all = append(all, receivedWarning{OfferWarning: w, sender: o.Event.Party, entry: o.Entry, goods: goods})
 			}
 		}
 	}

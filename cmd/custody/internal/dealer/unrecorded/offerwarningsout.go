@@ -62,6 +62,7 @@ func (s *Finder) WarningsForOffer(offered OfferedGoods) (warnings []OfferWarning
 
 	// 4. Leave out the names that are the business's own secret.
 	for i, w := range warnings {
+		w.Late = cameLate(w, received[offered.Item])
 		if warnings[i], err = now.withoutPrivateNames(w, received[offered.Item]); err != nil {
 			return nil, err
 		}

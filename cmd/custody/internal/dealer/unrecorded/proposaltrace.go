@@ -34,6 +34,8 @@ type Traced struct {
 type Reached struct {
 	Change  proposal.Change // as it holds for that item
 	Lacking proposal.Change // what the item's record lacks of it; without values if nothing
+	// FillsGap says that the goods lack only a source, where they have none. IsHarmless adds that no rule lists that source.
+	FillsGap, IsHarmless bool
 
 	around []*bookItem // the item, and then the pieces that it is set in
 	// isSuperseded says that the item is used up, and that the business's goods that came of it have the change.
@@ -43,6 +45,9 @@ type Reached struct {
 // toWarnOf returns the values that the item's papers warn of. Nobody can fix a used-up lot, so the fix of its parts
 // ends the warning. Disclosures stay, and so do totals, which no part has adopted.
 func (r Reached) toWarnOf() proposal.Change {
+	if r.IsHarmless {
+		return proposal.Change{}
+	}
 	if !r.isSuperseded {
 		return r.Lacking
 	}
@@ -109,6 +114,13 @@ func (s *Finder) readProposals() (all []*Traced, _ error) {
 		if o.Source != "" || o.IsPart || o.To == (ledger.PartyID{}) {
 			continue
 		}
+		isFiled, err := s.IsFiled(o)
+		if err != nil {
+			return nil, err
+		}
+		if isFiled { // the ledger has it, although the book's copy of sold goods does not
+			continue
+		}
 		for i, c := range o.Changes {
 			o.Changes[i].Item = cmp.Or(c.Item, o.Item)
 		}
@@ -121,6 +133,7 @@ func (s *Finder) readProposals() (all []*Traced, _ error) {
 
 // proposalTracer has what the book knows of the goods that proposals may concern.
 type proposalTracer struct {
+	screening        *records.Screening
 	heirs, sources   map[ledger.ItemID][]ledger.ItemID
 	items            bookItems
 	splits, descents book.Splits
@@ -152,12 +165,20 @@ func (s *Finder) traceProposals() ([]*Traced, error) {
 			t.trace(p, c)
 			s.markSuperseded(p.Goods[first:])
 		}
+		for i := range p.Goods {
+			if err := t.weighGap(&p.Goods[i]); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return all, nil
 }
 
 func (s *Finder) newProposalTracer(named []ledger.ItemID) (t *proposalTracer, err error) {
 	t = &proposalTracer{}
+	if t.screening, err = s.records.Screening(); err != nil {
+		return nil, err
+	}
 	if t.heirs, err = s.lineage.HeirsOf(named); err != nil {
 		return nil, err
 	}
@@ -295,6 +316,7 @@ func (t *proposalTracer) hasUnfixedInput(product ledger.ItemID, c proposal.Chang
 func (t *proposalTracer) lacking(c proposal.Change) proposal.Change {
 	goods := t.items.goods(c.Item)
 	lacking, _ := c.Against(goods)
+	lacking = t.items.withoutArrived(lacking)
 	if !c.Mixed {
 		return lacking
 	}

@@ -22,6 +22,7 @@ type snapshot struct {
 	stolenNumbers  map[ledger.ItemID][]string // see readStolenNumbers
 	unmatched      func() (map[ledger.ItemID]Suspects, error)
 	hasProposals   bool
+	ownAnswers     func() (map[ledger.ItemID]summary.Concerns, error)
 	answers        func() (map[ledger.ItemID]summary.Concerns, error)
 	unrecorded     func() (map[ledger.ItemID]summary.Concerns, error)
 	corrections    func() (corrections, error)
@@ -62,6 +63,7 @@ func (s *Finder) snapshot() (*snapshot, error) {
 	now.repairParts = sync.OnceValues(s.ReadRepairParts)
 	now.corrections = sync.OnceValues(s.findCorrections)
 	now.noted = sync.OnceValues(now.findNoted)
+	now.ownAnswers = sync.OnceValues(now.findOwnAnswers)
 	now.answers = sync.OnceValues(now.findAnswersAndProposals)
 	now.unrecorded = sync.OnceValues(now.findUnrecorded)
 	s.last.Store(now)

@@ -222,6 +222,8 @@ const (
 	ShipmentRevision FeatureNote[ShipmentKey] = "revision" // shipping.revision
 	// OfferedWarnings has the warnings of the sender's book that came with an offer to the business.
 	OfferedWarnings FeatureNote[ledger.EventID] = "offered warnings" // []unrecorded.OfferWarning
+	// LateWarnings has the contrary answers that a seller has learned of since it sold a shipment, in both books.
+	LateWarnings FeatureNote[ShipmentKey] = "late warnings" // unrecorded.LateWarnings
 	// KeptByHolder is what the holder of a memo last said that it keeps.
 	KeptByHolder FeatureNote[ShipmentKey] = "kept" // shipping.keepNotice
 	// KeepSerial is the serial of the last notice that told a memo's owner what this business keeps.
@@ -291,6 +293,8 @@ const (
 	CustomerRequest FeatureNote[CustomerAndDigest] = "customer request" // relay.request
 	// CustomerMatch is the sale that a person chose for some goods of a request.
 	CustomerMatch FeatureNote[CustomerAndDigest] = "customer match" // relay.handMatch
+	// CustomerToldUnknown marks a member's question to which a person has answered that the origin is not known.
+	CustomerToldUnknown NoteKind[CustomerAndDigest, bool] = "customer told unknown"
 	// CustomerReplied is the time of the last reply to a customer.
 	CustomerReplied NoteKind[CustomerKey, time.Time] = "customer replied"
 	// AskedSources has the purchases behind the goods that a customer has asked about.

@@ -40,6 +40,20 @@ type Question struct {
 	Asked    time.Time
 }
 
+// Progress says how far the business's suppliers have come with a question.
+type Progress struct {
+	State inquiry.State
+	// IsStuck says that only a person can answer for some of the goods: they have no supplier to ask, or its answer could
+	// not be recorded. State counts those goods as unknown, although nobody has said so.
+	IsStuck bool
+}
+
+func (p Progress) join(other Progress) Progress {
+	return Progress{inquiry.Least(p.State, other.State), p.IsStuck || other.IsStuck}
+}
+
+var stuck = Progress{inquiry.StateUnknown, true}
+
 // source is a purchased item, with its materials as last checked.
 type source struct {
 	Item     ledger.ItemID  `json:"item"`
@@ -63,9 +77,9 @@ func (s *Suppliers) NewsMark() (string, error) {
 	return fmt.Sprint(notes, " ", purchases, " ", format.ISODay(s.core.Now())), cmp.Or(notesErr, err)
 }
 
-// PassOn finds the purchases behind a customer's questions, and returns the state of each question. Those with gaps
+// PassOn finds the purchases behind a customer's questions, and returns the progress of each question. Those with gaps
 // appear in Gaps from then on, in place of the ones of the customer's earlier questions.
-func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Question) ([]inquiry.State, error) {
+func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Question) ([]Progress, error) {
 	t, err := s.newTracer(questions)
 	var before []source
 	_, beforeErr := sourcesNote.Read(s.book, customer, &before)
@@ -97,12 +111,12 @@ func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Que
 	if err := t.check(ctx, all, daily); err != nil {
 		return nil, err
 	}
-	states := make([]inquiry.State, len(questions))
+	states := make([]Progress, len(questions))
 	for i, q := range questions {
 		for _, from := range behind[i] {
-			states[i] = inquiry.Least(states[i], t.stateOf(from, q.Material))
+			states[i] = states[i].join(t.progressOf(from, q.Material))
 		}
-		states[i] = cmp.Or(states[i], inquiry.StateUnknown)
+		states[i] = cmp.Or(states[i], stuck)
 	}
 	if s.core.DryRun {
 		return states, nil
@@ -300,22 +314,25 @@ func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade)
 	return parts, nil
 }
 
-// stateOf returns "" if a source has no such material.
-func (t *tracer) stateOf(from *source, material string) (state inquiry.State) {
+// progressOf returns the zero value if a source has no such material.
+func (t *tracer) progressOf(from *source, material string) (progress Progress) {
 	for _, p := range from.Parts {
+		said := t.said[p.About.String()]
 		switch {
 		case !SameStuff(p.Material, material):
 		case !p.Gap:
-			state = inquiry.Least(state, inquiry.StateAnswered)
-		case t.byEvent[from.Purchase].Name == "" || t.said[p.About.String()] != "" || t.states[p.About.String()] == string(inquiry.StateAnswered):
-			state = inquiry.Least(state, inquiry.StateUnknown)
+			progress = progress.join(Progress{State: inquiry.StateAnswered})
+		case said == book.SaidUnknown:
+			progress = progress.join(Progress{State: inquiry.StateUnknown})
+		case t.byEvent[from.Purchase].Name == "" || said != "" || t.states[p.About.String()] == string(inquiry.StateAnswered):
+			progress = progress.join(stuck)
 		case t.asked[askedKey{p.About.Item, p.Material}]:
-			state = inquiry.Least(state, inquiry.StatePassedOn)
+			progress = progress.join(Progress{State: inquiry.StatePassedOn})
 		default:
-			return inquiry.StateAsked
+			progress = progress.join(Progress{State: inquiry.StateAsked})
 		}
 	}
-	return state
+	return progress
 }
 
 // forCustomers returns the gaps in purchases that customers have asked about, as they were delivered. inStock has the

@@ -18,7 +18,7 @@ import (
 )
 
 // Only the business that registered goods can give them an origin after their sale. A business in the middle of a chain
-// can ask about goods that it has sold on, but must pass an answer on to its customers itself.
+// can ask about goods that it has sold on, but cannot file the answer. Bad news goes on as a late warning.
 
 // Resold is the code of an answer on goods that the business bought from a member and has sold on.
 const Resold fault.Code = "sold-on"
@@ -166,4 +166,4 @@ func (a *Answer) resaleNotes() (notes []book.Note) {
 
 // ResoldAdvice explains the code Resold.
 const ResoldAdvice = "You bought these goods from a member and have sold them on, so you can no longer record their origin. " +
-	"Their owners learn it only from you."
+	"Buyers among the members are warned of bad news by themselves. For any other origin, fix the sold item, or answer its buyer's request."

@@ -46,7 +46,7 @@ func (s *Service) find(ctx context.Context, id string, incoming bool) (*Proposal
 	return all[at], nil
 }
 
-// PlanAdopt plans the fixes that give the business's records the values of a proposal. It syncs first.
+// PlanAdopt plans the fixes and declarations that give the business's records the values of a proposal. It syncs first.
 func (s *Service) PlanAdopt(ctx context.Context, id string) (*planning.Batch, error) {
 	p, err := s.find(ctx, id, true)
 	if err != nil {
@@ -55,19 +55,7 @@ func (s *Service) PlanAdopt(ctx context.Context, id string) (*planning.Batch, er
 	if !p.MayAdopt {
 		return nil, fault.New(registry.NotFixable, "", "this proposal cannot be adopted as it is. %s", p.Remark)
 	}
-	fixes := map[ledger.ItemID]typedgoods.Values{}
-	added := map[ledger.ItemID]int{}
-	for _, c := range p.lacking {
-		if c.Mixed {
-			continue
-		}
-		if c.Adds() { // each has the number after the last line
-			c.Line += added[c.Item]
-			added[c.Item]++
-		}
-		addFix(fixes, c)
-	}
-	b, _, err := s.registry.PlanFixes(ctx, fixes, false)
+	b, err := s.planAdoption(ctx, p)
 	if err != nil {
 		return nil, err
 	}
@@ -94,8 +82,8 @@ func (s *Service) PlanDecline(ctx context.Context, id string) (*planning.Batch, 
 		return nil, err
 	}
 	what := "the correction of " + p.Goods + ": " + p.changesText
-	b := newBatch("Decline "+what+"?", "Declined "+what+".", book.DeclinedProposal.Note(p.ID, p.serial))
-	if len(p.lacking) > 0 {
+	b := planning.OfNotes("Decline "+what+"?", "Declined "+what+".", book.DeclinedProposal.Note(p.ID, p.serial))
+	if p.warns {
 		warn(b, NotAdopted, "Your papers go on saying that a supplier contradicts the record, and later buyers get the proposal too. "+
 			"That ends if you adopt it after all, or if the seller withdraws it.")
 	}
@@ -113,7 +101,7 @@ func (s *Service) PlanWithdraw(ctx context.Context, id string) (*planning.Batch,
 	if err != nil {
 		return nil, err
 	}
-	standing, err := s.standingFilings()
+	standing, err := s.core.Unrecorded.StandingFilings()
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +117,7 @@ func (s *Service) PlanWithdraw(ctx context.Context, id string) (*planning.Batch,
 	}
 
 	what := "your proposal to " + p.Partner + " for " + p.Goods
-	b := newBatch("Withdraw "+what+"?", "Withdrew "+what+".")
+	b := planning.OfNotes("Withdraw "+what+"?", "Withdrew "+what+".")
 	warn(b, Proposed, "Whoever has adopted it is asked to change the record back.")
 	for _, hash := range own.Declarations {
 		if filing, stands := standing[string(hash)]; stands {

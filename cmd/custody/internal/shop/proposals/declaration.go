@@ -4,16 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -34,24 +30,27 @@ func (s *Service) declareLate(ctx context.Context, b *planning.Batch, x *subject
 	if !isRecorder || registered != x.item && !isOfLot {
 		return nil
 	}
-	standing, err := s.standingFilings()
+	standing, err := s.core.Unrecorded.StandingFilings()
 	if err != nil {
 		return err
 	}
 	b.Action.IfRefused = "The ledger has refused the declaration, as when a later owner has changed the goods, so only the proposal goes out."
 	var wanted [][]byte
+	filledIn := 0
 	for _, c := range drafts[0].after.Changes {
-		body := declarationOf(c, registered)
+		body := c.Declaration(registered)
 		if body == nil || x.splits.LotOf(cmp.Or(c.Item, drafts[0].after.Item)) != registered {
 			continue
 		}
 		wanted = append(wanted, body.DocumentSha256)
+		if c.FillsInSource() {
+			filledIn++
+		}
 		if _, isFiled := standing[string(body.DocumentSha256)]; isFiled {
 			continue
 		}
-		p := s.planAbout(registered, body)
-		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
-		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", "its first recorder"); err != nil {
+		p, err := s.planDeclaration(registered, body, "its first recorder")
+		if err != nil {
 			return err
 		}
 		b.Plans = append(b.Plans, p)
@@ -72,34 +71,15 @@ func (s *Service) declareLate(ctx context.Context, b *planning.Batch, x *subject
 	}
 	for _, d := range drafts {
 		d.after.Declarations = slices.Concat(d.after.Declarations, wanted)
+		d.isFiled = filledIn > 0 && filledIn == len(d.after.Changes)
 	}
 	return nil
 }
 
-// declarationOf returns nil unless a supplier's declaration can say some of a change. Its document is that statement.
-func declarationOf(c proposal.Change, item ledger.ItemID) *custodyv1.Attest {
-	_, source, err := c.Stated()
-	if err != nil || source.Kind == 0 || c.Adds() || c.ForPart().Mixed {
-		return nil
-	}
-	sum := sha256.Sum256(fmt.Appendln([]byte(proposal.LetterFormat), item, c.Line, source.Kind, source.Countries))
-	return &custodyv1.Attest{
-		Item: item[:], BillLine: uint32(c.Line), Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION,
-		DocumentSha256: sum[:], OriginKind: source.Kind, Countries: strings.Fields(source.Countries),
-		Claims: []*custodyv1.ClaimMade{{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: custodyv1.Evidence_EVIDENCE_STATED}},
-	}
-}
-
-// standingFilings returns the business's declarations that are not withdrawn, by the hash of their document.
-func (s *Service) standingFilings() (map[string]book.FiledAnswer, error) {
-	filings, err := s.book.FiledAnswers()
-	standing := map[string]book.FiledAnswer{}
-	for _, f := range filings {
-		if !f.Withdrawn {
-			standing[string(f.Attest.DocumentSha256)] = f
-		}
-	}
-	return standing, err
+func (s *Service) planDeclaration(item ledger.ItemID, body *custodyv1.Attest, supplier string) (*planning.Plan, error) {
+	p := s.planAbout(item, body)
+	p.Say("File the supplier declaration about", "Filed the supplier declaration about")
+	return p, p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", supplier)
 }
 
 func (s *Service) planWithdrawal(f book.FiledAnswer) *planning.Plan {

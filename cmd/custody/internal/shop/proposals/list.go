@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -45,6 +46,10 @@ type Proposal struct {
 	serial      int64
 	sale        ledger.EventID
 	lacking     []proposal.Change // in the business's own records
+	filings     []filing          // adopt the proposal, together with toFix
+	toFix       []proposal.Change
+	warns       bool // the papers of the goods warn of what they lack
+	isFiled     bool // see unrecorded.Finder.IsFiled
 }
 
 // Text words the proposal with its old and new values.
@@ -53,6 +58,8 @@ func (p *Proposal) Text() string {
 	switch {
 	case p.State == Withdrawn:
 		return words.Join(" ", "The proposal to "+p.Partner+" for "+p.Goods+" is withdrawn.", p.Remark)
+	case p.isFiled:
+		return "You have given " + p.Partner + " an origin for " + p.Goods + ": " + p.changesText + ". It is on record, so nobody has to adopt it."
 	case p.Incoming && !slices.ContainsFunc(p.Changes, func(c proposal.Change) bool { return !c.Reverts }):
 		start = p.Partner + " takes back a correction"
 	case p.Incoming:
@@ -94,12 +101,16 @@ func (s *Service) List() ([]*Proposal, error) {
 	if err != nil {
 		return nil, err
 	}
+	standing, err := s.core.Unrecorded.StandingFilings()
+	if err != nil {
+		return nil, err
+	}
 	var all []*Proposal
 	for _, t := range traced {
 		if t.IsOwn {
 			continue
 		}
-		p, err := s.received(t)
+		p, err := s.received(t, standing)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +160,7 @@ func (s *Service) changesText(changes []proposal.Change) (string, error) {
 	return strings.Join(clauses, "; "), nil
 }
 
-func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
+func (s *Service) received(t *unrecorded.Traced, standing map[string]book.FiledAnswer) (p *Proposal, err error) {
 	// The id changes with each letter, so that nobody decides on other values than were shown.
 	id := business.Digest(t.ID, book.JSONText(t.Changes))[:len(t.ID)]
 	p = &Proposal{ID: id, Incoming: true, State: Open, Item: t.Item, serial: t.Serial}
@@ -162,16 +173,33 @@ func (s *Service) received(t *unrecorded.Traced) (p *Proposal, err error) {
 
 	var labels, mixed []string
 	for _, r := range t.Goods {
-		if len(r.Lacking.Now) == 0 || !s.isOwn(r.Outermost()) {
+		adopted, takesBackFiling := adoptedFiling(r.Change, standing)
+		// A customer's goods could get an origin only by a restatement, which would leave their papers worse.
+		staysOpen := r.IsHarmless && !s.core.Owns(r.Outermost().View)
+		if !takesBackFiling && (len(r.Lacking.Now) == 0 || !s.isOwn(r.Outermost()) || staysOpen) {
 			continue
 		}
 		label := s.core.RowLabel(r.Outermost())
 		labels = words.AppendOnce(labels, label)
+		if takesBackFiling {
+			p.filings = append(p.filings, filing{withdrawn: adopted})
+			p.MayAdopt = true
+			if len(r.Lacking.Now) == 0 {
+				p.lacking = append(p.lacking, r.Change)
+				continue
+			}
+		}
 		p.lacking = append(p.lacking, r.Lacking)
+		p.warns = p.warns || !r.IsHarmless
 		if r.Lacking.Mixed {
 			mixed = words.AppendOnce(mixed, label)
+			continue
+		}
+		p.MayAdopt = true
+		if body := s.filingFor(r); body != nil {
+			p.filings = append(p.filings, filing{body: body, change: r.Lacking, piece: r.Outermost().ID})
 		} else {
-			p.MayAdopt = true
+			p.toFix = append(p.toFix, r.Lacking)
 		}
 	}
 	slices.Sort(labels)
@@ -224,15 +252,19 @@ func (s *Service) sent() (all []*Proposal, _ error) {
 			ID: unrecorded.ProposalID(sale), State: Sent, Partner: s.core.PartyName(o.To), Item: o.Item, Goods: s.soldAs(o),
 			Changes: o.Changes, MayWithdraw: len(own.Changes) > 0, sale: sale,
 		}
+		if p.isFiled, err = s.core.Unrecorded.IsFiled(own); err != nil {
+			return nil, err
+		}
+		p.isFiled = p.isFiled && len(own.Changes) == len(o.Changes)
 		letter := letters[sale.String()]
 		if len(o.Changes) == 0 {
 			p.State = Withdrawn
 		} else if letter.Confirmed {
 			p.State = Delivered
 		}
-		if isStuck := letter.Problem != "" || s.core.Now().Sub(letter.Since) > lateAfter; isStuck && s.isUnderWay(letter) {
-			p.Remark = "This has not arrived: " + cmp.Or(letter.Problem, "their program has not fetched it, or needs an upgrade") +
-				". Tell them yourself."
+		isOverdue := !letter.Since.IsZero() && s.core.Now().Sub(letter.Since) > shipping.LateAfter
+		if (letter.Problem != "" || isOverdue) && !letter.Confirmed && !p.isFiled {
+			p.Remark = "This has not arrived: " + cmp.Or(letter.Problem, shipping.NotFetched) + ". Tell them yourself."
 		}
 		all = append(all, p)
 	}

@@ -16,12 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-const (
-	postedFor = 90 * 24 * time.Hour
-	// lateAfter is when the seller is told that the buyer has not fetched a letter.
-	lateAfter = 3 * 24 * time.Hour
-)
-
 // posted is the last letter about a sale.
 type posted struct {
 	Letter    proposal.Letter `json:"letter"`
@@ -248,7 +242,7 @@ func (s *Service) post(ctx context.Context, o unrecorded.Outgoing, retries bool)
 			return err
 		}
 	}
-	if !s.isUnderWay(p) || !isNew && !retries {
+	if p.Confirmed || !isNew && !retries {
 		return nil
 	}
 	before := book.JSONText(p)
@@ -263,8 +257,4 @@ func (s *Service) post(ctx context.Context, o unrecorded.Outgoing, retries bool)
 		return postedNote.Replace(s.book, o.Sale, before, after)
 	}
 	return nil
-}
-
-func (s *Service) isUnderWay(p posted) bool {
-	return !p.Confirmed && s.core.Now().Sub(p.Since) <= postedFor
 }

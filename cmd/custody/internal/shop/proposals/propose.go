@@ -185,7 +185,7 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 			f.Proposed = append(f.Proposed, sale.Sale)
 		}
 	}
-	b := newBatch("", "")
+	b := planning.OfNotes("", "")
 	if !x.isSold {
 		own, err := s.registry.PlanFix(ctx, t, f)
 		if err != nil && fault.CodeOf(err) != registry.NothingToFix {
@@ -198,13 +198,16 @@ func (s *Service) PlanFix(ctx context.Context, t stock.Target, f registry.Fix) (
 				return nil, err
 			}
 		}
+		if f.Values, err = s.registry.WithKeptValues(ctx, t.Item, f.Values); err != nil {
+			return nil, err
+		}
 	}
 
 	changes, err := s.changesOf(x, f.Values)
 	if err != nil {
 		return nil, err
 	}
-	drafts, err := s.draft(x, sales, changes, b)
+	drafts, err := s.draft(nil, x, sales, changes, b)
 	if err != nil {
 		return nil, err
 	}
@@ -250,11 +253,13 @@ func (s *Service) changesOf(x *subject, typed typedgoods.Values) ([]proposal.Cha
 }
 
 // draft is the business's own proposal on one sale, before and after a fix.
-type draft struct{ before, after unrecorded.Outgoing }
+type draft struct {
+	before, after unrecorded.Outgoing
+	isFiled       bool // the fix also files all of the proposal, which only fills in sources
+}
 
-// draft returns the proposals that a fix changes. b has the fixes of the business's own records.
-func (s *Service) draft(x *subject, sales []saleOf, changes []proposal.Change, b *planning.Batch) ([]*draft, error) {
-	var drafts []*draft
+// draft adds to some drafts the proposals that a fix changes. b has the fixes of the business's own records.
+func (s *Service) draft(drafts []*draft, x *subject, sales []saleOf, changes []proposal.Change, b *planning.Batch) ([]*draft, error) {
 	for _, sale := range sales {
 		// A buyer outside the ledger is told what the seller's record says, so that record must get the fix.
 		isFixed := slices.ContainsFunc(b.Plans, func(p *planning.Plan) bool { return p.Item == sale.member })
@@ -299,13 +304,18 @@ func (s *Service) addDrafts(b *planning.Batch, drafts []*draft) error {
 			continue
 		}
 		buyer := s.core.PartyName(d.after.To)
-		buyers = words.AppendOnce(buyers, buyer)
 		changes, err := s.changesText(d.after.Changes)
 		if err != nil {
 			return err
 		}
 		what := fmt.Sprintf("to %s, for %s: %s", buyer, s.soldAs(d.after),
 			cmp.Or(changes, "the record was right as it was sold"))
+		if d.isFiled {
+			b.Action.Question = words.Join(" ", b.Action.Question, "Give the origin "+what+"?")
+			b.Action.Text = words.Join("\n", b.Action.Text, "Gave the origin "+what+".")
+			continue
+		}
+		buyers = words.AppendOnce(buyers, buyer)
 		b.Action.Question = words.Join(" ", b.Action.Question, "Propose "+what+"?")
 		b.Action.Text = words.Join("\n", b.Action.Text, "Proposed "+what+".")
 	}

@@ -9,7 +9,6 @@
 package proposals
 
 import (
-	"context"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -49,14 +48,6 @@ type Service struct {
 // New returns the service of a business.
 func New(core *dealer.Core, registry *registry.Service, mail *shipping.Mail, supplier *origin.Suppliers) *Service {
 	return &Service{core: core, book: core.Book, registry: registry, mail: mail, supplier: supplier}
-}
-
-// newBatch returns an action without events.
-func newBatch(question, text string, notes ...book.Note) *planning.Batch {
-	return &planning.Batch{Action: &planning.Action{
-		Question: question, Text: text, Notes: notes,
-		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
-	}}
 }
 
 func warn(b *planning.Batch, code fault.Code, message string) {

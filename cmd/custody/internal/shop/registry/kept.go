@@ -69,13 +69,19 @@ func (r *record) withKeptValues(typed typedgoods.Values) (values typedgoods.Valu
 	return values, endsKept
 }
 
-func (s *Service) recordedNote(r *record) book.Note {
-	return book.CorrectionsRecorded.Note(r.Item, s.core.Synced())
+// WithKeptValues returns all values that a fix of an item records: the typed ones, and the book's corrections.
+func (s *Service) WithKeptValues(ctx context.Context, item ledger.ItemID, typed typedgoods.Values) (typedgoods.Values, error) {
+	r, err := s.readRecord(ctx, stock.Target{Item: item})
+	if err != nil {
+		return nil, err
+	}
+	values, _ := r.withKeptValues(typed)
+	return values, nil
 }
 
 // withdrawKept has the book stop correcting an item whose record was right after all.
 func (s *Service) withdrawKept(r *record) {
-	r.kept = []book.Note{s.recordedNote(r)}
+	r.kept = []book.Note{book.CorrectionsRecorded.Note(r.Item, s.core.Synced())}
 	for _, concern := range r.Goods.Concerns {
 		if concern.Code == summary.CorrectedInBook && concern.Changes[0].Field == summary.FieldCountries {
 			confirmed := book.Correction{Change: concern.Changes[0], Size: s.core.Synced()}
@@ -153,17 +159,17 @@ func (s *Service) KeptWarnings() ([]business.Warning, error) {
 }
 
 // PlanKept plans to put the book's corrections on the ledger. The book goes on applying those that have to wait.
-// It syncs first.
-func (s *Service) PlanKept(ctx context.Context) (*planning.Batch, error) {
+// It also returns the items that the batch fixes. It syncs first.
+func (s *Service) PlanKept(ctx context.Context) (_ *planning.Batch, ids []ledger.ItemID, _ error) {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "putting your book's corrections on the record"); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := s.core.Sync(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	items, err := s.keptItems()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	fixed, waiting, err := planEach(items, func(item *stock.Item, planned []*record) (*record, error) {
 		return s.planKeptOf(ctx, item, planned)
@@ -171,15 +177,19 @@ func (s *Service) PlanKept(ctx context.Context) (*planning.Batch, error) {
 		return "The correction of " + label + " stays in your book for now: " + reason.Error() + "."
 	})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	switch {
 	case fixed != nil:
-		return s.fixBatch(ctx, fixed, waiting)
+		for _, r := range fixed {
+			ids = append(ids, r.Item)
+		}
+		b, err := s.fixBatch(ctx, fixed, waiting)
+		return b, ids, err
 	case waiting != nil:
-		return nil, waiting[0].Err()
+		return nil, nil, waiting[0].Err()
 	}
-	return nil, fault.New(NothingToFix, "", "your book keeps no correction that you could put on the record")
+	return nil, nil, fault.New(NothingToFix, "", "your book keeps no correction that you could put on the record")
 }
 
 func (s *Service) planKeptOf(ctx context.Context, item *stock.Item, planned []*record) (*record, error) {

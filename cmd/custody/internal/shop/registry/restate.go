@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -215,7 +216,7 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 		return nil, err
 	}
 	if endsKept {
-		x.Change().Notes = append(x.Change().Notes, s.recordedNote(r))
+		x.Change().Notes = append(x.Change().Notes, book.CorrectionsRecorded.Note(r.Item, s.core.Synced()))
 	}
 	x.dropNamesOfNewGems(d.values)
 	return []*planning.Plan{r.Plan}, s.restoreNotesOnUndo(r.Plan)

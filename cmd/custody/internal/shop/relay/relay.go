@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -28,6 +29,7 @@ type Service struct {
 	shipments *shipping.Shipments
 	mail      *shipping.Mail
 	papers    *papers.Service
+	proposals *proposals.Service
 
 	updating sync.Mutex
 }
@@ -35,6 +37,9 @@ type Service struct {
 // New returns the service of a business.
 func New(
 	core *dealer.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, mail *shipping.Mail, papers *papers.Service,
+	proposals *proposals.Service,
 ) *Service {
-	return &Service{core: core, book: core.Book, supplier: supplier, shipments: shipments, mail: mail, papers: papers}
+	return &Service{
+		core: core, book: core.Book, supplier: supplier, shipments: shipments, mail: mail, papers: papers, proposals: proposals,
+	}
 }

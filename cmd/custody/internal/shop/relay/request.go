@@ -54,10 +54,11 @@ func (r askedRow) key() string { return words.Join(" ", r.Invoice, r.Theirs) }
 // line is a question, with the sales that it may be about.
 type line struct {
 	askedRow
-	came  time.Time
-	goods *askedGoods // nil in a member's letter, which cites the sale itself
-	sales []sold
-	state inquiry.State
+	came      time.Time
+	goods     *askedGoods // nil in a member's letter, which cites the sale itself
+	sales     []sold
+	state     inquiry.State
+	questions []Question // of a member, that are not answered; only the first of equal lines has them
 }
 
 // Asker returns the customer whose name a request's title has; "" if there is none. choices then has all customers, the
@@ -208,5 +209,6 @@ func (s *Service) Dismiss(name string) error {
 
 // deletions returns the notes that delete all that a customer has asked.
 func (s *Service) deletions(id string) ([]book.Note, error) {
-	return s.book.Deletions(id, customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.CustomerReplied.Kind(), book.AskedSources.Kind())
+	return s.book.Deletions(id, customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.CustomerReplied.Kind(), book.AskedSources.Kind(),
+		book.CustomerToldUnknown.Kind())
 }

@@ -26,7 +26,7 @@ import (
 const cacheSetting book.Setting = "customer requests"
 
 // cacheFormat is a part of the mark, so that the cache of an earlier release is made anew.
-const cacheFormat = "3"
+const cacheFormat = "4"
 
 // passesMax bounds the passes of one update. Asking a member changes the states, and so does telling them.
 const passesMax = 3
@@ -50,6 +50,8 @@ type Customer struct {
 	Asked  time.Time `json:"asked,omitzero"`  // last
 	// Lines counts the materials that it has asked about.
 	Lines map[inquiry.State]int `json:"lines,omitempty"`
+	// Questions has the first of a member's questions that are not answered.
+	Questions []Question `json:"questions,omitempty"`
 	// Unmatched has the first of the goods that fit no sale.
 	Unmatched []Unmatched `json:"unmatched,omitempty"`
 	// Decided has the first of the goods that a person has matched, or has said to be of no sale.
@@ -78,6 +80,13 @@ func (c *Customer) IsDue() bool { return !c.Member && (c.News > 0 || c.Replied.B
 // Waits reports whether the business has something to do for the customer.
 func (c *Customer) Waits() bool { return c.IsDue() || c.Lines[inquiry.StateAsked] > 0 }
 
+// FirstOpen returns the first few questions that wait for the business.
+func (c *Customer) FirstOpen() []Question {
+	const shown = 5
+	open := slices.DeleteFunc(slices.Clone(c.Questions), func(q Question) bool { return !q.IsOpen() })
+	return open[:min(len(open), shown)]
+}
+
 // Status words the news and the lines.
 func (c *Customer) Status() string { return c.status(format.ISODay) }
 
@@ -98,6 +107,9 @@ func (c *Customer) status(day func(time.Time) string) string {
 	for _, state := range slices.Backward(inquiry.States) {
 		if count := c.Lines[state]; count > 0 {
 			word := map[inquiry.State]string{inquiry.StateAsked: "to ask your suppliers about", inquiry.StateUnknown: "not known", inquiry.StateNoSale: "without a sale"}[state]
+			if c.Member && state == inquiry.StateAsked {
+				word = "to answer or pass on"
+			}
 			lines, total = words.Join(", ", lines, fmt.Sprint(count, " ", cmp.Or(word, string(state)))), total+count
 		}
 	}
@@ -108,7 +120,7 @@ func (c *Customer) status(day func(time.Time) string) string {
 }
 
 func standingOf(c *customer, lines []*line) *Customer {
-	standing := &Customer{Name: c.Name, Member: c.isMember(), Lines: map[inquiry.State]int{}}
+	standing := &Customer{Name: c.Name, Member: c.isMember(), Lines: map[inquiry.State]int{}, Questions: questionsOf(lines)}
 	for _, l := range lines {
 		if standing.Lines[cmp.Or(l.state, inquiry.StateAsked)]++; l.came.After(standing.Asked) {
 			standing.Asked = l.came
@@ -227,7 +239,8 @@ func (s *Service) Exchange(ctx context.Context) {
 }
 
 func (s *Service) mark() (string, error) {
-	own, ownErr := s.book.MarkOfNotes(customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.PassOn.Kind(), book.StatesSent.Kind())
+	own, ownErr := s.book.MarkOfNotes(customerNote.Kind(), requestNote.Kind(), matchNote.Kind(), book.PassOn.Kind(), book.StatesSent.Kind(),
+		book.CustomerToldUnknown.Kind())
 	news, newsErr := s.core.Unrecorded.CustomerNewsMark()
 	suppliers, err := s.supplier.NewsMark()
 	return cacheFormat + " " + own + " " + news + " " + suppliers, cmp.Or(ownErr, newsErr, err)
@@ -329,18 +342,31 @@ func (s *Service) passOn(ctx context.Context, c *customer, requests []request) (
 			}
 		}
 	}
-	states, err := s.supplier.PassOn(ctx, c.id(), questions)
+	progress, err := s.supplier.PassOn(ctx, c.id(), questions)
 	if err != nil {
 		return nil, err
 	}
+	questioner, err := s.newQuestioner(c)
+	if err != nil {
+		return nil, err
+	}
+	isListed := map[goodsMaterial]bool{}
 	for _, group := range groups {
 		var state inquiry.State
 		for _, sale := range group[0].sales {
 			key := goodsMaterial{sale.Event, group[0].Material}
 			if i, asked := at[key]; asked && gaps[key] {
-				state = inquiry.Least(state, inquiry.Least(states[i], inquiry.StateUnknown))
+				state = inquiry.Least(state, inquiry.Least(progress[i].State, inquiry.StateUnknown))
 			} else if asked {
-				state = inquiry.Least(state, states[i])
+				ofSale, left, err := questioner.settle(sale, key.material, progress[i])
+				if err != nil {
+					return nil, err
+				}
+				state = inquiry.Least(state, ofSale)
+				if !isListed[key] {
+					isListed[key] = true
+					group[0].questions = append(group[0].questions, left...)
+				}
 			} else if _, has := gaps[key]; has {
 				state = inquiry.Least(state, inquiry.StateAnswered)
 			}

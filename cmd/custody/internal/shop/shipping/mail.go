@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -28,10 +29,16 @@ const (
 	// mailTimeout bounds the first call to a mailbox, whose node may be down while the ledger works.
 	mailTimeout = 3 * time.Second
 	// mailPause is for how long a process then leaves that mailbox alone.
-	mailPause  = 30 * time.Second
-	postedFor  = 90 * 24 * time.Hour
+	mailPause = 30 * time.Second
+	// postedFor is for how long a message without warnings or corrections is sent.
+	postedFor = 90 * 24 * time.Hour
+	// LateAfter is when a seller is told that its buyer has not fetched a warning or a proposal.
+	LateAfter  = 3 * 24 * time.Hour
 	noticeDays = 7 * 24 * time.Hour
 )
+
+// NotFetched says why a letter has not arrived after LateAfter, if posting it did not fail.
+const NotFetched = "their program has not fetched it, or needs an upgrade"
 
 // letterFormat starts the body of each letter. One line of JSON follows, a letterBody.
 const letterFormat = "custody-shipment/v1\n"
@@ -41,13 +48,36 @@ type letterBody struct {
 	Manifest *manifest   `json:"manifest,omitzero"`
 	Keep     *keepNotice `json:"keep,omitzero"`
 	Revision *revision   `json:"revision,omitzero"`
+	// Release 0.8.0 refuses a letter with only this field, so the letter comes again until its receiver has upgraded.
+	Late *unrecorded.LateWarnings `json:"late,omitzero"`
 }
 
 func (b letterBody) hasOneField() bool {
-	if b.Revision != nil {
-		return b.Manifest == nil && b.Keep == nil
+	fields := []bool{b.Manifest != nil, b.Keep != nil, b.Revision != nil, b.Late != nil}
+	return len(slices.DeleteFunc(fields, func(isSet bool) bool { return !isSet })) == 1
+}
+
+// splitName returns the shipment of a queued message, and the suffix that says what the message is. A manifest has none.
+func splitName(name string) (shipment, suffix string) {
+	for _, suffix := range []string{keepSuffix, revisionSuffix, lateSuffix} {
+		if shipment, found := strings.CutSuffix(name, suffix); found {
+			return shipment, suffix
+		}
 	}
-	return (b.Manifest == nil) != (b.Keep == nil)
+	return name, ""
+}
+
+// hasExpired reports whether a message is given up. One with warnings or corrections never is.
+func (s *Mail) hasExpired(name string, p posting) (bool, error) {
+	id, suffix := splitName(name)
+	if s.core.Now().Sub(p.Since) <= postedFor || suffix == revisionSuffix || suffix == lateSuffix {
+		return false, nil
+	}
+	if suffix == keepSuffix {
+		return true, nil
+	}
+	m, err := s.shipments.sentManifest(id)
+	return m == nil || !m.hasFigures() && !m.hasWarnings(), err
 }
 
 func (b letterBody) encode() []byte { return []byte(letterFormat + book.JSONText(b)) }
@@ -112,18 +142,23 @@ func (s *Mail) postOne(ctx context.Context, name, text string) {
 		return err
 	}
 	var p posting
-	if json.Unmarshal([]byte(text), &p) != nil || s.core.Now().Sub(p.Since) > postedFor {
+	isDamaged := json.Unmarshal([]byte(text), &p) != nil
+	hasExpired, err := s.hasExpired(name, p)
+	if err != nil { // the next call tries again
+		return
+	}
+	if isDamaged || hasExpired {
 		_ = replace("")
 		return
 	}
-	id, isKeep := strings.CutSuffix(name, keepSuffix)
-	id, isRevision := strings.CutSuffix(id, revisionSuffix)
+	id, suffix := splitName(name)
 	offers, err := s.book.OffersOf(id)
 	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
 		return
 	}
 	var letters []mail.Letter
-	if isKeep {
+	switch isNeeded := slices.ContainsFunc(offers, s.shipments.needsManifest); {
+	case suffix == keepSuffix:
 		if p.Keep == nil {
 			if p.Keep, err = s.nextKeepNotice(offers); err != nil || replace(book.JSONText(p)) != nil {
 				return
@@ -132,9 +167,11 @@ func (s *Mail) postOne(ctx context.Context, name, text string) {
 		letters = []mail.Letter{{
 			To: offers[0].Event.Party, ID: mail.IDOf(name + p.Nonce), Trade: offers[0].Event.ID, Body: letterBody{Keep: p.Keep}.encode(),
 		}}
-	} else if isNeeded := slices.ContainsFunc(offers, s.shipments.needsManifest); isNeeded && isRevision {
+	case suffix == lateSuffix:
+		letters, err = s.lateLetters(offers[0])
+	case isNeeded && suffix == revisionSuffix:
 		letters, err = s.revisionLetters(offers[0])
-	} else if isNeeded {
+	case isNeeded:
 		letters, err = s.lettersOf(id, letterBytes)
 	}
 	confirmed := false
@@ -332,16 +369,23 @@ func (s *Mail) mailNotices() (notices []string, err error) {
 	}
 	queued, err := unpostedNote.All(s.book)
 	for name, p := range queued {
-		id, isKeep := strings.CutSuffix(name, keepSuffix)
-		id, isRevision := strings.CutSuffix(id, revisionSuffix)
-		if p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
-			continue // without mailboxes, trade goes on quietly
+		id, suffix := splitName(name)
+		isKeep := suffix == keepSuffix
+		hasFailed := p.Code != "" && (p.Code != mail.NoMailbox || isKeep) // without mailboxes, trade goes on quietly
+		if suffix == lateSuffix {
+			hasFailed = p.Code != "" || n.At.Sub(p.Since) > LateAfter
+		}
+		if !hasFailed {
+			continue
 		}
 		switch sh, err := s.shipments.shipmentOrNil(id); {
 		case err != nil:
 			return nil, err
 		case sh == nil:
-		case isRevision:
+		case suffix == lateSuffix:
+			notices = append(notices, fmt.Sprintf("News of a supplier's answer on %s has not arrived: %s. Tell them yourself.",
+				sh.Title(), cmp.Or(p.Problem, NotFetched)))
+		case suffix == revisionSuffix:
 			notices = append(notices, fmt.Sprintf("A changed karat, weight or warning on %s has not gone out: %s. Call them.", sh.Title(), p.Problem))
 		case !isKeep:
 			notices = append(notices,

@@ -40,7 +40,8 @@ func parseLetter(data []byte) (b letterBody, err error) {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
 	if m := b.Manifest; m != nil && (len(m.Lines) > planning.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
-		b.Keep != nil && len(b.Keep.Offers) > planning.PlansMax || b.Revision != nil && max(len(b.Revision.Lines), len(b.Revision.Warnings)) > planning.PlansMax {
+		b.Keep != nil && len(b.Keep.Offers) > planning.PlansMax || b.Revision != nil && max(len(b.Revision.Lines), len(b.Revision.Warnings)) > planning.PlansMax ||
+		b.Late != nil && len(b.Late.ByOffer) > planning.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "",
 			"the list of goods is too large: expected at most %d lines with %d documents each",
 			planning.PlansMax, lineFilesMax)
@@ -60,6 +61,9 @@ func (s *Mail) takeIn(message *mail.Message) (string, error) {
 	}
 	if body.Revision != nil {
 		return body.Revision.Shipment, s.takeRevision(message.From, body.Revision)
+	}
+	if body.Late != nil {
+		return body.Late.Shipment, s.takeLateWarnings(message.From, body.Late)
 	}
 	m, err := s.takeManifest(message.From, body.Manifest, fmt.Sprintf("%x", sha256.Sum256(message.Body)))
 	if err != nil {

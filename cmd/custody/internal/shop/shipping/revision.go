@@ -47,38 +47,45 @@ func (s *Shipments) revisionOf(shipment string) (revision, error) {
 	return r, err
 }
 
-// queueRevisions compares the book's figures and warnings with what the holders and offerees of the goods were told.
+// queueRevisions compares the book's figures and warnings with what the holders, offerees and buyers of the goods were told.
 // So it does not matter whether a fix, an undo, a merge or a supplier's own revision has changed them.
 func (s *Mail) queueRevisions(ctx context.Context) error {
 	concerned, concernedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	revisions, err := revisionNote.All(s.book)
 	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
-	if err := cmp.Or(concernedErr, err); err != nil || len(concerned)+len(revisions) == 0 {
+	late, lateErr := unrecorded.LateWarningNotes.All(s.book)
+	maps.DeleteFunc(late, func(_ string, l unrecorded.LateWarnings) bool { return l.Incoming })
+	if err := cmp.Or(concernedErr, err, lateErr); err != nil || len(concerned)+len(revisions)+len(late) == 0 {
 		return err
 	}
 	offers, err := s.book.OffersOn(slices.Collect(maps.Keys(concerned))...)
 	if err != nil {
 		return err
 	}
-	shipments := slices.Collect(maps.Keys(revisions))
+	shipments := slices.AppendSeq(slices.Collect(maps.Keys(revisions)), maps.Keys(late))
 	for _, o := range offers {
-		shipments = words.AppendOnce(shipments, o.Shipment)
+		shipments = append(shipments, o.Shipment)
 	}
-	for _, id := range shipments {
+	slices.Sort(shipments)
+	for _, id := range slices.Compact(shipments) {
+		offers, readErr := s.book.OffersOf(id)
+		if readErr != nil {
+			return readErr
+		}
 		// A failure with one shipment does not hold up the others.
-		queueErr := s.queueRevision(ctx, id)
-		err = cmp.Or(err, queueErr)
+		revisionErr := s.queueRevision(ctx, id, offers)
+		lateErr := s.queueLateWarnings(id, offers)
+		err = cmp.Or(err, revisionErr, lateErr)
 	}
 	return err
 }
 
-func (s *Mail) queueRevision(ctx context.Context, id string) error {
-	offers, err := s.book.OffersOf(id)
+func (s *Mail) queueRevision(ctx context.Context, id string, offers []*book.Offer) error {
 	mayBeOut := func(o *book.Offer) bool {
 		return !s.core.IsMe(o.To) && o.Mode != custodyv1.Mode_MODE_RETURN && s.shipments.needsManifest(o) && (o.Outcome == "" || lends(o.Mode))
 	}
-	if err != nil || !slices.ContainsFunc(offers, mayBeOut) {
-		return err
+	if !slices.ContainsFunc(offers, mayBeOut) {
+		return nil
 	}
 	m, err := s.shipments.manifestOf(id)
 	if m == nil || err != nil {

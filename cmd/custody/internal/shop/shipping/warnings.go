@@ -1,6 +1,7 @@
 package shipping
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
@@ -42,39 +43,53 @@ func (s *Mail) warningsNote(o *book.Offer, warnings []unrecorded.OfferWarning) (
 	if len(warnings) == 0 || o.Mode == custodyv1.Mode_MODE_RETURN {
 		return unrecorded.OfferedWarningsNote(o.Event.ID, nil), nil
 	}
+	placed, err := s.placeWarnings(o, warnings, false)
+	return unrecorded.OfferedWarningsNote(o.Event.ID, placed), err
+}
+
+// placeWarnings returns verified warnings with the places that their parts have in the business's own book.
+// isAfterSale says that the business may have worked on the goods since the sender last saw them.
+func (s *Mail) placeWarnings(o *book.Offer, warnings []unrecorded.OfferWarning, isAfterSale bool) ([]unrecorded.OfferWarning, error) {
 	offered := wire.ItemID(o.Item.Item)
+	if isAfterSale {
+		offered = cmp.Or(o.Received, offered)
+	}
 	rows, err := s.book.Rows(book.WithID(offered))
 	if err != nil {
-		return book.Note{}, err
+		return nil, err
 	}
 	numbers, err := s.book.LineNumbers()
 	if err != nil {
-		return book.Note{}, err
+		return nil, err
 	}
 	var inside []ledger.ItemID
 	if len(rows) > 0 {
 		whole, err := s.core.Records.WithParts(rows[0].Copy, 0)
 		if err != nil {
-			return book.Note{}, err
+			return nil, err
 		}
 		inside = whole.Items()
 	}
 	warnings = slices.Clone(warnings)
 	for i := range warnings {
 		w := &warnings[i]
-		item := offered
+		item := cmp.Or(w.Item, offered)
+		// A sender cannot put a warning on other goods than those that it offers.
+		isOnOtherGoods := w.Item != ledger.ItemID{} && (w.Item == offered || !slices.Contains(inside, w.Item))
+		mayBeRenumbered := isAfterSale && w.Line > 0 && len(numbers.Removed(item)) > 0
 		switch {
-		case w.Item == ledger.ItemID{}:
-		case w.Item != offered && slices.Contains(inside, w.Item):
-			item = w.Item
-		default: // a sender cannot put a warning on other goods than those that it offers
+		case isOnOtherGoods:
 			w.Item, w.Line, w.Placed = ledger.ItemID{}, 0, false
+		case mayBeRenumbered: // the warning is then about every part of its Subject
+			w.Line, w.Placed = 0, false
+		case w.Placed:
+			w.Subject = ""
 		}
 		if w.Line > 0 {
 			w.Line = numbers.Removed(item).Stable(w.Line)
 		}
 	}
-	return unrecorded.OfferedWarningsNote(o.Event.ID, warnings), nil
+	return warnings, nil
 }
 
 // warningNotes returns the notes that keep the warnings of a received manifest.

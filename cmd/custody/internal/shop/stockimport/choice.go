@@ -278,7 +278,7 @@ func (p *Plan) NoteCorrection(t *book.Tx, action *book.Action, c *Change, step b
 	})
 	if step.Verb != "" {
 		if len(steps) > 0 && steps[0].Item == k.ID { // the old words return only with the old record
-			step.Edits = steps[0].Edits
+			step.Edits = append(step.Edits, steps[0].Edits...)
 			steps = steps[1:]
 		}
 		steps = append(steps, step)

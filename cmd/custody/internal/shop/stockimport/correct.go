@@ -55,9 +55,13 @@ func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections,
 			continue
 		}
 		all.Questions = append(all.Questions, one.batch.Action.Question)
+		label := c.Stock
+		if len(one.batch.Plans) > 0 { // otherwise only the buyers lack the values
+			label = one.batch.Plans[0].Goods.Label
+		}
 		for _, w := range one.batch.Warnings {
 			if w.Code != planning.Irreversible {
-				warnings.add(w, one.batch.Plans[0].Goods.Label)
+				warnings.add(w, label)
 			}
 		}
 	}
@@ -100,7 +104,7 @@ func (s *Service) planCorrection(ctx context.Context, c *Change) (one correction
 	if one.before, err = s.registry.Values(ctx, stock.Target{Item: item}); err != nil {
 		return one, err
 	}
-	if one.batch, err = s.registry.PlanFix(ctx, stock.Target{Item: item}, registry.Fix{Values: values, Lot: true, RecordOnly: true}); err != nil {
+	if one.batch, err = s.proposals.PlanFix(ctx, stock.Target{Item: item}, registry.Fix{Values: values, Lot: true, RecordOnly: true}); err != nil {
 		return one, err
 	}
 	return one, outbox.Operation{Decide: outbox.AcceptAll}.Approve(s.core.Outbox, one.batch)
@@ -167,6 +171,13 @@ func (s *Service) signCorrection(ctx context.Context, c *Change, one correction)
 	if f, err := s.core.Records.Fetch(ctx, item, nil, 0); err == nil { // else undo says to correct it by hand
 		steps[0].Entry = f.Entry
 		steps[0].Before = one.before
+	}
+	for _, p := range one.batch.Plans { // an undo of the import withdraws the proposals
+		for _, edit := range p.UndoEdits() {
+			if edit.Kind == book.OutgoingProposal.Kind() {
+				steps[0].Edits = append(steps[0].Edits, edit)
+			}
+		}
 	}
 	for _, result := range done.Results {
 		if result.Item == item {

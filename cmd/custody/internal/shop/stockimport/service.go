@@ -5,19 +5,21 @@ package stockimport
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
 
 // Service imports stock lists.
 type Service struct {
-	core     *dealer.Core
-	book     *book.Book
-	registry *registry.Service
-	received *transfer.Service
+	core      *dealer.Core
+	book      *book.Book
+	registry  *registry.Service
+	proposals *proposals.Service
+	received  *transfer.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, fixes *registry.Service, received *transfer.Service) *Service {
-	return &Service{core: core, book: core.Book, registry: fixes, received: received}
+func New(core *dealer.Core, fixes *registry.Service, proposals *proposals.Service, received *transfer.Service) *Service {
+	return &Service{core: core, book: core.Book, registry: fixes, proposals: proposals, received: received}
 }

@@ -291,7 +291,7 @@ func settleMisread(t *task) error {
 }
 
 func recordKept(t *task) error {
-	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanKept(t.Ctx) })
+	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Proposals.PlanKept(t.Ctx) })
 	return err
 }
 

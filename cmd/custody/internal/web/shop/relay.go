@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -30,6 +31,13 @@ var relayForms = []*form{
 		Fields: []site.Field{
 			chosenCustomer, {Name: "theirs", Label: "Its number", Type: "hidden", Required: true},
 			{Name: "ours", Label: "Your stock number or invoice", Required: true, Wide: true},
+		}},
+	{Name: "give-origin", Title: "Answer a customer's question", Button: "Continue", run: giveOrigin,
+		Note: "This is your own word. If a supplier has told you the origin, type its answer under Suppliers instead. " +
+			"You see what changes before anything is signed.",
+		Fields: []site.Field{
+			{Name: "question", Type: "hidden", Required: true}, {Name: "about", Label: "Asked about", Type: "hidden"},
+			{Name: "origin", Label: "Country of mining, or recycled, or unknown", Example: "Canada", Required: true, Wide: true},
 		}},
 	{Name: "dismiss-request", Title: "Dismiss without a reply", Button: "Dismiss", run: dismissRequest,
 		Note: "The customer is listed again if it asks again, or if there is more news.", Fields: []site.Field{chosenCustomer}},
@@ -183,6 +191,17 @@ func matchSale(t *task) error {
 		return err
 	}
 	return t.showCustomer(c)
+}
+
+func giveOrigin(t *task) error {
+	_, err := t.fix(func() (*planning.Batch, error) {
+		return t.Dealer.Relay.PlanAnswer(t.Ctx, t.Values["question"], t.Values["origin"])
+	})
+	if err == nil {
+		t.Dealer.Relay.Exchange(t.Ctx)
+		t.ToSuppliers = true
+	}
+	return err
 }
 
 func dismissRequest(t *task) error {

@@ -178,7 +178,7 @@ var NextSteps = map[fault.Code]string{
 	origin.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
 	origin.Resold:           origin.ResoldAdvice,
 	origin.NotCompared:      "Enter the same answer again in a few minutes.",
-	origin.SaysContrary:     "Ask the supplier which is right. Until then your papers give both origins, and the goods get no link or QR code.",
+	origin.SaysContrary:     "Ask the supplier which is right. Until then your papers give both origins, the goods get no link or QR code, and members who bought them are warned.",
 	origin.SaysMore:         "The rest of the answer counts, and your book keeps its file.",
 	origin.SaysOwnName:      "The rest of the answer counts.",
 
