@@ -233,7 +233,7 @@ func (b *company) label(all []*goods) {
 
 func (b *company) runIn(a *cli.App, args ...string) int {
 	return a.Run(b.t.Context(), args, admin.Book(a), admin.Login(a),
-		audit.Bundle(a), audit.EPCIS(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
+		audit.Bundle(a), audit.EPCIS(a), audit.Export(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
 		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
 		trade.Origins(a), trade.Paper(a), trade.Report(a), trade.Sell(a), trade.ShareLink(a), trade.Shipment(a), trade.Show(a),
 		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a),
