@@ -8,8 +8,6 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 type testItem struct {
@@ -77,7 +75,7 @@ func newTestBatcher(c BatcherConfig) testBatcher {
 
 // One item alone goes out at once; what comes meanwhile goes together.
 func TestBatcherAdapts(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()
@@ -120,7 +118,7 @@ func TestBulkWorkHoldsUpNobodyElse(t *testing.T) {
 		"aaa.bc": "[a; a;a; b;]",
 		"abc.d":  "[a; b;c;]",
 	} {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			line := new(fakeLine)
 			b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 			defer b.Close()
@@ -144,7 +142,7 @@ func TestBulkWorkHoldsUpNobodyElse(t *testing.T) {
 // Full batches leave while others are on their way, up to InFlight; an item is
 // never split, and one that is larger than the target goes alone.
 func TestBatcherFillsAndPipelines(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin, InFlight: 2})
 		defer b.Close()
@@ -182,7 +180,7 @@ func TestBatcherFillsAndPipelines(t *testing.T) {
 }
 
 func TestBatcherLimitsAndErrors(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin, QueueItemsMax: 2, Overhead: 10})
 		fits := newItem(string(make([]byte, CommandBytesMax-11)))
@@ -245,7 +243,7 @@ func TestBatcherLimitsAndErrors(t *testing.T) {
 // Through a real cluster: every item's fate is told once, and what was
 // acknowledged is in the ledger, batch by batch.
 func TestBatcherOverCluster(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		m := c.leader()
@@ -276,7 +274,7 @@ func TestBatcherOverCluster(t *testing.T) {
 }
 
 func TestOwnersTakeTurns(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		line := new(fakeLine)
 		b := newTestBatcher(BatcherConfig{Begin: line.Begin})
 		defer b.Close()

@@ -6,17 +6,16 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // A node refuses the leader's entry where its own log has one that was never
 // committed. raft gets the part before the refused entry; it must not learn with
 // it that its own entries are committed.
 func TestRefusedEntryCommitsWhatNobodyCommitted(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var refused atomic.Int32
 		c := newCluster(t, 3, func(cfg *Config) {
 			if cfg.Server.Node == "c" {

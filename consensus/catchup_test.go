@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func shortLogs(c *Config) { c.PointerEntries, c.TrailingLogs = 16, 8 }
@@ -55,7 +55,7 @@ func leaveBehind(t *testing.T, c *cluster) (behind *member, release func()) {
 // leader is killed in the middle of its catch-up, and its vote is needed for
 // the next one.
 func TestCatchUpWhileVoting(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -99,7 +99,7 @@ func TestCatchUpWhileVoting(t *testing.T) {
 
 // A node that is catching up and becomes leader hands leadership on.
 func TestLeadershipIsHandedOnWhileCatchingUp(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -135,7 +135,7 @@ func TestLeadershipIsHandedOnWhileCatchingUp(t *testing.T) {
 func TestCatchUpSurvivesCrashes(t *testing.T) {
 	for _, at := range []int{30, 60, 100, 130} {
 		t.Run(fmt.Sprint("with entries ", at), func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, shortLogs)
 				defer c.close()
 				behind, release := leaveBehind(t, c)
@@ -154,7 +154,7 @@ func TestCatchUpSurvivesCrashes(t *testing.T) {
 // A crash while the target is recorded and nothing is fetched yet: what the
 // raft log held below the target is gone, and the node still votes.
 func TestRestartWithTarget(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -179,7 +179,7 @@ func TestRestartWithTarget(t *testing.T) {
 // A crash between recording the target and the truncation that raft does
 // next leaves old entries: they are dropped at the start.
 func TestStaleLogBelowTargetIsDropped(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -200,7 +200,7 @@ func TestStaleLogBelowTargetIsDropped(t *testing.T) {
 
 // A newer pointer during a catch-up takes the place of the older one.
 func TestNewerTarget(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -217,7 +217,7 @@ func TestNewerTarget(t *testing.T) {
 // Peers that give entries which do not lead to the target's root stop the
 // node, with both roots as evidence; what it had of its own stays.
 func TestForgedCatchUpStops(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -248,7 +248,7 @@ func TestForgedCatchUpStops(t *testing.T) {
 // A catch-up that fails is tried again, with pauses that grow, and the node
 // goes on voting.
 func TestCatchUpIsRetried(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, shortLogs)
 		defer c.close()
 		behind, release := leaveBehind(t, c)
@@ -276,7 +276,7 @@ func TestCatchUpIsRetried(t *testing.T) {
 // below that tail's end. raft would refuse what follows for ever (issue 697);
 // the process ends instead and a start from disk settles it.
 func TestLongUncommittedTail(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, func(c *Config) {
 			shortLogs(c)
 			c.ProposalsMax = 1000
@@ -318,7 +318,7 @@ func TestLongUncommittedTail(t *testing.T) {
 
 // What a leader sends as a pointer is judged before it is a target.
 func TestReceivedPointerIsJudged(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var refuse error
 		c := newCluster(t, 1, func(c *Config) {
 			c.CheckPointer = func(ledger.Pointer) error { return refuse }
@@ -396,7 +396,7 @@ func TestReceivedPointerIsJudged(t *testing.T) {
 // However often somebody offers what a node has already, the node goes on; only
 // where raft's memory and the disk disagree does it ask for a start.
 func TestAUselessPointerStopsNobody(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()
 		c.propose("x", 10)

@@ -3,11 +3,10 @@ package consensus
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // A leader sends a request every fifth of paceMax, with an entry of so many bytes or, for 0,
@@ -66,7 +65,7 @@ const checkpointBytes = 777
 // It returns the commit index of each request that reached the follower.
 func commitsTold(t *testing.T, gap time.Duration, entryBytes []int) []uint64 {
 	var sent counted
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var last uint64
 		pipeline := &clamped{AppendPipeline: &sent, sender: &sender{durable: func() uint64 { return last }, answers: newAnswers()},
 			moments: make(map[*raft.AppendEntriesRequest]uint64)}

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // step is how long the step after a command takes, by the virtual clock.
@@ -24,7 +22,7 @@ type deferring struct {
 
 func whileDeferring(t *testing.T, name string, test func(deferring)) {
 	t.Run(name, func(t *testing.T) {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			line := new(fakeLine)
 			d := deferring{newTestBatcher(BatcherConfig{Begin: line.Begin}), t, line}
 			defer d.Close()

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func (c *cluster) fatalOf(m *member) error {
@@ -59,7 +59,7 @@ func TestFaultsOfTheLeader(t *testing.T) {
 	}
 	for name, fault := range faults {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, nil)
 				defer c.close()
 				c.propose("before", 20)
@@ -108,7 +108,7 @@ func TestFaultsOfTheLeader(t *testing.T) {
 func TestPowerCutAfterTruncation(t *testing.T) {
 	for round := range 6 {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, func(c *Config) { c.PointerEntries, c.TrailingLogs = 8, 1 })
 				defer c.close()
 				c.propose("x", 40+3*round)
@@ -134,7 +134,7 @@ func TestPowerCutAfterTruncation(t *testing.T) {
 // The same on a store that says it synced and did not: the gap is found at
 // the start, before anything could be applied across it.
 func TestStoreThatLiesAboutSync(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, func(c *Config) { c.PointerEntries, c.TrailingLogs = 8, 1 })
 		defer c.close()
 		liar := c.members[1]
@@ -154,7 +154,7 @@ func TestStoreThatLiesAboutSync(t *testing.T) {
 // The log is truncated after so many entries also when each run of the
 // process is shorter than that: raft's own count begins anew at every start.
 func TestTruncationAcrossRestarts(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, func(c *Config) { c.PointerEntries, c.TrailingLogs = 64, 4 })
 		defer c.close()
 		m := c.members[0]
@@ -178,7 +178,7 @@ func TestTruncationAcrossRestarts(t *testing.T) {
 
 // Large entries bring a pointer before their count does.
 func TestPointerByBytes(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, func(c *Config) { c.PointerBytes = 1 << 20 })
 		defer c.close()
 		m := c.leader()
@@ -194,7 +194,7 @@ func TestPointerByBytes(t *testing.T) {
 // A node that repeats a long log on a busy machine is slow, not hung: what raft
 // hands over at once may take longer than one apply may.
 func TestSlowIsNotHung(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newMemLedger()
 		m.onApply = func(uint64) { time.Sleep(300 * time.Millisecond) }
 		f := &fsm{cluster: testCluster, ledger: m, machine: m, progress: NewProgress(0), durable: onDisk,
@@ -277,7 +277,7 @@ func TestStartRefusesLostState(t *testing.T) {
 	}
 	for name, bad := range cases {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 1, func(c *Config) {
 					c.PointerEntries = 16
 					c.Founders = append(c.Founders, testServer("a", 2))[:1]
@@ -304,7 +304,7 @@ func TestStartRefusesLostState(t *testing.T) {
 
 // A founding that was cut short, and one that is repeated.
 func TestFoundingCanBeRepeated(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()
 		m := c.members[0]

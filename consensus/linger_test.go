@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 const crowd = crowdOver + 1
@@ -31,7 +30,7 @@ func commandOf(count int) string { return strings.Repeat("x;", count) }
 // afterCommand runs a test when one command of so many items of so many owners was just answered.
 func afterCommand(t *testing.T, name string, owners, count int, test func(deferring)) {
 	t.Run(name, func(t *testing.T) {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			line := new(fakeLine)
 			d := deferring{newTestBatcher(BatcherConfig{Begin: line.Begin, InFlight: 1}), t, line}
 			defer d.Close()

@@ -4,11 +4,10 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func progressOf(m *member) func(context.Context) (PeerProgress, error) {
@@ -51,7 +50,7 @@ func (c *cluster) rejoin(m *member) {
 func TestRejoinAfterWipe(t *testing.T) {
 	for name, adjust := range map[string]func(*Config){"from the log": nil, "past truncation": shortLogs} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, adjust)
 				defer c.close()
 				c.propose("before", 60)
@@ -85,7 +84,7 @@ func TestRejoinAfterWipe(t *testing.T) {
 func TestRejoinWithKeptLedger(t *testing.T) {
 	for name, adjust := range map[string]func(*Config){"from the log": nil, "past truncation": shortLogs} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, adjust)
 				defer c.close()
 				c.propose("before", 60)
@@ -121,7 +120,7 @@ func TestNewLogTakesItsFirstEntriesAgain(t *testing.T) {
 		{"the leader's pointer and a newer one", 500, 70},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, func(c *Config) { c.PointerEntries, c.TrailingLogs = 64, 200 })
 				defer c.close()
 				c.propose("before", 70)
@@ -164,7 +163,7 @@ func sendAgain(leader, to *member, index uint64) (answer raft.AppendEntriesRespo
 }
 
 func TestRejoinRefusals(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("x", 3)

@@ -6,13 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func TestClusterAgrees(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("x", 200)
@@ -29,7 +28,7 @@ func TestClusterAgrees(t *testing.T) {
 }
 
 func TestOneNodeAlone(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()
 		c.propose("x", 20)
@@ -45,7 +44,7 @@ func TestOneNodeAlone(t *testing.T) {
 func TestLeaderKills(t *testing.T) {
 	for round := range 12 {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, 3, func(c *Config) { c.PointerEntries, c.TrailingLogs = 32, 16 })
 				defer c.close()
 				done := make(chan struct{})
@@ -77,7 +76,7 @@ func TestLeaderKills(t *testing.T) {
 }
 
 func TestProposeAtFollowerNamesTheLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("x", 1)
@@ -100,7 +99,7 @@ func TestProposeAtFollowerNamesTheLeader(t *testing.T) {
 }
 
 func TestProposeLimits(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, func(c *Config) { c.ProposalsMax = 3 })
 		defer c.close()
 		m := c.leader()
@@ -154,7 +153,7 @@ func TestProposeLimits(t *testing.T) {
 // A leader that was cut off answers no linearizable read, and learns that its
 // proposal's outcome is unknown.
 func TestCutOffLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("x", 3)
@@ -180,7 +179,7 @@ func TestCutOffLeader(t *testing.T) {
 // command that was acknowledged before, also when the newest raft entries are
 // no commands.
 func TestReadIndexAtFollowers(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		for round := range 5 {
@@ -219,7 +218,7 @@ func TestReadIndexAtFollowers(t *testing.T) {
 // A node whose ledger began otherwise takes no part in the cluster: it stores
 // nothing of it. One leader's word about how the cluster began stops nobody.
 func TestOpenRefusesAnotherLedger(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		odd := c.members[2]
@@ -249,7 +248,7 @@ func TestOpenRefusesAnotherLedger(t *testing.T) {
 }
 
 func TestRefusedCommandIsAResult(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		m := c.leader()

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 var errUnfit = errors.New("its clock is wrong")
@@ -41,7 +40,7 @@ func (f *fitness) adjust(c *Config) {
 func newFitness() *fitness { return &fitness{unfit: make(map[string]bool)} }
 
 func TestUnfitLeaderHandsOnAndStaysOff(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFitness()
 		c := newCluster(t, 3, f.adjust)
 		defer c.close()
@@ -76,7 +75,7 @@ func TestUnfitLeaderHandsOnAndStaysOff(t *testing.T) {
 
 // Two of three may not lead: the third gets it, whoever was elected.
 func TestTheOneThatMayLeadGetsIt(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFitness()
 		c := newCluster(t, 3, f.adjust)
 		defer c.close()
@@ -94,7 +93,7 @@ func TestTheOneThatMayLeadGetsIt(t *testing.T) {
 // Nobody may lead: leadership goes round ever more slowly, every node says why,
 // and all is well as soon as one may again.
 func TestNobodyMayLead(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFitness()
 		c := newCluster(t, 3, f.adjust)
 		defer c.close()
@@ -128,7 +127,7 @@ func TestNobodyMayLead(t *testing.T) {
 // A command that a node takes only after another one was applied does not hold
 // that one up, although both come in one request.
 func TestRefusedEntryDoesNotHoldUpThoseBefore(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var c *cluster
 		var mu sync.Mutex
 		refused := 0
@@ -165,7 +164,7 @@ func TestRefusedEntryDoesNotHoldUpThoseBefore(t *testing.T) {
 // stands in an earlier one than was written into it. (Who gets the office back is
 // not waited for: leadership can go round between the two others for ever.)
 func TestTermOfACommandIsNeverAheadOfItsEntry(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		later := 0
 		c := newCluster(t, 3, func(config *Config) {

@@ -3,11 +3,10 @@ package consensus
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // narrow is a pipeline as raft's network transport makes it for two requests in
@@ -59,7 +58,7 @@ func (n *narrow) Close() error                       { close(n.closed); return n
 // TestPipelineOutlivesItsReader: a sender whose answers nobody reads any more is
 // not held up, and answers that are read come in order.
 func TestPipelineOutlivesItsReader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newPipeline(newNarrow(), func(raft.AppendFuture) {})
 		defer p.Close()
 		const requests = 10
@@ -99,7 +98,7 @@ func (c *counted) AppendEntries(q *raft.AppendEntriesRequest, _ *raft.AppendEntr
 // An idle leader says once what is committed, and again only now and then; what is new
 // it says at once, as far as its own disk has it.
 func TestIdleLeaderRepeatsLittle(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		durable := uint64(9)
 		var sent counted
 		pipeline := &clamped{AppendPipeline: &sent, sender: &sender{durable: func() uint64 { return durable }, answers: newAnswers()},

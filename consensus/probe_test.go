@@ -5,11 +5,10 @@ import (
 	"io"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // stallLoop makes Raft's main loop wait, as a blocked log would: the loop cannot deliver its answer to a request.
@@ -21,7 +20,7 @@ func stallLoop(n *Node) (release func()) {
 }
 
 func TestLeaderWithAHungLoopEnds(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 3)
@@ -38,7 +37,7 @@ func TestLeaderWithAHungLoopEnds(t *testing.T) {
 
 // Nothing is committed for minutes, but no loop hangs.
 func TestRefusedEntriesAndSilentPeersAreNoHang(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var refuses atomic.Bool
 		c := newCluster(t, 3, func(config *Config) {
 			config.CheckCommand = func(uint64, []byte) error {
@@ -67,7 +66,7 @@ func TestRefusedEntriesAndSilentPeersAreNoHang(t *testing.T) {
 
 // The loop waits for the machine when Raft's queue is full, which may last long after a restart.
 func TestLoopBehindSlowWorkIsNoHang(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()
 		m := c.leader()
@@ -85,7 +84,7 @@ func TestLoopBehindSlowWorkIsNoHang(t *testing.T) {
 
 // A peer must not be able to end a node by announcing a pointer and never sending it.
 func TestPeerThatStallsAPointerIsNoHang(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		leader := c.leader()
@@ -109,7 +108,7 @@ func TestPeerThatStallsAPointerIsNoHang(t *testing.T) {
 }
 
 func TestNothingIsAcknowledgedWithoutTheFiles(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		errGone := errors.New("the files are gone")
 		var isGone atomic.Bool
 		c := newCluster(t, 1, func(config *Config) {

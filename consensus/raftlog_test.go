@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func commands(from, to uint64) (logs []*raft.Log) {
@@ -85,7 +83,7 @@ func (w *behindWorld) waits(call func() error) func() {
 // A leader's commands are read back and counted before they are on disk, in their
 // order, and all of them get there.
 func TestBehindLogAsLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newBehindWorld(t)
 		w.store(commands(1, 3)...) // not as leader
 		w.leading.Store(true)
@@ -138,7 +136,7 @@ func TestBehindLogWaits(t *testing.T) {
 		"a follower":          {false, raft.LogCommand},
 	} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newBehindWorld(t)
 				w.leading.Store(true)
 				lift := w.hang()
@@ -163,7 +161,7 @@ func TestBehindLogWaits(t *testing.T) {
 // A node that leads no more reads only what it cannot lose: raft acknowledges to
 // the new leader what it finds in its log.
 func TestBehindLogOfAFormerLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newBehindWorld(t)
 		w.leading.Store(true)
 		lift := w.hang()
@@ -187,7 +185,7 @@ func TestBehindLogOfAFormerLeader(t *testing.T) {
 
 // After a write that failed nothing is stored any more, and whoever waits is told.
 func TestBehindLogFails(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newBehindWorld(t)
 		w.leading.Store(true)
 		broken := errors.New("input/output error")
@@ -211,7 +209,7 @@ func TestBehindLogFails(t *testing.T) {
 // While the leader's disk hangs a majority may have a command on disk. Nobody
 // applies it, and a leader that loses it takes nothing from anybody.
 func TestNoCommitBeforeTheLeadersDisk(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 10)

@@ -6,14 +6,12 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // A follower that is told of a commit applies it at once; it does not wait for the
 // leader's next request.
 func TestWaitCommittedNeedsNoRequest(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -42,7 +40,7 @@ func TestWaitCommittedNeedsNoRequest(t *testing.T) {
 // What was said about another entry, another term, or by nobody in particular
 // commits nothing.
 func TestWaitCommittedBelievesNothingElse(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -108,7 +106,7 @@ func (c *cluster) hangDisk(m *member) (lift func()) {
 // A follower reads through a leader whose own disk has not the newest command yet.
 // It gets to see nothing that the leader may still lose.
 func TestReadThroughFollowerBeforeLeadersDisk(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 10)
@@ -157,7 +155,7 @@ func TestReadThroughFollowerBeforeLeadersDisk(t *testing.T) {
 // By no way does an index leave a leader, or show on it, before its own disk has the
 // entry; by each it does afterwards. DESIGN.md has the list.
 func TestNothingLeavesBeforeTheLeadersDisk(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 10)
@@ -231,7 +229,7 @@ func TestNothingLeavesBeforeTheLeadersDisk(t *testing.T) {
 // raft hands a follower no barrier, and a quiet ledger brings nothing after it. Whatever the
 // leader names, to a reader or as the mark for a server without a vote, must be reached all the same.
 func TestFollowersReachWhatFollowsAPointerAtABarrier(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)

@@ -5,12 +5,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"testing/synctest"
 )
 
 func TestStatusOfAStuckFollower(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var refusing atomic.Value
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.CheckCommand = func(uint64, []byte) error {
@@ -38,7 +37,7 @@ func TestStatusOfAStuckFollower(t *testing.T) {
 
 // Followers that refuse entries keep their leader in office, so the leader itself must say that it commits nothing.
 func TestStatusOfAStalledLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var refusing atomic.Bool
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.CheckCommand = func(uint64, []byte) error {

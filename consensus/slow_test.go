@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // slowLayer is a stream layer whose connections carry so many bytes a second.
@@ -63,7 +61,7 @@ func TestAppendOverTenMegabits(t *testing.T) {
 	for name, rate := range map[string]int{"10 Mbit/s": 10_000_000 / 8, "1 Mbit/s": 1_000_000 / 8} {
 		for _, pipelined := range []bool{false, true} {
 			t.Run(name+map[bool]string{true: ", pipelined"}[pipelined], func(t *testing.T) {
-				racetest.Bubble(t, func(t *testing.T) { sendAll(t, sizes, rate, pipelined) })
+				synctest.Test(t, func(t *testing.T) { sendAll(t, sizes, rate, pipelined) })
 			})
 		}
 	}

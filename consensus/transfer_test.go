@@ -5,11 +5,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // stoppedHeir does not answer TimeoutNow: the transport gives up after raftRPCTimeout.
@@ -27,7 +26,7 @@ func (s stoppedHeir) TimeoutNow(raft.ServerID, raft.ServerAddress, *raft.Timeout
 // A leader that hands on its office to a node that does not answer says that it
 // takes no writes as long as raft takes none, and that is not for long.
 func TestHandOnToAStoppedNode(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		asked := make(chan struct{}, 100)
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.seams.transport = stoppedHeir{cfg.seams.transport.(*raft.InmemTransport), asked}
@@ -68,7 +67,7 @@ func TestHandOnToAStoppedNode(t *testing.T) {
 // that stopped when nothing was being written is among them; the next hand-over passes
 // it by.
 func TestHandOnPassesByAStoppedNode(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -108,7 +107,7 @@ func (s stuckLine) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raf
 
 // However often leadership is offered to a server that gets no entries, the others go on writing.
 func TestRepeatedTransferToAStuckNode(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		stuck, end := new(atomic.Value), make(chan struct{})
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.seams.transport = stuckLine{cfg.seams.transport.(*raft.InmemTransport), stuck, end}

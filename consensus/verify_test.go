@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // lateAnswers holds one answer to a heartbeat on its way back.
@@ -53,7 +51,7 @@ func (l *lateAnswers) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *raf
 // An answer that a follower gave before a read began does not confirm it: since
 // then others may have acknowledged what the old leader does not know.
 func TestVerifyLeaderByAnOldAnswer(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		links := map[string]*lateAnswers{}
 		c := newCluster(t, 3, func(cfg *Config) {
 			l := &lateAnswers{InmemTransport: cfg.seams.transport.(*raft.InmemTransport), held: make(chan struct{}), free: make(chan struct{})}
@@ -139,7 +137,7 @@ func TestAnswersOfAMajority(t *testing.T) {
 // A read on a quiet cluster has its heartbeats sent at once and waits for their
 // answers alone, not for the next ones.
 func TestReadTakesOneRound(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, nil)
 		defer c.close()
 		c.propose("before", 5)
@@ -174,7 +172,7 @@ func (d deafToHeartbeats) AppendEntries(id raft.ServerID, to raft.ServerAddress,
 // Followers that answer a leader's requests with entries keep it in office, and
 // confirm its reads.
 func TestReadWithoutHeartbeats(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var broken atomic.Bool
 		c := newCluster(t, 3, func(cfg *Config) {
 			cfg.seams.transport = deafToHeartbeats{cfg.seams.transport.(*raft.InmemTransport), &broken}

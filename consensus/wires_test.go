@@ -15,8 +15,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // wires takes the place of TCP, so that TLS and raft's real transport run in virtual time.
@@ -95,7 +93,7 @@ func (w *wires) each(harm func(*wire)) {
 func resetSoon(line *wire) { line.bytesLeft.Store(1) }
 
 func overWires(t *testing.T, script func(*testing.T, *realCluster, *wires)) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // for raft's untracked goroutines
 		w := &wires{listeners: map[string]*acceptQueue{}}
 		c := newRealClusterOn(t, w, nil)

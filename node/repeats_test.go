@@ -5,13 +5,12 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func TestRepeatedLinesAreCounted(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		logger := countRepeats(slog.New(slog.NewTextHandler(&log, nil))).With("node", "a")
 		for i := range 121 {

@@ -10,8 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/sync/errgroup"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // writeTables writes so many tables to L0, each over the one before.
@@ -32,7 +30,7 @@ func writeTables(t *testing.T, s *Store, count int) {
 // TestOpenWaitsForNoCompaction crashes a store whose log, once written out, fills L0. Open must
 // return while the compaction that follows cannot write, and that must then end with no further write.
 func TestOpenWaitsForNoCompaction(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		memory := vfs.NewCrashableMem()
 		s := bareStore(t, Options{FS: memory, MemTableBytes: 512 << 10})
 		writeTables(t, s, l0Tables-1)
@@ -73,7 +71,7 @@ func TestOpenWaitsForNoCompaction(t *testing.T) {
 
 // TestRefusedCompactionsRun asks for more compactions at once than may run. Each must have its turn.
 func TestRefusedCompactionsRun(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const ranges = 8
 		disk := slowDisk{vfs.NewMem(), make(chan struct{}, 2*ranges)}
 		s := bareStore(t, Options{FS: disk, MemTableBytes: 512 << 10})

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 )
@@ -58,7 +58,7 @@ func TestScrubFindsDamageThatNobodyReads(t *testing.T) {
 
 func TestScrubKeepsToItsRate(t *testing.T) {
 	s, _, table := withTable(t)
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 9*time.Second)
 		defer cancel()
 		if err := s.Scrub(ctx, int64(len(table)/10)); !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, store.ErrCorrupt) {

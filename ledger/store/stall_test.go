@@ -7,8 +7,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // slowDisk does not get on with writing tables out until it is told to.
@@ -42,7 +40,7 @@ func bareStore(t *testing.T, opts Options) *Store {
 // TestRestWaitsForItself: a store that rests on a slow disk begins nothing more until what
 // it began is out. Each table more would take one of four places, and then appends wait.
 func TestRestWaitsForItself(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		disk := slowDisk{vfs.NewMem(), make(chan struct{})}
 		s := bareStore(t, Options{FS: disk, MemTableBytes: 512 << 10})
 		if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {
@@ -69,7 +67,7 @@ func TestRestWaitsForItself(t *testing.T) {
 // TestPausesStartNoCompaction writes a third of what L0 takes, with a pause after
 // every little. Without pauses that is too little for a compaction, and so it must be with them.
 func TestPausesStartNoCompaction(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := bareStore(t, Options{FS: vfs.NewMem(), MemTableBytes: 512 << 10})
 		for range l0Tables / 3 * flushPart {
 			if err := s.db.Set([]byte("z"), make([]byte, s.flushBytes), pebble.NoSync); err != nil {

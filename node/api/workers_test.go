@@ -4,13 +4,11 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // A write of a stream waits for earlier ones, so a job that waited for a worker could wait for ever.
 func TestEveryJobRunsAtOnceAndFewWorkersStay(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorkers()
 		defer w.close()
 		for range 2 {

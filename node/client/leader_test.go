@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -10,14 +11,13 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // TestLeaderThatDoesNotAnswer: writes do not wait again and again for a leader that
 // other nodes reach and this client does not.
 func TestLeaderThatDoesNotAnswer(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newLeader()
 		if l.index(2) != 2 || !l.named(1) || l.index(2) != 1 {
 			t.Fatal("writes do not begin at the node that was named")
@@ -62,7 +62,7 @@ func (n *naming) GetStatus(context.Context, *custodyv1.GetStatusRequest, ...grpc
 // TestLeaderIsNotBelievedForEver: a former leader that goes on taking writes keeps its
 // clients no longer than until their own node is asked again.
 func TestLeaderIsNotBelievedForEver(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		own := &naming{leader: "b"}
 		c := &Client{toLeader: true, leader: newLeader()}
 		c.reach([]address{{node: "a"}, {node: "b"}, {node: "c"}})

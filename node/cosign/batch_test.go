@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
 
@@ -28,7 +28,7 @@ func TestBatchNeedsAQuorumThatAgrees(t *testing.T) {
 		{[3]string{"truth", "lie", "lie"}, true, "no quorum"},
 		{[3]string{"truth", "", ""}, false, "unsupported"},
 	} {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, 3, 2)
 			defer w.close()
 			w.run(w.nodes...)

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
@@ -76,7 +76,7 @@ func TestWrongClockDatesNoSignature(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, 3, 2)
 				defer w.close()
 				story(t, w, w.nodes[1])
@@ -94,7 +94,7 @@ func (w *world) cutOff(n *testNode, isCut bool) {
 // A promise with a past deadline convicts its node, and one from the future accuses the leader of backdating.
 func TestWrongClockPromisesNothing(t *testing.T) {
 	for _, offset := range []time.Duration{-year, year} {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, 3, 2)
 			defer w.close()
 			wrongBy := w.nodes[1].skew(offset)
@@ -113,7 +113,7 @@ func TestWrongClockPromisesNothing(t *testing.T) {
 }
 
 func TestClockAlarmEndsWhenItsNodeLeaves(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		staying, leaving := w.nodes[0], w.nodes[2]
 		leaving.clock = func() time.Time { return time.Now().Add(time.Hour) }
@@ -143,7 +143,7 @@ func (m *changingMembers) State() rules.PolicyState { return *m.Load() }
 
 // A node that wakes after five minutes may have been replaced by a copy, which has cosigned larger heads since.
 func TestSilenceHoldsBackTheDate(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		n := w.nodes[0]
@@ -173,7 +173,7 @@ func TestSilenceHoldsBackTheDate(t *testing.T) {
 }
 
 func TestWokenNodeHearsOfItsCopyBeforeItSigns(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 4, 3) // these quorums need no comparison of heads
 		defer w.close()
 		frozen := w.nodes[0]

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -20,7 +20,7 @@ import (
 // inSplitWorld runs a test on two honest nodes, to which the leader node-0 has given different second entries.
 // No node runs its own goroutines, so the test decides every message.
 func inSplitWorld(t *testing.T, test func(t *testing.T, w *world, a, b *testNode)) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		a, b := w.nodes[1], w.nodes[2]
@@ -185,7 +185,7 @@ func TestHeadsThatAreIgnored(t *testing.T) {
 		"where quorums share more nodes": {nodes: 4, quorum: 3, cluster: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, test.nodes, test.quorum)
 				defer w.close()
 				n := w.nodes[1]
@@ -227,7 +227,7 @@ func TestRejoinedNodeWithdrawsItsHead(t *testing.T) {
 // A restarted node compares heads once even where quorums share more than one node.
 func TestSetAsideEndsTheBlockOfARestartedNode(t *testing.T) {
 	for nodes, quorum := range map[int]uint32{3: 2, 4: 3} {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, nodes, quorum)
 			defer w.close()
 			var isSetAside atomic.Bool
@@ -289,7 +289,7 @@ func TestPeerOfAnEarlierReleaseShowsItsHeadInItsNote(t *testing.T) {
 func TestNewcomerThatMissesItsHandoverNeedsEveryPeer(t *testing.T) {
 	for name, signsHandover := range map[string]bool{"a true newcomer": true, "an image from before the handover": false} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, 4, 3)
 				defer w.close()
 				n := w.nodes[2]

@@ -8,20 +8,20 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestThreeNodesReachFinal(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -52,7 +52,7 @@ func TestThreeNodesReachFinal(t *testing.T) {
 }
 
 func TestFinalWithOneNodeDown(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -85,7 +85,7 @@ func TestFinalWithOneNodeDown(t *testing.T) {
 }
 
 func TestLeaderChangeChangesOnlyWhoAsks(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -112,7 +112,7 @@ func checkSigned(t testing.TB, n *testNode) {
 }
 
 func TestIdleLedgerIsSignedAnewEveryFiveMinutes(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -152,7 +152,7 @@ func cosignedAt(t testing.TB, n *testNode) uint64 {
 }
 
 func TestAClockSetBackDoesNotMakeANodeLookGuilty(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		var back atomic.Int64
 		clock := func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
@@ -191,7 +191,7 @@ func asking(w *world, id string, size uint64, root merkle.Hash) []byte {
 }
 
 func TestALyingRequesterChangesNothing(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -263,7 +263,7 @@ func rootAt(t testing.TB, n *testNode, size uint64) merkle.Hash {
 }
 
 func TestTwoHeadsConvictTheLeader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -293,7 +293,7 @@ func TestTwoHeadsConvictTheLeader(t *testing.T) {
 }
 
 func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.nodes[2].forked = 1
 		w.run(w.nodes...)
@@ -319,7 +319,7 @@ func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
 func TestALeaderWithOneEntryMoreIsNoticed(t *testing.T) {
 	for name, forked := range map[string]uint64{"a slow follower is no fork": 0, "a fork": 1} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, 3, 2)
 				leader := w.nodes[0]
 				leader.forked = forked
@@ -350,7 +350,7 @@ func TestALeaderWithOneEntryMoreIsNoticed(t *testing.T) {
 func TestTwoProposalsConvictTheLeader(t *testing.T) {
 	for name, recoveries := range map[string]uint32{"founding cluster": 0, "after a recovery": 1} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, 3, 2)
 				liar := w.nodes[0]
 				cluster := sign.TagRaftCluster.Sum(liarLedger(w), binary.BigEndian.AppendUint32(nil, recoveries))
@@ -390,7 +390,7 @@ func TestHandoverHidesNoFork(t *testing.T) {
 		"dropped by a recovery": {since: 2, recovered: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, 3, 2)
 				apart := w.nodes[2]
 				w.setCut(apart.id, true)
@@ -430,7 +430,7 @@ func liarLedger(w *world) []byte {
 }
 
 func TestANodeThatWentBackIsConvicted(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -455,7 +455,7 @@ func TestANodeThatWentBackIsConvicted(t *testing.T) {
 }
 
 func TestRolledBackNodeRefusesToRun(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -504,7 +504,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 		quorum      uint32
 	}{{3, 1, 2}, {5, 2, 3}, {4, 1, 3}} {
 		t.Run(fmt.Sprintf("%d of %d down", c.down, c.nodes), func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, c.nodes, c.quorum)
 				defer w.close()
 				up := w.nodes[:c.nodes-c.down]
@@ -546,7 +546,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 
 // The answers that come after those that were enough count as well.
 func TestALateRecallStopsSigning(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -573,7 +573,7 @@ func TestALateRecallStopsSigning(t *testing.T) {
 }
 
 func TestAWaitingWriteDoesNotQueueBehindAReplication(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		var proposed atomic.Uint64
 		replicated := make(chan struct{})
@@ -598,7 +598,7 @@ func TestAWaitingWriteDoesNotQueueBehindAReplication(t *testing.T) {
 }
 
 func TestNothingIsSignedBeforeEnoughHaveSaidWhatWasSigned(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.setCut("node-0", true)
 		w.setCut("node-2", true)
@@ -630,7 +630,7 @@ func TestNothingIsSignedBeforeEnoughHaveSaidWhatWasSigned(t *testing.T) {
 }
 
 func TestAClockThatIsOffDoesNotLead(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		ahead := make([]atomic.Int64, 3)
 		for i, n := range w.nodes {
@@ -722,7 +722,7 @@ func TestAlarmsAreBounded(t *testing.T) {
 }
 
 func TestOneNodeAloneReachesFinal(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 1)
 		w.run(w.nodes...)
 		defer w.close()

@@ -5,15 +5,15 @@ import (
 	"context"
 	"math"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // inFinalWorld runs a test on three nodes whose first regular round has just ended.
 func inFinalWorld(t *testing.T, test func(*testing.T, *world)) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)
 		defer w.close()
@@ -124,7 +124,7 @@ func TestOnlyTheLeaderHasANodePrepareItsOwnHead(t *testing.T) {
 // One round trip commits a write, two cosign it, and one replicates the note. No other round may get in between.
 func TestFinalWriteTakesFourRoundTrips(t *testing.T) {
 	const roundTrip = 160 * time.Millisecond
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.replicating = func(uint64) { pass(roundTrip) }
 		w.bend = func(_, _ string, note []byte) []byte {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func TestLateWitnessFinishesAndRaisesAnAlarm(t *testing.T) {
@@ -57,7 +57,7 @@ func TestLateWitnessFinishesAndRaisesAnAlarm(t *testing.T) {
 func TestRoundWaitsForWitnessesAsConfigured(t *testing.T) {
 	const delay = 400 * time.Millisecond
 	for wait, lines := range map[time.Duration]int{WitnessWaitDefault: 0, WitnessWaitMax: 1} {
-		racetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			answers := make(chan answered, 1)
 			defer time.AfterFunc(delay, func() { answers <- answered{cosig: &checkpoint.Signature{}} }).Stop()
 			g := gathered{quorum: 1, cosigs: make([]checkpoint.Signature, 1)}

@@ -5,13 +5,12 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func TestWaitingForAllPeersHasNoTimeLimit(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		n := w.nodes[0]
@@ -37,7 +36,7 @@ func TestWaitingForAllPeersHasNoTimeLimit(t *testing.T) {
 
 // A leader gathers a quorum and tells its client, and is restored before the other signer has applied the checkpoint.
 func TestRestoredLeaderIsKnownByItsLogSignature(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		leader, signer := w.nodes[0], w.nodes[1]
@@ -57,7 +56,7 @@ func TestRestoredLeaderIsKnownByItsLogSignature(t *testing.T) {
 
 // The other signer has lost power, and with it every signature of the restored node. It still knows its own head.
 func TestNoSignatureUnderAHistoryThatLacksAPeersHead(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		restored, signer := w.nodes[0], w.nodes[1]

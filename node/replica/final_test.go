@@ -6,13 +6,13 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
@@ -154,7 +154,7 @@ func (c *cluster) finality(root func(merkle.Hash) merkle.Hash, nodes ...string) 
 func honestRoot(h merkle.Hash) merkle.Hash { return h }
 
 func TestFinalNotesOnThreeNodes(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1)
 		defer c.close()
 		w := c.newWorker(1)
@@ -239,7 +239,7 @@ func TestColludingQuorumStopsWhoDiffers(t *testing.T) {
 }
 
 func TestLeaderWithoutTheKeyInForceHandsOn(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 2)
 		defer c.close()
 		stranger := newKey(t)
@@ -271,7 +271,7 @@ func TestLeaderWithoutTheKeyInForceHandsOn(t *testing.T) {
 // What a leader did not sign, or signed for another time, cluster or content,
 // reaches no raft log but its own; the others go on without it.
 func TestLeaderThatDoesNotSignIsLeftAlone(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3)
 		defer c.close()
 		w := c.newWorker(3)

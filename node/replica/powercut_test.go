@@ -6,6 +6,7 @@ import (
 	"os"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/racetest"
@@ -79,7 +80,7 @@ func TestPowerCut(t *testing.T) {
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			racetest.Bubble(t, func(t *testing.T) { powerCuts(t, uint64(seed)) })
+			synctest.Test(t, func(t *testing.T) { powerCuts(t, uint64(seed)) })
 		})
 	}
 }

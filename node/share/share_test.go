@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // All of these run in virtual time.
@@ -77,7 +76,7 @@ func near(t *testing.T, what string, got, want float64) {
 }
 
 func TestAFloodIsHeldToItsShareOnlyWhileOthersWrite(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		a, b := flood(s, streamOf(1)), flood(s, Client{Party: ledger.PartyID{2}})
 		near(t, "alone", together(a)[0], 10*RateDefault)
@@ -94,7 +93,7 @@ func TestAFloodIsHeldToItsShareOnlyWhileOthersWrite(t *testing.T) {
 }
 
 func TestASaleIsNotHeldUpByTheShopsOwnImport(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		counter := flood(s, Client{Party: ledger.PartyID{1}})
 		counter.workers = 1
@@ -105,7 +104,7 @@ func TestASaleIsNotHeldUpByTheShopsOwnImport(t *testing.T) {
 }
 
 func TestPlacesAreLeftForANewcomer(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const places = 8192
 		s := New(RateDefault, places)
 		var hoarders []load
@@ -123,7 +122,7 @@ func TestPlacesAreLeftForANewcomer(t *testing.T) {
 }
 
 func TestTooManyWaitingCallsAreRefused(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		var refused atomic.Int64
 		for range openMax + WaitingMax + 1 {
@@ -140,7 +139,7 @@ func TestTooManyWaitingCallsAreRefused(t *testing.T) {
 }
 
 func TestLongReadsDivideOneShare(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		reader := func(party byte, streams int) load {
 			return load{streams, func(ctx context.Context) error {
@@ -175,7 +174,7 @@ func upload(s *Shares, party byte) load {
 }
 
 func TestAnUploadOfSeveralPartiesDoesNotHoldItselfBack(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		bulk, quiet := upload(s, 1), upload(s, 3)
 		quiet.workers = 1
@@ -189,7 +188,7 @@ func TestAnUploadOfSeveralPartiesDoesNotHoldItselfBack(t *testing.T) {
 }
 
 func TestHeldWritesLeaveRaftIdleMostOfTheTime(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, c := New(RateDefault, 8192), streamOf(1)
 		var mu sync.Mutex
 		begun := map[time.Time]bool{}
@@ -215,7 +214,7 @@ func TestHeldWritesLeaveRaftIdleMostOfTheTime(t *testing.T) {
 }
 
 func TestAnUploadThatBeginsSlowlyIsNobodysReasonToWait(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, upload := New(RateDefault, 8192), new(Stream)
 		send := func(party, event byte) {
 			if _, err := s.WriteOn(t.Context(), upload, streamOf(party), ledger.EventID{event}, 1); err != nil {
@@ -245,7 +244,7 @@ func TestAnUploadThatBeginsSlowlyIsNobodysReasonToWait(t *testing.T) {
 
 // A stream is bulk work from the moment it is held, not only when it may go on.
 func TestAHeldUploadIsNobodysReasonToWait(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		send := func(stream *Stream, party byte, events int) {
 			if _, err := s.WriteOn(t.Context(), stream, streamOf(party), ledger.EventID{party}, events); err != nil {

@@ -12,12 +12,12 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/cryptotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
@@ -60,7 +60,7 @@ type cluster struct {
 // simulate runs a script on a new cluster in virtual time.
 func simulate(t *testing.T, seed uint64, nodes int, script func(*cluster)) {
 	cryptotest.SetGlobalRandom(t, seed)
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, seed, nodes)
 		defer c.close()
 		for _, m := range c.members {

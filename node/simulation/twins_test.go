@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -45,7 +46,7 @@ func TestNodeThatRunsTwice(t *testing.T) {
 	for n := range count {
 		seed := max(1, *seed) + n
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			racetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newTwins(t, seed)
 				w.play()
 				if w.judge() == 1 {

@@ -15,7 +15,6 @@ type file struct {
 	imports   []string
 	timeNames []string // taken from package time, "*" if all by a dot import
 
-	startsBubble bool // by synctest.Test
 }
 
 func (f file) String() string { return f.dir + "/" + f.name }
@@ -41,9 +40,6 @@ func check(files []file) []string {
 		}
 		bad = append(bad, checkClock(f)...)
 		bad = append(bad, checkClient(f)...)
-		if f.startsBubble && f.dir != "ledger/racetest" {
-			bad = append(bad, fmt.Sprintf("%s: calls synctest.Test, which can crash the race detector; call racetest.Bubble", f))
-		}
 		for _, imported := range f.imports {
 			if dir, ours := cutModule(imported); ours {
 				bad = append(bad, checkOrder(f, dir)...)

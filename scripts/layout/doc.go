@@ -19,8 +19,7 @@
 //  6. The packages that every node must run alike see no clock, randomness,
 //     file or network. They may take an io.Reader, and name durations.
 //  7. No cgo: the programs are static. No package named util, common or helpers.
-//  8. Tests in virtual time start with racetest.Bubble, which says why.
-//  9. No later argument of cmp.Or has an effect, because Go evaluates it even
+//  8. No later argument of cmp.Or has an effect, because Go evaluates it even
 //     after an earlier one failed. effects_test.go checks this.
-//  10. Package node keeps only the running node, in at most nodeFilesMax files without tests.
+//  9. Package node keeps only the running node, in at most nodeFilesMax files without tests.
 package layout

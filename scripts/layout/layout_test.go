@@ -91,7 +91,7 @@ func goFiles(t *testing.T, root string) []file {
 }
 
 // parse reads the imports of a Go file and the names that it takes from
-// packages time and synctest.
+// package time.
 func parse(t *testing.T, dir, name, path string) file {
 	t.Helper()
 	parsed, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
@@ -107,9 +107,6 @@ func parse(t *testing.T, dir, name, path string) file {
 		f.imports = append(f.imports, imported)
 		if imported == "time" {
 			f.timeNames = append(f.timeNames, namesTaken(parsed, spec, "time")...)
-		}
-		if imported == "testing/synctest" {
-			f.startsBubble = slices.Contains(namesTaken(parsed, spec, "synctest"), "Test")
 		}
 	}
 	return f

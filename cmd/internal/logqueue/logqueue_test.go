@@ -6,14 +6,12 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 func notice(lines uint64) []byte { return fmt.Appendf(nil, "%d dropped\n", lines) }
 
 func TestStalledReaderGetsTheCountAndTheNewestLines(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const lineBytes, excess = 1 << 10, 7
 		line := func(number int) string { return fmt.Sprintf("%*d\n", lineBytes-1, number) }
 		reader, writer := io.Pipe()
@@ -41,7 +39,7 @@ func TestStalledReaderGetsTheCountAndTheNewestLines(t *testing.T) {
 }
 
 func TestCloseGivesUpOnAStalledReader(t *testing.T) {
-	racetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		reader, writer := io.Pipe()
 		q := New(writer, notice)
 		io.WriteString(q, "one\n")
