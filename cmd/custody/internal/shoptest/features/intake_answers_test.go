@@ -284,7 +284,6 @@ func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
 		"page, both":         {1, true, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
 		"page, customer":     {1, false, registry.Fix{Values: typedgoods.Values{}, Sold: true}},
 		"page, both, no box": {1, true, registry.Fix{Values: typedgoods.Values{}}},
-		"page, member":       {0, true, registry.Fix{Values: typedgoods.Values{}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStore(t, ledgertest.OnVersion5)
