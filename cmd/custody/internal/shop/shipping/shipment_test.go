@@ -360,6 +360,7 @@ func FuzzManifest(f *testing.F) {
 	f.Add(shipping.LetterBody{Manifest: Must(seller.Shipments.ManifestOf(id))}.Encode())
 	f.Add(shipping.LetterBody{Keep: &shipping.KeepNotice{Shipment: id}}.Encode())
 	f.Add(revisionBody(id, offers[0], 1, "5850"))
+	f.Add([]byte("custody-shipment/v1\n" + `{"late":{"shipment":"1","serial":1,"by_offer":{"2":[{"cause":"origin","countries":["RU"]}]}}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		body, err := shipping.ParseLetter(data)
 		if err != nil || body.Manifest == nil {

@@ -108,7 +108,8 @@ func checkMiddleOwnerIsToldWhomToWarn(t *testing.T, splitOff bool) {
 	kept := Must(wholesaler.Fresh().Unrecorded.ContraryAnswers())
 	WantEqual(t, "kept on the sold ring", len(kept[rings[1]]), 1)
 	WantEqual(t, "kept on the stock, which has it on record", len(kept[rings[2]])+len(kept[rest]), 0)
-	WantEqual(t, "replies due", fmt.Sprint(wholesaler.waiting()), "["+secondShop+"]")
+	// The member's question stays open, because the answer could not be recorded on its goods.
+	WantEqual(t, "replies due", fmt.Sprint(wholesaler.waiting()), "["+secondShop+" Corner Shop]")
 }
 
 func TestAnswerWithoutMiningCountryOnResoldGoods(t *testing.T) {
