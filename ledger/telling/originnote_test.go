@@ -1,6 +1,7 @@
 package telling_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,14 @@ func TestOnlyRestatedOriginsHaveTheMark(t *testing.T) {
 	check("a multiplied parcel", multiplied, true)
 	w.Do(trader, w.Undo(multiplied))
 	check("an undone raise", multiplied, false)
+
+	honest, disguised := w.UndoneSizings()
+	for n, id := range honest {
+		check(fmt.Sprint("undone sizing ", n), id, false)
+	}
+	for n, id := range disguised {
+		check(fmt.Sprint("more than an undone sizing ", n), id, true)
+	}
 
 	// The first recorder's amendment began the origin anew, and the later owner only lowered the weight.
 	dealer := w.Admit(custodyv1.Role_ROLE_DEALER, "CA")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // repeatsMax is the number of concerns of one code and part after which a signed summary may drop further ones
@@ -88,8 +89,10 @@ func restatedIn(s *summary.Summary, index int, origin summary.Origin) (month uin
 	for _, former := range origin.Former {
 		// The first recorder's amendment also begins an origin anew, so the month must be that of a restatement.
 		begun := former.Dates.Begun
-		isOfMonth := func(note summary.Concern) bool { return note.RevisedMonth() == begun }
-		if begun != 0 && (len(notes) >= repeatsMax || slices.ContainsFunc(notes, isOfMonth)) {
+		leavesMark := func(note summary.Concern) bool {
+			return note.RevisedMonth() == begun && !(UndoesMetalWork(s, note) && keepsShare(s.Parts[index], origin, former, note))
+		}
+		if begun != 0 && (len(notes) >= repeatsMax || slices.ContainsFunc(notes, leavesMark)) {
 			month = max(month, begun)
 		}
 	}
@@ -99,4 +102,45 @@ func restatedIn(s *summary.Summary, index int, origin summary.Origin) (month uin
 		}
 	}
 	return month, month != 0 || isOmitted && len(notes) > 0
+}
+
+// UndoesMetalWork reports whether the note of a restatement does no more than undoing a sizing does. Such a restatement
+// takes metal off a piece's bill, or gives back the weight that the same owner had just taken off. The associations
+// check the second case, and then sign the gain as a note instead of a warning.
+func UndoesMetalWork(s *summary.Summary, note summary.Concern) bool {
+	upgrades := s.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.Upgraded && c.Detail == note.Detail })
+	// Declarations of summaries before version 4 have the mark in their hashed wording.
+	if !s.ListsMakers || !note.IsRestatement() || len(upgrades.Adverse()) > 0 {
+		return false
+	}
+	undoes := false
+	for _, c := range note.Changes {
+		isMetalWeight := c.Field == summary.FieldWeight && (c.Of == "" || isMetal(c.Of))
+		isGivenBack := isMetalWeight && slices.ContainsFunc(upgrades, func(u summary.Concern) bool { return slices.Contains(u.Changes, c) })
+		dropsMetal := c.Field == summary.FieldMaterial && c.Now == "" && isMetal(c.Was)
+		isLighter := isMetalWeight && !c.Upgrade && c.Was != "" && c.Now != ""
+		if !isGivenBack && !dropsMetal && !isLighter {
+			return false
+		}
+		undoes = undoes || !isLighter
+	}
+	return undoes
+}
+
+// keepsShare reports whether an origin cannot have grown unseen in the restatement that replaced a record. The note of
+// a restatement shows neither the shares of a mix nor, to the pieces of a lot, how many pieces the lot has gained.
+func keepsShare(part summary.Part, origin summary.Origin, replaced summary.Former, note summary.Concern) bool {
+	const metal = custodyv1.Material_MATERIAL_METAL
+	if !replaced.OnBill || replaced.Matter.Material != metal {
+		return false
+	}
+	if IsStone(part.Matter.Material) { // the stone's own record was not replaced
+		return true
+	}
+	sources := slices.DeleteFunc(slices.Clone(part.Origins), func(o summary.Origin) bool { return o.Metal != origin.Metal })
+	was := replaced.Origin
+	isSameSource := was.Metal == origin.Metal && was.Kind == origin.Kind && was.Countries == origin.Countries
+	mayBeOwnRecord := !origin.Unknown() && (isSameSource || origin.Recorded != nil)
+	isCountChecked := len(note.Changes.Upgrades()) > 0 // weight is given back only to the same number of pieces
+	return part.Matter.Material == metal && len(sources) == 1 && (!mayBeOwnRecord || isCountChecked)
 }

@@ -157,3 +157,41 @@ func (w *World) LateFixes() (all []LateFix) {
 	add("a removed treatment", false, treated("H"), treated("N"))
 	return all
 }
+
+// UndoneSizings returns bought rings whose owner has undone a sizing, and rings whose owner has passed off other changes
+// as such an undo.
+func (w *World) UndoneSizings() (honest, disguised []ledger.ItemID) {
+	w.Helper()
+	ring := func(gold *custodyv1.BillLine, more ...*custodyv1.BillLine) *custodyv1.ItemRegister {
+		return Piece(append([]*custodyv1.BillLine{gold, MinedLine(Carat, "CA")}, more...)...)
+	}
+	recycled := func(micrograms uint64) *custodyv1.BillLine { return GoldLine(micrograms, Recycled(0)) }
+	mixed := func(fromPeru uint64) *custodyv1.BillLine {
+		line := GoldLine(4*Gram, Mined(fromPeru, "PE"), Recycled(3*Gram-fromPeru))
+		line.Origin = append(line.Origin, Of(custodyv1.Metal_METAL_OTHER, Recycled(Gram)))
+		line.Metal, line.FinenessPermyriad = 0, 0
+		line.Composition = []*custodyv1.Constituent{
+			{Metal: custodyv1.Metal_METAL_GOLD, Micrograms: 3 * Gram}, {Metal: custodyv1.Metal_METAL_OTHER, Micrograms: Gram},
+		}
+		return line
+	}
+	sizedAndFixed := func(was, fix *custodyv1.BillLine) ledger.ItemID {
+		id, trader := w.BoughtAndFixed(ring(was))
+		sizing := w.Change(custodyv1.Process_PROCESS_REWORK, []ledger.ItemID{id})
+		sizing.LineLoss = &custodyv1.LineLoss{BillLine: 1, Micrograms: Gram / 5}
+		w.Do(trader, sizing)
+		w.Do(trader, w.Revision(id, ring(fix)))
+		return id
+	}
+	withoutAddedGold := func(was, fix *custodyv1.BillLine) ledger.ItemID {
+		id, trader := w.BoughtAndFixed(ring(was, GoldLine(Gram/5)))
+		w.Do(trader, w.Revision(id, ring(fix), 3))
+		return id
+	}
+	for _, undo := range []func(was, fix *custodyv1.BillLine) ledger.ItemID{sizedAndFixed, withoutAddedGold} {
+		honest = append(honest, undo(recycled(4*Gram), recycled(4*Gram)))
+		disguised = append(disguised, undo(recycled(4*Gram), recycled(5*Gram)), undo(mixed(Gram/10), mixed(2*Gram)),
+			undo(recycled(4*Gram), GoldLine(4*Gram, Mined(0, "PE"))))
+	}
+	return honest, disguised
+}

@@ -161,7 +161,7 @@ func (p page) Amendments() string {
 	}
 	var values []string
 	for _, c := range s.Concerns {
-		if c.Code != summary.Amended || c.Scope != "" {
+		if c.Code != summary.Amended || c.Scope != "" || telling.UndoesMetalWork(s, c) {
 			continue
 		}
 		for _, change := range c.Changes {
