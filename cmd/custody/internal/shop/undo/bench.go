@@ -5,12 +5,16 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // nextSteps has what to do about a task that cannot be undone.
@@ -47,9 +51,11 @@ func (s *Service) LastWork(item ledger.ItemID) (*Action, error) {
 	return nil, err
 }
 
-// reverseWork plans the events and corrections that undo a task at the bench.
+// reverseWork plans the events that undo a task at the bench. The restatements of weights come first, each in a round of
+// its own, because buyers get no warning only if the restatement directly follows the loss of metal.
 func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 	done := book.Undone.Note(l.mark+" work", true)
+	restated := func(item ledger.ItemID) book.Note { return book.Undone.Note(l.mark+" weight "+item.String(), true) }
 	w := l.step.Work
 	switch {
 	case r.marks[done.Subject]:
@@ -57,38 +63,91 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 	case w.Final != "":
 		return finalWork(w)
 	}
-	p, notes, err := r.workshop.PlanReversal(ctx, l.Item, *w)
+	rework, weights, err := r.workshop.PlanReversal(ctx, l.Item, *w, r.marks[restated(l.Item).Subject])
 	if errors.Is(err, workshop.ErrWorkedSince) {
 		return fault.New(UsedSince, "", "%s", err.Error())
 	} else if err != nil {
 		return err
 	}
-	var events, kept string
+	if rework != nil && rework.Obstacle != nil {
+		return rework.Obstacle
+	}
+	weights = slices.DeleteFunc(weights, func(f book.Figure) bool { return r.marks[restated(f.Item).Subject] })
+	text := l.describeReversal(*w, rework != nil, len(weights) > 0)
+
+	restatement, err := r.restateWeights(ctx, l, weights)
+	if err != nil {
+		return err
+	}
+	if restatement != nil {
+		l.hasNextRound = rework != nil || slices.ContainsFunc(weights, func(f book.Figure) bool { return f.Item != restatement.Item })
+		mark := done
+		if l.hasNextRound {
+			mark = restated(restatement.Item)
+		}
+		restatement.Change().Notes = append(restatement.Change().Notes, mark)
+		l.will(text, restatement)
+		return restatement.Obstacle
+	}
+
+	// The book keeps any weights that the record cannot take.
+	notes := []book.Note{done}
+	for _, f := range weights {
+		notes = append(notes, book.Correction{Change: f.Change, Line: f.Line, Size: r.core.Synced()}.Note(f.Item))
+	}
+	l.will(text, rework)
+	if rework == nil {
+		l.notes = notes
+	} else {
+		rework.Change().Notes = append(rework.Change().Notes, notes...)
+	}
+	return nil
+}
+
+// describeReversal returns what undoing a task does, and gives the line the caveats of the task itself.
+func (l *Line) describeReversal(w book.Work, reworks, restoresWeight bool) string {
+	var events, weight string
 	switch {
 	case w.Apart:
 		events = "make the piece of its parts again"
 		l.Caveat = "It gets a new record with the same stock number. Print its papers again."
 	case len(w.Out) > 0:
 		events = "put back what came out, and take out what went in"
-	case p != nil:
+	case reworks:
 		events = "take out what went in"
 	}
-	if notes != nil {
-		kept = "give it its earlier weight"
-		l.Caveat = "The ledger cannot erase bench work, so only your private book gets the earlier weight back. Your papers give that weight as your own statement; " +
-			"links and QR codes still show the record."
-		if r.core.KnownOnVersion5() {
-			l.Caveat = "At first only your private book gets the earlier weight back. Your inbox then offers to correct the record too, and says which documents would stop counting."
-		}
+	if restoresWeight {
+		weight = "give it its earlier weight"
 	}
 	if w.Weighed {
 		l.Caveat = words.Join(" ", l.Caveat, "The weight that you gave stays; if it is wrong, weigh the piece again.")
 	}
-	l.will(cmp.Or(words.Join(", and ", events, kept), restoreBook), p)
-	if notes = append(notes, done); p == nil {
-		l.notes = notes
-		return nil
+	return cmp.Or(words.Join(", and ", events, weight), restoreBook)
+}
+
+// restateWeights plans the restatement of the first item that has some of the weights, and adds its caveats to the line.
+// It returns nil if there are no weights, or if only the book can keep them.
+func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Figure) (*planning.Plan, error) {
+	if len(weights) == 0 {
+		return nil, nil
 	}
-	p.Change().Notes = append(p.Change().Notes, notes...)
-	return p.Obstacle
+	item := weights[0].Item
+	own := slices.DeleteFunc(slices.Clone(weights), func(f book.Figure) bool { return f.Item != item })
+	b, err := registry.EarlierWeights{Item: item, Weights: own}.Plan(ctx, r.registry)
+	switch fault.CodeOf(err) {
+	case registry.NotFixable, registry.NothingToFix, fault.Invalid:
+		l.Caveat = words.Join(" ", l.Caveat, "Only your private book gets the earlier weight back: "+err.Error()+". "+
+			"Your papers give that weight as your own statement; links and QR codes still show the record.")
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	l.Caveat = words.Join(" ", l.Caveat, "Its history keeps both the work and the corrected weight.")
+	for _, w := range b.Warnings {
+		if w.Code == registry.LastingWarning || w.Code == registry.TellBuyer {
+			l.Caveat += " " + telling.Capital(strings.TrimSuffix(w.Message, ".")) + "."
+		}
+	}
+	return b.Plans[0], nil
 }

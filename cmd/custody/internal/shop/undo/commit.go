@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -56,6 +57,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		// Parts go back once their pieces are apart, and many take several rounds.
 		again = slices.ContainsFunc(open, func(l *Line) bool { return l.Was == book.Parted }) &&
 			slices.ContainsFunc(open, func(l *Line) bool { return l.plan != nil })
+		again = again || slices.ContainsFunc(open, (*Line).isHalfDone)
 	}
 	s.core.Step("reversed")
 	if err := s.book.Update(func(tx *book.Tx) error { return r.restore(tx, s.core.Now()) }); err != nil {
@@ -70,6 +72,8 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 	r.Action.Partly = r.Action.Partly && !r.Action.Undone
 	return s.core.Sync(ctx)
 }
+
+func (l *Line) isHalfDone() bool { return l.hasNextRound && l.Outcome == Undone }
 
 var errChanged = fault.New(business.StockChanged, "", "it has changed since this was shown; undo it again")
 
@@ -89,6 +93,12 @@ func (s *Service) replan(ctx context.Context, r *Reversal) (open []*Line, err er
 	r.bookkeeping = now.bookkeeping
 	for _, l := range r.Lines {
 		switch fresh := byMark[l.mark]; {
+		case l.isHalfDone() && fresh != nil && fresh.Outcome == ToUndo: // the person has agreed to all of its rounds
+			fresh.Text, fresh.Caveat = l.Text, cmp.Or(l.Caveat, fresh.Caveat)
+			*l = *fresh
+			open = append(open, l)
+		case l.isHalfDone() && fresh != nil:
+			*l = *fresh
 		case l.Outcome != ToUndo && (l.Outcome != Undone || l.Was != book.Parted):
 		case fresh == nil || fresh.Outcome == UndoneBefore:
 			if l.Outcome == ToUndo {

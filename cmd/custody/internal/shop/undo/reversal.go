@@ -59,6 +59,8 @@ type Line struct {
 	plan  *planning.Plan // nil if only the book changes, or the line waits
 	notes []book.Note    // to write if there is no plan
 	waits bool           // for other lines
+	// hasNextRound means that the plan is only the first part of what Text says.
+	hasNextRound bool
 }
 
 func (l *Line) will(text string, p *planning.Plan) {

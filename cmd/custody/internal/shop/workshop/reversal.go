@@ -36,8 +36,10 @@ func (s *Service) removedLines(piece *goods) (book.RemovedLines, error) {
 	return numbers.Removed(wire.ItemID(piece.ref.Item)), err
 }
 
-// PlanReversal returns the events and the corrections in the book that undo a task. The plan is nil if there are no events.
-func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.Work) (*planning.Plan, []book.Note, error) {
+// PlanReversal returns the events that undo a task, and the weights that no such event can restore. A weight has the
+// stable number of its line. The plan is nil if there are no events. linesRestated means that a restatement has already
+// taken the added metal off the piece's bill.
+func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.Work, linesRestated bool) (*planning.Plan, []book.Figure, error) {
 	for _, id := range w.Out {
 		if l, err := s.core.Stock.Item(id); err != nil || !l.MayWork() && l.State != stock.InRepair {
 			return nil, nil, ErrWorkedSince
@@ -62,12 +64,19 @@ func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.W
 	if p.Goods.Raw().View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || slices.ContainsFunc(w.In, func(id ledger.ItemID) bool { return !isSet(id) }) {
 		return nil, nil, ErrWorkedSince
 	}
-	notes, stones, err := j.takeBackLines(piece, w.Lines)
-	if w.Lost.Field != "" {
-		notes = append(notes, book.Correction{Change: w.Lost.Change, Line: w.Lost.Line, Size: s.core.Synced()}.Note(cmp.Or(w.Lost.Item, item)))
+	weights, stones, err := j.takeBackLines(piece, w.Lines)
+	if err != nil {
+		return nil, nil, err
 	}
-	if err != nil || len(w.In)+len(w.Out)+len(stones) == 0 {
-		return nil, notes, err
+	if !linesRestated && len(weights)+len(stones) < len(w.Lines) {
+		return nil, nil, ErrWorkedSince
+	}
+	if w.Lost.Field != "" {
+		w.Lost.Item = cmp.Or(w.Lost.Item, item)
+		weights = append(weights, w.Lost)
+	}
+	if len(w.In)+len(w.Out)+len(stones) == 0 {
+		return nil, weights, nil
 	}
 	if j.checkAtBench(ctx, p.Goods) != nil {
 		return nil, nil, ErrWorkedSince
@@ -76,11 +85,12 @@ func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.W
 		return nil, nil, err
 	}
 	p, err = j.finish(ctx, "Undo the work on", "Undid the work on", piece.name(), piece)
-	return p, notes, err
+	return p, weights, err
 }
 
-// takeBackLines returns the present numbers of added stones. No event takes any other line off a bill, so the book does.
-func (j *job) takeBackLines(piece *goods, added []uint32) (notes []book.Note, stones []uint32, err error) {
+// takeBackLines returns the present numbers of added stones. No rework takes any other line off a bill, so each
+// such line gets a figure which says that the line is absent.
+func (j *job) takeBackLines(piece *goods, added []uint32) (metals []book.Figure, stones []uint32, err error) {
 	removed, err := j.removedLines(piece)
 	for i, line := range piece.Bill {
 		number := uint32(i + 1)
@@ -90,13 +100,10 @@ func (j *job) takeBackLines(piece *goods, added []uint32) (notes []book.Note, st
 			stones = append(stones, number)
 		default:
 			absent := summary.Change{Of: summary.MaterialOf(m), Field: summary.FieldWeight, Was: fmt.Sprint(m.Mass)}
-			notes = append(notes, book.Correction{Change: absent, Line: removed.Stable(number), Size: j.core.Synced()}.Note(j.plan.Item))
+			metals = append(metals, book.Figure{Item: j.plan.Item, Line: removed.Stable(number), Change: absent})
 		}
 	}
-	if err == nil && len(notes)+len(stones) < len(added) {
-		err = ErrWorkedSince
-	}
-	return notes, stones, err
+	return metals, stones, err
 }
 
 // swapBack sets in what came out, and then takes out what went in, so that the piece always has a part.

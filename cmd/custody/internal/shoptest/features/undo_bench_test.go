@@ -198,7 +198,12 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 }
 
 func TestSizingIsUndone(t *testing.T) {
-	b, ctx := newBench(t), t.Context()
+	t.Run("on the record", func(t *testing.T) { testSizingIsUndone(t, newBench(t), false) })
+	t.Run("in the book", func(t *testing.T) { testSizingIsUndone(t, newBench(t, ledgertest.OnVersion4), true) })
+}
+
+func testSizingIsUndone(t *testing.T, b *bench, onlyInBook bool) {
+	ctx := t.Context()
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Size: "6", Mass: mass("3.8g")})
 	other := &bench{b.market.OtherComputer(b.Shop), t, b.market}
@@ -206,7 +211,7 @@ func TestSizingIsUndone(t *testing.T) {
 	WantEqual(t, "undo", other.undo(Must(other.Undo.LastWork(ring.Item)).ID), "")
 	b.market.SyncBooks(other.Shop, b.Shop)
 	b.tells("R", "4000 4000/750")
-	WantEqual(t, "last entry", b.line("R").Entry, entry)
+	WantEqual(t, "nothing was signed", b.line("R").Entry == entry, onlyInBook)
 	WantEqual(t, "has a size", strings.Contains(b.line("R").Details, "6"), false)
 	WantEqual(t, "task left", Must(b.Undo.LastWork(ring.Item)), nil)
 
@@ -232,7 +237,10 @@ func TestSizingIsUndone(t *testing.T) {
 	gross := []ledger.ItemID{b.item("GROSS").Item}
 	WantEqual(t, "total of the stock", Must(b.Stock.Table(stock.TableQuery{Items: gross})).Metal, 5_000_000)
 	d, _ := declareSigned(t, b.Shop, papers.DeclareRequest{Items: gross})
-	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "5.00 g*", "totals are as recorded")
+	WantEqual(t, "the declared weight is right", d.Items[0].Mass.Micrograms == 5_000_000, !onlyInBook)
+	if onlyInBook {
+		WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "5.00 g*", "totals are as recorded")
+	}
 	for _, c := range d.Statements[0].Warnings {
 		WantEqual(t, "a weight speaks against the statement", c.Code == string(summary.CorrectedInBook), false)
 	}
@@ -242,6 +250,7 @@ func TestSizingIsUndone(t *testing.T) {
 	made := b.Do(b.Retail.PlanSale(ctx, b.item("MADE"), retail.Sale{Customer: "Customer A"}))
 	b.undo(Must(b.Undo.LastWork(made.Item)).ID)
 	b.tells("MADE", "3002 2/0 3000/750")
+	WantEqual(t, "the made piece is corrected in the book", b.isCorrected("MADE"), onlyInBook)
 
 	b.enter("LOT", "form=piece count=2", "gold 18k 8g form=part count=2")
 	b.resize("LOT", workshop.Sizing{Less: mass("0.1g")})

@@ -1,0 +1,105 @@
+package registry
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// EarlierWeights are the weights that an item had before a task at the bench.
+type EarlierWeights struct {
+	Item    ledger.ItemID
+	Weights []book.Figure // with the stable numbers of their lines
+}
+
+// Plan plans the restatement that gives the item those weights. The batch has one plan.
+//
+// An error with a code says why the record cannot take the weights now. That includes a restatement that would end a
+// document for good, since a person should decide on that separately.
+func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (*planning.Batch, error) {
+	item := earlier.Item
+	r, err := s.readRecord(ctx, stock.Target{Item: item})
+	if err != nil {
+		return nil, err
+	}
+	if !r.revises {
+		return nil, fault.New(NotFixable, "", "the rules of this ledger cannot correct a record after bench work")
+	}
+	numbers, err := s.book.LineNumbers()
+	if err != nil {
+		return nil, err
+	}
+	for _, weight := range earlier.Weights {
+		figure, isOnRecord := r.presentFigure(weight, numbers.Removed(item))
+		if !isOnRecord {
+			return nil, fault.New(NotFixable, "", "the record of %s no longer has that metal", r.Goods.Title())
+		}
+		r.Goods.Figures = append(slices.Clip(r.Goods.Figures), figure)
+	}
+	lot, err := s.LotOf(item)
+	if err != nil {
+		return nil, err
+	}
+	if r.plans, err = s.revise(ctx, r, Fix{Surplus: SurplusOnRecord}, lot); err != nil {
+		return nil, err
+	}
+	if len(r.plans) != 1 {
+		return nil, fault.New(NothingToFix, "", "the record of %s has that weight already", r.Goods.Title())
+	}
+	if at := slices.IndexFunc(r.Warnings, func(w business.Warning) bool { return w.Code == DocumentsLapse }); at >= 0 {
+		return nil, fault.New(NotFixable, "", "if the record is corrected, %s", r.Warnings[at].Message)
+	}
+	if r.endsWithLossBy(s.book.Party) {
+		r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Code == LastingWarning })
+	}
+	return s.fixBatch(ctx, []*record{r}, nil)
+}
+
+// presentFigure applies the gain of an earlier weight to what its part weighs today, under the line's present number.
+func (r *record) presentFigure(weight book.Figure, removed book.RemovedLines) (_ book.Figure, isOnRecord bool) {
+	goods := r.told()
+	present, part := book.Figure{Item: r.Item}, telling.MatterOf(goods)
+	for i, line := range goods.Bill {
+		if removed.Stable(uint32(i+1)) == weight.Line {
+			present.Line, part = uint32(i+1), telling.MatterOf(line)
+		}
+	}
+	if weight.Line != 0 && present.Line == 0 {
+		return present, false
+	}
+	present.Change = summary.Change{Of: summary.MaterialOf(part), Field: summary.FieldWeight, Was: fmt.Sprint(part.Mass)}
+	if isAbsent(weight) {
+		return present, true
+	}
+	if part.Mass == 0 { // only the piece has a weight
+		part.Mass = goods.Mass.GetMicrograms()
+		present.Change = summary.Change{Field: summary.FieldWeight, Was: fmt.Sprint(part.Mass)}
+	}
+	present.Now = fmt.Sprint(int64(part.Mass) + unrecorded.Gain(weight.Change))
+	return present, true
+}
+
+// endsWithLossBy reports whether the last change of a piece's matter was a party's taking metal off a line.
+// Buyers get no warning of a restatement that gives that metal back; see provenance.Amendment.StaysWithinOwnLoss.
+func (r *record) endsWithLossBy(party ledger.PartyID) bool {
+	for _, entry := range slices.Backward(r.Record().History) {
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Transform:
+			return body.LineLoss != nil && entry.Event.Party == party
+		case *custodyv1.Amend, *custodyv1.Reweigh, *custodyv1.Specify, *custodyv1.Downgrade, *custodyv1.Correct:
+			return false
+		}
+	}
+	return false
+}
