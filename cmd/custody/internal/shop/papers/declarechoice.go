@@ -122,8 +122,11 @@ func (r DeclareRequest) cites(inv *shipping.Invoice) bool {
 	return inv != nil && r.For != "" && (!inv.Incoming || r.citesSupplier())
 }
 
-func (r DeclareRequest) chooses(t book.Trade) bool {
-	return matches(r.Supplier, t.Name) && matches(cmp.Or(r.Sale, r.Invoice), t.Invoice) && t.TakenBack.IsZero()
+// chooses reports whether a request names a trade whose goods have not gone back.
+func (r DeclareRequest) chooses(t book.Trade) bool { return r.names(t) && t.TakenBack.IsZero() }
+
+func (r DeclareRequest) names(t book.Trade) bool {
+	return matches(r.Supplier, t.Name) && matches(cmp.Or(r.Sale, r.Invoice), t.Invoice)
 }
 
 func matches(wanted, value string) bool {
@@ -186,7 +189,12 @@ func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
 		if inv.Incoming && !inv.HasManifest {
 			c.notes = append(c.notes, "the sender's invoice has not arrived, so the declaration lacks its numbers and names")
 		}
+		dropped := inv.Dropped
 		for _, l := range inv.Lines {
+			if l.Returned && !c.asShipped { // today's goods are only those that the receiver has kept
+				dropped = append(dropped, l.Position)
+				continue
+			}
 			if _, twice := c.lines[l.Item]; twice {
 				return fault.New(fault.Invalid, "", "%s has %s twice; declare each shipment by its id", sh.Title(), s.core.ItemName(l.Item))
 			}
@@ -209,7 +217,7 @@ func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
 			}
 			c.ids = append(c.ids, parts...)
 		}
-		for _, position := range inv.Dropped {
+		for _, position := range slices.Sorted(slices.Values(dropped)) {
 			c.dropped = append(c.dropped, fmt.Sprint("line ", before+position))
 		}
 		before += len(sh.Lines)
@@ -262,7 +270,7 @@ func (s *Service) chooseInvoice(c *selection, r DeclareRequest) error {
 		return err
 	}
 	shipments = slices.DeleteFunc(shipments, func(sh *shipping.Shipment) bool { return !matches(r.Supplier, sh.PartnerName) })
-	trades = slices.DeleteFunc(trades, func(t book.Trade) bool { return !r.chooses(t) })
+	trades = slices.DeleteFunc(trades, func(t book.Trade) bool { return !r.names(t) || !c.asShipped && !r.chooses(t) })
 	partners, shipped := map[string]bool{}, map[ledger.EventID]bool{}
 	for _, sh := range shipments {
 		partners[words.Lower(sh.PartnerName)] = true

@@ -21,7 +21,7 @@ type Invoice struct {
 	PartnerName   string // empty if the book has none
 	SenderAddress string // of an incoming one
 	NonMember     *NonMember
-	// Lines leaves out those that were declined, withdrawn or returned for credit.
+	// Lines leaves out those that were declined or withdrawn.
 	Lines []InvoiceLine
 	// Dropped has the positions of those.
 	Dropped []int
@@ -40,6 +40,8 @@ type InvoiceLine struct {
 	SoldPart bool
 	// Reduced means that some of the goods have gone on since, so that Item is less than the line.
 	Reduced bool
+	// Returned means that the goods arrived, and have gone back since.
+	Returned bool
 }
 
 // OpenPart reports whether the line is a part that is not accepted yet.
@@ -66,14 +68,14 @@ func (s *Shipments) InvoiceOf(sh *Shipment) (*Invoice, error) {
 	m, err := s.manifestOf(sh.ID)
 	listed := m.byOffer()
 	for i, l := range sh.Lines {
-		if l.void() || l.Returned {
+		if l.void() {
 			inv.Dropped = append(inv.Dropped, cmp.Or(listed[l.Offer].Position, i+1))
 			continue
 		}
 		written, sold := listed[l.Offer], !sh.Incoming && wire.MovesTitle(l.offer.Mode)
 		line := InvoiceLine{
 			Position: cmp.Or(written.Position, i+1), Stock: written.Stock, Name: written.Name, Item: l.now(), Entry: l.offer.Entry,
-			Reduced: !sold && l.State != LineOpen && lastPart[l.now()] > l.offer.Entry,
+			Reduced: !sold && l.State != LineOpen && lastPart[l.now()] > l.offer.Entry, Returned: l.Returned,
 		}
 		if l.offer.Part != nil {
 			line.Parcel = l.Item

@@ -263,10 +263,12 @@ func outgoingInvoice(sh *Shipment) *Invoice {
 		PartnerName: sh.NonMember.Name, NonMember: sh.NonMember,
 	}
 	for i, l := range sh.Lines {
-		if l.void() || l.State == LineReturned {
+		if l.void() {
 			inv.Dropped = append(inv.Dropped, i+1)
 		} else {
-			inv.Lines = append(inv.Lines, InvoiceLine{Position: i + 1, Stock: l.SenderStock, Name: l.Name, Item: l.Item, Entry: l.released})
+			inv.Lines = append(inv.Lines, InvoiceLine{
+				Position: i + 1, Stock: l.SenderStock, Name: l.Name, Item: l.Item, Entry: l.released, Returned: l.State == LineReturned,
+			})
 		}
 	}
 	return inv
