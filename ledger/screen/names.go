@@ -26,8 +26,9 @@ var (
 		"sa,sarl,sarlu,sas,spa,srl,sprl,nv,bv,bvba,ab,oy,dmcc,fze,fzc,fzco,fz,sac,sal,ca,ohg,bhd,tbk,the,and", ",")
 	commonWords = strings.Fields("group holding holdings international trading enterprise enterprises resources " +
 		"mining mine mines minerals metals diamond diamonds gem gems gold refinery of de")
-	toLatin = strings.NewReplacer(strings.Split("ß,ss,æ,ae,œ,oe,ø,o,ł,l,đ,d,ı,i,а,a,б,b,в,v,г,g,д,d,е,e,ж,zh,з,z,и,i,к,k,л,l,м,m,"+
-		"н,n,о,o,п,p,р,r,с,s,т,t,у,u,ф,f,х,kh,ц,ts,ч,ch,ш,sh,щ,shch,ъ,,ы,y,ь,,э,e,ю,yu,я,ya", ",")...)
+	latinPairs = strings.Split("ß,ss,æ,ae,œ,oe,ø,o,ł,l,đ,d,ı,i,а,a,б,b,в,v,г,g,д,d,е,e,ж,zh,з,z,и,i,к,k,л,l,м,m,"+
+		"н,n,о,o,п,p,р,r,с,s,т,t,у,u,ф,f,х,kh,ц,ts,ч,ch,ш,sh,щ,shch,ъ,,ы,y,ь,,э,e,ю,yu,я,ya", ",")
+	toLatin = strings.NewReplacer(latinPairs...)
 )
 
 func parseName(text string) companyName {
@@ -135,3 +136,12 @@ func alike(a, b string) bool {
 }
 
 func sortedRunes(text string) []rune { return slices.Sorted(slices.Values([]rune(text))) }
+
+// NameTable returns the words by which names are compared, for the check page's script. Its form may change.
+func NameTable() map[string]any {
+	latin := map[string]string{}
+	for pair := range slices.Chunk(latinPairs, 2) {
+		latin[pair[0]] = pair[1]
+	}
+	return map[string]any{"legal_forms": legalForms, "common_words": commonWords, "to_latin": latin, "alone_letters_min": aloneLettersMin}
+}

@@ -23,7 +23,8 @@ func ScriptTable() json.RawMessage {
 		"codes": codes, "scopes": scopeFormats, "grounds": grounds, "past": pastText, "fields": fieldWords, "gaps": gaps,
 		"ways": viaFormats, "late_past": latePastText, "lacks_late_news": LacksLateNews,
 		"first_recorder": Recorder, "restated": restatedFormat, "stone_changed": stoneChangedFormat, "repeats_max": repeatsMax,
-		"restated_record": restatedRecordFormat,
+		"restated_record": restatedRecordFormat, "placeholders": placeholders, "role_words": roleWords,
+		"alloy_recorded_as": AlloyRecordedAs, "possibly_plating": PossiblyPlating,
 		"calm": map[string]any{
 			"gain_percent": calmGainPercent, "documents": calmDocuments, "not_common_gems": notCommonGems, "scales": gradeScales,
 		},

@@ -28,6 +28,7 @@ var rows = []string{
 	"ledger/report",
 	"ledger/screen",
 	"deploy/policies",
+	"ledger/report/check",
 	"ledger/epcis",
 	"ledger/evidence",
 	"ledger/store",

@@ -28,6 +28,8 @@ func TestCheckPage(t *testing.T) {
 		"version 4":         testVersion4,
 		"version 5":         testVersion5,
 		"makers":            testMakers,
+		"listed goods":      testListedGoods,
+		"listed names":      testListedNames,
 		"dismissals":        testDismissedDocuments,
 		"calm links":        testCalmLinks,
 		"parcel findings":   testParcelFindings,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -38,7 +39,7 @@ const verdicts = `state => Object.fromEntries([...state.items].filter(([, i]) =>
 
 func verdictOf(item *provenance.Item) verdict {
 	s := summary.Of(item)
-	v := verdict{Green: item.Stated && s.Concerns.Rank() < summary.Warning, Route: telling.Route(s.Route())}
+	v := verdict{Green: item.Stated && s.Concerns.Rank() < summary.Warning && policies.Listings(s) == nil, Route: telling.Route(s.Route())}
 	for _, c := range s.Concerns.Adverse() {
 		v.Concerns = append(v.Concerns, fmt.Sprintf("%s %s", c.Rank, c.Code))
 	}

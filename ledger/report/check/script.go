@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
@@ -63,6 +64,7 @@ type schema struct {
 	Karats     map[uint64]int                                           `json:"karats"`
 	Commercial []string                                                 `json:"commercial"` // kinds of documents
 	Concerns   json.RawMessage                                          `json:"concerns"`
+	Listed     json.RawMessage                                          `json:"listed"` // what the built-in import rules list
 }
 
 type field struct {
@@ -80,6 +82,7 @@ func schemaModule() string {
 		Treatments: map[string]string{},
 		Karats:     telling.Karats,
 		Concerns:   telling.ScriptTable(),
+		Listed:     policies.ScriptTable(),
 	}
 	s.addMessage(new(custodyv1.Event).ProtoReflect().Descriptor())
 	s.addMessage(new(custodyv1.Motion).ProtoReflect().Descriptor())

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -205,6 +206,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 	revisedBand(revised)
 	revised.LateFixes()
 	revised.WithoutGarnet()
+	revised.UndoneSizings()
 	for _, micrograms := range []uint64{9 * pt.Carat, 1000 * pt.Carat} {
 		revised.BoughtAndFixed(pt.Parcel(200, 10*pt.Carat), pt.Parcel(200, micrograms))
 	}
@@ -240,7 +242,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 		if (/undefined|NaN|\[object/.test(view.textContent)) throw new Error(view.textContent);
 		return {
 			Texts: [nameOf(s.goods), summaryTreatments(s), treatmentsForCustomer(s), summaryRoute(s), ...gradingLines(s.goods), ...summaryCorrections(s),
-				...opinions(s),
+				...opinions(s), listingsText(listingsOf(s)),
 				...changedStones(s.goods.form === 'piece' && s.goods.count > 1 ? onePiece(s, s.goods.count) : s).map(note => note.text),
 				...[restatedMark(s)].filter(Boolean), ...s.concerns.filter(c => isCalm(s, c)).map(c => calmLine(s, c)),
 				...s.concerns.map(concernText)].map(text => text.replaceAll('\u00a0', ' ')),
@@ -252,7 +254,7 @@ func testSummaryWords(t *testing.T, b *browsertest.Browser) {
 	}`, payloads) {
 		s := must(signed.Parse(payloads[i])).Body
 		want := told{Texts: slices.Concat([]string{telling.NameOf(s, ""), telling.Treatments(s), telling.ShopNotes{}.Treatments(s), telling.Route(s.Route())},
-			telling.GradingsOf(s), telling.Names{InWords: true}.CorrectionsOf(s), telling.Opinions(s))}
+			telling.GradingsOf(s), telling.Names{InWords: true}.CorrectionsOf(s), telling.Opinions(s), []string{policies.Listings(s).String()})}
 		for _, note := range telling.OriginNotesOf(s) {
 			want.Texts = append(want.Texts, note.Text)
 		}

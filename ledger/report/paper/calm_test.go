@@ -55,7 +55,7 @@ func TestOnlyACustomersFormIsCalm(t *testing.T) {
 			for _, note := range telling.OriginNotesOf(s) {
 				notes++
 				for _, output := range []string{page.String(), text.String()} {
-					if goesToBuyer := c.kind != USJewelry; goesToBuyer && !strings.Contains(output, note.Text) {
+					if !strings.Contains(output, note.Text) {
 						t.Errorf("%s, %s: the note %s is missing:\n%s", fix.Name, name, note.Code, text.String())
 					}
 				}

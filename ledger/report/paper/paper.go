@@ -78,6 +78,8 @@ type Document struct {
 	OwnWording bool `json:"own_wording,omitempty"`
 	// UnknownOrigin is how much of the diamonds under a statement on Russia has no recorded country, in words.
 	UnknownOrigin string `json:"unknown_origin,omitempty"`
+	// OriginNotes has the sentences of telling.OriginNotesOf, such as the mark of a restatement.
+	OriginNotes []string `json:"origin_notes,omitempty"`
 
 	Points   []Point              `json:"points"` // the most serious first
 	Concerns telling.ItemConcerns `json:"concerns"`
@@ -216,6 +218,7 @@ func (r Record) Fill(kind Kind, details Details) (*Document, error) {
 	if slices.ContainsFunc(d.goods, func(g goods) bool { return g.EndsAtSale }) {
 		d.fill("Record", telling.EndsAtSale)
 	}
+	d.OriginNotes = d.originNotes()
 	d.settleWording()
 	d.measureUnknown()
 	d.orderPoints()

@@ -104,15 +104,11 @@ func (d *Document) remarks() (list []string) {
 	if d.UnknownOrigin != "" {
 		list = append(list, UnknownOriginLead+d.UnknownOrigin+".")
 	}
-	return append(list, d.originNotes()...)
+	return append(list, d.OriginNotes...)
 }
 
-// originNotes returns the sentences on restated goods, for the forms that go to a buyer. A sentence names its item if
-// the form has several items.
+// originNotes returns the sentences on restated goods. A sentence names its item if the form has several items.
 func (d *Document) originNotes() (list []string) {
-	if d.Kind != Transfer && d.Kind != Warranty {
-		return nil
-	}
 	for _, item := range d.goods {
 		for _, text := range telling.OriginNotesOf(item.Summary).Texts() {
 			if len(d.goods) > 1 {

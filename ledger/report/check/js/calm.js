@@ -2,7 +2,7 @@
 import { sum, unique } from './bytes.js';
 import { changedValue } from './changes.js';
 import { findingText } from './concerntext.js';
-import { codesIn, concernsOfPart, isAmendment, isRestatement, materialOf, monthText, revisedMonth, stoneMaterial } from './fixes.js';
+import { codesIn, concernsOfPart, isAmendment, isMetalName, isRestatement, materialOf, monthText, revisedMonth, stoneMaterial } from './fixes.js';
 import { schema } from './schema.js';
 import { qualifiedIn } from './summarywords.js';
 import { capital, day, metricWeight, word } from './words.js';
@@ -26,9 +26,6 @@ const hasChange = (changes = [], change) => changes.some(other => JSON.stringify
 const fixesBehind = (summary, upgrade) => concernsBeside(summary, upgrade)
   .filter(note => isAmendment(note) && note.detail === upgrade.detail && note.at === upgrade.at)
   .map(note => note.changes ?? []).filter(changes => upgrade.changes?.every(change => hasChange(changes, change)));
-
-/** @type {(material?: string) => boolean} */
-const isMetalName = material => material === 'metal' || material !== 'other' && Boolean(word('Metal', material));
 
 /** @type {(material?: string) => boolean} */
 const isCommonGem = (material = '') => !isMetalName(material) && !schema.concerns.calm.not_common_gems.includes(material);

@@ -1,5 +1,6 @@
 // What the page shows of a declaration. Only the proofs and the manifest are shown, never its JSON or documents.
 import { baseName, compareDocuments, documentKind, findArchive, openArchive } from './archive.js';
+import { bundleListings } from './bundlelistings.js';
 import { unique } from './bytes.js';
 import { withoutRecalculations } from './calm.js';
 import { concernsOf, plainStops } from './concerns.js';
@@ -7,22 +8,24 @@ import { concernText } from './concerntext.js';
 import { claimedLedger, verifyDeclaration } from './declaration.js';
 import { el, facts, fold } from './dom.js';
 import { groupedBy } from './facts.js';
-import { removedClauses, restatedMark, splitRemoved } from './fixes.js';
+import { restatedMark } from './fixes.js';
 import { partsOf, traceGoods } from './goods.js';
 import { fingerprintOf } from './link.js';
+import { listingsOf } from './listings.js';
 import { recoveriesText } from './piece.js';
 import { routeOf, stagesOf } from './route.js';
 import { opinions } from './opinions.js';
 import { schema } from './schema.js';
 import { isSelfKept, selfKeptNotice } from './selfkept.js';
-import { concernCard, listedFileView, olderVersionText, onePiece, paragraphsOf, unlistedFileView } from './summaryview.js';
-import { changedStones, materialsOf, qualifiedConcern, summaryRoute, summaryTreatments } from './summarywords.js';
+import { concernCard, listedFileView, listingsCard, olderVersionText, paragraphsOf, unlistedFileView } from './summaryview.js';
+import { changedStones, materialsOf, onePieceOf, qualifiedConcern, summaryRoute, summaryTreatments } from './summarywords.js';
+import { counted, totalWeight, totalsOf } from './totals.js';
 import { band, concernView, headingOf } from './verdict.js';
 import { needsSummary } from './version4.js';
-import { capital, country, day, listed, nameOf, originLines, phrase, routeText, weight, word } from './words.js';
+import { capital, country, day, listed, nameOf, originLines, phrase, routeText } from './words.js';
 /** @import { Declaration, Line } from './declaration.js' */
 /** @import { Facts } from './facts.js' */
-/** @import { RemovedStone } from './fixes.js' */
+/** @import { Listing } from './listings.js' */
 /** @import { Summary } from './summarytypes.js' */
 /** @import { Member } from './zip.js' */
 
@@ -34,6 +37,7 @@ import { capital, country, day, listed, nameOf, originLines, phrase, routeText, 
  * @property {string} [treatments]
  * @property {string} [mark] of a restatement
  * @property {{code: string, rank: string, text: string}[]} concerns
+ * @property {Listing[]} [listings]
  * @property {string[]} [countries] among its origins, routes or owners
  */
 /** @typedef {Told & {label: string, id?: string}} Labeled */
@@ -51,7 +55,7 @@ const relationWords = {
 };
 
 /** @type {(count: number) => string} */
-const itemCount = count => `${count} item${count === 1 ? '' : 's'}`;
+const itemCount = count => counted(count, 'item');
 
 /** @type {(names: string[]) => string} */
 function someNames(names) {
@@ -71,17 +75,16 @@ function toldBySummary(summary) {
     ...origin.flatMap(o => [...o.countries, ...o.earlier.countries.filter(code => !o.slips.countries.includes(code))]),
     ...Object.values(route).flat(), ...chains.flatMap(chain => chain.earlier.owners).map(owner => owner.country ?? ''),
   ]);
-  const pieces = summary.goods.form === 'piece' ? summary.goods.count : 1, mark = restatedMark(summary);
   return {
     name: phrase(nameOf(summary.goods), summary.portion && '(an offered part of a lot)'),
     origins: materialsOf(summary).map(({ name, place, partial, disputed, who, asides, makers, alsoNamed }) => phrase(`${name}:`, disputed && 'disputed:',
       place ? phrase(partial && 'some', `${place}, ${who}`) : 'unknown',
       (asides || makers || alsoNamed) && `(${[asides, makers, alsoNamed].filter(Boolean).join(', ')})`)),
     route: summaryRoute(summary), treatments: [summaryTreatments(summary), ...opinions(summary)].filter(Boolean).join(' · '), countries,
-    mark,
+    mark: restatedMark(summary), listings: listingsOf(summary, ['mine', 'producer', 'refiner', 'maker']),
     concerns: [
       ...withoutRecalculations(summary).concerns.map(concern => ({ ...concern, text: concernText(qualifiedConcern(concern, summary.parts)) })),
-      ...changedStones(pieces > 1 ? onePiece(summary, pieces) : summary),
+      ...changedStones(onePieceOf(summary)),
     ],
   };
 }
@@ -102,7 +105,7 @@ function toldByEntries({ subject, state }, lines) {
   state.traced = true;
   const { goods } = subject, origins = originLines(goods), route = routeText(routeOf(partsOf(goods).flatMap(stagesOf), state.parties));
   const countries = sanctioned.filter(code => [...origins, route].some(text => text.includes(country(code))));
-  return { name: nameOf(goods), origins, route, countries, concerns: concernsOf(subject) };
+  return { name: nameOf(goods), origins, route, countries, listings: bundleListings(goods, state.parties), concerns: concernsOf(subject) };
 }
 
 /** @type {(items: Labeled[], rank: string) => {headings: string[], lines: unknown[]}} */
@@ -117,6 +120,13 @@ const adverseCards = items => ['stop', 'warning'].map(rank => {
   const { headings, lines } = sharedConcerns(items, rank);
   return lines.length && concernCard(rank, `${capital(rank)}: ${listed(headings)}`, lines);
 });
+
+/** @type {(items: Labeled[], told?: string[]) => unknown[]} Leaves out the listings of countries that other cards have told of. */
+function listingCards(items, told = []) {
+  const isUntold = (/** @type {Listing} */ { name, countries }) => name || countries.some(code => !told.includes(code));
+  const listedItems = items.map(({ label, listings = [] }) => ({ label, listings: listings.filter(isUntold) }));
+  return groupedBy(listedItems, item => item.listings).map(group => listingsCard(group[0].listings, el('small', labelsOf(group))));
+}
 
 /**
  * Returns the declarant's own stops and warnings. The sentences of corrections and answers follow its name for the item.
@@ -158,6 +168,7 @@ function alertCards({ manifest, signature, differing }, items) {
         el('p', `It is among the origins, routes or earlier owners of ${itemCount(named.length)}. This page does not apply sanctions rules.`),
         el('small', labelsOf(named)));
     }),
+    ...listingCards(items, sanctioned.filter(code => items.some(item => item.countries?.includes(code)))),
     ...sanctioned.map(code => said.includes(code) &&
       concernCard('warning', `The declarant names ${country(code)}`, el('p', 'As the country of manufacture, export or the seller.'))),
     ...sanctioned.map(code => {
@@ -194,47 +205,15 @@ function declarantCards({ manifest: { own_word: own }, signature }) {
   ];
 }
 
-/** @type {(mass: {micrograms: number, unweighed: number}, material: string) => string} */
-const totalWeight = ({ micrograms, unweighed }, material) =>
-  phrase(weight({ material, mass: micrograms }), micrograms && unweighed && `and ${unweighed} not weighed`);
-
-/** @type {(code: string) => string} */
-function materialWords(code) {
-  const [material, ...rest] = code.split('/');
-  if (material === 'unlisted') return 'parts not listed';
-  if (material === 'metal') return phrase(rest[0] === 'other' ? 'base metal' : word('Metal', rest[0]) ?? 'metal', rest[1] && '(possibly plating)');
-  const traitOf = (/** @type {string} */ name) => name === 'unknown' ? 'nature unknown' : word('Nature', name) ?? word('Stage', name);
-  const species = rest.filter(name => !traitOf(name)).join('/'), generic = material === 'other' ? 'other material' : material;
-  const name = material === 'pearl' ? phrase(species, material) : species === 'other' && material === 'gem' ? 'stone' : species || generic;
-  return [name, ...rest.map(traitOf).filter(Boolean)].join(', ');
-}
-
-/** @type {(summaries: Summary[]) => RemovedStone[]} Those whose countries the record also names for no remaining part. */
-function removedStonesOf(summaries) {
-  const split = summaries.flatMap(summary => summary.parts.flatMap(part => part.origin.map(origin => splitRemoved(summary, part, origin))));
-  const alsoNamed = new Set(split.flatMap(origin => origin.alsoNamed));
-  return split.flatMap(origin => origin.removed).filter(stone => !stone.countries.some(code => alsoNamed.has(code)));
-}
-
-/** @type {(total: Facts['totals'][0], removedStones: RemovedStone[]) => unknown} */
-function totalRow({ material_code: code, origin_kind: kind, possible_countries: countries, other_countries: named, disputed, mass }, removedStones) {
-  const removed = removedStones.filter(stone => stone.countries.some(other => named.includes(other)));
-  const others = named.filter(other => !removed.some(stone => stone.countries.includes(other)));
-  const place = listed(countries.map(country), 'disjunction'), way = kind.endsWith('-in') ? kind.slice(0, -3) : word('OriginKind', kind) ?? kind;
-  const origin = kind === 'unknown' ? `unknown${place && `; some of it from ${place}`}` : phrase(way, place && `in ${place}`);
-  return el('li', el('p', capital(materialWords(code))), el('p', el('b', capital(phrase(disputed && 'disputed:', origin))),
-    el('small', totalWeight(mass, code.split('/')[0])), others.length && el('small', `The record also names ${listed(others.map(country))}`),
-    removedClauses(removed).map(clause => el('small', capital(clause)))));
-}
-
 /** @type {(facts: Facts, summaries: Summary[], alone?: boolean) => unknown} */
-function totalsCard({ totals, gold_refiners: refiners, counts, items }, summaries, alone) {
-  const removedStones = removedStonesOf(summaries);
+function totalsCard({ gold_refiners: refiners, counts, items }, summaries, alone) {
+  const rows = totalsOf(summaries).map(({ material, origin, weight }) =>
+    el('li', el('p', capital(material)), el('p', el('b', capital(origin)), el('small', weight))));
   const confirmed = items.flatMap(item => item.materials)
     .filter(m => !m.alloying && !m.disputed && m.origin_kind !== 'unknown' && m.basis === 'issuer').length;
   return titledCard('From the signed summaries', 'Totals',
-    el('ul.sources', [...totals].sort((a, b) => a.material_code.localeCompare(b.material_code)).map(total => totalRow(total, removedStones))),
-    facts({ 'Gold refiners': paragraphsOf(refiners.map(({ name, mass }) => `${name || 'Not known'}: ${totalWeight(mass, 'metal')}`)) }),
+    el('ul.sources', rows),
+    facts({ 'Gold refiners': paragraphsOf(refiners.map(({ name, id, mass }) => `${phrase(name || 'Not known', id && `(${id})`)}: ${totalWeight(mass, 'metal')}`)) }),
     el('footer', el('small', !alone && `Accredited issuers confirm the origin of ${confirmed} of ${counts.materials} materials. ` +
       "Any other origin is a business's statement. ", 'Metals count by their fine weight.')));
 }
@@ -337,7 +316,7 @@ const selfKeptView = (cards, first = []) => [
 export function selfKeptGoodsView(lines) {
   const items = lines.map((line, i) => ({ ...line.summary ? toldBySummary(line.summary) : toldByEntries(line, lines), label: `Item ${i + 1}` }));
   const notice = olderRecordNotice(lines);
-  return { elements: selfKeptView([adverseCards(items).filter(Boolean), goodsCard(items), notice && el('p.caveat', notice)]) };
+  return { elements: selfKeptView([[...adverseCards(items), ...listingCards(items)].filter(Boolean), goodsCard(items), notice && el('p.caveat', notice)]) };
 }
 
 /**

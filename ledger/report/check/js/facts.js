@@ -42,7 +42,7 @@ function originCode({ kind = 'unknown', harvested }) {
 }
 
 /** @type {(part: Part, summary: Summary) => MaterialFacts[]} */
-function materialFacts(part, { parts, concerns }) {
+export function materialFacts(part, { parts, concerns }) {
   const { material, metal, species, stage, found_treatments: found } = part;
   const nature = enumCode(part.nature) || isStone(part) && 'unknown';
   const blank = {
@@ -77,6 +77,9 @@ export function groupedBy(list, keyOf) {
   return [...groups.values()];
 }
 
+/** @type {(material: MaterialFacts) => typeof totalKey} Materials with the same key are added up. */
+export const totalKeyOf = material => shaped(material, totalKey);
+
 /** @type {(materials: MaterialFacts[], keyOf: (material: MaterialFacts) => object) => object[]} */
 const summedBy = (materials, keyOf) => groupedBy(materials, keyOf).map(group => {
   const mass = { micrograms: sum(group.map(m => m.mass.micrograms)), unweighed: sum(group.map(m => m.mass.unweighed)) };
@@ -101,7 +104,7 @@ export function declarationFacts(heading, summaries) {
       items: items.length, materials: main.length, unknown_origin: main.length - known.length,
       disputed_origin: known.filter(m => m.disputed).length, unweighed: sum(main.map(m => m.mass.unweighed)),
     },
-    totals: summedBy(all, m => shaped(m, totalKey)),
+    totals: summedBy(all, totalKeyOf),
     gold_refiners: summedBy(all.filter(m => m.material_code.startsWith('metal/gold')), m => ({ name: m.refiner, id: m.refiner_id })),
     concerns: items.flatMap(({ item, concerns }) => concerns.map(concern => ({ ...concern, item }))),
   }, factsShape);

@@ -1,8 +1,8 @@
 // What the fixes in a summary mean for its origins, as in ledger/telling. A test compares them.
 import { unique } from './bytes.js';
 import { schema } from './schema.js';
-import { country, day, isStone, listed, mainMetal, qualified, withArticle } from './words.js';
-/** @import { Chain, Change, Concern, Matter, Origin, Owner, Part, Summary } from './summarytypes.js' */
+import { country, day, isStone, listed, mainMetal, qualified, withArticle, word } from './words.js';
+/** @import { Chain, Change, Concern, Former, Matter, Origin, Owner, Part, Summary } from './summarytypes.js' */
 
 /** @type {(goods: Matter) => string | undefined} It follows summary.MaterialOf for stones. */
 export const stoneMaterial = ({ material, species }) => material === 'gem' && species !== 'other' ? species : material;
@@ -29,13 +29,43 @@ export const monthText = time => day(time).replace(/^\d+\s/, '');
 /** @type {(value?: string) => string[]} */
 export const codesIn = value => value ? value.split(' ') : [];
 
+/** @type {(material?: string) => boolean} */
+export const isMetalName = material => material === 'metal' || material !== 'other' && Boolean(word('Metal', material));
+
+/** @type {(summary: Summary, note: Concern) => boolean} It follows telling.UndoesMetalWork. */
+function undoesMetalWork({ version, concerns }, { detail, changes = [] }) {
+  const upgrades = concerns.filter(other => other.code === 'upgraded' && other.detail === detail);
+  const gains = upgrades.flatMap(upgrade => upgrade.changes ?? []).map(change => JSON.stringify(change));
+  const isMetalWeight = (/** @type {Change} */ { field, of }) => field === 'weight' && (!of || isMetalName(of));
+  const isLighter = (/** @type {Change} */ change) => isMetalWeight(change) && Number(change.now) < Number(change.was);
+  const undoes = (/** @type {Change} */ change) => isMetalWeight(change) && gains.includes(JSON.stringify(change)) ||
+    change.field === 'material' && !change.now && isMetalName(change.was);
+  const others = changes.filter(change => !isLighter(change));
+  return version >= 4 && upgrades.every(({ rank }) => rank === 'note') && others.length > 0 && others.every(undoes);
+}
+
+/** @type {(part: Part, origin: Origin, replaced: Former, note: Concern) => boolean} It follows telling.keepsShare. */
+function keepsShare(part, origin, { matter, on_bill: onBill, origin: { source: was } }, { changes = [] }) {
+  if (!onBill || matter.material !== 'metal') return false;
+  if (isStone(part)) return true;
+  const isSameSource = was.metal === origin.metal && was.kind === origin.kind && (was.countries ?? '') === origin.countries.join(' ');
+  const mayBeOwnRecord = origin.kind !== 'unknown' && (isSameSource || Boolean(origin.recorded.kind));
+  const isSoleSource = part.origin.filter(({ metal }) => metal === origin.metal).length === 1;
+  return part.material === 'metal' && isSoleSource && (!mayBeOwnRecord || changes.some(change => change.upgrade));
+}
+
 /** @type {(summary: Summary) => string} The sentence of telling.RestatedText, or '' if no origin has the mark. */
-export function restatedMark({ parts, concerns }) {
+export function restatedMark(summary) {
+  const { parts, concerns } = summary;
   const months = parts.flatMap(part => {
-    const noted = concernsOfPart(concerns, part.position).filter(isRestatement).map(revisedMonth);
-    const begun = part.origin.flatMap(origin => origin.former).map(former => former.dates.begun ?? 0)
-      .filter(month => month && (noted.length >= schema.concerns.repeats_max || noted.includes(month)));
-    return part.screening.former_omitted && part.origin.length ? [...begun, ...noted] : begun;
+    const notes = concernsOfPart(concerns, part.position).filter(isRestatement);
+    const begun = part.origin.flatMap(origin => origin.former.flatMap(former => {
+      const month = former.dates.begun;
+      const leavesMark = (/** @type {Concern} */ note) =>
+        revisedMonth(note) === month && !(undoesMetalWork(summary, note) && keepsShare(part, origin, former, note));
+      return month && (notes.length >= schema.concerns.repeats_max || notes.some(leavesMark)) ? month : [];
+    }));
+    return part.screening.former_omitted && part.origin.length ? [...begun, ...notes.map(revisedMonth)] : begun;
   });
   const latest = Math.max(0, ...months);
   return months.length ? restatedFormat(parts.flatMap(part => part.chains)).replace('%s', latest ? ` in ${monthText(latest)}` : '') : '';
@@ -85,7 +115,7 @@ export function changesUnderReport(summary, part) {
   return 10 * lightest < 9 * heaviest ? [...shapes, loss] : shapes;
 }
 
-/** @typedef {{countries: string[], clause: string}} RemovedStone */
+/** @typedef {{countries: string[], subject: string, clause: string}} RemovedStone */
 
 /**
  * Returns the countries that the record also names for an origin itself, and the removed stones that had the others.
@@ -107,7 +137,7 @@ export function splitRemoved(summary, part, origin) {
     if (!onBill || !isStone(matter) || !dropped.some(({ was }) => was === stoneMaterial(matter)) || !countries.some(isInherited)) return [];
     const stone = qualified({ ...matter, nature_unknown: !matter.nature, description: { species: matter.species } });
     const subject = `${withArticle(stone)} removed from the record`;
-    return { countries, clause: `${subject} had been listed as from ${listed(countries.map(country), 'disjunction')}` };
+    return { countries, subject, clause: `${subject} had been listed as from ${listed(countries.map(country), 'disjunction')}` };
   });
   return { alsoNamed: named.filter(code => !isInherited(code) || !removed.some(stone => stone.countries.includes(code))), removed };
 }

@@ -85,10 +85,19 @@ const asMember = file => ({ name: file.name, size: file.size, read: async () => 
 const isArchive = async file => /\.zip$/i.test(file.name) || await beginsWith(file, 'PK') && await holdsDeclaration(asMember(file));
 const anyOf = async (files, test) => (await Promise.all(files.map(test))).includes(true);
 
+/** A bundle lacks late news, so the page judges goods by the summary that comes beside their bundle, under the same name. */
+async function withoutSummarizedBundles(files) {
+  const stemOf = file => file.name.replace(/\.[^.]*$/, '');
+  const areSummaries = await Promise.all(files.map(file => beginsWith(file, summariesMagic)));
+  const areBundles = await Promise.all(files.map(file => beginsWith(file, 'custody-bundle/')));
+  const summarized = files.filter((_, i) => areSummaries[i]).map(stemOf);
+  return files.filter((file, i) => !areBundles[i] || !summarized.includes(stemOf(file)));
+}
+
 async function chosenView(files, lists) {
   if (await anyOf(files, isArchive) || files.some(documentKind)) return declarationView(files.map(asMember), await chosenTrust());
-  const [file] = files;
-  demand(files.length === 1, 'unable', 'choose one proof file, or a proof.zip with its documents');
+  const proofs = await withoutSummarizedBundles(files), [file] = proofs;
+  demand(proofs.length === 1, 'unable', 'choose one proof file, or a proof.zip with its documents');
   return await beginsWith(file, summariesMagic) ? signedView(file) : recordView(file, lists);
 }
 
@@ -157,7 +166,7 @@ async function takeDropped(files) {
     await isArchive(file) && (!documentFinder || /^proof/i.test(file.name) || await holdsDeclaration(asMember(file)));
   if (await anyOf(files, isDeclaration) || await joinsArchive(files)) return takeProofs(files);
   let changed = false;
-  for (const file of files) {
+  for (const file of await withoutSummarizedBundles(files)) {
     const isRecord = !documentFinder || /\.(custody|bundle|summary)$/i.test(file.name) ||
       await beginsWith(file, 'custody-bundle/') || await beginsWith(file, summariesMagic);
     const field = chooser && (await beginsWith(file, listsMagic) ? listChooser : isRecord && chooser);

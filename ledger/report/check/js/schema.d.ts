@@ -1,5 +1,8 @@
 // The part of schema.js that typed modules use. The Go function schemaModule generates that module.
 export type Field = { name: string; type: string; list?: boolean };
+export type ListingRule = Record<
+  'materials' | 'metals' | 'species' | 'only_from' | 'mined_in' | 'party_countries' | 'exported_from' | 'processed_in' | 'customs_origin' |
+  'mines' | 'producers', string[]>;
 
 export const schema: {
   messages: Record<string, Record<number, Field>>;
@@ -21,5 +24,13 @@ export const schema: {
     gaps: Record<string, string>;
     lacks_late_news: string;
     first_recorder: string;
+    placeholders: string[];
+    role_words: string[];
+    alloy_recorded_as: string;
+    possibly_plating: string;
+  };
+  listed: {
+    rules: ListingRule[];
+    names: { legal_forms: string[]; common_words: string[]; to_latin: Record<string, string | undefined>; alone_letters_min: number };
   };
 };

@@ -5,14 +5,16 @@ export type Word = { basis?: number; issuers: Issuer[]; documents: Document[]; m
 export type Report = { document: Document; own?: number; number?: string; countries: string[]; treatments: string[]; hash: string };
 export type Owner = { role?: string; country?: string };
 export type Chain = { gap?: number; earlier: { owners: Owner[]; unordered?: number }; pooled: Owner[]; owners: Owner[]; acquired: string[] };
-export type Change = { of?: string; field: string; was?: string; now?: string };
+export type Change = { of?: string; field: string; was?: string; now?: string; upgrade?: number };
 export type Concern = {
   code: string; rank: string; scope?: string; ground?: string; via?: string; part?: number; detail?: string;
   found: Finding & { countries: string[] }; was: Finding; material?: string; changes?: Change[]; document?: string; at?: number; past?: number;
 };
 export type Finding = { nature?: string; kind?: string; countries?: string[]; producer?: string; refiner?: string; treatments?: string[] };
 export type Matter = { material?: string; form?: string; nature?: string; species?: string };
-export type Former = { matter: Matter; origin: Origin & { source: { countries?: string } }; on_bill?: number; dates: { begun?: number } };
+export type Mentions = { countries: string[]; producers: string[]; refiners: string[] };
+export type Place = { countries: string[] };
+export type Former = { matter: Matter; origin: Origin & { source: { metal?: string; kind?: string; countries?: string } }; on_bill?: number; dates: { begun?: number } };
 
 export interface Origin {
   kind: string;
@@ -27,14 +29,15 @@ export interface Origin {
   refined_by: string[];
   harvested?: number;
   reported_month?: number;
+  recorded: { kind?: string };
   level?: string;
   word: Word;
   disputed?: number;
   downgraded?: number;
-  earlier: { countries: string[] };
-  slips: { countries: string[] };
+  earlier: Mentions;
+  slips: Mentions;
   former: Former[];
-  alternatives: { metal?: string; countries?: string }[];
+  alternatives: { metal?: string; countries?: string; mine?: string }[];
   late?: number;
   late_countries: string[];
   makers: string[];
@@ -51,7 +54,9 @@ export interface Part extends Goods {
   stage?: string;
   line?: number;
   description: { shape?: string };
-  screening: { set?: number; former_omitted?: number };
+  screening: { set?: number; former_omitted?: number; hands: string[]; exported_from: Place; processed_in: Place; customs_origin: Place };
+  numbers: { kind: string; issuer?: string }[];
+  nature_unknown: boolean;
   unlisted?: number;
   derived?: number;
   names_omitted?: number;

@@ -5,17 +5,19 @@ import { concernText, isParcelFinding } from './concerntext.js';
 import { drawing, el, facts, fold } from './dom.js';
 import { restatedMark } from './fixes.js';
 import { fingerprintOf } from './link.js';
+import { listingsOf, listingsText } from './listings.js';
 import { ownersCard, roleOf } from './owners.js';
 import { picture, recoveriesText, sellerNote, shopNote } from './piece.js';
 import { isOpinion, opinions } from './opinions.js';
 import { schema } from './schema.js';
 import { ISSUER, bases } from './sources.js';
 import { keyedHash } from './summary.js';
-import { changedStones, materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, treatmentsForCustomer } from './summarywords.js';
+import { changedStones, materialsOf, onePiece, qualifiedConcern, summaryCorrections, summaryRoute, treatmentsForCustomer } from './summarywords.js';
 import { concernView, endedWords, headingOf } from './verdict.js';
 import { capital, country, day, documentTitle, gradingLines, listed, nameOf, qualified } from './words.js';
 import { numbersOf, partLabel, phrase, stonesOf, weightTogether, weight, withArticle, word } from './words.js';
 /** @import { Concern, Document, Members, Summary } from './summarytypes.js' */
+/** @import { Listing } from './listings.js' */
 /** @import { Material } from './summarywords.js' */
 
 /**
@@ -30,32 +32,28 @@ const summariesShownMax = 100;
 /** @type {(summary: Summary, rank: string) => Concern[]} */
 const ofRank = ({ concerns }, rank) => concerns.filter(concern => concern.rank === rank);
 
-/** @type {(summary: Summary) => number} 2 for a stop or an end, 1 for a warning, else 0. */
-const gravity = summary =>
-  ofRank(summary, 'stop').length || summary.status !== 'live' ? 2 :
-    Math.min(ofRank(withoutRecalculations(summary), 'warning').length + changedStones(summary).length, 1);
+/** @type {(summary: Summary) => boolean} */
+const hasDisputedOrigin = summary => materialsOf(summary).some(material => material.disputed);
+
+/** @type {(summary: Summary) => number} 2 for a stop or an end, 1 for anything else that a certificate warns of, else 0. */
+function gravity(summary) {
+  if (ofRank(summary, 'stop').length || summary.status !== 'live') return 2;
+  const warnings = [...ofRank(withoutRecalculations(summary), 'warning'), ...changedStones(summary), ...listingsOf(summary)];
+  return Number(warnings.length > 0 || hasDisputedOrigin(summary));
+}
 
 /** @type {(summaries: Summary[], context: SummaryContext) => unknown[]} */
 export function summariesView(summaries, context) {
   const several = summaries.length > 1, shop = context.link?.shop;
-  const shown = [...summaries].sort((a, b) => gravity(b) - gravity(a)).slice(0, summariesShownMax);
+  const ranked = summaries.map(summary => ({ summary, rank: gravity(summary) })).sort((a, b) => b.rank - a.rank);
+  const shown = ranked.map(({ summary }) => summary).slice(0, summariesShownMax);
   const overview = several && el('div.summary', el('h1.name', `${summaries.length} items`), el('p',
-    `With a stop or warning: ${summaries.filter(gravity).length}. The most serious come first.`,
+    `With a stop or warning: ${ranked.filter(({ rank }) => rank).length}. The most serious come first.`,
     shown.length < summaries.length && ` This page shows ${shown.length}; “custody verify” lists them all.`));
   return [
     el('header.masthead', el('p.shop', drawing('icon-gem', 'icon'), el('bdi', shop || 'Record of origin'))),
     overview, ...shown.map(summary => summaryView(summary, context, several ? 'h2' : 'h1')),
   ].filter(Boolean);
-}
-
-/** @type {(lot: Summary, pieces: number) => Summary} It follows summary.OnePiece. */
-export function onePiece(lot, pieces) {
-  /** @type {(goods: {mass: number, count: number}) => object} */
-  const share = ({ mass, count }) =>
-    ({ mass: Math.floor(mass / pieces), count: Math.round(count / pieces), ...count % pieces ? { count_basis: 'estimated' } : {} });
-  const parts = lot.parts.map(part => ({ ...part, ...share(part) }));
-  const goods = { ...lot.goods, ...share(lot.goods), bill: parts };
-  return { ...lot, parts, goods };
 }
 
 /** @type {(summary: Summary) => Summary} As telling.WithoutParcelFindings. */
@@ -130,8 +128,15 @@ function concernCards(summary, calm, changed, isLink) {
   });
   const { status, goods: { count, form, material } } = summary, isLot = count > 1 || form === 'bulk' || material === 'metal';
   const end = status !== 'live' && endedWords[status === 'consumed' && isLot ? 'lot' : status];
-  return [stops, end && concernCard('stop', capital(end[0]), el('p', end[1])), warnings];
+  const disputed = !warnings && hasDisputedOrigin(summary) &&
+    concernCard('warning', 'Warning: the origin is disputed', el('p', 'The record has statements on the origin that contradict each other.'));
+  const shopAdvice = ['consumer', 'non-member'].includes(summary.owner.role ?? '') ? 'Ask the shop that sold it.' : 'Ask the shop before you buy it.';
+  return [stops, end && concernCard('stop', capital(end[0]), el('p', end[1])), listingsCard(listingsOf(summary), isLink && el('p', shopAdvice)), disputed, warnings];
 }
+
+/** @type {(listings: Listing[], ...lines: unknown[]) => unknown} Its heading is that of a certificate. */
+export const listingsCard = (listings, ...lines) =>
+  listings.length && concernCard('warning', `Warning: ${listings[0].text}`, el('p', listingsText(listings)), ...lines);
 
 /** @type {(summary: Summary, context: SummaryContext) => unknown} */
 function recordCard(summary, { members }) {

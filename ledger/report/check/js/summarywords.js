@@ -177,3 +177,17 @@ export const changedStones = summary => summary.parts.flatMap(part => {
   const values = [qualified(part), changesText(qualifiedChanges([part], changesUnderReport(summary, part)))];
   return values[1] ? { code: 'stone-changed', rank: 'warning', text: schema.concerns.stone_changed.replace(/%s/g, () => values.shift() ?? '') } : [];
 });
+
+/** @type {(lot: Summary, pieces: number) => Summary} It follows summary.OnePiece. */
+export function onePiece(lot, pieces) {
+  /** @type {(goods: {mass: number, count: number}) => object} */
+  const share = ({ mass, count }) =>
+    ({ mass: Math.floor(mass / pieces), count: Math.round(count / pieces), ...count % pieces ? { count_basis: 'estimated' } : {} });
+  const parts = lot.parts.map(part => ({ ...part, ...share(part) }));
+  const goods = { ...lot.goods, ...share(lot.goods), bill: parts };
+  return { ...lot, parts, goods };
+}
+
+/** @type {(summary: Summary) => Summary} Returns one piece of a lot of equal pieces, and any other goods as they are. */
+export const onePieceOf = summary =>
+  ['piece', 'part'].includes(summary.goods.form ?? '') && summary.goods.count > 1 ? onePiece(summary, summary.goods.count) : summary;

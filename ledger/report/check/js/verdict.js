@@ -1,10 +1,12 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
 import { listedItem } from './advice.js';
+import { bundleListings } from './bundlelistings.js';
 import { unique } from './bytes.js';
 import { concernsOf, isAdverse, orderedConcerns, plainStops, togetherWith } from './concerns.js';
 import { sellsOutside } from './custody.js';
 import { drawing, el, section } from './dom.js';
 import { partsOf } from './goods.js';
+import { listingsText } from './listings.js';
 import { schema } from './schema.js';
 import { ISSUER } from './sources.js';
 import { capital, day, listed, sourcesOf } from './words.js';
@@ -94,12 +96,14 @@ export function verdictView(items, { state, refused }) {
   const each = items.map(item => concernsOf(item).filter(isAdverse)), concerns = orderedConcerns(each.flat());
   const isGrave = concern => !isMild(concern), grave = concerns.find(isGrave);
   const told = concerns.map(concern => concernView(concern.code === 'not-checked' ? 'span' : 'strong', concern));
+  const listings = unique(items.map(item => listingsText(bundleListings(item.goods, state.parties)))).filter(Boolean);
+  told.push(...listings.map(text => el('strong', text)));
   const ended = items.flatMap(togetherWith).find(({ status }) => status !== 'live');
   if (grave || ended) {
     const [heading, ...end] = ended ? endOf(ended) : [], advice = adviceOn(items.find((_, i) => each[i].some(isGrave)) ?? ended, state);
     return band('no', 'alert', capital(grave ? headingOf(grave) : heading), ...told, ...end, `The record itself is genuine. ${advice}`);
   }
-  const warned = concerns.some(({ code }) => code !== 'not-checked'), origin = originVerdicts[originConfirmed(items)];
+  const warned = listings.length || concerns.some(({ code }) => code !== 'not-checked'), origin = originVerdicts[originConfirmed(items)];
   if (warned) return band('open', 'alert', 'Genuine record, with a warning', ...told);
   const open = !items.every(confirmedAt);
   if (open || concerns.length) {

@@ -181,7 +181,7 @@ export const qualified = (goods, name = noun(goods)) =>
 const sameMaterial = (a, b) => noun({ ...a, count: 1 }) === noun({ ...b, count: 1 });
 
 /** The number of stones in some parts, such as "about 300"; '' if a part is not counted. */
-function stoneCount(parts) {
+export function stoneCount(parts) {
   const counts = parts.map(part => part.count || Number(part.form === 'single'));
   return counts.includes(0) ? '' : phrase(parts.some(part => part.count_basis === 'estimated') && 'about', sum(counts));
 }
@@ -274,7 +274,7 @@ export function statedRefinersClause(sources) {
   return named.length ? phrase(named.length < sources.length && 'partly', 'refined by', listed(unique(named))) : '';
 }
 
-/** The page has no sanctions lists, so it names every maker of a bar, and not only a listed one. */
+/** Names every maker of a bar, and not only a listed one: a reader may have newer lists than the page. */
 export const makersClause = makers => makers.length ? `maker${makers.length > 1 ? 's' : ''} named on its bars: ${listed(makers)}` : '';
 
 /** Returns '' if nothing at all is known. The makers are those of all metals of the parts. */

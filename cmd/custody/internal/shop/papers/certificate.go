@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -82,7 +83,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	c.Notice = s.notice()
 	c.Care = append(c.Care, format.AlloyCaveats(d.Summary)...)
-	c.Listed = listingsOf(d.Summary)
+	c.Listed = policies.Listings(d.Summary)
 	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {
 		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's statement.")

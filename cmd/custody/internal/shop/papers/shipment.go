@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -58,6 +59,7 @@ type printedLine struct {
 	// TreatmentsToday has all treatments of loose goods that were treated again after the shipment.
 	TreatmentsToday string
 	Opinions        []string // see telling.Opinions
+	OriginNotes     telling.OriginNotes
 
 	care       []string
 	advice     string      // for the seller, on the names of the metals
@@ -171,7 +173,7 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		}
 	}
 	goods, _ := told.gems.Summary(told.Summary)
-	line.Listed = listingsOf(goods)
+	line.Listed = policies.Listings(goods)
 	if line.wasTreated {
 		line.TreatmentsToday = telling.Treatments(goods)
 	}
@@ -179,6 +181,7 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		return nil
 	}
 	line.Caveats = told.caveats
+	line.OriginNotes = telling.OriginNotesOf(goods)
 
 	// A parcel may have shrunk since, so only the line's own text gives its count and weight.
 	isPiece := line.isPiece()
