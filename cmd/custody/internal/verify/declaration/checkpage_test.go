@@ -46,7 +46,7 @@ func TestCheckPageHasTheDocumentsTotals(t *testing.T) {
 	b.Shows("Totals")
 	got := browsertest.Eval[[]string](b, `() => {
 		const card = [...document.querySelectorAll('section.card')].find(card => card.querySelector('h2').textContent === 'Totals');
-		return [...card.querySelectorAll('li')].map(row => [...row.querySelectorAll('p:first-child, b, small')].map(cell => cell.textContent).join(' | '));
+		return [...card.querySelectorAll('li')].map(row => [...row.querySelectorAll('p:first-child, b, small')].map(cell => cell.textContent).join(' | ').replaceAll('\u00a0', ' '));
 	}`)
 	slices.Sort(got)
 	slices.Sort(want)
