@@ -86,7 +86,7 @@ var manualFiles = []string{
 	"ledger/testdata/vectors/summaryexamples.jsonl", "ledger/testdata/vectors/export/genesis.json",
 	"ledger/testdata/vectors/export/checkpoint", "ledger/testdata/vectors/export/tile/*/*/*",
 	"proto/custody/summary/v1/summary.proto", "cmd/custody/internal/web/api/openapi.json", "scripts/js/story.js",
-	"cmd/internal/auditor/tables/schema.sql",
+	"cmd/internal/auditor/tables/schema.sql", "cmd/internal/auditor/tables/views.sql",
 }
 
 func (b *build) readManuals() (err error) {
