@@ -68,7 +68,7 @@ func (s *Summary) PartsMeantBy(answer Concern) (indexes []int) {
 }
 
 // HasAnswer reports whether the record says what a contrary answer says, so that the answer is no longer news.
-// That is so after the record was corrected, or after the answer was filed.
+// That is so after the record was corrected, or while a filing of the answer stands.
 func (s *Summary) HasAnswer(answer Concern) bool {
 	parts := s.PartsMeantBy(answer)
 	for _, index := range parts {
@@ -81,8 +81,9 @@ func (s *Summary) HasAnswer(answer Concern) bool {
 }
 
 // isRepeatedBy reports whether a concern of the record is a finding that says as much as the answer.
+// A withdrawn finding does not, because it weighs less in screening than the answer that still stands.
 func (c Concern) isRepeatedBy(finding Concern) bool {
-	if !slices.Contains([]Code{OriginFound, NatureFound, DocumentsDiffer, FindingWithdrawn}, finding.Code) {
+	if !slices.Contains([]Code{OriginFound, NatureFound, DocumentsDiffer}, finding.Code) {
 		return false
 	}
 	said, found := c.Found, finding.Found
@@ -115,10 +116,13 @@ func (o Origin) agreesWith(said Finding) bool {
 		return isAbsentOrEqual(said.Kind, name(o.Kind))
 	}
 	// An answer that names further countries beside the recorded one raises no finding when it is filed.
-	// The record then names those countries too.
+	// The record then has it as an alternative, until it is withdrawn.
 	further := without(said.Countries, strings.Fields(o.Countries)...)
 	sharesCountry := len(further) < len(said.Countries)
-	return sharesCountry && len(without(further, o.Earlier.Countries...)) == 0
+	for _, other := range o.Alternatives {
+		further = without(further, strings.Fields(other.Countries)...)
+	}
+	return sharesCountry && len(further) == 0
 }
 
 func isAbsentOrEqual(said, recorded string) bool { return said == "" || said == recorded }

@@ -97,6 +97,50 @@ func TestLateAnswerReachesEveryBuyer(t *testing.T) {
 	WantEqual(t, "the finding", shop.summaryOf(ring).Concerns.Has(summary.OriginFound), true)
 }
 
+func TestUndoneFilingLeavesTheAnswerAsItWas(t *testing.T) {
+	importer, wholesaler, shop := chainOfThree(t)
+	for _, countries := range []string{"Russia", "Botswana, Russia"} {
+		stone := importer.buy(countries[:1], Castings, diamond+"mass=1.5ct origin=BW").Item
+		importer.sell(wholesaler, stone)
+		ring := wholesaler.SetInPiece(stock.Target{Item: stone}, "gold 18k 4g").Item
+		wholesaler.sell(shop, ring)
+		state := func() string {
+			syncInOrder(importer, wholesaler)
+			return fmt.Sprint(
+				importer.contraryCountries(stone), importer.verdictOn(stone), wholesaler.contraryCountries(ring), wholesaler.verdictOn(stone),
+				shop.contraryCountries(ring), shop.verdictOn(stone), shop.linkRefusal(ring))
+		}
+		importer.RecordAnswer(importer.planAnswer(Castings, inquiry.Reply{Countries: countries}, stone))
+		unfiled := state()
+		WantText(t, shop.contraryCountries(ring), "RU")
+
+		importer.fileFindings()
+		state()
+		importer.undoLastAnswer()
+		WantEqual(t, countries+": after the filing is undone", state(), unfiled)
+
+		WantEqual(t, countries+": filed again", len(importer.fileFindings().Changes), 1)
+		syncInOrder(importer, wholesaler)
+		WantEqual(t, countries+": warnings once it is filed again", shop.contraryCountries(ring), "[]")
+	}
+}
+
+func TestFilingEndsTheWarningThatCameWithAnOffer(t *testing.T) {
+	importer, wholesaler, _ := chainOfThree(t)
+	for _, countries := range []string{"Russia", "Botswana, Russia"} {
+		stone := importer.buy(countries[:1], Castings, botswanaStone).Item
+		importer.RecordAnswer(importer.planAnswer(Castings, inquiry.Reply{Countries: countries}, stone))
+		importer.sell(wholesaler, stone)
+		unfiled := wholesaler.contraryCountries(stone)
+		WantText(t, unfiled, "RU")
+		importer.fileFindings()
+		WantEqual(t, countries+": once it is filed", wholesaler.contraryCountries(stone), "[]")
+		importer.undoLastAnswer()
+		WantEqual(t, countries+": after the filing is undone", wholesaler.contraryCountries(stone), unfiled)
+		importer.fileFindings()
+	}
+}
+
 func TestUndoneAnswerEndsAlsoForThoseWhoBoughtSince(t *testing.T) {
 	importer, wholesaler, shop := chainOfThree(t)
 	stone := importer.buy("D", Castings, botswanaStone).Item
