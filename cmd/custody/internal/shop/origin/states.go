@@ -84,6 +84,7 @@ func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inq
 	said, saidErr := book.SupplierSaid.All(s.book)
 	before, err := book.SupplierState.All(s.book)
 	hasBegun := len(states) > 0 // on every line
+	isReopened := false         // the supplier has taken back an answer, or another step
 	for place, state := range states {
 		subject, now := place.String(), ""
 		if state == inquiry.StateUnknown {
@@ -94,6 +95,7 @@ func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inq
 		}
 		if before[subject] != string(state) {
 			notes = append(notes, book.SupplierState.Note(subject, string(state)))
+			isReopened = isReopened || state == inquiry.StateAsked && before[subject] != ""
 		}
 		if said[subject] != now && !book.IsObjection(said[subject]) {
 			notes = append(notes, book.SupplierSaid.Note(subject, now))
@@ -103,6 +105,9 @@ func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inq
 	exchanges, exchangesErr := s.exchanges()
 	if hasBegun && (notes != nil || exchanges[book.SupplierID(supplier)].answered.IsZero()) {
 		notes = append(notes, s.repliedNote(supplier))
+	}
+	if isReopened {
+		notes = append(notes, book.SupplierReplied.Deletion(book.SupplierID(supplier)))
 	}
 	return notes, cmp.Or(saidErr, err, exchangesErr)
 }

@@ -2,8 +2,11 @@ package features
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
@@ -64,6 +67,50 @@ func TestNobodyAnswersForASupplier(t *testing.T) {
 	WantEqual(t, "on Today afterward", len(importer.waiting()), 0)
 	WantEqual(t, "said to be unknown afterward", shop.saidUnknown(), 1)
 	shop.wantSuppliersOrigin(stone, "CA")
+}
+
+func TestUndoneAnswerOpensTheRequestForBoth(t *testing.T) {
+	for name, isResold := range map[string]bool{"own goods": false, "bought goods": true} {
+		t.Run(name, func(t *testing.T) {
+			importer, wholesaler, shop := chainOfThree(t)
+			registrant := wholesaler
+			if isResold {
+				registrant = importer
+			}
+			stone := registrant.enter("D", stoneOfUnknownOrigin).Item
+			if isResold {
+				importer.sell(wholesaler, stone)
+				Must(0, wholesaler.Relay.SetPassingOn(false))
+			}
+			wholesaler.sell(shop, stone)
+			wantOpen := func(when string, count int) {
+				t.Helper()
+				WantEqual(t, when+": customers that wait", len(wholesaler.waiting()), count)
+				for _, p := range Must(shop.Fresh().Proposals.Waiting()) {
+					shop.runBatch(shop.Proposals.PlanAdopt(t.Context(), p.ID))
+				}
+				WantEqual(t, when+": open requests", len(Must(shop.Fresh().Supplier.Unanswered())), count)
+			}
+			answer := func() {
+				id := slices.Collect(maps.Values(wholesaler.openQuestions()))[0]
+				wholesaler.runBatch(wholesaler.Relay.PlanAnswer(t.Context(), id, "Canada"))
+			}
+			shop.askMember("Wholesaler")
+			wantOpen("asked", 1)
+			answer()
+			wantOpen("answered", 0)
+			later := wholesaler.Now().Add(time.Second) // a letter with the same states and time is a repeat
+			wholesaler.Now = func() time.Time { return later }
+			if isResold { // the answer was only a proposal
+				wholesaler.runBatch(wholesaler.Proposals.PlanWithdraw(t.Context(), Must(wholesaler.Proposals.List())[0].ID))
+			} else {
+				WantEqual(t, "the undo", wholesaler.takeBack(), "")
+			}
+			wantOpen("undone", 1)
+			answer()
+			wantOpen("answered again", 0)
+		})
+	}
 }
 
 // openQuestions returns the ids of the open questions of the first customer that waits, by their goods.
