@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/signatures"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -74,12 +75,23 @@ type bundleResult struct {
 	LacksLateNews bool                    `json:"lacks_late_news,omitempty"`
 	olderSummary
 	anchor.Currency
+
+	listed []attention // the part of Attention that is in no concern
 }
 
 // attention is something that speaks against an item, though its record is genuine.
 type attention struct {
 	Item string `json:"item"`
 	Text string `json:"text"`
+}
+
+// listedAttention returns a certificate's warning of the countries and names that import rules list, if the goods have any.
+func listedAttention(item string, goods *summary.Summary) []attention {
+	listings := policies.Listings(goods)
+	if len(listings) == 0 {
+		return nil
+	}
+	return []attention{{item, "warning: " + listings.String()}}
 }
 
 // attentionHeading does not call a self-kept record genuine: anybody can make one.
@@ -162,8 +174,10 @@ func newBundleResult(record proof.Record, trust anchor.Trust, documents checkedF
 		documents.search(g.Item(i.ID))
 		format.AddChanges(item.History, g)
 		r.addConcerns(item.ItemReport, found.Concerns)
+		r.listed = append(r.listed, listedAttention(item.Item, found)...)
 		r.Items = append(r.Items, item)
 	}
+	r.Attention = append(r.Attention, r.listed...)
 	currency, limit := signatures.Currency(trust, b.Recoveries)
 	r.Currency, r.NotShown = currency, []string{limit}
 	r.conclude(b)
@@ -280,7 +294,7 @@ func (r *bundleResult) concludePolicy(b *bundle.Report) {
 func (r *bundleResult) writeAttention(w io.Writer) {
 	isUnchecked := func(c telling.ItemConcern) bool { return c.Code == summary.NotChecked }
 	adverse := slices.DeleteFunc(slices.Clone(r.Concerns.Adverse()), isUnchecked)
-	if len(adverse) == 0 {
+	if len(adverse)+len(r.listed) == 0 {
 		return
 	}
 	fmt.Fprintln(w, attentionHeading(r.Name))
@@ -290,6 +304,9 @@ func (r *bundleResult) writeAttention(w io.Writer) {
 	}
 	if more := len(adverse) - shown; more > 0 {
 		fmt.Fprintf(w, "  and %d more below\n", more)
+	}
+	for _, a := range r.listed {
+		fmt.Fprintf(w, "  item %.8s: %s\n", a.Item, a.Text)
 	}
 	fmt.Fprintln(w)
 }

@@ -118,6 +118,7 @@ func (r *summaryResult) findAttention() {
 		for _, text := range i.OriginNotes.WithCode(telling.StoneChanged).Texts() {
 			r.Attention = append(r.Attention, attention{i.Item, "warning: " + text})
 		}
+		r.Attention = append(r.Attention, listedAttention(i.Item, i.Summary)...)
 		if text, ended := endWords[i.Summary.Status]; ended {
 			r.Attention = append(r.Attention, attention{i.Item, text})
 		}

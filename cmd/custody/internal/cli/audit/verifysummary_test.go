@@ -91,3 +91,49 @@ func TestSummaryDocuments(t *testing.T) {
 	w.Recall(&custodyv1.Recall{DocumentSha256: recalled[:]})
 	verify("filed", cli.ExitTampered)
 }
+
+func TestVerifyWarnsOfListedSources(t *testing.T) {
+	t.Parallel()
+	w := pt.NewVersion5(t)
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	bar := func(maker string) *custodyv1.ItemRegister {
+		goods := pt.Metal(custodyv1.Form_FORM_SINGLE, pt.Of(custodyv1.Metal_METAL_GOLD, pt.Recycled(100*pt.Gram)))
+		goods.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL, Issuer: maker, Number: "A1"}}
+		return goods
+	}
+	for _, c := range []struct {
+		goods   *custodyv1.ItemRegister
+		warning string
+	}{
+		{pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(pt.Carat, "RU")), "came from Russia"},
+		{bar("URALELECTROMED"), "URALELECTROMED as the maker of the gold"},
+		{bar("EXAMPLE"), ""},
+	} {
+		item, dir := w.Make(shop, c.goods)[0], t.TempDir()
+		members, report := w.Bundle()
+		payload, err := signed.Compute(w.Graph(), report.Checkpoint.Root, signed.Subject{Item: item, CutOff: w.Item(item).LastIndex})
+		if err != nil {
+			t.Fatal(err)
+		}
+		summaryFile, err := signed.EncodeFile(members, []*signed.Summary{{Payload: payload, Signatures: w.SignedByNodes(signed.PayloadType, payload)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		bundleFile, _ := w.Bundle(item)
+		genesis := write(t, dir, "genesis.json", w.GenesisFile)
+		for name, file := range map[string][]byte{"a.summary": summaryFile, "b.custody": bundleFile} {
+			args := []string{"verify", write(t, dir, name, file), "--genesis", genesis}
+			lead, _, _ := strings.Cut(custody(t, cli.ExitDone, args...), "\n\n")
+			if strings.HasPrefix(lead, "ATTENTION") != (c.warning != "") || !strings.Contains(lead, c.warning) {
+				t.Errorf("%s begins with %q, want the warning %q", name, lead, c.warning)
+			}
+			var result struct{ Attention []attention }
+			if err := json.Unmarshal([]byte(custody(t, cli.ExitDone, append(args, "-o", "json")...)), &result); err != nil {
+				t.Fatal(err)
+			}
+			if c.warning != "" && (len(result.Attention) != 1 || !strings.Contains(result.Attention[0].Text, c.warning)) {
+				t.Errorf("%s has the attention %v, want %q", name, result.Attention, c.warning)
+			}
+		}
+	}
+}
