@@ -39,6 +39,7 @@ type portion struct {
 type baseline struct {
 	original uint64
 	weight   uint64 // the last one that was known
+	lost     uint64 // metal that was taken off this very item and went into no other, so an amendment may give it back
 	raises   *raise
 	isRaised bool      // in the period, by the entry that made the item or a later one
 	listing  *listing  // of goods that this item was made from
@@ -79,7 +80,9 @@ func (t *growthTracker) apply(a provenance.Applied, before rules.View, inPeriod 
 			t.change(old, after, step{entry: a.Index, inPeriod: inPeriod, isAmendment: true})
 		}
 	case *custodyv1.Transform:
+		lost := t.lostAfter(a, body)
 		t.transform(a, body.Balances, before, inPeriod)
+		t.keepLost(a, lost)
 	case *custodyv1.Accept: // of a part, which divides the goods
 		t.transform(a, nil, before, inPeriod)
 	case *custodyv1.ItemVoid:
@@ -154,6 +157,13 @@ func (t *growthTracker) change(old, next rules.Matter, s step) {
 		if !p.isStone && newStones > 0 && newStones < oldStones && is > b.weight {
 			excused = min(is-b.weight, oldStones-newStones)
 		}
+
+		// 3. Neither is metal that the item gets back after its own loss, as when a sizing is undone.
+		if s.isAmendment && is > b.weight+excused {
+			givenBack := min(b.lost, is-b.weight-excused)
+			b.lost -= givenBack
+			excused += givenBack
+		}
 		if is > b.weight+excused {
 			b.raises = b.raises.then(s)
 			b.isRaised = b.isRaised || s.inPeriod
@@ -198,6 +208,41 @@ func (t *growthTracker) transform(a provenance.Applied, balances []*custodyv1.Ba
 		if isFollowed || differ != (scales{}) {
 			t.passOn(a, before, isStone, differ, step{entry: a.Index, inPeriod: inPeriod})
 		}
+	}
+}
+
+// lostAfter returns baseline.lost for the items that an event changes. An event that makes an item ends all of it,
+// because the metal may have gone into that item.
+func (t *growthTracker) lostAfter(a provenance.Applied, body *custodyv1.Transform) map[ledger.ItemID]uint64 {
+	if body.Process != custodyv1.Process_PROCESS_REWORK || len(body.Outputs) > 0 {
+		return nil
+	}
+	lost := map[ledger.ItemID]uint64{}
+	for _, after := range a.Changes.Matters {
+		if b := t.baselines[portion{after.Item, false}]; b != nil {
+			lost[after.Item] = b.lost
+		}
+	}
+	for _, filing := range body.Filings {
+		lost[ledger.ItemID(filing.Item.Item)] += filing.Micrograms
+	}
+	if body.LineLoss != nil {
+		lost[ledger.ItemID(body.Inputs[0].Item)] += body.LineLoss.Micrograms
+	}
+	return lost
+}
+
+// keepLost stores the result of lostAfter, once the event has passed the baselines on.
+func (t *growthTracker) keepLost(a provenance.Applied, lost map[ledger.ItemID]uint64) {
+	for _, after := range a.Changes.Matters {
+		metal, weight := portion{after.Item, false}, weightOf(after, false)
+		if lost[after.Item] == 0 || weight == 0 {
+			continue
+		}
+		if t.baselines[metal] == nil {
+			t.baselines[metal] = &baseline{original: weight, weight: weight}
+		}
+		t.baselines[metal].lost = lost[after.Item]
 	}
 }
 

@@ -132,6 +132,67 @@ func TestHonestFixesAreNotListed(t *testing.T) {
 	}
 }
 
+func TestMetalThatIsGivenBack(t *testing.T) {
+	const whole, loss = 4 * pt.Gram, 300_000
+	const rework, gold = custodyv1.Process_PROCESS_REWORK, custodyv1.Metal_METAL_GOLD
+	mountingOf := func(mass uint64) *custodyv1.ItemRegister {
+		return pt.Metal(custodyv1.Form_FORM_PART, pt.Of(gold, pt.Recycled(mass)))
+	}
+	change := func(l *trade, process custodyv1.Process, input ledger.ItemID, outputs ...*custodyv1.Output) *custodyv1.Transform {
+		return &custodyv1.Transform{Process: process, Inputs: []*custodyv1.ItemRef{l.Ref(input)}, Outputs: outputs}
+	}
+	// sized sizes a ring down, and returns a function that restates the weight of its mounting. The weight 0 undoes the
+	// last restatement. The filings are lost unless there is an output.
+	sized := func(l *trade, outputs ...*custodyv1.Output) func(weights ...uint64) {
+		mounting := l.bought(mountingOf(whole))
+		piece := l.do(change(l, custodyv1.Process_PROCESS_ASSEMBLE, mounting, &custodyv1.Output{Form: custodyv1.Form_FORM_PIECE}))
+		sizing := change(l, rework, piece, outputs...)
+		sizing.Filings = []*custodyv1.Filing{{Item: l.Ref(mounting), Micrograms: loss}}
+		if outputs == nil {
+			sizing.Balances = []*custodyv1.Balance{{Material: custodyv1.Material_MATERIAL_METAL, Metal: gold, LossMicrograms: loss}}
+		}
+		l.do(sizing)
+		return func(weights ...uint64) {
+			for _, weight := range weights {
+				body := &custodyv1.Amend{Item: l.Ref(mounting), Revision: &custodyv1.Revision{Kind: custodyv1.RevisionKind_REVISION_KIND_UNDO}}
+				if weight != 0 {
+					body = l.Amendment(mounting, mountingOf(weight))
+					body.Revision = &custodyv1.Revision{Kind: custodyv1.RevisionKind_REVISION_KIND_RESTATE}
+				}
+				body.Revision.Pieces = []*custodyv1.ItemRef{l.Ref(piece)}
+				l.do(body)
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		play  func(*trade)
+		grown int
+	}{
+		"to a mounting": {func(l *trade) { sized(l)(whole) }, 0},
+		"to a line, after two losses": {func(l *trade) {
+			item := l.bought(ring(whole, pt.Carat))
+			for range 2 {
+				sizing := change(l, rework, item)
+				sizing.LineLoss = &custodyv1.LineLoss{BillLine: 1, Micrograms: loss}
+				l.do(sizing)
+			}
+			l.restate(item, ring(whole, pt.Carat))
+		}, 0},
+		"again after an undo":            {func(l *trade) { sized(l)(whole, 0, whole) }, 0},
+		"with more":                      {func(l *trade) { sized(l)(whole + loss) }, 1},
+		"twice":                          {func(l *trade) { sized(l)(whole, whole+loss) }, 1},
+		"although the filings were kept": {func(l *trade) { sized(l, pt.GoldOutput(custodyv1.Form_FORM_BULK, loss))(whole) }, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newTrade(t, 2)
+			c.play(l)
+			if grown := l.grown(); len(grown) != c.grown {
+				t.Errorf("%+v, want %d", grown, c.grown)
+			}
+		})
+	}
+}
+
 func TestGrowthBelongsToThePeriodOfItsRaises(t *testing.T) {
 	l := newTrade(t, 2)
 	item := l.bought(rough(100*pt.Carat, "BW"))
