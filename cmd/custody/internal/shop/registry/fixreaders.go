@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -22,12 +23,30 @@ const (
 
 // markSentence tells of the mark that a restatement leaves; see telling.IsRestated. It returns "" if readers will
 // print none.
-func (s *Service) markSentence(r *record) string {
-	mark := telling.RestatedText(r.Goods.RawSummary().Summary, uint64(s.core.Now().UnixMilli()))
-	if mark == "" {
-		return ""
+func (s *Service) markSentence(r *record) (string, error) {
+	whole, err := s.outermostSummary(r)
+	if err != nil {
+		return "", err
 	}
-	return "Papers on these goods will say: “" + mark + "”"
+	mark := telling.RestatedText(cmp.Or(whole, r.Goods.RawSummary()).Summary, uint64(s.core.Now().UnixMilli()))
+	if mark == "" {
+		return "", nil
+	}
+	return "Papers on these goods will say: “" + mark + "”", nil
+}
+
+// outermostSummary returns the summary behind an item's papers, which are those of the outermost piece around it.
+// It returns nil if the book has no current summary of that piece.
+func (s *Service) outermostSummary(r *record) (*records.Summary, error) {
+	if r.pieces == nil {
+		return r.Goods.RawSummary(), nil
+	}
+	piece := wire.ItemID(r.outermost().Item)
+	cached, err := s.core.Records.Summaries(piece)
+	if err != nil || cached[piece] == nil || !cached[piece].Current {
+		return nil, err
+	}
+	return cached[piece], nil
 }
 
 // onlyRecalculates reports whether the upgrades of a fix are only metal that follows from lighter stones, of which
@@ -69,17 +88,9 @@ func (s *Service) lookOfWarning(ctx context.Context, x *itemFix, preview *proven
 		return "", nil
 	}
 
-	// The certificate is that of the outermost piece.
-	whole := x.Goods.RawSummary()
-	if x.pieces != nil {
-		piece := wire.ItemID(x.outermost().Item)
-		cached, err := s.core.Records.Summaries(piece)
-		if err != nil {
-			return "", err
-		}
-		if whole = cached[piece]; whole == nil || !whole.Current {
-			return "", nil
-		}
+	whole, err := s.outermostSummary(x.record)
+	if err != nil || whole == nil {
+		return "", err
 	}
 	part := slices.Index(whole.Places, records.PartPlace{Item: x.Item}) + 1
 	if x.public.Form == custodyv1.Form_FORM_PIECE {

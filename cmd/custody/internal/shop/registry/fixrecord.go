@@ -44,8 +44,9 @@ type record struct {
 	kept           []book.Note // corrections that only the book has
 	keptWarnings   []business.Warning
 	change, result string
-	harmless       bool // buyers get no warning
-	isMarked       bool // readers are told that earlier owners may have had less
+	harmless       bool   // buyers get no warning
+	isMarked       bool   // readers are told that earlier owners may have had less
+	mark           string // see markSentence
 	undoable       bool
 	remarks        []string // sentences for the preview
 	thefts         []string // sentences for the result

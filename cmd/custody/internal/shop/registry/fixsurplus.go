@@ -46,7 +46,10 @@ func (s *Service) settleSurplus(ctx context.Context, r *record, d *draft, f Fix)
 		return parts.kept, err
 	}
 
-	mark := s.markSentence(r)
+	mark, err := s.markSentence(r)
+	if err != nil {
+		return nil, err
+	}
 	message := r.Goods.Label + ": this adds to goods that others have owned before you (" + added + "). " + mark
 	if f.Surplus == "" {
 		question := &SurplusQuestion{

@@ -23,47 +23,76 @@ type EarlierWeights struct {
 	Weights []book.Figure // with the stable numbers of their lines
 }
 
-// Plan plans the restatement that gives the item those weights. The batch has one plan.
+// Plan plans the restatement that gives the item those weights. The batch has one plan. mark is a sentence on the
+// mark that papers will get, or "".
 //
 // An error with a code says why the record cannot take the weights now. That includes a restatement that would end a
 // document for good, since a person should decide on that separately.
-func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (*planning.Batch, error) {
+func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning.Batch, mark string, _ error) {
 	item := earlier.Item
 	r, err := s.readRecord(ctx, stock.Target{Item: item})
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if !r.revises {
-		return nil, fault.New(NotFixable, "", "the rules of this ledger cannot correct a record after bench work")
+		return nil, "", fault.New(NotFixable, "", "the rules of this ledger cannot correct a record after bench work")
 	}
 	numbers, err := s.book.LineNumbers()
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	for _, weight := range earlier.Weights {
 		figure, isOnRecord := r.presentFigure(weight, numbers.Removed(item))
 		if !isOnRecord {
-			return nil, fault.New(NotFixable, "", "the record of %s no longer has that metal", r.Goods.Title())
+			return nil, "", fault.New(NotFixable, "", "the record of %s no longer has that metal", r.Goods.Title())
 		}
 		r.Goods.Figures = append(slices.Clip(r.Goods.Figures), figure)
 	}
 	lot, err := s.LotOf(item)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if r.plans, err = s.revise(ctx, r, Fix{Surplus: SurplusOnRecord}, lot); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if len(r.plans) != 1 {
-		return nil, fault.New(NothingToFix, "", "the record of %s has that weight already", r.Goods.Title())
+		return nil, "", fault.New(NothingToFix, "", "the record of %s has that weight already", r.Goods.Title())
 	}
 	if at := slices.IndexFunc(r.Warnings, func(w business.Warning) bool { return w.Code == DocumentsLapse }); at >= 0 {
-		return nil, fault.New(NotFixable, "", "if the record is corrected, %s", r.Warnings[at].Message)
+		return nil, "", fault.New(NotFixable, "", "if the record is corrected, %s", r.Warnings[at].Message)
 	}
-	if r.endsWithLossBy(s.book.Party) {
+
+	// Readers excuse a restatement that only drops metal, or only gives back the last loss; see telling.UndoesMetalWork.
+	dropsLine := slices.ContainsFunc(earlier.Weights, isAbsent)
+	onlyDrops := !slices.ContainsFunc(earlier.Weights, func(f book.Figure) bool { return !isAbsent(f) })
+	onlyGivesBack := !dropsLine && r.endsWithLossBy(s.book.Party)
+	if onlyGivesBack {
 		r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Code == LastingWarning })
 	}
-	return s.fixBatch(ctx, []*record{r}, nil)
+	if isExcused := onlyDrops || onlyGivesBack; !isExcused || r.mayHideGrownShare(dropsLine) {
+		mark = r.mark
+	}
+	b, err := s.fixBatch(ctx, []*record{r}, nil)
+	return b, mark, err
+}
+
+// mayHideGrownShare reports whether readers mark even an undone sizing, because the share of some origin of the item's
+// own metal could have grown unseen. That is so for a mix, and for a reported origin beside a dropped line.
+func (r *record) mayHideGrownShare(dropsLine bool) bool {
+	recorded := r.Goods.RawSummary()
+	for i, part := range recorded.Parts {
+		if recorded.Places[i].Item != r.Item || telling.IsStone(part.Matter.Material) {
+			continue
+		}
+		seen := map[custodyv1.Metal]bool{}
+		for _, o := range part.Origins {
+			if seen[o.Metal] || dropsLine && o.Recorded != nil {
+				return true
+			}
+			seen[o.Metal] = true
+		}
+	}
+	return false
 }
 
 // presentFigure applies the gain of an earlier weight to what its part weighs today, under the line's present number.

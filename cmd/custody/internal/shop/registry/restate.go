@@ -282,8 +282,13 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 		return err
 	}
 	x.warnOfRestatement(lot, look)
-	if mark := s.markSentence(x.record); mark != "" && !x.isMarked && endsAnOrigin(preview) {
-		x.remarks = append(x.remarks, mark)
+	if x.isMarked || endsAnOrigin(preview) {
+		if x.mark, err = s.markSentence(x.record); err != nil {
+			return err
+		}
+	}
+	if x.mark != "" && !x.isMarked { // otherwise a warning has the mark
+		x.remarks = append(x.remarks, x.mark)
 	}
 	x.warnIfPublished()
 	if !x.Goods.NameSurvives(x.wanted) {

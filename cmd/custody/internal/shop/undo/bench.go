@@ -125,29 +125,41 @@ func (l *Line) describeReversal(w book.Work, reworks, restoresWeight bool) strin
 	return cmp.Or(words.Join(", and ", events, weight), restoreBook)
 }
 
-// restateWeights plans the restatement of the first item that has some of the weights, and adds its caveats to the line.
-// It returns nil if there are no weights, or if only the book can keep them.
-func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Figure) (*planning.Plan, error) {
-	if len(weights) == 0 {
-		return nil, nil
-	}
-	item := weights[0].Item
-	own := slices.DeleteFunc(slices.Clone(weights), func(f book.Figure) bool { return f.Item != item })
-	b, err := registry.EarlierWeights{Item: item, Weights: own}.Plan(ctx, r.registry)
-	switch fault.CodeOf(err) {
-	case registry.NotFixable, registry.NothingToFix, fault.Invalid:
-		l.Caveat = words.Join(" ", l.Caveat, "Only your private book gets the earlier weight back: "+err.Error()+". "+
-			"Your papers give that weight as your own statement; links and QR codes still show the record.")
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	l.Caveat = words.Join(" ", l.Caveat, "Its history keeps both the work and the corrected weight.")
-	for _, w := range b.Warnings {
-		if w.Code == registry.LastingWarning || w.Code == registry.TellBuyer {
-			l.Caveat += " " + telling.Capital(strings.TrimSuffix(w.Message, ".")) + "."
+// restateWeights plans the restatement of the first item that has some of the weights. It adds the caveats of all items
+// to the line, because the person agrees to all rounds at once. It returns nil if there are no weights, or if only the
+// book can keep them.
+func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Figure) (first *planning.Plan, _ error) {
+	var caveats []string
+	for len(weights) > 0 {
+		earlier := registry.EarlierWeights{Item: weights[0].Item}
+		var others []book.Figure
+		for _, f := range weights {
+			if f.Item == earlier.Item {
+				earlier.Weights = append(earlier.Weights, f)
+			} else {
+				others = append(others, f)
+			}
 		}
+		weights = others
+
+		b, mark, err := earlier.Plan(ctx, r.registry)
+		if code := fault.CodeOf(err); code == registry.NotFixable || code == registry.NothingToFix || code == fault.Invalid {
+			caveats = append(caveats, "Only your private book gets the earlier weight back: "+err.Error()+". "+
+				"Your papers give that weight as your own statement; links and QR codes still show the record.")
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		first = cmp.Or(first, b.Plans[0])
+		caveats = words.AppendOnce(caveats, "Its history keeps both the work and the corrected weight.")
+		for _, w := range b.Warnings {
+			if w.Code == registry.LastingWarning || w.Code == registry.TellBuyer {
+				caveats = words.AppendOnce(caveats, telling.Capital(strings.TrimSuffix(w.Message, "."))+".")
+			}
+		}
+		caveats = words.AppendOnce(caveats, mark)
 	}
-	return b.Plans[0], nil
+	l.Caveat = words.Join(" ", l.Caveat, words.Join(" ", caveats...))
+	return first, nil
 }

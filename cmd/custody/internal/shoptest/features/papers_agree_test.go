@@ -15,8 +15,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -123,6 +125,55 @@ func TestUndoneSizingIsSigned(t *testing.T) {
 		WantEqual(t, name+": warnings", strings.Join(certificate.Warnings, " "), "")
 		WantEqual(t, name+": marks", strings.Join(certificate.OriginNotes.Texts(), " "), "")
 		WantEqual(t, name+": tells of a correction", strings.Contains(page.String(), "corrected in the record"), false)
+	}
+}
+
+func TestUndoOfSizingForetellsThePapers(t *testing.T) {
+	b, ctx := newBench(t), t.Context()
+	seller := &bench{b.market.Trader("Example Exporter"), t, b.market}
+	const stone, mounting = diamond + "mass=1ct origin=CA", "gold 18k 4g form=part origin=recycled"
+	mixed := func(number string) stock.Target {
+		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, shank, stone))
+		r.Label.Stock = number
+		const gold = custodyv1.Metal_METAL_GOLD
+		m := pt.Metal(custodyv1.Form_FORM_PART, pt.Of(gold, pt.Recycled(3*pt.Gram)), pt.Of(gold, pt.Mined(pt.Gram, "CA")))
+		r.Goods.Bill[0] = &custodyv1.BillLine{Material: m.Material, Form: m.Form, Mass: m.Mass, Composition: m.Composition, Origin: m.Origin}
+		item := seller.Do(seller.Registry.PlanRegistration(ctx, r))
+		seller.sell(b, item.Item)
+		return item
+	}
+	bought := func(number string) stock.Target { return b.buysFromMember(seller, number, "form=piece", shank, stone) }
+	made := func(number string, mounting stock.Target) stock.Target {
+		parts := []ledger.ItemID{mounting.Item, b.buysFromMember(seller, number, stone).Item}
+		plan := Must(b.Fresh().Workshop.PlanTransform(ctx, workshop.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: parts}))
+		return stock.Target{Item: Must(b.Commit(ctx, "", plan))[0].Made()[0]}
+	}
+	smaller := workshop.Sizing{Less: mass("0.3g")}
+	typed := func(metal string) workshop.Supplies { return workshop.Supplies{Add: []string{metal}} }
+	both := workshop.Sizing{Less: mass("0.3g"), Metal: "1", Supplies: typed("silver 925 0.3g")}
+	for _, c := range []struct {
+		name   string
+		ring   stock.Target
+		sizing workshop.Sizing
+	}{
+		{"a line", bought("A"), smaller},
+		{"typed metal", bought("B"), workshop.Sizing{Supplies: typed("gold 14k 0.3g")}},
+		{"a line of two origins", mixed("C"), smaller},
+		{"typed metal beside two origins", mixed("CC"), workshop.Sizing{Supplies: typed("gold 14k 0.3g")}},
+		{"typed metal and a line", bought("D"), both},
+		{"an own mounting", made("E", b.enter("ME", mounting)), smaller},
+		{"a bought mounting", made("F", b.buysFromMember(seller, "MF", mounting)), smaller},
+		{"typed metal and a mounting", made("H", b.enter("MH", mounting)), workshop.Sizing{Less: both.Less, Metal: "MH", Supplies: both.Supplies}},
+	} {
+		b.do(b.Fresh().Workshop.PlanSizing(ctx, c.ring, c.sizing))
+		preview := strings.Join(Must(b.Undo.Plan(ctx, Must(b.Undo.Recent(1))[0].ID)).Caveats(), " ")
+		WantEqual(t, c.name+": the undo", b.takeBack(), "")
+
+		after := b.signedSummary(c.ring.Item)
+		marks := telling.OriginNotesOf(after).Texts()
+		WantEqual(t, c.name+": foretold mark", strings.Contains(preview, restatedMark), len(marks) > 0)
+		WantText(t, preview, marks...)
+		WantEqual(t, c.name+": foretold warning", strings.Contains(preview, "lasting warning"), len(after.Concerns.Adverse()) > 0)
 	}
 }
 
