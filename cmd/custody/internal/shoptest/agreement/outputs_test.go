@@ -340,7 +340,7 @@ func proofs(t *testing.T, b *company, all []*goods) {
 	}
 	each(t, all, func(g *goods, _ string) {
 		file, page := b.bundle(g), b.path(".html")
-		check(t, "verify", describes, inText(b.types("verify", file)), g)
+		check(t, "verify", describes, inVerified(b.types("verify", file)), g)
 		b.types("paper", "us-jewelry", "--bundle", file, "--html", page)
 		checkFiled(t, "us-jewelry", g, inHTML(read(page), "body")(g).adverse())
 	})
@@ -490,7 +490,7 @@ func summaryFiles(t *testing.T, b *company, all []*goods) {
 		defer response.Body.Close()
 		file := b.file(".summary", string(must(io.ReadAll(response.Body))))
 		check(t, "verify summary JSON", describes, inJSON(b.json("verify", file)), g)
-		check(t, "verify summary", describes|origins, inText(b.types("verify", file)), g)
+		check(t, "verify summary", describes|origins, inVerified(b.types("verify", file)), g)
 		check(t, "screen summary JSON", describes, inJSON(b.json("screen", file, policy)), g)
 	})
 }

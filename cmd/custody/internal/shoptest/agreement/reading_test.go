@@ -162,6 +162,19 @@ func inText(text string) reader {
 	}
 }
 
+// listingAlone matches a lead of verify that has only the warning of a listed country or name.
+var listingAlone = regexp.MustCompile(`\AATTENTION.*\n(.*The import rules of .*\n)+\n`)
+
+// inVerified is inText for verify, which warns as a certificate does of goods that may be from a listed country.
+func inVerified(text string) reader {
+	return func(g *goods) reading {
+		if g.against == "" {
+			return inText(text)(g)
+		}
+		return inText(listingAlone.ReplaceAllString(text, ""))(g)
+	}
+}
+
 func (r reading) adverse() []string { return slices.DeleteFunc(slices.Clone(r.concerns), isNote) }
 
 // inLines reads the lines that name the goods.
