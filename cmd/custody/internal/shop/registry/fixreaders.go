@@ -24,7 +24,7 @@ const (
 // markSentence tells of the mark that a restatement leaves; see telling.IsRestated. It returns "" if readers will
 // print none.
 func (s *Service) markSentence(r *record) (string, error) {
-	whole, err := s.outermostSummary(r)
+	whole, err := r.outermostSummary(s)
 	if err != nil {
 		return "", err
 	}
@@ -37,7 +37,7 @@ func (s *Service) markSentence(r *record) (string, error) {
 
 // outermostSummary returns the summary behind an item's papers, which are those of the outermost piece around it.
 // It returns nil if the book has no current summary of that piece.
-func (s *Service) outermostSummary(r *record) (*records.Summary, error) {
+func (r *record) outermostSummary(s *Service) (*records.Summary, error) {
 	if r.pieces == nil {
 		return r.Goods.RawSummary(), nil
 	}
@@ -88,7 +88,7 @@ func (s *Service) lookOfWarning(ctx context.Context, x *itemFix, preview *proven
 		return "", nil
 	}
 
-	whole, err := s.outermostSummary(x.record)
+	whole, err := x.outermostSummary(s)
 	if err != nil || whole == nil {
 		return "", err
 	}
