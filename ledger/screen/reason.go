@@ -30,6 +30,9 @@ type Reason struct {
 	// OnceStated marks an undetermined reason in which a listed country or name was once stated for the goods.
 	// Buyers are not told of a slip, so warn the seller as for a flag.
 	OnceStated bool
+	// Stated marks a reason in which the record has a country or name that the rule lists. Such a reason is
+	// undetermined if something else is open, such as the weight of the largest stone.
+	Stated bool
 	// NeedsEntries marks a reason that the full record would settle, but a summary cannot.
 	NeedsEntries bool
 	// Source and Unconfirmed are those of the rule.
@@ -153,6 +156,9 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 		j.producerText(f, face, &r)
 		j.stateText(f, face, &r)
 	}
+	hasCountry := len(r.mined) > 0 && len(face.countries) < len(allCountries)
+	hasProducer := f.Producer != "" && j.producer(j.statedProducer) == yes
+	r.Stated = !j.Inconclusive && (hasCountry || hasProducer || j.statedWorst == yes)
 	for _, stated := range j.stated {
 		if stated.needsEntries && verdict == Flagged {
 			continue

@@ -311,6 +311,8 @@ func (c ReportComponent) text(w io.Writer, indent string) {
 	covered := ""
 	if c.NoRule || !c.Covered && c.Loose == Clear {
 		covered = " (no rule covers this)"
+	} else if c.Loose > c.Verdict {
+		covered = " (only because it is set in jewelry; " + c.Loose.String() + " if it was imported loose)"
 	}
 	fmt.Fprintf(w, "%s%-13s%s, %s%s\n", indent, c.Verdict, c.What, where, covered)
 	if origin := c.OriginText(); origin != "" {

@@ -91,8 +91,14 @@ const (
 // The private warnings, which only a dealer's book can raise. They are for whoever sells or prints.
 const (
 	SupplierListed   Code = "supplier-listed"   // Detail: the name
-	ScreeningFlagged Code = "screening-flagged" // Detail: the rules
-	CountryListed    Code = "country-listed"    // Found.Countries
+	ScreeningFlagged Code = "screening-flagged" // Detail: the rules; Ground: none, or Undetermined
+	CountryListed    Code = "country-listed"    // Found.Countries; or Ground: ListedName, with the name in Detail
+)
+
+// The grounds of the private warnings.
+const (
+	Undetermined = "undetermined" // a listed country or name was stated, but no rule matches for certain
+	ListedName   = "name"         // of a refiner, or of the maker of a bar
 )
 
 // AnswerUnrecorded is the warning that a supplier's answer contradicts the record, and is not on the ledger. Only a

@@ -54,7 +54,12 @@ func Sentence(c summary.Concern) string { return Capital(Clause(c)) + "." }
 // Label returns a few words for a badge or a narrow column: "treatment found".
 // It adds "in its lot" if the news is about other goods, as the check page's headingOf does.
 func Label(c summary.Concern) string {
-	if c.Via == summary.ViaLot || c.Via == summary.ViaSorting {
+	switch {
+	case c.Code == summary.ScreeningFlagged && c.Ground == summary.Undetermined:
+		return "not cleared in screening"
+	case c.Code == summary.CountryListed && c.Ground == summary.ListedName:
+		return "listed name"
+	case c.Via == summary.ViaLot || c.Via == summary.ViaSorting:
 		return codeLabel(c.Code) + " in its lot"
 	}
 	return codeLabel(c.Code)
@@ -170,9 +175,13 @@ var wordings = map[summary.Code]wording{
 	}},
 	summary.OtherStop: {label: "serious concern", text: "it has a serious concern of another kind"},
 
-	summary.SupplierListed:   {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
-	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
-	summary.CountryListed:    {label: "listed country", text: "its record now names {found}, which the import rules of the US, the EU or the UK list for it"},
+	summary.SupplierListed: {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
+	summary.ScreeningFlagged: {"flagged in screening", "your screening flags it[ ({detail})]", map[string]string{
+		summary.Undetermined: "your screening cannot clear it[ ({detail})]",
+	}},
+	summary.CountryListed: {"listed country", "its record now names {found}, which the import rules of the US, the EU or the UK list for it", map[string]string{
+		summary.ListedName: "its record names {detail}, which the import rules of the US, the EU or the UK list for it",
+	}},
 	summary.AnswerUnrecorded: {"supplier disagrees", "a supplier's answer contradicts the record", map[string]string{
 		summary.OtherOrigin: "a supplier declares an origin that is not on record: {found}",
 		summary.OtherNature: "a supplier says that it is {found}, and the record does not",

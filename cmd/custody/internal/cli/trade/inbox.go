@@ -119,7 +119,6 @@ type inbox struct {
 	Drafts     []*outbox.PostedDraft `json:"drafts,omitempty"`
 	shop       *shop.Service
 	ids        bool
-	heading    stock.Kind // of the section that Text is printing
 }
 
 // addDrafts adds what the business has to countersign. A failure hides nothing else.
@@ -176,6 +175,22 @@ var headings = map[stock.Kind]string{
 	stock.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
 }
 
+// urgentTitles begin the headings of the urgent lines, which stand above the rest of their sections.
+var urgentTitles = map[stock.Kind]string{
+	stock.Late:      "Late goods",
+	stock.Contested: "Goods",
+	stock.ToCall:    "Customers to call about goods",
+}
+
+// headingOf returns the heading of a section's lines of one urgency.
+func headingOf(kind stock.Kind, urgency stock.Urgency) string {
+	if urgency == stock.Ordinary {
+		return headings[kind]
+	}
+	_, advice, _ := strings.Cut(headings[kind], " (")
+	return urgentTitles[kind] + " " + urgency.Why() + words.After(" (", advice)
+}
+
 // repeatsShown is the number of contested lines with one text that the inbox prints.
 const repeatsShown = 20
 
@@ -221,7 +236,6 @@ func (r *inbox) Text(w io.Writer) {
 	unnamed := cmp.Or(r.writeLines(w, stock.Stopped), r.writeLines(w, stock.Sanctioned))
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "Attention:", warning)
-		r.heading = ""
 	}
 	if len(r.Lines)+len(r.Warnings)+len(r.Unanswered)+len(r.Drafts)+len(r.Arrivals)+len(r.Customers)+len(r.Proposals) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody list' shows your stock, 'custody --help' what you can do.")
@@ -267,9 +281,8 @@ func (r *inbox) writeLines(w io.Writer, urgency stock.Urgency) (unnamed ledger.P
 		if l.Number == 0 {
 			number = r.shop.ShortID(l.line.ID)
 		}
-		if r.heading != l.Kind {
-			r.heading = l.Kind
-			fmt.Fprintln(w, strings.ReplaceAll(headings[l.Kind], "%s", number))
+		if i == 0 || shown[i-1].Kind != l.Kind {
+			fmt.Fprintln(w, strings.ReplaceAll(headingOf(l.Kind, urgency), "%s", number))
 		}
 		title := l.line.Title()
 		if r.ids {

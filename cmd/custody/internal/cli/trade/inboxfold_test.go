@@ -2,6 +2,7 @@ package trade
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -26,5 +27,25 @@ func TestInboxFoldsOnlyRepeatedConcerns(t *testing.T) {
 	}
 	if want := map[int]int{repeatsShown - 1: 200 - repeatsShown}; !maps.Equal(more, want) {
 		t.Errorf("left out: %v, want %v", more, want)
+	}
+}
+
+func TestInboxRepeatsNoHeading(t *testing.T) {
+	r := &inbox{}
+	for _, kind := range []stock.Kind{stock.Late, stock.Contested, stock.ToCall} {
+		for _, urgency := range []stock.Urgency{stock.Stopped, stock.Sanctioned, stock.Ordinary} {
+			r.Lines = append(r.Lines, inboxLine{Number: 1, Kind: kind, urgency: urgency, line: &stock.Item{}})
+		}
+	}
+	var text strings.Builder
+	r.Text(&text)
+	found := map[string]bool{}
+	for line := range strings.Lines(text.String()) {
+		if !strings.HasPrefix(line, " ") {
+			found[line] = true
+		}
+	}
+	if len(found) != len(r.Lines) {
+		t.Errorf("%d different headings, want %d:\n%s", len(found), len(r.Lines), &text)
 	}
 }

@@ -191,7 +191,10 @@ func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 	}
 	for _, l := range lines {
 		isScreenedOnReceipt := w.Chosen && l.State == stock.Waiting
-		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !isScreenedOnReceipt {
+		isFlag := func(c summary.Concern) bool { // only a flag says what the chosen rules come to
+			return records.IsFlag(c) && (!w.Chosen || c.Code == summary.ScreeningFlagged)
+		}
+		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, isFlag) && !isScreenedOnReceipt {
 			p.WarnListed(l, w.Summary(l.Summary))
 		}
 		unmatched, err := s.stock.UnmatchedWarning(l.ID)

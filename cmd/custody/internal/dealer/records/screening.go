@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -220,40 +221,71 @@ func PartiesOf(v *custodyv1.ItemView) []ledger.PartyID {
 	return slices.Compact(slices.DeleteFunc(parties, func(p ledger.PartyID) bool { return p == ledger.PartyID{} }))
 }
 
-// Flag returns a concern if a rule or a list flags an item, or a stone in it while loose. A business without
-// rules is warned of the countries that late news or answers name and the built-in rules list.
+// Flag returns the warnings that screening puts on an item. Every business is warned of the countries that late news or
+// answers name and the built-in rules list. Chosen rules and lists only add to that.
 func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
-	var listed summary.Concerns
-	if !p.hasRules {
-		listed = listedCountries(r.Summary)
-	}
 	if !p.Screens {
-		return listed, nil
+		return listedCountries(r.Summary, nil), nil
 	}
 	with, err := p.screener()
 	if err != nil {
 		return nil, err
 	}
-	var causes []string
+
+	// 1. Collect the rules and lists that flag a part, and those that cannot clear what was stated for a part.
+	var flagged, undetermined []string
+	hasCause := map[int]bool{} // by the number of the part, from 1
 	for _, c := range r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components {
-		for _, reason := range c.Reasons {
-			switch {
-			case reason.OnceStated && reason.Rule != "":
-				causes = words.AppendOnce(causes, reason.Rule+", by an earlier statement")
-			case reason.Verdict != screen.Flagged && !reason.OnceStated:
-			case reason.Match != nil:
-				causes = words.AppendOnce(causes, "the list "+reason.Match.List)
-			case reason.Rule != "" && c.Verdict != screen.Flagged:
-				causes = words.AppendOnce(causes, reason.Rule+" while loose")
-			case reason.Rule != "":
-				causes = words.AppendOnce(causes, reason.Rule)
-			}
+		flags, doubts := causesOf(c)
+		for _, cause := range flags {
+			flagged = words.AppendOnce(flagged, cause)
+		}
+		for _, cause := range doubts {
+			undetermined = words.AppendOnce(undetermined, cause)
+		}
+		hasCause[c.Part] = hasCause[c.Part] || len(flags)+len(doubts) > 0
+	}
+
+	// 2. Where the chosen rules have nothing against a part, warn of all that its certificate tells a customer.
+	list := listedCountries(r.Summary, func(part int) bool { return p.hasRules && !hasCause[part] })
+	if flagged != nil {
+		list = append(list, summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(flagged, ", ")})
+	}
+	if undetermined != nil {
+		list = append(list, summary.Concern{
+			Code: summary.ScreeningFlagged, Ground: summary.Undetermined, Detail: strings.Join(undetermined, ", "),
+		})
+	}
+	return summary.List(list...), nil
+}
+
+// causesOf names the rules and lists that flag a component. If none does, it names those that leave the component
+// undetermined because of a listed country or name. A mere gap in the record is no cause.
+func causesOf(c screen.ComponentResult) (flagged, undetermined []string) {
+	for _, reason := range c.Reasons {
+		cause := reason.Rule
+		if reason.Match != nil {
+			cause = "the list " + reason.Match.List
+		}
+		if cause == "" {
+			continue
+		}
+		if reason.Loose && reason.Match == nil {
+			cause += " while loose"
+		}
+		switch {
+		case reason.Verdict == screen.Flagged:
+			flagged = append(flagged, cause)
+		case reason.OnceStated:
+			undetermined = append(undetermined, cause+" by an earlier statement")
+		case reason.Stated:
+			undetermined = append(undetermined, cause)
 		}
 	}
-	if len(causes) == 0 {
-		return listed, nil
+	if flagged != nil {
+		return flagged, nil
 	}
-	return listed.With(summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(causes, ", ")}), nil
+	return nil, undetermined
 }
 
 // FlagView is like Flag, but screens the views of an item and its parts instead of a verified summary.
@@ -288,22 +320,49 @@ func learnedCountries(p summary.Part) []string {
 	return countries
 }
 
-// listedCountries returns a concern for each part with a learned country that the built-in rules list.
-func listedCountries(s *summary.Summary) (list summary.Concerns) {
+// listedCountries returns a concern for each part with a learned country that the built-in rules list. For the parts
+// that asCertificate selects by their number, it adds the other countries and the names that a certificate warns of.
+// asCertificate may be nil.
+func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (list summary.Concerns) {
+	onCertificate := sync.OnceValue(func() certificate.Listings { return certificate.ListingsOf(s, policies.Listed) })
 	for i, part := range s.Parts {
-		late := learnedCountries(part)
-		if len(late) == 0 {
+		learned := learnedCountries(part)
+		wantsAll := asCertificate != nil && asCertificate(i+1)
+		if len(learned) == 0 && !wantsAll {
 			continue
 		}
-		listed := slices.DeleteFunc(policies.Listed(part), func(country string) bool { return !slices.Contains(late, country) })
-		c := summary.Concern{Code: summary.CountryListed, Found: summary.Finding{Countries: listed}}
+		about := summary.Concern{Code: summary.CountryListed}
 		if len(s.Parts) > 1 {
-			c.Part = i + 1
-			c.Material = summary.MaterialOf(part.Matter)
+			about.Part = i + 1
+			about.Material = summary.MaterialOf(part.Matter)
 		}
-		if len(listed) > 0 {
+		c := about
+		for _, country := range policies.Listed(part) {
+			hasCountry := func(l certificate.Listing) bool { return slices.Contains(l.Countries, country) }
+			if slices.Contains(learned, country) || wantsAll && slices.ContainsFunc(onCertificate(), hasCountry) {
+				c.Found.Countries = append(c.Found.Countries, country)
+			}
+		}
+		if c.Found.Countries != nil {
 			list = append(list, c)
+		}
+		if wantsAll {
+			list = append(list, listedMakers(part, about)...)
 		}
 	}
 	return summary.List(list...)
+}
+
+// listedMakers returns a copy of a concern for each refiner and maker of a bar that the built-in rules list for a part.
+func listedMakers(part summary.Part, c summary.Concern) (list summary.Concerns) {
+	c.Ground = summary.ListedName
+	for _, o := range part.Origins {
+		for _, listed := range policies.ListedNames(part, o) {
+			if listed.Role == policies.Refiner || listed.Role == policies.Maker {
+				c.Detail = words.OneLine(listed.Name)
+				list = append(list, c)
+			}
+		}
+	}
+	return list
 }

@@ -21,6 +21,17 @@ const (
 	Stopped
 )
 
+// Why returns the words that follow "goods" to say what makes them urgent, or "".
+func (u Urgency) Why() string {
+	switch u {
+	case Stopped:
+		return "with a stop"
+	case Sanctioned:
+		return "that sanctions may concern"
+	}
+	return ""
+}
+
 // urgencyOf returns the urgency of a notice, given the concerns that nobody has dealt with.
 func urgencyOf(kind Kind, news summary.Concerns) Urgency {
 	switch {

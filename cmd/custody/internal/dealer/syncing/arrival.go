@@ -13,6 +13,8 @@ import (
 
 // findArrivals compares an item's new summary with the cached summary. It sets stored.Origins for the parts whose
 // origin is incomplete or was reported late, and stored.Arrived for those of the origins that have just changed.
+// Goods that were just bought, divided or made have no cached summary. Their late origins count as changed if a node
+// has reported late news for the goods.
 func (s *Syncer) findArrivals(stored *book.Summary, row *book.Row, now *summary.Summary) error {
 	// Decode the cached summary only if either summary may have a late origin.
 	var before summary.Summary
@@ -33,10 +35,21 @@ func (s *Syncer) findArrivals(stored *book.Summary, row *book.Row, now *summary.
 		}
 		origin := lateOriginOf(part)
 		stored.Origins = append(stored.Origins, origin)
-		if len(before.Parts) != len(now.Parts) || !hadOtherOwner(part) {
+		if !hadOtherOwner(part) {
 			continue
 		}
-		if was := lateOriginOf(before.Parts[i]); was.Material == origin.Material && was != origin {
+		hasChanged := false
+		isWithdrawn := now.Concerns.OfPart(i+1).Has(summary.AnswerWithdrawn, summary.FindingWithdrawn)
+		if len(before.Parts) == len(now.Parts) {
+			was := lateOriginOf(before.Parts[i])
+			hasChanged = was.Material == origin.Material && was != origin
+		} else if hasLateOrigin(part) || isWithdrawn && row.Cached.At == 0 {
+			var err error
+			if hasChanged, err = s.Book.HasUnreadLateNews(row.ID); err != nil {
+				return err
+			}
+		}
+		if hasChanged {
 			stored.Arrived = append(stored.Arrived, origin)
 		}
 	}

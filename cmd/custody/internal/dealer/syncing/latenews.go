@@ -41,6 +41,7 @@ func (u *update) keepLateNews(t *book.Tx) {
 		t.OutdateRecords(true)
 	} else if len(u.late.Items) > 0 {
 		t.OutdateSummaries(u.late.Items...)
+		t.NoteLateNews(u.late.Items...)
 	}
 }
 

@@ -6,7 +6,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// arrivalSchema is a part of the cache of summaries.
+// arrivalSchema is a part of the cache of summaries. A row without a material says that late news has reached an item
+// whose summary has not been read since.
 const arrivalSchema = `CREATE TABLE cache_arrivals (
 	item TEXT, material TEXT, origin TEXT, at INTEGER NOT NULL, PRIMARY KEY (item, material, origin)) WITHOUT ROWID`
 
@@ -28,6 +29,18 @@ func (t *Tx) setArrivals(s Summary) {
 	for _, a := range s.Arrived {
 		t.exec(`REPLACE INTO cache_arrivals VALUES (?, ?, ?, ?)`, item, a.Material, a.Origin, s.At)
 	}
+}
+
+// NoteLateNews notes that late news has reached those of the items that the book has. Their next summaries end that.
+func (t *Tx) NoteLateNews(items ...ledger.ItemID) {
+	t.exec(`INSERT OR IGNORE INTO cache_arrivals SELECT item, '', '', 0 FROM views
+		WHERE item IN (SELECT value FROM json_each(?))`, jsonList(items))
+}
+
+// HasUnreadLateNews reports whether late news has reached an item, or what it was made of, since its summary was read.
+func (b *Book) HasUnreadLateNews(item ledger.ItemID) (bool, error) {
+	found, err := b.column(`SELECT item FROM cache_arrivals WHERE item = ? AND material = '' AND at = 0`, item.String())
+	return len(found) > 0, err
 }
 
 // Arrivals returns those since a time, by material and origin.

@@ -100,13 +100,16 @@ func (t *Tx) SkipSummary(c Copy) {
 		AND item NOT IN (SELECT item FROM cache_summaries) AND item NOT IN (SELECT item FROM advisories)`, c.ID.String(), c.Entry)
 }
 
-// InheritSummary gives goods the stops, warnings and sources of what an entry made them of, until their record is read.
+// InheritSummary gives goods the stops, warnings, arrivals and sources of what an entry made them of, until their
+// record is read.
 func (t *Tx) InheritSummary(item ledger.ItemID, entry uint64, inputs []ledger.ItemID) {
 	const unread = `NOT EXISTS (SELECT 1 FROM cache_summaries WHERE item = ?1 AND size > ?2)`
 	args := []any{item.String(), entry, jsonList(append(slices.Clip(inputs), item))}
 	t.exec(`INSERT OR IGNORE INTO cache_sources SELECT source, ?1 FROM (
 			SELECT source FROM cache_sources WHERE item IN (SELECT value FROM json_each(?3)) UNION SELECT value FROM json_each(?3))
 		WHERE `+unread, args...)
+	t.exec(`INSERT OR IGNORE INTO cache_arrivals SELECT ?1, material, origin, at FROM cache_arrivals
+		WHERE item IN (SELECT value FROM json_each(?3)) AND `+unread, args...)
 	t.exec(`INSERT INTO cache_summaries (item, concerns)
 		SELECT ?1, '[' || group_concat(DISTINCT json_remove(c.value, '$.part')) || ']' FROM cache_summaries, json_each(concerns) c
 		WHERE item IN (SELECT value FROM json_each(?3)) AND c.value ->> 'rank' != 'note' AND `+unread+` HAVING count(*) > 0

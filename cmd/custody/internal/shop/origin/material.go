@@ -72,7 +72,7 @@ type Material struct {
 	purchased           ledger.ItemID  // the item of that purchase
 	needsNewRules       bool           // its origin cannot be recorded yet, so it is no gap
 	mayBeNaturalDiamond bool           // it is a natural diamond, or a diamond of unknown nature
-	russian             bool           // it is such a diamond, and a recorded origin names Russia
+	russian             bool           // a recorded origin names Russia
 	shares              []declaration.Share
 	part                *summary.Part // nil until loadParts
 
@@ -232,8 +232,9 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 		m.needsNewRules = declaration.MayBeCultivated(part.Matter) && !l.onVersion4
 		m.gap = LacksOrigin(part) && !m.needsNewRules
 		m.mayBeNaturalDiamond = m.kind == custodyv1.Material_MATERIAL_DIAMOND && (m.nature == custodyv1.Nature_NATURE_NATURAL || part.Matter.NatureUnknown())
-		m.russian = m.mayBeNaturalDiamond &&
-			slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return slices.Contains(strings.Fields(o.Countries), "RU") })
+		m.russian = slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
+			return !o.Alloying && slices.Contains(strings.Fields(o.Countries), "RU")
+		})
 		if place.Item != line.ID {
 			m.Part = place.Item
 		}

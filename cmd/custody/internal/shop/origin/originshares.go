@@ -34,7 +34,7 @@ type MaterialShares struct {
 	ToAsk    int // items about whose unknown origin a supplier can be asked
 	// MayBeNaturalDiamond is true of natural diamonds, and of diamonds of unknown nature.
 	MayBeNaturalDiamond bool
-	Russian             int // items with such a diamond whose recorded origin names Russia
+	Russian             int // items in which a recorded origin of the material names Russia
 
 	unit custodyv1.Material
 }

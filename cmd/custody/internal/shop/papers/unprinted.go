@@ -32,6 +32,8 @@ func (u Unprinted) String() string {
 		text += " New papers give this. Earlier links and proof files do not, until the record has it."
 	case unrecorded.IsOfRepairPart(u.Concern.Concern):
 		text += " New papers give what the part's own record says. Links and proof files of the piece do not."
+	case u.Code == summary.CountryListed && u.Ground == summary.ListedName:
+		text += " Certificates and invoices warn of the name too."
 	case u.Code == summary.CountryListed:
 		text += " Certificates and invoices warn of the country too. Links and other papers only name it."
 	case u.Private(), u.Code == unmatchedNews:

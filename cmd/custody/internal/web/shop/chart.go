@@ -43,22 +43,22 @@ var chartLegend = [declaration.KnowledgeCount]chartPiece{
 
 func (r chartRow) isDisputed() bool { return r.Shares[declaration.Disputed] != origin.OriginShare{} }
 
-// Leading returns the materials that most need an answer: every disputed material, then all natural diamonds that
-// are from Russia or lack an origin, since importers must certify those, and then the materials with the most items to ask about.
+// Leading returns the materials that most need an answer: every disputed material, then all that is from Russia and
+// all natural diamonds that lack an origin, since importers must certify those, and then the materials with the most items to ask about.
 func (c chart) Leading() []chartRow {
-	var disputed, diamonds, toAsk []chartRow
+	var disputed, regulated, toAsk []chartRow
 	for _, row := range c.Rows() {
 		if row.isDisputed() {
 			disputed = append(disputed, row)
 		} else if row.Russian > 0 || row.MayBeNaturalDiamond && row.ToAsk > 0 {
-			diamonds = append(diamonds, row)
+			regulated = append(regulated, row)
 		} else if row.ToAsk > 0 {
 			toAsk = append(toAsk, row)
 		}
 	}
 	slices.SortStableFunc(toAsk, func(a, b chartRow) int { return cmp.Compare(b.ToAsk, a.ToAsk) })
-	room := max(leadingMax-len(disputed)-len(diamonds), 0)
-	return slices.Concat(disputed, diamonds, toAsk[:min(room, len(toAsk))])
+	room := max(leadingMax-len(disputed)-len(regulated), 0)
+	return slices.Concat(disputed, regulated, toAsk[:min(room, len(toAsk))])
 }
 
 // Rows returns the bars of all materials, by name.

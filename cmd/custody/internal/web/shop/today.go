@@ -30,15 +30,7 @@ type section struct {
 }
 
 // Why says what makes the section urgent, or returns "".
-func (s *section) Why() string {
-	switch s.Notices[0].Urgency {
-	case stock.Stopped:
-		return "with a stop"
-	case stock.Sanctioned:
-		return "that sanctions may concern"
-	}
-	return ""
-}
+func (s *section) Why() string { return s.Notices[0].Urgency.Why() }
 
 // Halves returns the open notices and the folded ones.
 func (s *section) Halves() [2][]stock.Notice {
