@@ -339,7 +339,9 @@ func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (lis
 		c := about
 		for _, country := range policies.Listed(part) {
 			hasCountry := func(l certificate.Listing) bool { return slices.Contains(l.Countries, country) }
-			if slices.Contains(learned, country) || wantsAll && slices.ContainsFunc(onCertificate(), hasCountry) {
+			namesIt := func(p summary.Part) bool { return namesCountry(p, country) }
+			isOfOtherPart := !namesIt(part) && slices.ContainsFunc(s.Parts, namesIt) // a piece's lines share its route
+			if slices.Contains(learned, country) || wantsAll && !isOfOtherPart && slices.ContainsFunc(onCertificate(), hasCountry) {
 				c.Found.Countries = append(c.Found.Countries, country)
 			}
 		}
@@ -351,6 +353,13 @@ func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (lis
 		}
 	}
 	return summary.List(list...)
+}
+
+// namesCountry reports whether a part has a country as an origin, or on its own route.
+func namesCountry(part summary.Part, country string) bool {
+	return slices.Contains(part.Route.Countries(), country) || slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
+		return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
+	})
 }
 
 // listedMakers returns a copy of a concern for each refiner and maker of a bar that the built-in rules list for a part.
