@@ -32,6 +32,7 @@ var provers = []string{
 	"shop/papers/linkproof.go", // verifies the record before a link to it is signed
 	"shop/papers/since.go",     // completes a bundle by signed summaries
 
+	"shop/papers/printoutseen.go",    // takes the place of a bundle for confidential goods; Printout.AddBook then applies the book
 	"shop/papers/shipmentrecords.go", // verifies the summaries of sold goods, of which the book has no item
 }
 

@@ -64,7 +64,7 @@ func ReadGoods(a *App, cmd *cobra.Command, items []string, from BundleFlags) (Go
 		return Goods{}, NotProven(from.bundle, err)
 	}
 	if goods.Summaries != nil && len(goods.Summaries) == 0 {
-		a.Warn(errors.New(proof.UnfitSummaries(from.bundle)))
+		a.Warn(errors.New(UnfitSummaries(from.bundle)))
 	}
 	proof.PiecesFirst(goods.Report)
 	goods.Graph, err = provenance.OfBundleAdvised(goods.Report, goods.Lists, about...)
@@ -186,4 +186,10 @@ func BundleItems(a *App, cmd *cobra.Command, args []string, list, offer string) 
 		return nil, Usage(cmd, "name items, a --list of them, or an --offer")
 	}
 	return ParseItems(a, args)
+}
+
+// UnfitSummaries says that no summary beside a bundle counts.
+func UnfitSummaries(bundlePath string) string {
+	return proof.SummariesPath(bundlePath) + " was left out, because it is of other goods, of another state of the goods, or older than the bundle. " +
+		"Ask the seller to run 'custody bundle' again, and to send all its files."
 }

@@ -44,7 +44,7 @@ func verifyBundle(path string, file []byte, trust anchor.Trust, documents checke
 	}
 	r, err := newBundleResult(proof.Record{Report: report, Lists: lists, Summaries: summaries}, trust, documents)
 	if err == nil && summaries != nil && len(summaries) == 0 && len(report.Items) > 0 {
-		r.Unchecked = append(r.Unchecked, proof.UnfitSummaries(path))
+		r.Unchecked = append(r.Unchecked, cli.UnfitSummaries(path))
 	}
 	if err == nil && lists != nil && len(lists) == 0 && len(report.Items) > 0 {
 		r.Unchecked = append(r.Unchecked, proof.AdvisoriesPath(path)+" is for other goods, and was left out.")

@@ -107,16 +107,8 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID, details bool
 		return err
 	}
 	now, _ := s.Client.GetItem(ctx, item, client.Linearizable) // it only adds to what is proven
-	if stated.Summary == nil {
-		// A statement has only the weight and the count. The item's parts are from its signed summary.
-		found, err := proof.SignedSummaries(ctx, s.Client, item)
-		if errors.Is(err, client.ErrTampered) {
-			return err
-		}
-		if signed := found[item]; signed != nil && !signed.Portion && signed.Body.Matter.Mass == stated.Statement.Micrograms {
-			stated.Item.Matter = client.MatterOf(signed.Body)
-			stated.Item.Matter.Children = now.GetItem().GetMatter().GetChildren()
-		}
+	if err := proof.AddParts(ctx, s.Client, item, stated, now.GetItem()); err != nil {
+		return err
 	}
 	r, err := newShownItem(ctx, s, stated.Item)
 	if err != nil {

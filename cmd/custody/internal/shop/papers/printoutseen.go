@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -30,14 +31,14 @@ func (s *Service) AddSeen(ctx context.Context, p *Printout, confidential []ledge
 		}
 		// Without an answer, the report has the owner of the signed summary.
 		if now, err := s.core.Client.GetItem(ctx, item.ID, client.Linearizable); err == nil {
-			p.holdings[item.ID], _ = s.holdingOf(ctx, now.Item)
+			p.holdings[item.ID], _ = holdingOf(ctx, s.core, now.Item)
 		}
 	}
 	for _, id := range confidential {
 		if p.summaries[id] != nil { // it is named twice
 			continue
 		}
-		seen, err := s.readSeen(ctx, id)
+		seen, err := readSeen(ctx, s.core, id)
 		if err != nil {
 			return err
 		}
@@ -62,20 +63,20 @@ type seenInput struct {
 	by   report.Entry
 }
 
-func (s *Service) readSeen(ctx context.Context, id ledger.ItemID) (*seenItem, error) {
-	record, err := s.core.Records.FreshSummary(ctx, nil, id)
+func readSeen(ctx context.Context, core *dealer.Core, id ledger.ItemID) (*seenItem, error) {
+	record, err := core.Records.FreshSummary(ctx, nil, id)
 	if err != nil {
 		return nil, err
 	}
-	now, err := s.core.Client.GetItem(ctx, id, client.Linearizable)
+	now, err := core.Client.GetItem(ctx, id, client.Linearizable)
 	if err != nil {
 		return nil, err
 	}
 	seen := &seenItem{record: record, Summarized: report.Summarized{ID: id, Summary: record.Summary, IsCurrent: now.AsOfIndex == 0}}
-	if seen.Holding, err = s.holdingOf(ctx, now.Item); err != nil {
+	if seen.Holding, err = holdingOf(ctx, core, now.Item); err != nil {
 		return nil, err
 	}
-	for entry, err := range s.core.Client.History(ctx, id, client.Linearizable) {
+	for entry, err := range core.Client.History(ctx, id, client.Linearizable) {
 		if errors.Is(err, client.ErrPartial) {
 			break
 		}
@@ -113,10 +114,10 @@ func (seen *seenItem) addInput(item ledger.ItemID, by report.Entry) {
 }
 
 // holdingOf returns who has goods, or the outermost piece that they are set in.
-func (s *Service) holdingOf(ctx context.Context, view *custodyv1.ItemView) (report.Holding, error) {
+func holdingOf(ctx context.Context, core *dealer.Core, view *custodyv1.ItemView) (report.Holding, error) {
 	h := report.Holding{Within: wire.ItemID(view.Within)}
 	if len(view.Within) > 0 {
-		piece, err := s.core.Records.OutermostPiece(ctx, view)
+		piece, err := core.Records.OutermostPiece(ctx, view)
 		if piece == nil {
 			return h, err
 		}
@@ -146,7 +147,7 @@ func (s *Service) AddSeenInputs(ctx context.Context, p *Printout) error {
 	for open := slices.Clone(p.seen); len(open) > 0; open = open[1:] {
 		for _, input := range open[0].inputs {
 			if known[input.item] == nil && len(known) < seenItemsMax {
-				seen, err := s.readSeen(ctx, input.item)
+				seen, err := readSeen(ctx, s.core, input.item)
 				if errors.Is(err, client.ErrRefused) { // another business had it
 					continue
 				}

@@ -1,9 +1,11 @@
 package agreement
 
 import (
+	"os"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -46,7 +48,10 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 	check(t, "declare", newsOnly, inJSON(b.json(withIDs(sold, "declare", "--out", folder)...)), sold...)
 	id := sold[1].item.String()
 	check(t, "verify declaration", newsOnly, inJSON(b.json("verify", folder)), sold...)
-	if !strings.Contains(b.types("verify", b.bundle(sold[1])), telling.EndsAtSale) {
+	bundle := b.bundle(sold[1])
+	check(t, "verify with the summary", newsOnly, inJSON(b.json("verify", bundle)), sold[1])
+	must(0, os.Remove(proof.SummariesPath(bundle)))
+	if !strings.Contains(b.types("verify", bundle), telling.EndsAtSale) {
 		t.Error("verify does not say that the record ends at the sale")
 	}
 	check(t, "EPCIS", 0, inJSON(b.types("epcis", id)), sold[1])

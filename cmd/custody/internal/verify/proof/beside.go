@@ -103,12 +103,6 @@ func ReadSummaries(bundlePath string, proved *bundle.Report, trust anchor.Trust)
 	return counted, nil
 }
 
-// UnfitSummaries says that no summary beside a bundle counts.
-func UnfitSummaries(bundlePath string) string {
-	return SummariesPath(bundlePath) + " was left out, because it is of other goods, of another state of the goods, or older than the bundle. " +
-		"Ask the seller to run 'custody bundle' again, and to send all its files."
-}
-
 // CheckSummariesPath returns an error if writing the summaries of a bundle would replace a file that has anything but
 // summaries of the bundle's own items.
 func CheckSummariesPath(bundlePath string, proved *bundle.Report) error {
