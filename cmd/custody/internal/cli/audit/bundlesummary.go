@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func saveSummaries(a *cli.App, c *client.Client, items []ledger.ItemID, out string) error {
@@ -43,6 +44,9 @@ func saveSummaries(a *cli.App, c *client.Client, items []ledger.ItemID, out stri
 		}
 	}
 	a.Omit(records.NameOmissions(omitted, ledger.ItemID.String))
+	if proof.CameWithBundle(out, items) {
+		return a.Show(r, keyfile.Write(out, file, 0o644))
+	}
 	return a.Show(r, cli.WriteNew(out, file))
 }
 

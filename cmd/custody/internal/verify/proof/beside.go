@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -107,18 +108,43 @@ func ReadSummaries(bundlePath string, proved *bundle.Report, trust anchor.Trust)
 // summaries of the bundle's own items.
 func CheckSummariesPath(bundlePath string, proved *bundle.Report) error {
 	path := SummariesPath(bundlePath)
-	old, err := keyfile.ReadLimited(path, signed.FileBytesMax)
+	old, err := itemsOfSummaries(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	_, statements, splitErr := signed.SplitFile(old)
 	items := Subjects(proved)
-	isOfOtherGoods := func(statement bundle.Statement) bool {
-		s, err := signed.Parse(statement.Payload)
-		return err != nil || !slices.Contains(items, s.Item)
-	}
-	if err != nil || splitErr != nil || slices.ContainsFunc(statements, isOfOtherGoods) {
+	if err != nil || slices.ContainsFunc(old, func(item ledger.ItemID) bool { return !slices.Contains(items, item) }) {
 		return fmt.Errorf("%s is in the way of the bundle's summaries; choose another name for the bundle", path)
 	}
 	return nil
+}
+
+// CameWithBundle reports whether a file has summaries of all these items, and lies beside a bundle of the same name.
+// Nobody asked for such a file by its name, so newer summaries may replace it.
+func CameWithBundle(path string, items []ledger.ItemID) bool {
+	bundlePath := strings.TrimSuffix(path, signed.Extension) + ".custody"
+	_, bundleErr := os.Stat(bundlePath)
+	old, err := itemsOfSummaries(path)
+	return bundleErr == nil && err == nil && SummariesPath(bundlePath) == path &&
+		!slices.ContainsFunc(items, func(item ledger.ItemID) bool { return !slices.Contains(old, item) })
+}
+
+// itemsOfSummaries returns the items that a file has summaries of. It verifies no signature.
+func itemsOfSummaries(path string) (items []ledger.ItemID, _ error) {
+	file, err := keyfile.ReadLimited(path, signed.FileBytesMax)
+	if err != nil {
+		return nil, err
+	}
+	_, statements, err := signed.SplitFile(file)
+	if err != nil {
+		return nil, err
+	}
+	for _, statement := range statements {
+		s, err := signed.Parse(statement.Payload)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, s.Item)
+	}
+	return items, nil
 }
