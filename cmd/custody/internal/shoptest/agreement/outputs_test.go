@@ -15,10 +15,12 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
@@ -506,7 +508,11 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 			page := browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`)
 			check(t, "check page", describes|origins, inHTML(page, "body"), g)
 			tellsOfIt := strings.Contains(page, `class="concern `) || strings.Contains(page, "Corrected in the record")
-			if bad := len(g.adverse()) > 0 && !g.private; bad != tellsOfIt {
+			var isListed bool // a certificate warns of a listed country
+			b.withShop(func(s *shop.Service) {
+				isListed = len(policies.Listings(must(s.FreshSummary(t.Context(), nil, g.item)).Summary)) > 0
+			})
+			if bad := len(g.adverse()) > 0 && !g.private || isListed; bad != tellsOfIt {
 				t.Errorf("check page verdict: %s: has an alert: %t", g, !bad)
 			}
 		}
