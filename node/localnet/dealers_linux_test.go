@@ -110,7 +110,8 @@ func (m *market) offerWhatMustNotBeAccepted() {
 	}
 }
 
-// loseAnAnswer freezes the nodes until a write of the seller has timed out.
+// loseAnAnswer freezes the nodes until a write of the seller has timed out. A freeze that finds the seller between two
+// connections loses no answer, and is repeated.
 func (m *market) loseAnAnswer() {
 	signalNodes := func(signal syscall.Signal) {
 		for _, node := range m.Nodes() {
@@ -118,10 +119,17 @@ func (m *market) loseAnAnswer() {
 		}
 	}
 	m.seller.start()
-	m.seller.awaitFiles(".receipt", 1)
-	signalNodes(syscall.SIGSTOP)
 	defer signalNodes(syscall.SIGCONT)
-	m.seller.awaitOutput("outcome unknown")
+	for {
+		m.seller.awaitFiles(".receipt", len(m.seller.files(".receipt"))+1)
+		retries := m.seller.printed("trying again")
+		signalNodes(syscall.SIGSTOP)
+		m.await("sell does not try again", func() bool { return m.seller.printed("trying again") > retries })
+		if m.seller.printed("outcome unknown") > 0 {
+			return
+		}
+		signalNodes(syscall.SIGCONT)
+	}
 }
 
 // killAtRandom kills and restarts each program when it has signed a random number of events, and a random moment
@@ -364,10 +372,14 @@ func (p *dealerProgram) awaitFiles(extension string, count int) {
 	})
 }
 
+// printed returns how often the program's output has a text.
+func (p *dealerProgram) printed(text string) int {
+	output, err := os.ReadFile(p.log)
+	p.must(err)
+	return strings.Count(string(output), text)
+}
+
 func (p *dealerProgram) awaitOutput(text string) {
 	p.t.Helper()
-	p.await(fmt.Sprintf("%s does not print %q", p.command, text), func() bool {
-		output, err := os.ReadFile(p.log)
-		return err == nil && strings.Contains(string(output), text)
-	})
+	p.await(fmt.Sprintf("%s does not print %q", p.command, text), func() bool { return p.printed(text) > 0 })
 }
