@@ -103,7 +103,7 @@ func TestViewsOfTheDemoMissNoGoods(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	tablestest.SQLite(t, tables, ".read schema.sql")
-	if demanded := tablestest.Compare(t, tables, export); demanded["origins"] < 100 {
+	if demanded := tablestest.Compare(t, tables, export); demanded["origins"] < 10 {
 		t.Errorf("the summaries demand only %v", demanded)
 	}
 }

@@ -22,12 +22,13 @@ func TestCheckPage(t *testing.T) {
 		}
 		return content
 	}
-	for _, name := range []string{buyerDir + "/" + bundleFile, ringBundle} {
+	// The ring has diamonds that may be from Russia.
+	for name, verdict := range map[string]string{buyerDir + "/" + bundleFile: "Verified", ringBundle: "Genuine record, with a warning"} {
 		for _, webCrypto := range []bool{false, true} {
 			b.Show(read(checkPage))
 			browsertest.Eval[bool](b, `keep => keep || delete Crypto.prototype.subtle`, webCrypto)
 			b.Choose("Proof file", "piece.custody", read(name))
-			b.Shows("Verified", "diamond")
+			b.Shows(verdict, "diamond")
 			took := browsertest.Eval[float64](b, `() => performance.getEntriesByName('check')[0].duration`)
 			t.Logf("%s, %d bytes, WebCrypto %t: %.0f ms", name, len(read(name)), webCrypto, took)
 		}
@@ -84,7 +85,7 @@ func clickThrough(t *testing.T, dir, said string) {
 	b.Shows("Who had it", "Earlier trade is confidential")
 	b.Inspect("demo-ring")
 	b.Click("Certificate", "Make it", "Open", "Open the record")
-	b.Shows("This record is genuine", "Ring, ")
+	b.Shows("may be from Russia", "The record itself is genuine", "Ring, ")
 	b.Inspect("demo-link")
 
 	b.Open("file://" + filepath.Join(dir, customerCertificate))
