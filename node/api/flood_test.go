@@ -236,8 +236,11 @@ func TestWhatNeverBecomesACall(t *testing.T) {
 	w := apitest.New(t)
 	server := w.Serve(0, w.Backend, nil)
 	var bomb bytes.Buffer
-	packer := gzip.NewWriter(&bomb)
+	packer, _ := gzip.NewWriterLevel(&bomb, gzip.BestCompression) // so that the bomb fits into one frame
 	noError(t, errors.Join(second(packer.Write(make([]byte, 8*client.RequestBytesMax))), packer.Close()))
+	if bomb.Len() > 16_000 {
+		t.Fatalf("the bomb has %d bytes, so its frame would end the connection", bomb.Len())
+	}
 	valid := marshal(t, appendRequest(w.Register(w.Dealer())))
 	before, _ := w.Backend.Store.Head()
 	const path = custodyv1.LedgerService_Append_FullMethodName
