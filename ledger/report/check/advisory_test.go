@@ -99,7 +99,7 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 	w := pt.NewVersion3(t)
 	dealer, lab := w.Admit(custodyv1.Role_ROLE_DEALER, "BE"), w.Admit(custodyv1.Role_ROLE_LABORATORY, "US")
 	w.Accredit(lab, "Other Laboratory", grading)
-	goods := pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(200_000, "RU"))
+	goods := pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(200_000, "CA"))
 	goods.Description = &custodyv1.Description{Shape: "round", Colour: "K", Clarity: "I1"}
 	stone := w.Make(dealer, goods)[0]
 	shows := func(stone ledger.ItemID, texts ...string) {
@@ -123,9 +123,9 @@ func testWhoSaysSo(t *testing.T, b *browsertest.Browser) {
 
 	w.Do(dealer, &custodyv1.Correct{
 		Item: w.Ref(stone), Reason: 1, Description: &custodyv1.Description{Shape: "round", Colour: "D", Clarity: "IF"},
-		Origin: []*custodyv1.OriginCorrection{{Component: 1, Countries: []string{"BW", "RU"}}},
+		Origin: []*custodyv1.OriginCorrection{{Component: 1, Countries: []string{"BW", "CA"}}},
 	})
-	shows(stone, "with a warning", "they are not a laboratory's", "color was K, now D; clarity was I1, now IF", "it was Russia, now",
+	shows(stone, "with a warning", "they are not a laboratory's", "color was K, now D; clarity was I1, now IF", "it was Canada, now",
 		"round diamond 1.00 ct K I1")
 	b.Inspect("check-corrected")
 
