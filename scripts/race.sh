@@ -18,4 +18,8 @@ for packages in modernc.org/... github.com/oasisprotocol/curve25519-voi/... comp
 	crypto/internal/fips140/{edwards25519/...,mlkem}; do
 	flags+=(-gcflags="$packages=-race=false -d=checkptr=0")
 done
+# Code that is not instrumented must still allocate through the detector. The allocators for small sizes do not, so the
+# detector would take reused memory for a race. Programs that a test builds keep the default, and so the build cache.
+export GOEXPERIMENT=nosizespecializedmalloc
+if [ "$1" = test ]; then flags+=(-exec='env -u GOEXPERIMENT'); fi
 CGO_ENABLED=1 exec "$go" "$1" -race "${flags[@]}" -gcflags=modernc.org/sqlite=-d=checkptr=0 "${@:2}"
