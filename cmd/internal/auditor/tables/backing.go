@@ -3,7 +3,6 @@ package tables
 import (
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -76,19 +75,20 @@ func restartsOrigin(event *ledger.Event, item ledger.ItemID) bool {
 
 // bearsOut reports whether a document confirms the recorded origin of all of its subject (SPEC.md, section 19.3).
 func bearsOut(document *custodyv1.Attest, subject []rules.Matter) bool {
-	var recorded []string
+	var sources []rules.Source
 	for _, goods := range subject {
 		for _, part := range ownParts(goods) {
 			for _, c := range part.Origin {
-				recorded = append(recorded, strings.Fields(c.Countries)...)
+				sources = append(sources, c.Source)
 			}
 		}
 	}
-	slices.Sort(recorded)
-	namesRecord := slices.Equal(document.Countries, slices.Compact(recorded)) || len(document.Countries) == 0 && document.OriginKind != 0
+	namesKindOnly := len(document.Countries) == 0 && document.OriginKind != 0
+	namesRecord := namesKindOnly || slices.Equal(document.Countries, provenance.MentionsOf(sources...).Countries)
 	claimsOrigin := slices.ContainsFunc(document.Claims, func(c *custodyv1.ClaimMade) bool { return c.Claim == custodyv1.Claim_CLAIM_ORIGIN })
 	covers := document.Drawn == nil || subject[0].Mass > 0 && document.Drawn.Micrograms >= subject[0].Mass
-	return claimsOrigin && namesRecord && covers && provenance.Contradicted(document, subject...) == rules.Source{}
+	agrees := namesRecord && provenance.Contradicted(document, subject...) == rules.Source{}
+	return claimsOrigin && covers && agrees
 }
 
 func speaksOf(document *custodyv1.Attest, c rules.Component) bool {

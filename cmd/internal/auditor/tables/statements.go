@@ -102,7 +102,7 @@ func (s *statements) addRecord(id ledger.ItemID, r record, state rules.View) {
 }
 
 func (s *statements) addOrigins(matter rules.Matter) {
-	for _, part := range append([]rules.Matter{matter}, matter.Bill...) {
+	for _, part := range ownParts(matter) {
 		for _, c := range part.Origin {
 			s.add(matter.Item, part.Material, topicOrigin, strings.Fields(c.Countries)...)
 			s.add(matter.Item, part.Material, topicName, c.Producer, c.Refiner, c.RefinerID)
