@@ -68,8 +68,7 @@ func splitName(name string) (shipment, suffix string) {
 }
 
 // hasExpired reports whether a message is given up. One with warnings or corrections never is.
-func (s *Mail) hasExpired(name string, p posting) (bool, error) {
-	id, suffix := splitName(name)
+func (s *Mail) hasExpired(id, suffix string, p posting) (bool, error) {
 	if s.core.Now().Sub(p.Since) <= postedFor || suffix == revisionSuffix || suffix == lateSuffix {
 		return false, nil
 	}
@@ -143,7 +142,8 @@ func (s *Mail) postOne(ctx context.Context, name, text string) {
 	}
 	var p posting
 	isDamaged := json.Unmarshal([]byte(text), &p) != nil
-	hasExpired, err := s.hasExpired(name, p)
+	id, suffix := splitName(name)
+	hasExpired, err := s.hasExpired(id, suffix, p)
 	if err != nil { // the next call tries again
 		return
 	}
@@ -151,7 +151,6 @@ func (s *Mail) postOne(ctx context.Context, name, text string) {
 		_ = replace("")
 		return
 	}
-	id, suffix := splitName(name)
 	offers, err := s.book.OffersOf(id)
 	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
 		return
