@@ -27,12 +27,16 @@ type Action struct {
 	Finish func(context.Context) string
 }
 
-// OfNotes returns an action that only writes notes, until plans are added to it.
+// NotesAction returns an action that has nothing to do beside its plans but to write notes.
+func NotesAction(notes ...book.Note) *Action {
+	return &Action{Notes: notes, Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" }}
+}
+
+// OfNotes returns a batch that only writes notes, until plans are added to it.
 func OfNotes(question, text string, notes ...book.Note) *Batch {
-	return &Batch{Action: &Action{
-		Question: question, Text: text, Notes: notes,
-		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
-	}}
+	action := NotesAction(notes...)
+	action.Question, action.Text = question, text
+	return &Batch{Action: action}
 }
 
 // Whole describes an Action in the Summary of the action's first event.

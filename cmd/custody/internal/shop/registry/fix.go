@@ -119,9 +119,7 @@ func (s *Service) fixBatch(ctx context.Context, fixed []*record, warnings []busi
 		return nil, err
 	}
 	b.Warnings = append(joinWarnings(append(b.Warnings, kept...), fixed), warnings...)
-	b.Action = &planning.Action{
-		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
-	}
+	b.Action = planning.NotesAction()
 	if len(plans) > 0 {
 		b.Warnings = append(b.Warnings, planning.ForGood)
 		b.Action.Notes = notes

@@ -267,9 +267,7 @@ func (x *misreadPlan) batch(isRight bool) (*planning.Batch, error) {
 	}
 	b, err := planning.Several(x.plans, nil)
 	b.Warnings = append(x.warnings, b.Warnings...)
-	b.Action = &planning.Action{
-		Notes: x.notes, Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
-	}
+	b.Action = planning.NotesAction(x.notes...)
 	if isRight {
 		b.Action.Question = "Keep the recorded origin of " + some(x.kept) + "?"
 		b.Action.Text = "The origin of " + some(x.kept) + " stays as it is recorded."
