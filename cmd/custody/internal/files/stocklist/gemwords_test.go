@@ -77,7 +77,7 @@ func TestNoHeatIsUntreatedOnlyIfConfirmed(t *testing.T) {
 func TestAdviceKeepsTreatments(t *testing.T) {
 	t.Parallel()
 	for cell, want := range map[string]string{"F1": "F", "H(c)": "H", "unheated?": ""} {
-		list := "Stone,Carat,Treatment\nEmerald,1,F1\nSapphire,1," + cell
+		list := "Stone,Carat,Treatment\nEmerald,1,F1\nSpinel,1," + cell
 		causes := readVersion4(t, list).Preview.Causes
 		if len(causes) != 1 || slices.Contains(causes[0].Choices, "none") {
 			t.Fatalf("%s: asks %+v", cell, causes)

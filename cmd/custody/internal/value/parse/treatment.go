@@ -12,11 +12,13 @@ import (
 var (
 	slightResidue = lazyregexp.New(`(?i)\bH ?\([ab]\)|\bTE[12]?\b`)
 	heavyResidue  = lazyregexp.New(`(?i)\bH ?\([cd]\)|\bTE[3-5]\b`)
-	fillerGrade   = lazyregexp.New(`(?i)\bF[1-3]\b`) // oil or resin in an emerald, but glass in a ruby
 	degree        = lazyregexp.New(`(?i)\b(minor|moderate|(in)?significant|F[1-3]|TE[12])\b|\bH ?\([ab]\)`)
 
 	denial      = lazyregexp.New(`(?i)\b((un|no[nt]?)[ -]?(heat|oil)(ed)?|no indications? of heating|unhtd|NH|NTE)\b|无烧`)
 	nothingElse = lazyregexp.New(`(?i)\bno other treatments?\b`)
+
+	// letterCode matches a code in a list of codes. The table would join "F, H" to the one code FH.
+	letterCode = lazyregexp.New(`(?i)\b([A-Z])[ ,;+&/]+`)
 )
 
 // Treatments reads treatments as AGTA codes, in ascending order with spaces between.
@@ -33,7 +35,7 @@ func Treatments(text string) (string, error) {
 	if HasHeavyResidue(text) {
 		return "", errors.New("what the report says of this much residue: heated, flux healed or filled")
 	}
-	found, err := treatments().read(slightResidue.ReplaceAllString(text, "heated"), "a treatment")
+	found, err := treatments().read(letterCode.ReplaceAllString(slightResidue.ReplaceAllString(text, "heated"), "$1 and "), "a treatment")
 	if _, isUnknown := errors.AsType[unknownWord](err); isUnknown && denial.MatchString(text) {
 		return "", errors.New("a treatment, or a plain statement that there is none") // the nearest word is the one that is denied
 	}
@@ -44,14 +46,6 @@ func Treatments(text string) (string, error) {
 	return strings.Join(found, " "), err
 }
 
-// WithoutFillerGrade replaces the grades F1 to F3 of an emerald with a word that Treatments reads.
-func WithoutFillerGrade(text, species string) string {
-	if species != "emerald" {
-		return text
-	}
-	return fillerGrade.ReplaceAllString(text, "oil")
-}
-
 // WithoutDenials removes words such as "no heat", for which the ledger has no code.
 func WithoutDenials(text string) string { return denial.ReplaceAllString(text, ",") }
 
@@ -59,7 +53,7 @@ func WithoutDenials(text string) string { return denial.ReplaceAllString(text, "
 func RulesOutOneTreatment(text string) bool {
 	rest := WithoutDenials(text)
 	found, err := treatments().read(rest, "a treatment")
-	return rest != text && err == nil && len(found) == 0
+	return rest != text && err == nil && len(found) == 0 && !HasDegree(rest)
 }
 
 // HasDegree reports whether a text says how strong a treatment is, which the ledger cannot record.

@@ -11,7 +11,10 @@ func TestTypedTreatments(t *testing.T) {
 		"treatments=heated": "H", "treatments=H(b)": "H", "treatments=H,B": "B H", "treatments=H+O@2020": "H O", "treatments=untreated": "N",
 		"treatments=F1 species=emerald": "O", "treatments=no_heat,minor_oil": "O", "treatments=no_heat,no_other_treatment": "N",
 		"treatments=heated,no_other_treatment": "H",
+		"treatments=type_B species=jadeite":    "B I", "treatments=minor species=emerald": "O", "treatments=C species=topaz": "C",
+		"treatments=C@2020 species=jadeite": "C",
 		// These would be guesses.
+		"treatments=C species=jadeite": "", "treatments=minor_R species=emerald": "",
 		"treatments=unheated": "", "treatments=no_oil": "", "treatments=F1 species=ruby": "", "treatments=H(d)": "",
 		"treatments=no_other_treatment": "", "treatments=heated,enhanced": "",
 	} {

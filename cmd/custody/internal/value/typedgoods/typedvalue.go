@@ -1,6 +1,7 @@
 package typedgoods
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -88,9 +89,17 @@ func Treatments(text string) (*custodyv1.Treatments, error) {
 	return &custodyv1.Treatments{List: TreatmentList, Codes: strings.Fields(codes)}, nil
 }
 
-// TreatmentsOf is like Treatments, but also takes the grades that depend on the species, such as an emerald's F1.
+// TreatmentsOf is like Treatments, but also takes the grades that depend on the species, such as an emerald's F1 or
+// jade's "type B". It refuses a letter that has several meanings for the species.
 func TreatmentsOf(text, species string) (*custodyv1.Treatments, error) {
-	return Treatments(parse.WithoutFillerGrade(text, species))
+	if strings.Contains(text, "@") { // the year of a list says that these are AGTA's codes
+		return Treatments(text)
+	}
+	spelled, meanings := parse.SpellOutTreatments(spaced(text), species)
+	if meanings != nil {
+		return nil, fmt.Errorf("this has several meanings for %s; write what the report says, such as %q or %q", cmp.Or(species, "these goods"), meanings[0], meanings[1])
+	}
+	return Treatments(spelled)
 }
 
 // Material reads a material. For the name of a gem, the error says where that name belongs.

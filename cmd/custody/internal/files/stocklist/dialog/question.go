@@ -31,7 +31,7 @@ type Question struct {
 }
 
 // IsOfList reports whether the question is about the whole list or a column, and not about the words of some rows.
-func (q *Question) IsOfList() bool { return !strings.Contains(q.Key, ":") }
+func (q *Question) IsOfList() bool { return !strings.Contains(q.Key, ":") && q.Key != KeyNoHeat }
 
 // AsOptional returns a copy of the question that may stay open.
 func (q *Question) AsOptional() *Question {

@@ -51,10 +51,11 @@ func (b proseReader) readRemarks() {
 	for _, s := range b.Stones {
 		s.Doubtful = s.Doubtful || doubtful
 	}
-	if b.HasStone(func(s *draft.StoneLine) bool {
+	marked := slices.IndexFunc(b.Stones, func(s *draft.StoneLine) bool {
 		return (s.Material == terms.Gem || s.Material == terms.Pearl) && s.Nature != terms.LabGrown
-	}) {
-		if codes := markedTreatments(b.Reading); codes != nil {
+	})
+	if marked >= 0 {
+		if codes := markedTreatments(b.Reading, stoneName(b.Stones[marked])); codes != nil {
 			b.applyRemark(table.Remark{Note: parse.Part{Treatments: codes}}, strings.Join(codes, " "))
 		}
 	}

@@ -174,19 +174,23 @@ func (b stoneReader) describeStones(c *table.Column, stones []*draft.StoneLine) 
 }
 
 func (b stoneReader) readStoneTreatment(c *table.Column, s *draft.StoneLine) {
+	if codes, ok := treatmentsOfSpecies(b.Reading, c, stoneName(s)); ok {
+		addTreatments(s, parse.Part{Treatments: codes})
+		return
+	}
 	text := b.Text(c)
 	if terms.IsYes(text) {
 		text = strings.TrimSuffix(c.Text, "?")
 	}
 	codes, err := parse.Treatments(text)
 	mayBeUntreated := s.Nature <= terms.Natural && s.Treatments == nil && !s.Treated
-	if graded, ok := gradedTreatments(b.Reading, c, s.Species); ok {
-		codes, err = graded, nil
-	} else if mayBeUntreated && isConfirmedUntreated(b.Reading, c) {
+	if mayBeUntreated && isConfirmedUntreated(b.Reading, c) {
 		codes, err = "N", nil
 	}
 	if err != nil && !errors.Is(err, parse.ErrNoWord) {
-		askRole(b.Reading, c, err.Error(), treatmentChoicesFor(text)...)
+		q := c.AskMeaningOf(c.Role.Meaning, b.Cells.Cell(c.Index), treatmentChoicesFor(text)...)
+		q.Labels = treatmentLabels
+		b.Ask(c, err.Error(), q)
 	}
 	addTreatments(s, parse.Part{Treatments: strings.Fields(codes), Treated: codes == "" && (terms.IsEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment))})
 }

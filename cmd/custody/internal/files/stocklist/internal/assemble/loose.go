@@ -20,7 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -230,15 +229,10 @@ func (r looseReader) takeNamedTreatments() {
 		}
 	}
 	if len(codes) == 0 && g.Treatments == nil {
-		codes = r.ListTreatments()
+		codes = listTreatments(r.Reading, r.stoneName())
 	}
-	if stated := g.Treatments.GetCodes(); len(codes) > 0 && !slices.Contains(stated, "N") {
-		codes = slices.Sorted(slices.Values(append(codes, stated...)))
-		g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, r.List.RulesVersion)}
-	}
-	if g.Nature == terms.Natural && slices.Contains(g.Treatments.GetCodes(), "F") && vocabulary.SpeciesGroup(g.Description.Species) == "corundum" {
-		g.Nature = custodyv1.Nature_NATURE_COMPOSITE
-		r.Warn("a filled ruby or sapphire is recorded as composite, as the trade's rules demand", r.Stock)
+	if stated := g.Treatments.GetCodes(); !slices.Contains(stated, "N") {
+		r.setTreatments(append(codes, stated...))
 	}
 }
 

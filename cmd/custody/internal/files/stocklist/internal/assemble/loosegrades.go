@@ -52,7 +52,7 @@ func (r looseReader) wordIn(c *table.Column, read func(string) (string, error)) 
 	default:
 		q := c.AskMeaningOf(name, text, "none")
 		if name == "treatment" {
-			q.Choices = treatmentChoicesFor(text)
+			q.Choices, q.Labels = treatmentChoicesFor(text), treatmentLabels
 		}
 		if name == "shape" && strings.EqualFold(text, "R") {
 			q.Choices = []string{"round", "radiant"}

@@ -160,9 +160,8 @@ func (r looseReader) takeTreatments(c *table.Column, said looseText) {
 		added, err := parse.Treatments(answer)
 		isUsableAnswer := err == nil && added != "" && (added != "N" || g.Treatments == nil)
 		if isUsableAnswer {
-			codes = append(slices.DeleteFunc(g.Treatments.GetCodes(), func(code string) bool { return code == "N" }), strings.Fields(added)...)
-			slices.Sort(codes)
-			g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, r.List.RulesVersion)}
+			r.TreatmentAnswers = append(r.TreatmentAnswers, answer)
+			r.setTreatments(append(slices.DeleteFunc(g.Treatments.GetCodes(), func(code string) bool { return code == "N" }), strings.Fields(added)...))
 		} else if answer == "" || !parse.Empty(answer) {
 			r.Questions = append(r.Questions, q)
 			r.Warn("the description may state a treatment, which is not recorded; give it in a column treatment", terms.Quoted(text))

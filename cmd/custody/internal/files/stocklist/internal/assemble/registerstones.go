@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -73,6 +72,7 @@ func (b registrar) stoneLine(s *draft.StoneLine, count uint32) *custodyv1.BillLi
 		return line
 	}
 	b.addListTreatment(s)
+	b.settleFilling(s)
 	b.settleNature(s)
 	b.addListOrigin(s)
 	line.Nature, line.NatureUnknown = s.Nature, s.Nature == 0
@@ -90,7 +90,8 @@ func (b registrar) stoneLine(s *draft.StoneLine, count uint32) *custodyv1.BillLi
 	}
 	if s.Treated && s.Treatments == nil && s.Nature != terms.LabGrown {
 		name := "treated " + terms.PartName(s.Part)
-		s.Treatments = answeredTreatments(b.Reading, b.List.Answers["treatment:"+name], "treatment:"+name, "that are listed as "+name)
+		s.Treatments = answeredTreatments(b.Reading, askTreatment(name, "stones that are listed as "+name, treatmentChoices))
+		b.settleFilling(s)
 	}
 	codes := slices.Sorted(slices.Values(s.Treatments))
 	isRecordable := len(codes) > 0 && (s.Nature == terms.Natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP"))
@@ -124,9 +125,6 @@ func (b registrar) settleNature(s *draft.StoneLine) {
 	switch {
 	case s.Nature == terms.LabGrown && s.Material == terms.Pearl:
 		s.Nature = custodyv1.Nature_NATURE_CULTURED
-	case s.Nature <= terms.Natural && slices.Contains(s.Treatments, "F") && vocabulary.SpeciesGroup(s.Species) == "corundum":
-		s.Nature = custodyv1.Nature_NATURE_COMPOSITE
-		b.Warn("a filled ruby or sapphire is recorded as composite, as the trade's rules demand", terms.Quoted(b.Name))
 	case s.Nature != 0, b.IsExported():
 	case answerIsInDoubt():
 		b.Warn(natureInDoubt, terms.Quoted(b.Name))
@@ -245,7 +243,20 @@ func (b registrar) hasOneKindOfStone(s *draft.StoneLine) bool {
 
 func (b registrar) addListTreatment(s *draft.StoneLine) {
 	if s.Treatments == nil && b.hasOneKindOfStone(s) {
-		s.Treatments = b.ListTreatments()
+		s.Treatments = listTreatments(b.Reading, stoneName(s))
+	}
+}
+
+// stoneName returns the species, or the row's word for a gem that has none on the ledger, such as "jade".
+func stoneName(s *draft.StoneLine) string { return cmp.Or(s.Name, s.Species, words.Of(s.Material)) }
+
+func (b registrar) settleFilling(s *draft.StoneLine) {
+	if s.Nature > terms.Natural {
+		return
+	}
+	var isComposite bool
+	if s.Treatments, isComposite = settleFilling(b.Reading, s.Species, s.Treatments); isComposite {
+		s.Nature = custodyv1.Nature_NATURE_COMPOSITE
 	}
 }
 

@@ -14,10 +14,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
+
+// glassFilled is the one choice that changes the nature of a ruby or sapphire, so its label says that.
+const glassFilled = "glass filled"
+
+var treatmentLabels = map[string]string{glassFilled: glassFilled + " (composite)"}
 
 // treatmentChoicesFor returns the answers to suggest for a cell that cannot be read. None of them drops a treatment
 // that the cell states, or adds one that it denies.
@@ -26,7 +32,7 @@ func treatmentChoicesFor(text string) []string {
 	case parse.RulesOutOneTreatment(strings.ReplaceAll(text, "?", "")):
 		return []string{dialog.UnknownAnswer}
 	case parse.HasHeavyResidue(text):
-		return []string{"heated", "flux healed", "heated and filled"}
+		return []string{"heated", "flux healed", glassFilled}
 	case parse.HasDegree(text):
 		return []string{"filled", "oiled", "heated"}
 	}
@@ -44,14 +50,14 @@ func (r looseReader) readTreatments() {
 		all = append(all, codes...)
 	}
 	if r.Register.Material != terms.Diamond && r.Register.Nature != terms.LabGrown {
-		all = append(all, markedTreatments(r.Reading)...)
+		all = append(all, markedTreatments(r.Reading, r.stoneName())...)
 	}
 	stated := all != nil
 	for _, c := range r.Captions {
 		if !stated && c.Topics.Has(parse.Treatment) && r.Register.Nature != terms.LabGrown {
-			key := c.Key(dialog.KeyTreatment)
-			answer := cmp.Or(r.List.Answers[key], r.List.Answers[dialog.KeyTreatment])
-			all = append(all, answeredTreatments(r.Reading, answer, key, "with "+c.String())...)
+			q := askTreatment("", "stones with "+c.String(), treatmentChoices)
+			q.Key = c.Key(dialog.KeyTreatment)
+			all = append(all, answeredTreatments(r.Reading, q, r.List.Answers[dialog.KeyTreatment])...)
 		}
 	}
 	if len(all) > 0 {
@@ -64,8 +70,8 @@ func (r looseReader) readTreatments() {
 func (r looseReader) treatmentsIn(c *table.Column) []string {
 	text, _ := r.Raw(c)
 	yes, isFlag := parse.YesNo(text)
-	if codes, ok := gradedTreatments(r.Reading, c, r.Register.Description.Species); ok {
-		return strings.Fields(codes)
+	if codes, ok := treatmentsOfSpecies(r.Reading, c, r.stoneName()); ok {
+		return codes
 	}
 	switch {
 	case parse.RulesOutOneTreatment(text):
@@ -87,25 +93,30 @@ func (r looseReader) treatmentsIn(c *table.Column) []string {
 		answer = cmp.Or(answer, codes)
 	}
 	r.Partly = append(r.Partly, c)
-	return answeredTreatments(r.Reading, answer, "treatment:"+c.Name(), fmt.Sprintf("with %s %s", c.Name(), terms.Quoted(text)))
+	return answeredTreatments(r.Reading, askTreatment(c.Name(), fmt.Sprintf("stones with %s %s", c.Name(), terms.Quoted(text)), treatmentChoices), answer)
 }
 
-// gradedTreatments reads a cell with a degree, such as "minor oil", H(b) or F1, and warns that the degree is lost.
-func gradedTreatments(r *draft.Reading, c *table.Column, species string) (codes string, ok bool) {
-	text := r.Text(c)
-	if cell := r.Cells.Cell(c.Index); parse.WithoutFillerGrade(cell, species) == "oil" {
-		text = cell // an answer about this grade is for the other stones, in which it means something else
+// stoneName returns the species, or the row's word for a gem that has none on the ledger, such as "jade".
+func (r looseReader) stoneName() string {
+	if species := r.Register.Description.Species; species != "other" {
+		return cmp.Or(species, words.Of(r.Register.Material))
 	}
-	if !parse.HasDegree(text) {
-		return "", false
+	return cmp.Or(kindReader(r).gemName(), "gem")
+}
+
+// setTreatments records codes, and the nature that they imply.
+func (r looseReader) setTreatments(codes []string) {
+	g := r.Register
+	if g.Nature == terms.Natural {
+		var isComposite bool
+		if codes, isComposite = settleFilling(r.Reading, g.Description.Species, codes); isComposite {
+			g.Nature = custodyv1.Nature_NATURE_COMPOSITE
+		}
 	}
-	codes, err := parse.Treatments(parse.WithoutDenials(parse.WithoutFillerGrade(text, species)))
-	if err != nil || codes == "" {
-		return "", false
+	if g.Treatments = nil; len(codes) > 0 {
+		slices.Sort(codes)
+		g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, r.List.RulesVersion)}
 	}
-	r.Partly = append(r.Partly, c)
-	r.Warn("the ledger records a treatment without its degree; the cell is kept in your private book", terms.Quoted(text))
-	return codes, true
 }
 
 // confirmUntreated records stones with "no heat" or "no oil" as untreated, if the shop confirms that and nothing else
@@ -139,24 +150,35 @@ func isConfirmedUntreated(r *draft.Reading, c *table.Column) bool {
 	return answer == "untreated"
 }
 
-// answeredTreatments returns the codes of an answer, and asks if there is none that can be read.
-func answeredTreatments(r *draft.Reading, answer, key, which string) []string {
+// treatmentQuestion asks what was done to some stones.
+type treatmentQuestion struct {
+	*dialog.Question
+	stones string // such as `jadeite with "C"`
+}
+
+// askTreatment returns a question whose answer is stored under the subject.
+func askTreatment(subject, stones string, choices []string) treatmentQuestion {
+	return treatmentQuestion{stones: stones, Question: &dialog.Question{
+		Key: dialog.KeyTreatment + ":" + subject, Text: "What was done to the " + stones + "?", Choices: choices, Labels: treatmentLabels, Open: true,
+	}}
+}
+
+// answeredTreatments returns the codes of the answer to a question, or else of the first further answer that is given.
+// It asks if there is no answer that can be read.
+func answeredTreatments(r *draft.Reading, q treatmentQuestion, further ...string) []string {
+	answer := cmp.Or(r.List.Answers[q.Key], cmp.Or(further...))
 	if answer != "" && parse.Empty(answer) {
-		r.Warn("no treatment is recorded for the stones "+which, "")
+		r.Warn("no treatment is recorded for the "+q.stones, "")
 		if answer != "none" && !dialog.IsTyped(r.Answer) { // the ledger cannot say that stones are treated without saying how
-			r.Mark(readout.UnclearTreatment, "the stones "+which)
+			r.Mark(readout.UnclearTreatment, "the "+q.stones)
 		}
 		return nil
 	}
 	codes, err := parse.Treatments(answer)
 	if err != nil || codes == "" {
-		r.Blocking = append(r.Blocking, &dialog.Question{
-			Key:     key,
-			Text:    "What was done to the stones " + which + "?",
-			Choices: treatmentChoices,
-			Open:    true,
-		})
+		r.Blocking = append(r.Blocking, q.Question)
 	}
+	r.TreatmentAnswers = append(r.TreatmentAnswers, answer)
 	return strings.Fields(codes)
 }
 
@@ -168,7 +190,7 @@ func HasTreatmentMark(note string) bool { return treatmentMark.MatchString(note)
 
 // markedTreatments returns the codes that marks in the row's notes stand for. The row is doubtful until the shop has
 // said once what such a mark means. Call it only for stones whose grades have no letters.
-func markedTreatments(r *draft.Reading) (all []string) {
+func markedTreatments(r *draft.Reading, stone string) (all []string) {
 	for _, c := range r.Columns {
 		if !c.IsRemark() && (c.Use.Meaning != "note" || !c.Topics.Has(parse.Treatment)) {
 			continue
@@ -179,6 +201,12 @@ func markedTreatments(r *draft.Reading) (all []string) {
 				continue
 			}
 			key := dialog.KeyTreatment + ":" + match[1] + " under " + strings.ToLower(c.Name())
+			_, meanings := parse.SpellOutTreatments(match[1], stone)
+			if meanings == nil {
+				meanings = []string{parse.TreatmentWords(usual)}
+			} else {
+				key += " of " + stone
+			}
 			answer := r.List.Answers[key]
 			codes, err := parse.Treatments(answer)
 			isAnswered := err == nil && codes != "" || answer != "" && parse.Empty(answer)
@@ -189,7 +217,7 @@ func markedTreatments(r *draft.Reading) (all []string) {
 			r.DoubtCell(readout.UnclearTreatment, c)
 			r.Questions = append(r.Questions, &dialog.Question{
 				Key: key, Text: fmt.Sprintf("What does %s mean in %s?", terms.Quoted(match[1]), c.Name()), Open: true, Optional: true,
-				Choices: []string{parse.TreatmentWords(usual), "none"}, Labels: map[string]string{"none": "it is no treatment"},
+				Choices: append(slices.Clip(meanings), "none"), Labels: map[string]string{"none": "it is no treatment"},
 			})
 		}
 	}

@@ -197,7 +197,7 @@ func (r *Reader) TreatedCellBeyond(codes []string) *table.Column {
 			isFlagged := c.Topics.Has(parse.Treatment) && !c.Topics.Has(parse.Affirms) && terms.IsYes(text)
 			return isFlagged || terms.IsEnhancedCode(text) || parse.SaysTreated(text) || c.Use.Meaning == "note" && !c.IsAside() && terms.NamesTreatment(text)
 		})
-		isUnrecorded := says && (!isRecorded || !c.Plays("treatment") && !terms.HasAll(codes, parse.Annotation(text).Treatments))
+		isUnrecorded := says && (!isRecorded || !c.Plays("treatment") && !parse.RecordsTreatments(codes, parse.Annotation(text).Treatments))
 		if isUnrecorded {
 			return c
 		}

@@ -210,7 +210,7 @@ func (a arrival) hasTreatments(c *table.Column, text string) bool {
 	listed, _ := c.Words.Read(text, parse.Treatments)
 	codes := typedgoods.TreatmentCodes(strings.Fields(listed), a.row.List.RulesVersion)
 	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
-		return line.Treatments != nil && terms.HasAll(line.Treatments.Codes, codes)
+		return line.Treatments != nil && parse.RecordsTreatments(line.Treatments.Codes, codes)
 	})
 }
 

@@ -336,7 +336,7 @@ func (r looseChecker) unsignedWords(c *table.Column, text string) string {
 	}
 	codes, err := parse.Treatments(left)
 	signed := r.Register.GetTreatments().GetCodes()
-	if err == nil && codes != "" && terms.HasAll(signed, typedgoods.TreatmentCodes(strings.Fields(codes), r.List.RulesVersion)) {
+	if err == nil && codes != "" && parse.RecordsTreatments(signed, typedgoods.TreatmentCodes(strings.Fields(codes), r.List.RulesVersion)) {
 		return ""
 	}
 	return left
@@ -362,7 +362,7 @@ func (r looseChecker) stoneChoices(left string) (choices []string) {
 func askAboutSilentTreatments(r *draft.Reading) {
 	for _, c := range r.ByRole["treatment"] {
 		text, isAnswered := r.Raw(c)
-		if isAnswered || c.IsEmpty(text) && !strings.EqualFold(text, "none") {
+		if isAnswered || parse.HasDegree(text) || c.IsEmpty(text) && !strings.EqualFold(text, "none") {
 			continue
 		}
 		if codes, err := c.Words.Read(text, parse.Treatments); !c.IsEmpty(text) && (codes != "" || err != nil) {

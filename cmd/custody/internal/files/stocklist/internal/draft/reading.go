@@ -48,6 +48,8 @@ type Reading struct {
 	Rivals       []*table.Column // that only raise doubts, and name materials that the bill lacks
 	NamesNoMetal bool            // not even as a color or a choice
 
+	TreatmentAnswers []string // the shop's answers that gave it treatments
+
 	Each bool // weight and price were listed for each of several stones
 	// Nature and stone hold where the row does not say. For loose stones, those of their group outrank the table's.
 	Nature custodyv1.Nature
@@ -56,7 +58,7 @@ type Reading struct {
 	Looks        dialog.RowKind  // what the row's own cells suggest
 	MeantLoose   bool            // the row is loose stones, even if it is read through the columns of set ones
 	PricedByUnit bool            // its price may be that of a dozen, a foot or a gram
-	Waived       []*table.Column // whose cells the shop has chosen to leave off the ledger
+	Waived       []*table.Column // whose cells the shop has left off the ledger, or that mean something else for the row's stone
 	StoneGroups  []string        // of the lines of the bill that are no metal
 	Cited        []*table.Column // whose cells a doubt is about
 

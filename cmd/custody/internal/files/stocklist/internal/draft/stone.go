@@ -2,7 +2,6 @@ package draft
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
@@ -48,15 +47,15 @@ func nameOneStone(a, b string) bool {
 	return len(parse.Stones(a+" "+b)) == 1 || len(parse.Stones(b+" "+a)) == 1
 }
 
-// ListTreatments returns the codes that the shop has stated for the whole list, unless the row speaks of treatment.
-func (r *Reading) ListTreatments() []string {
+// ListTreatment returns what the shop has stated for the whole list, unless the row speaks of treatment.
+func (r *Reading) ListTreatment() string {
 	answer := r.List.Answers[dialog.KeyListTreatment]
 	if answer == "" || r.SpeaksOfTreatment() {
-		return nil
+		return ""
 	}
 	r.Assume(dialog.KeyTreatment, words.OneLine(answer), readout.AsAnswered, nil)
-	codes, _ := parse.Treatments(answer) // Validate has checked it
-	return strings.Fields(codes)
+	r.TreatmentAnswers = append(r.TreatmentAnswers, answer)
+	return answer
 }
 
 // ListCountries returns the countries that the shop has stated for the whole list, unless the row speaks of origin.
