@@ -98,7 +98,9 @@ func TestFixFormSpeaksTheShopsLanguage(t *testing.T) {
 	band := shop.id("B-2")
 	shop.says(`sell B-2 --to "Customer A" --yes`)
 	shop.says(`correct %s --set "1.material=platinum 950" --yes`, band)
-	for name, path := range map[string]string{"fix-warned-item": "item/", "fix-warned-form": "do/fix?item="} {
+	// The item's page comes first, because it checks the record. Until then, a form says "not checked".
+	for _, page := range [][2]string{{"fix-warned-item", "item/"}, {"fix-warned-form", "do/fix?item="}} {
+		name, path := page[0], page[1]
 		d.Open(shop.Address + path + band)
 		d.Inspect(name)
 		weight := `() => getComputedStyle(document.querySelector('[data-rank=warning] > :last-child')).fontWeight`
