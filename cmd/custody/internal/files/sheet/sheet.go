@@ -10,9 +10,6 @@ import (
 	"unicode"
 )
 
-// headerRowsMax is how far down a header is looked for.
-const headerRowsMax = 60
-
 // Format is how a table is saved.
 type Format struct {
 	Workbook  bool   `json:"workbook,omitempty"`
@@ -116,27 +113,6 @@ func checkIsTable(content []byte) error {
 		return errors.New("this is a web page or XML" + advice)
 	}
 	return nil
-}
-
-// Header finds the first row with the most known headers, and counts those. If none is
-// known, it gives the first of the widest rows.
-func (s *Sheet) Header(known func(header string) bool) (header Row, count int) {
-	seen := 0
-	for row := range s.Rows {
-		n := 0
-		for _, cell := range row.Cells {
-			if cell != "" && known(cell) {
-				n++
-			}
-		}
-		if n > count || count == 0 && row.Filled() > header.Filled() {
-			header, count = row, n
-		}
-		if seen++; seen == headerRowsMax {
-			break
-		}
-	}
-	return header, count
 }
 
 // trim takes off spaces and invisible marks.

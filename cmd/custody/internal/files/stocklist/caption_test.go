@@ -22,6 +22,12 @@ func TestCaptions(t *testing.T) {
 	})
 }
 
+func TestTickMarksAreNoHeader(t *testing.T) {
+	checkAll(t, []expectation{
+		{"Stock #,Carat,Color,Web,Etsy,Fair,Insured,Photo\nA1,1,G,,,,,\nA2,2,D,x,x,x,x,", "A1 1.00 G | A2 2.00 D", ""},
+	})
+}
+
 func TestAnswerLeavesOtherTopicsOpen(t *testing.T) {
 	const list = "ct,gem,Bemerkung\n1,Rubin,synthetisch\n2,Saphir,Kommission"
 	const asNature = list + " @column:bemerkung=nature @nature:Kommission=natural"
