@@ -30,6 +30,8 @@ type Entry struct {
 	Names   []string // the main name, if it is known, and then aliases
 	Person  bool
 	Details string // helps to tell namesakes apart: programs, countries
+	// Subsidiaries are businesses that the entry names, but does not list. A match with one is never exact.
+	Subsidiaries []string
 }
 
 // Match is an entry of a list that a name equals or resembles.
@@ -38,6 +40,7 @@ type Match struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
 	Listed  string `json:"listed_name"`
+	Parent  string `json:"parent,omitempty"` // the listed business, if Listed is one of its subsidiaries
 	Entry   string `json:"entry,omitempty"`
 	Details string `json:"details,omitempty"`
 	List    string `json:"list"` // with its date
@@ -58,6 +61,9 @@ type Decision struct {
 // Text says how the name relates to the list. It continues a sentence that ends with the name.
 func (m Match) Text() string {
 	entry := m.Listed
+	if m.Parent != "" {
+		entry += ", a subsidiary of " + m.Parent
+	}
 	if m.Entry != "" {
 		entry += ", entry " + m.Entry
 	}
@@ -96,7 +102,7 @@ func NewWatchlist(lists ...*List) *Watchlist {
 func namesIn(lists []*List) (names []string) {
 	for _, list := range lists {
 		for _, entry := range list.Entries {
-			names = append(names, entry.Names...)
+			names = append(append(names, entry.Names...), entry.Subsidiaries...)
 		}
 	}
 	return names
@@ -182,13 +188,18 @@ func (w *Watchlist) search(name string) (matches []Match) {
 	seen := map[string]bool{}
 	for _, h := range w.index().search(name) {
 		entry := cmp.Or(h.entry.ID, parseName(h.entry.Names[0]).key)
+		parent := ""
+		if h.subsidiary { // A decision about the listed business does not cover its subsidiaries.
+			parent = h.entry.Names[0]
+			entry += "\nsubsidiary"
+		}
 		id := fmt.Sprintf("%.8x", sha256.Sum256([]byte(spelling+"\n"+plain(h.list.Name)+"\n"+entry)))
 		if seen[id] {
 			continue
 		}
 		seen[id] = true
 		m := Match{
-			ID: id, Name: name, Listed: h.text, Entry: h.entry.ID, Details: h.entry.Details, List: h.list.String(),
+			ID: id, Name: name, Listed: h.text, Parent: parent, Entry: h.entry.ID, Details: h.entry.Details, List: h.list.String(),
 			Exact: h.exact, Verdict: Undetermined,
 		}
 		if m.Exact {

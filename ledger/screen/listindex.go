@@ -36,10 +36,11 @@ type nameIndex struct {
 }
 
 type listedName struct {
-	list  *List
-	entry *Entry
-	text  string
-	words []string
+	list       *List
+	entry      *Entry
+	text       string
+	words      []string
+	subsidiary bool
 }
 
 type indexedWord struct {
@@ -63,11 +64,14 @@ func newNameIndex(lists []*List) *nameIndex {
 			entry := &list.Entries[i]
 			for _, text := range entry.Names {
 				words := bareWords(text)
-				x.add(listedName{list, entry, text, words})
+				x.add(listedName{list, entry, text, words, false})
 				// A country after a full name is an address.
 				if last := len(words) - 1; last >= 3 && !entry.Person && countryWords()[words[last]] {
-					x.add(listedName{list, entry, text, words[:last]})
+					x.add(listedName{list, entry, text, words[:last], false})
 				}
+			}
+			for _, text := range entry.Subsidiaries {
+				x.add(listedName{list, entry, text, bareWords(text), true})
 			}
 		}
 	}
@@ -92,7 +96,9 @@ func (x *nameIndex) add(name listedName) {
 			x.words[text] = w
 			x.all = append(x.all, w)
 		}
-		if len(w.names) == 0 || x.names[w.names[len(w.names)-1]].entry != name.entry {
+		// Subsidiaries do not make a word common, since that would hide names that resemble their parent's.
+		isNewEntry := len(w.names) == 0 || x.names[w.names[len(w.names)-1]].entry != name.entry
+		if isNewEntry && !name.subsidiary {
 			w.entries++
 		}
 		w.names = append(w.names, at)
@@ -144,7 +150,8 @@ func (x *nameIndex) search(text string) (hits []hit) {
 	}
 	for _, at := range x.byKey[sortedKey(bare)] {
 		// One ordinary word, such as "Precious", names nobody for certain.
-		found[at] = hit{&x.names[at], len(words) != 1 || x.weight(words[0]) > weightPlace, 300}
+		identifies := len(words) != 1 || x.weight(words[0]) > weightPlace
+		found[at] = hit{&x.names[at], identifies && !x.names[at].subsidiary, 300}
 	}
 	for _, at := range slices.Sorted(maps.Keys(found)) {
 		hits = append(hits, found[at])

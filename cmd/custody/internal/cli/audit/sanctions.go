@@ -40,12 +40,13 @@ func addList(a *cli.App) *cobra.Command {
 		Short: "Load a sanctions list, or a newer edition of it",
 		Long: `Load a sanctions list into your private book. 'custody screen' and 'custody receive'
 use it from then on. Name OFAC's CSV files (sdn, alt, add) or their folder, the UN's
-XML file, or a table of names: CSV or .xlsx with a column "Name", or one name on each
-line. OFAC's files cons_*.csv make a list of their own, "OFAC non-SDN".
+XML file, the UK Sanctions List or the EU's list (version 1.1) as CSV, or a table of
+names: CSV or .xlsx with a column "Name", or one name on each line. OFAC's files
+cons_*.csv make a list of their own, "OFAC non-SDN".
 
 A list replaces the one of the same name; you are asked if that drops many names.
-OFAC's files do not say how old they are, so give the day with --date;
-results otherwise say that it is not stated.`,
+The files of the UN, the UK and the EU say how old they are. For others, give the
+day with --date; results otherwise say that it is not stated.`,
 		Example: "  custody sanctions add sdn.csv alt.csv add.csv --date 2026-03-01",
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, paths []string) error {
 			lists, err := a.ReadLists(paths, source)

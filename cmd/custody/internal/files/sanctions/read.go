@@ -47,7 +47,7 @@ type File struct {
 type Source struct {
 	Files []File
 	Name  string // of the list; default: that of a published list, or the name of a table's file
-	Day   string // on which the list was published, as 2026-03-01; may be empty
+	Day   string // on which the list was published, as 2026-03-01, for files that do not say; may be empty
 	// Encoding is that of a text that is not Unicode; see sheet.Format.
 	Encoding string
 }
@@ -130,7 +130,7 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 	for _, f := range others {
 		if f.InFolder && len(ofac) > 0 && !isUN(f.Data) {
 			skipped = append(skipped, f.Name)
-		} else if err := addTable(f, source, named); err != nil {
+		} else if err := addTable(f, source, now, named); err != nil {
 			return nil, nil, fault.New(fault.Invalid, "file", "%s: %w", f.Name, err)
 		}
 	}
@@ -138,27 +138,30 @@ func Read(source Source, now time.Time) (lists []*List, skipped []string, err er
 }
 
 // addTable adds a file that is not OFAC's to the list that named returns.
-func addTable(f File, source Source, named func(string) *List) (err error) {
+func addTable(f File, source Source, now time.Time, named func(string) *List) (err error) {
 	var l *List
-	var rows []Row
-	var notes []string
+	var t table
 	if isUN(f.Data) {
 		l = named(UN)
-		rows, err = readUN(f.Data)
+		t, err = readUN(f.Data)
 	} else {
 		l = named(tableName(f.Name))
-		rows, notes, err = readTable(f.Data, source.Encoding)
+		t, err = readTable(f.Data, source.Encoding)
 	}
 	switch {
 	case len(l.Parts) > 0 && l.part(Table) == nil:
 		return errors.New("this is not in the layout of OFAC's files; load it separately, under another name")
-	case isDocument(f.Name, rows):
+	case isDocument(f.Name, t.rows):
 		return errNoList
 	case err != nil:
 		return err
 	}
-	l.add(Part{Kind: Table, Day: source.Day, Rows: rows})
-	l.Notes = append(l.Notes, notes...)
+	day, note := source.dayOf(t.day, now)
+	l.add(Part{Kind: Table, Day: day, Rows: t.rows})
+	l.Notes = append(l.Notes, t.notes...)
+	if note != "" {
+		l.Notes = append(l.Notes, note)
+	}
 	return nil
 }
 
@@ -174,11 +177,7 @@ func (s Source) check(now time.Time) error {
 	if len(s.Name) > listNameMax {
 		return fault.New(fault.Invalid, "name", "the name of a list has at most %d characters", listNameMax)
 	}
-	if s.Day == "" {
-		return nil
-	}
-	day, err := time.Parse(time.DateOnly, s.Day)
-	if err != nil || day.After(now.AddDate(0, 0, 1)) {
+	if s.Day != "" && !isDayOfPublication(s.Day, now) {
 		return fault.New(fault.Invalid, "date", "%.40q: expected the day on which the list was published, such as 2026-03-01", s.Day)
 	}
 	return nil

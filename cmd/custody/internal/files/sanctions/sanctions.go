@@ -1,4 +1,4 @@
-// Package sanctions reads sanctions lists: OFAC's CSV files and the UN's XML as published, and plain tables of names.
+// Package sanctions reads sanctions lists: the published files of OFAC, the UN, the UK and the EU, and plain tables of names.
 // It tells files apart by their content. [screen.Watchlist] compares names with the result.
 package sanctions
 
@@ -36,7 +36,7 @@ type List struct {
 // Part is the rows of one kind.
 type Part struct {
 	Kind Kind   `json:"kind"`
-	Day  string `json:"day,omitempty"` // of publication, as the user stated it
+	Day  string `json:"day,omitempty"` // of publication, as the file or else the user stated it
 	Rows []Row  `json:"rows"`
 	// Unterminated marks a file of OFAC without its end-of-file byte.
 	Unterminated bool `json:"unterminated,omitempty"`
@@ -49,6 +49,8 @@ type Row struct {
 	Aliases []string `json:"a,omitempty"`
 	Type    string   `json:"y,omitempty"` // individual, vessel, aircraft, or empty
 	Details string   `json:"d,omitempty"`
+	// Subsidiaries are businesses that the row names, but does not list.
+	Subsidiaries []string `json:"s,omitempty"`
 }
 
 func (l *List) part(kind Kind) *Part {
@@ -61,6 +63,7 @@ func (l *List) part(kind Kind) *Part {
 func (l *List) add(p Part) {
 	if known := l.part(p.Kind); known != nil {
 		known.Rows = append(known.Rows, p.Rows...)
+		known.Day = min(known.Day, p.Day) // A list is as old as its oldest file, and undated if one of them is.
 		known.Unterminated = known.Unterminated || p.Unterminated
 		return
 	}
@@ -155,7 +158,7 @@ func (l *List) entries() (entries []screen.Entry) {
 			case !known || kind == Table:
 				at[row.ID] = len(entries)
 				entries = append(entries, screen.Entry{
-					ID: row.ID, Names: append([]string{row.Text}, row.Aliases...), Details: row.Details,
+					ID: row.ID, Names: append([]string{row.Text}, row.Aliases...), Details: row.Details, Subsidiaries: row.Subsidiaries,
 					Person: row.Type == "individual" || kind == Aliases && isPersonsName(row.Text),
 				})
 			case n != leftOut && !slices.Contains(entries[n].Names, row.Text):

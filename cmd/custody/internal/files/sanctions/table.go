@@ -1,6 +1,8 @@
 package sanctions
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -21,6 +23,7 @@ const (
 	nameColumn
 	partColumn // of a person's name
 	aliasColumn
+	subsidiaryColumn
 	detailColumn
 	typeColumn
 )
@@ -38,6 +41,7 @@ var headers = []struct {
 	{nameColumn, lazyregexp.New(`^((full|whole|legal|listed|primary|sdn|namealiaswhole)?names?|nom|nombre|nome|naam|firma|` +
 		`(nameof(the)?)?(company|entity|business|organi[sz]ation|party|person|individual|individualorentity|producer|refiner|refinery|` +
 		`(standard)?smelter|supplier)(name)?)$`)},
+	{subsidiaryColumn, lazyregexp.New(`^subsidiar(y|ies)$`)},
 	{detailColumn, lazyregexp.New(`^(country|countries|program(me)?s?|regime(name)?)$`)},
 	{typeColumn, lazyregexp.New(`^((designation|group|sdn|entity)?type|individualentityship|schema)$`)},
 }
@@ -60,7 +64,28 @@ func isNameHeader(cell string) bool {
 
 var errNoNameColumn = errors.New(`it has several columns and none is headed "Name"; put that above the column of names`)
 
-var errNoList = errors.New(`this is no list of names; expected OFAC's CSV files, the UN's XML, or a CSV, text or .xlsx file with one name on each line`)
+var errNoList = errors.New("this is no list that the program reads; expected OFAC's or the UK's CSV files, the EU's CSV file in version 1.1, " +
+	"the UN's XML, or a CSV, text or .xlsx file with one name on each line")
+
+var errClosedList = errors.New("this is OFSI's Consolidated List, which the UK closed on 28 January 2026, so it lacks everybody who was listed since; " +
+	"load its successor, the UK Sanctions List, as CSV")
+
+// hasKey returns the test for a header.
+func hasKey(key string) func(string) bool {
+	return func(cell string) bool { return parse.Key(cell) == key }
+}
+
+// checkPublished returns an error for the published tables that must not be used, or cannot be read.
+func checkPublished(header sheet.Row) error {
+	has := func(key string) bool { return slices.ContainsFunc(header.Cells, hasKey(key)) }
+	switch {
+	case has("name6") && has("groupid") && !has("uniqueid"):
+		return errClosedList
+	case has("naalwholename"): // version 1.0 of the EU's file
+		return errNoList
+	}
+	return nil
+}
 
 var (
 	documentExtensions = strings.Fields(".pdf .doc .docx .odt .rtf .ppt .pptx .jpg .jpeg .png .gif .heic .tif .tiff .eml .msg .json " +
@@ -84,43 +109,60 @@ func (l *List) FirstNames(n int) (names []string) {
 	return names
 }
 
-// readTable reads the names of all sheets, hidden ones too. The notes say what it used and what it left out.
-func readTable(data []byte, encoding string) (rows []Row, notes []string, err error) {
+// table is what a file that is not OFAC's says.
+type table struct {
+	rows  []Row
+	notes []string // say what was used and what was left out
+	day   string   // of publication, as it is written; may be empty
+}
+
+// readTable reads the names of all sheets, hidden ones too.
+func readTable(data []byte, encoding string) (t table, err error) {
+	if bytes.Contains(data[:min(len(data), 10)], []byte("<?xml")) {
+		return table{}, errNoList
+	}
 	sheets, err := sheet.Read(data, sheet.Format{Encoding: encoding}, isHeader)
 	if err != nil {
-		return nil, nil, err
+		return table{}, err
 	}
 	for _, s := range sheets {
 		if s.EncodingNote != "" {
-			notes = append(notes, "The file was "+s.EncodingNote+".")
+			t.notes = append(t.notes, "The file was "+s.EncodingNote+".")
 		}
-		header := headerOf(s)
+		header, _ := s.Header(isHeader)
+		if err := checkPublished(header); err != nil {
+			return table{}, err
+		}
+		if !slices.ContainsFunc(header.Cells, isNameHeader) {
+			header = sheet.Row{}
+		}
+		t.day = cmp.Or(t.day, dayInTable(s, header))
 		if header.Filled() <= 1 && len(header.Cells) <= 1 && !s.Format.Workbook { // a comma is part of the name
 			if s, err = wholeLines(data, s.Format.Encoding, header.Line > 0); err != nil {
-				return nil, nil, err
+				return table{}, err
 			}
 		}
-		before := len(rows)
-		if rows, err = appendRows(rows, s, header); err != nil {
+		before := len(t.rows)
+		if t.rows, err = appendRows(t.rows, s, header); err != nil {
 			if len(sheets) > 1 {
 				err = fmt.Errorf("%s: %w, or delete the sheet if it lists nobody", sheetName(s), err)
 			}
-			return nil, nil, err
+			return table{}, err
 		}
 		if len(sheets) > 1 {
-			notes = append(notes, fmt.Sprintf("Rows read from the %s: %d.", sheetName(s), len(rows)-before))
+			t.notes = append(t.notes, fmt.Sprintf("Rows read from the %s: %d.", sheetName(s), len(t.rows)-before))
 		}
 		if header.Filled() > 1 {
-			notes = append(notes, describeColumns(header))
+			t.notes = append(t.notes, describeColumns(header))
 		}
 	}
-	if len(rows) == 0 {
-		return nil, nil, errors.New(`it has no names; expected one name on each line, or a column headed "Name"`)
+	if len(t.rows) == 0 {
+		return table{}, errors.New(`it has no names; expected one name on each line, or a column headed "Name"`)
 	}
-	if slices.ContainsFunc(rows, func(r Row) bool { return r.Type != "" }) {
-		notes = append(notes, "Rows of ships and aircraft are left out.")
+	if slices.ContainsFunc(t.rows, func(r Row) bool { return r.Type != "" }) {
+		t.notes = append(t.notes, "Rows of ships and aircraft are left out.")
 	}
-	return rows, notes, nil
+	return t, nil
 }
 
 func sheetName(s *sheet.Sheet) string {
@@ -134,7 +176,7 @@ func describeColumns(header sheet.Row) string {
 	var names, details, ignored []string
 	for _, cell := range header.Cells {
 		switch quoted := fmt.Sprintf("%.40q", cell); columnOf(cell) {
-		case nameColumn, partColumn, aliasColumn:
+		case nameColumn, partColumn, aliasColumn, subsidiaryColumn:
 			names = append(names, quoted)
 		case detailColumn, typeColumn:
 			details = append(details, quoted)
@@ -148,14 +190,6 @@ func describeColumns(header sheet.Row) string {
 		return words.After(label, words.Some(headers, 120, "and"))
 	}
 	return words.Join(". ", list("Columns of names: ", names), list("Also used: ", details), list("Ignored: ", ignored)) + "."
-}
-
-// headerOf returns the zero Row if no column of names has a header.
-func headerOf(s *sheet.Sheet) sheet.Row {
-	if header, _ := s.Header(isHeader); slices.ContainsFunc(header.Cells, isNameHeader) {
-		return header
-	}
-	return sheet.Row{}
 }
 
 // cellBreak is a separator of cells. In a name, a space follows a comma.
@@ -185,8 +219,10 @@ func appendRows(rows []Row, s *sheet.Sheet, header sheet.Row) ([]Row, error) {
 		columns[i] = columnOf(cell)
 	}
 	for row := range s.Rows {
+		// In a single column, a title cannot be told from a name above a line such as "Refinery", so it counts as a name.
+		isTitle := row.Line < header.Line && (header.Filled() > 1 || row.Filled() != 1)
 		switch {
-		case row.Line <= header.Line || slices.Equal(row.Cells, header.Cells) && row.Broken == 0:
+		case isTitle || slices.Equal(row.Cells, header.Cells) && row.Broken == 0:
 			continue
 		case row.Broken > 0:
 			return nil, fmt.Errorf("line %d has a quotation mark that is not closed; correct it", row.Line)
@@ -211,12 +247,19 @@ func appendRows(rows []Row, s *sheet.Sheet, header sheet.Row) ([]Row, error) {
 	return rows, nil
 }
 
+// subsidiaryBreak separates subsidiaries, which are free text. A comma may also cut one name in two. That does no harm,
+// because a subsidiary is never an exact match.
+var subsidiaryBreak = lazyregexp.New(`[;|,\n]|\(\d+\)`)
+
 func tableRow(columns []column, row sheet.Row) (r Row) {
 	cells := map[column][]string{}
 	for i, c := range columns {
 		values := []string{row.Cell(i)}
-		if c == aliasColumn {
+		switch c {
+		case aliasColumn:
 			values = strings.FieldsFunc(row.Cell(i), func(r rune) bool { return r == ';' || r == '|' || r == '\n' })
+		case subsidiaryColumn:
+			values = subsidiaryBreak.Split(row.Cell(i), -1)
 		}
 		for _, value := range values {
 			if parse.Key(value) != "" {
@@ -242,6 +285,9 @@ func tableRow(columns []column, row sheet.Row) (r Row) {
 		case "aircraft", "airplane":
 			r.Type = "aircraft"
 		}
+	}
+	for _, name := range cells[subsidiaryColumn] {
+		r.Subsidiaries = append(r.Subsidiaries, fmt.Sprintf("%.*s", nameBytesMax, name))
 	}
 	r.Details = fmt.Sprintf("%.200s", strings.Join(cells[detailColumn], "; "))
 	return r

@@ -31,29 +31,34 @@ func isUN(data []byte) bool {
 	return bytes.Contains(data[:min(len(data), 1000)], []byte("<CONSOLIDATED_LIST"))
 }
 
-func readUN(data []byte) (rows []Row, err error) {
+func readUN(data []byte) (t table, err error) {
 	if bytes.Count(data, []byte("<"))+bytes.Count(data, []byte("=")) > unTagsMax {
-		return nil, fmt.Errorf("it has more than %d tags, so it is not the UN's list; download it again", unTagsMax)
+		return table{}, fmt.Errorf("it has more than %d tags, so it is not the UN's list; download it again", unTagsMax)
 	}
 	decoder := xml.NewDecoder(bytes.NewReader(data))
 	for {
 		token, err := decoder.Token()
 		if end, ok := token.(xml.EndElement); ok && end.Name.Local == "CONSOLIDATED_LIST" {
-			return rows, nil
+			return t, nil
 		}
 		var entry unEntry
-		if start, ok := token.(xml.StartElement); ok && (start.Name.Local == "INDIVIDUAL" || start.Name.Local == "ENTITY") {
+		switch start, _ := token.(xml.StartElement); start.Name.Local {
+		case "CONSOLIDATED_LIST":
+			if at := slices.IndexFunc(start.Attr, func(a xml.Attr) bool { return a.Name.Local == "dateGenerated" }); at >= 0 {
+				t.day = start.Attr[at].Value
+			}
+		case "INDIVIDUAL", "ENTITY":
 			err = decoder.DecodeElement(&entry, &start)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("the UN's list is cut off or was changed (%w); download it again", err)
+			return table{}, fmt.Errorf("the UN's list is cut off or was changed (%w); download it again", err)
 		}
 		if names := entry.names(); names != nil {
 			line, _ := decoder.InputPos()
-			if err := checkRow(line, len(rows), names...); err != nil {
-				return nil, err
+			if err := checkRow(line, len(t.rows), names...); err != nil {
+				return table{}, err
 			}
-			rows = append(rows, Row{
+			t.rows = append(t.rows, Row{
 				ID:      fmt.Sprintf("%.40s", words.OneLine(entry.Reference)),
 				Text:    names[0],
 				Aliases: names[1:],
