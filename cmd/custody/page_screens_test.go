@@ -189,7 +189,8 @@ func (s *screenTour) sell() {
 	s.Open(s.shop.Address + "sales")
 	s.Click("Import sales")
 	s.Choose("The export", "made-up.csv", []byte("receipt,date,SKU,quantity,price,payment\n1,2020-02-03,L-1,1,900 EUR,card\n1,2020-02-03,X-9,2,5 EUR,card\n"))
-	s.see("orders-preview", "Look at it")
+	s.see("orders-question", "Look at it")
+	s.see("orders-preview", "It includes them, so record the sales")
 	s.see("orders-done", "Sign 1 line")
 
 	s.Open(s.shop.Address + "do/sell?item=" + s.stone)

@@ -20,6 +20,7 @@ import (
 // Orders is 'custody orders'.
 func Orders(a *cli.App) *cobra.Command {
 	var options orderfile.Options
+	var given []string
 	var yes, strict bool
 	cmd := &cobra.Command{
 		Use:   "orders FILE",
@@ -32,7 +33,8 @@ has a status, only completed orders are sold.
 You see every new line before anything is signed. What was imported before is left
 alone, so exports may overlap; a later payment of a recorded receipt is added to your
 book. Lines that need a person, such as an unknown SKU, are named; they stop no other
-line and do not change the exit code.`,
+line and do not change the exit code. Some of them come with a question, such as whether
+refunded goods came back. Run the command again with --answer to settle all its lines.`,
 		Example: "  custody orders orders_export.csv --dry-run\n  custody orders till.xlsx --dates day-first --yes",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			content, err := readExport(args[0])
@@ -43,7 +45,11 @@ line and do not change the exit code.`,
 			if err != nil {
 				return err
 			}
-			o, err := s.Till.PlanOrders(cmd.Context(), content, options)
+			var answers []till.Answer
+			for _, text := range given {
+				answers = append(answers, till.Answer(text))
+			}
+			o, err := s.Till.PlanOrders(cmd.Context(), content, options, answers...)
 			if unclear, ok := errors.AsType[*fault.Error](err); ok && unclear.Code == fault.Missing {
 				hints := map[string]string{"dates": "Say --dates day-first or --dates month-first.", "currency": "Say --currency and its code."}
 				return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: hints[unclear.Field]}
@@ -70,6 +76,7 @@ line and do not change the exit code.`,
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "sign without asking; lines that need a person are still left out")
 	a.DryRunFlag(cmd)
+	cmd.Flags().StringArrayVar(&given, "answer", nil, "`KEY=VALUE`: the answer to a question that the file raises, as in 'refunded=returned'")
 	cmd.Flags().StringVar(&options.Currency, "currency", "", "`code` for prices that name none; default: that of your country")
 	cmd.Flags().StringArrayVar(&options.Columns, "column", nil, "`NAME=HEADER`: what a column means, as in 'status=Stage' or 'ignore=Notes'")
 	cmd.Flags().StringArrayVar(&options.Completed, "completed", nil, "a further `status` that means a completed sale; may be repeated")
@@ -94,7 +101,7 @@ type ordersResult struct {
 	all bool // also the lines that need nobody
 }
 
-// Text writes the new lines, then those that need a person.
+// Text writes the new lines, then those that need a person, and their questions.
 func (r ordersResult) Text(w io.Writer) {
 	write := func(lines []*till.OrderLine) {
 		for _, l := range lines {
@@ -111,5 +118,11 @@ func (r ordersResult) Text(w io.Writer) {
 	if lines := r.Select(true); len(lines) > 0 {
 		fmt.Fprintln(w, "For you to check:")
 		write(lines)
+	}
+	for _, q := range r.Questions {
+		fmt.Fprintln(w, q)
+		for _, c := range q.Choices {
+			fmt.Fprintf(w, "  %s: --answer %s\n", c.Label, c.Answer)
+		}
 	}
 }

@@ -20,6 +20,8 @@ const (
 	colOrder       column = "receipt"
 	colDay         column = "date"
 	colTime        column = "time"
+	colStore       column = "store"
+	colRegister    column = "register"
 	colSKU         column = "SKU"
 	colQuantity    column = "quantity"
 	colGoods       column = "goods"
@@ -58,8 +60,11 @@ const (
 var orderColumns = map[column]string{
 	colOrder: "receipt receiptno saleid ordernumber orderno order orderid transactionid invoice invoicenumber invoiceno " +
 		"receiptnumber receiptid ticket transaction",
-	colDay:        "createdat date saledate orderdate datetime day",
-	colTime:       "time",
+	colDay:   "createdat date saledate orderdate datetime day",
+	colTime:  "time",
+	colStore: "outlet outletname store storename storeno storenumber storeid shop shopname branch",
+	colRegister: "register registername registerno registernumber registerid till tillname tillno tillnumber tillid " +
+		"terminal terminalid workstation",
 	colSKU:        "lineitemsku sku customsku itemsku productsku stocknumber stockno stock",
 	colQuantity:   "lineitemquantity quantity qty",
 	colGoods:      "lineitemname item itemname description product productname",

@@ -53,7 +53,7 @@ const (
 	Unclear  Kind = "unclear"
 )
 
-// Line has all rows of one order, day, SKU and kind.
+// Line has all rows of one order, day, receipt, SKU and kind.
 type Line struct {
 	Row        int // the first, from 1
 	Kind       Kind
@@ -61,6 +61,7 @@ type Line struct {
 	Order, SKU string
 	Day        string // as 2027-01-31
 	Quantity   uint32
+	Receipt    Receipt
 
 	Status    string // as the file has it
 	Completed bool   // the file says so
@@ -76,6 +77,8 @@ type Line struct {
 	Customer, Address, Country string
 	// PartlyRefunded marks the sales of an order with a refund that names no line.
 	PartlyRefunded bool
+	// MayBeKept marks a Reversed line whose goods the customer may still have.
+	MayBeKept bool
 	// Check is what a person should add after the sale is recorded.
 	Check string
 
@@ -189,9 +192,15 @@ func chronological(lines []Line) []Line {
 
 // merged adds up rows, so that a line is the same however an export splits or sorts them.
 func merged(lines []Line) (all []Line) {
-	places := map[[5]string]int{}
+	type identity struct {
+		kind                      Kind
+		order, sku, day, currency string
+		receipt                   Receipt
+		mayBeKept                 bool
+	}
+	places := map[identity]int{}
 	for _, l := range lines {
-		key := [5]string{string(l.Kind), l.Order, l.SKU, l.Day, l.Currency}
+		key := identity{l.Kind, l.Order, l.SKU, l.Day, l.Currency, l.Receipt, l.MayBeKept}
 		at, found := places[key]
 		if !found || l.Kind == Unclear || l.Kind == Ignored {
 			places[key] = len(all)

@@ -64,6 +64,19 @@ var samples = map[string]struct{ file, want string }{
 			"3,\"Mar 2, 2026\",C,1,1,5,USA,Paid,5,Fulfilled\n4,\"Mar 2, 2026\",D,1,0,5,USA,Paid,5,Canceled\n",
 		"sale 1 2 A 1000USD[]|ignored 2 1 B 500USD[]|unclear 3 1 C 500USD[]|unclear 4 1 D 500USD[]",
 	},
+	"one number at several tills, and rows that repeat less": {
+		"receipt,date,Outlet,Register,SKU,qty,customer\n1,2026-03-02,North,1,A,1,\n1,2026-03-02,South,1,A,2,\n1,2026-03-02,,,A,4,\n",
+		"sale 1 1 A 0[]|sale 1 6 A 0[]",
+	},
+	"one number at several times": {
+		"receipt,date,SKU,qty,customer\n1,2026-03-02 10:05,A,1,A Customer\n1,2026-03-02 10:06,A,2,A Customer\n1,2026-03-02 14:40,A,4,\n",
+		"sale 1 3 A 0[]|sale 1 4 A 0[]",
+	},
+	"Lightspeed with a payment at another register": {
+		"Date,Receipt Number,Line Type,Register,Quantity,Subtotal,Paid,Details,Sku\n2026-03-02 10:00,7,Sale,Front,1,100,,,\n" +
+			"2026-03-02 10:01,7,Sale Line,Front,1,100,,,A\n2026-03-02 16:00,7,Payment,Back,,,100,Cash,\n",
+		"sale 7 1 A 10000USD[{cash 10000 }]",
+	},
 	"bad rows": {
 		"receipt,date,SKU,quantity,price\n1,2026-03-02,A,0.5,1\n2,2026-03-02,B,1,-1\n3,2026-03-02,C,1,5-6\n4,2026-03-02,D,1,1,500\n5,2026-03-02,E,1.000,\n",
 		"unclear 1 0 A 0USD[]|unclear 2 1 B 100USD[]|unclear 3 1 C 0USD[]|unclear 4 1 D 100USD[]|unclear 5 0 E 0[]",

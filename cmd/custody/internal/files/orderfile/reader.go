@@ -78,24 +78,6 @@ func (r *reader) assume(sentence string) {
 	}
 }
 
-// orders groups the rows by order. A row without an order number stands alone.
-func (r *reader) orders() (all [][]record) {
-	places := map[[2]string]int{}
-	for _, row := range r.rows {
-		key := [2]string{r.cell(row, colOrder)}
-		if !r.profile.OrderTotals { // a till may use its numbers again
-			key[1], _ = cutClock(r.cell(row, colDay))
-		}
-		at, found := places[key]
-		if !found || key[0] == "" {
-			at, places[key] = len(all), len(all)
-			all = append(all, nil)
-		}
-		all[at] = append(all[at], row)
-	}
-	return r.attachPayments(all)
-}
-
 // first returns the first value of a column in an order's rows.
 func (r *reader) first(rows []record, c column) string {
 	for _, row := range rows {
@@ -108,8 +90,7 @@ func (r *reader) first(rows []record, c column) string {
 
 // order returns what the lines of an order share.
 func (r *reader) order(rows []record) Line {
-	l := Line{Kind: Sale, Order: r.first(rows, colOrder), Customer: r.first(rows, colCustomer)}
-	l.Customer = cmp.Or(l.Customer, words.Join(" ", r.first(rows, colFirstName), r.first(rows, colLastName)))
+	l := Line{Kind: Sale, Order: r.first(rows, colOrder), Customer: r.customer(rows), Receipt: r.receipt(rows...)}
 	l.Address = words.Join(", ", r.first(rows, colStreet), words.Join(" ", strings.TrimPrefix(r.first(rows, colZip), "'"), r.first(rows, colCity)))
 	l.limit("customer", &l.Customer)
 	l.limit("address", &l.Address)
@@ -157,8 +138,7 @@ var (
 func (r *reader) line(order Line, row record) Line {
 	l := order
 	l.Row, l.SKU = row.line, strings.TrimPrefix(r.cell(row, colSKU), "'")
-	_, l.clock = cutClock(words.Join(" ", r.cell(row, colDay), r.cell(row, colTime)))
-	l.clock = cmp.Or(l.clock, order.clock)
+	l.clock = cmp.Or(r.clock(row), order.clock)
 	l.transaction = r.cell(row, colTransaction)
 	l.limit("transaction", &l.transaction)
 	text, negative := cutSign(r.cell(row, colQuantity))
@@ -194,6 +174,12 @@ func (r *reader) line(order Line, row record) Line {
 func (l *Line) set(kind Kind, reason string) {
 	l.Kind = kind
 	l.Reason = reason
+}
+
+// refundInFull reverses a line whose money was paid back. mayHaveLeft is false if the goods were never shipped.
+func (l *Line) refundInFull(mayHaveLeft bool) {
+	l.set(Reversed, "refunded in full")
+	l.MayBeKept = mayHaveLeft
 }
 
 // unclear keeps the first reason for which a line is not recorded.

@@ -61,7 +61,7 @@ func (r *reader) shopifyOrder(rows []record) []Line {
 		case fulfilment == "restocked":
 			l.Kind, l.Reason = Reversed, "restocked"
 		case status == "refunded" && (refunded == 0 || refunded >= min(total, sum(lines))):
-			l.Kind, l.Reason = Reversed, "refunded in full"
+			l.refundInFull(shipped || fulfilment == "")
 		case cancelled && !shipped:
 			l.Kind, l.Reason = Reversed, "cancelled"
 		case cancelled:

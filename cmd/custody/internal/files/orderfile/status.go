@@ -113,7 +113,7 @@ func (r *reader) applyStatus(l *Line, row, head record) {
 		l.unclear("the receipt or a line of it is marked as cancelled")
 	case !sale:
 	case s == statusRefund && kept != "" && isNo(kept):
-		l.set(Reversed, "refunded in full")
+		l.refundInFull(true)
 	case s == statusRefund:
 		l.unclear("its status speaks of a refund, but its quantity is not negative")
 	case kept != "" && kept != r.cell(row, colQuantity):

@@ -54,6 +54,9 @@ func (r *reader) tillLine(order Line, row record) Line {
 	if l.Kind == Sale && r.word(row, colRowType) == "refund" {
 		l.Kind = Return
 	}
+	if l.Kind == Return { // An export may have the return without the earlier sale on its receipt.
+		l.Receipt.Time = minuteOf(l.clock)
+	}
 	if l.Kind == Ignored {
 		if amount, back := r.paidBack(row); back {
 			l.set(Unclear, amount+" was paid back or taken off, but "+l.Reason+"; correct the sale or take the piece back yourself")

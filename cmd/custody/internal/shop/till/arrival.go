@@ -1,7 +1,7 @@
 package till
 
 import (
-	"fmt"
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,16 +11,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // BeforePurchase is the code of a line that is dated before the shop bought its goods.
 const BeforePurchase fault.Code = "order-before-purchase"
 
-// arrival says since when the shop has some goods. At most one day is set.
+// arrival says since when the shop has some goods. Either field may be empty.
 type arrival struct {
-	bought  string
-	entered string // the day of their registration
+	bought  string // a day
+	entered string // the minute of their registration, as 2027-01-31 15:04
 }
 
 // arrivals finds the arrival of items from one reading of the book.
@@ -49,21 +48,19 @@ func (s *Service) loadArrivals() (*arrivals, error) {
 }
 
 func (a *arrivals) of(l *stock.Item) (arrival, error) {
-	if at := a.purchases[l.ID].At; !at.IsZero() {
-		return arrival{bought: format.ISODay(at)}, nil
-	}
+	since := arrival{bought: format.ISODay(a.purchases[l.ID].At)}
 	view := l.Raw().View
 	if lot := a.descents.LotOf(l.ID); lot != l.ID {
 		rows, err := a.book.Rows(book.WithID(lot))
 		if len(rows) == 0 {
-			return arrival{}, err
+			return since, err
 		}
 		view = rows[0].View
 	}
-	if view.GetRegisteredAtMs() == 0 {
-		return arrival{}, nil
+	if ms := view.GetRegisteredAtMs(); ms != 0 {
+		since.entered = time.UnixMilli(int64(ms)).Format("2006-01-02 15:04")
 	}
-	return arrival{entered: format.ISODay(time.UnixMilli(int64(view.RegisteredAtMs)))}, nil
+	return since, nil
 }
 
 // boughtAfter counts the pieces in stock that were bought after a day, and returns the first day of such a purchase.
@@ -78,17 +75,17 @@ func (st *skuState) boughtAfter(day string) (count uint32, first string) {
 	return count, first
 }
 
-// noteEarlySales warns of sales that the stock list may have left out already. They are not held back, since
-// a list is often older than its import.
-func (o *Orders) noteEarlySales() {
-	count := 0
-	for _, l := range o.Lines {
-		if l.Outcome == OrderToSell && slices.ContainsFunc(l.steps, func(s orderStep) bool { return s.lot.entered > l.Day }) {
-			count++
-		}
+// checkEarly asks about a sale from before its goods were entered. The stock list may have been made without the piece,
+// or may be older than the sale.
+func (m *orderMatcher) checkEarly(st *skuState, l *OrderLine) {
+	sold := l.Day + " " + cmp.Or(l.from.Receipt.Time, "24:00")
+	if !slices.ContainsFunc(l.steps, func(s orderStep) bool { return s.lot.entered > sold }) {
+		return
 	}
-	if o.BeforeEntry = count; count > 0 {
-		o.Notes = append(o.Notes, fmt.Sprintf("Dated before the goods were entered, with no day of purchase to compare: %s. "+
-			"If your stock was counted after those sales, they would take the goods out twice.", telling.Count(count, "line")))
+	switch m.answer(l, earlyQuestion) {
+	case SkipEarly:
+		l.set(OrderSkipped, "you answered that your stock was counted without it")
+	case "":
+		st.ask(l, earlyQuestion)
 	}
 }

@@ -5,13 +5,11 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // stillSold returns the recorded sales of a line's order that have not come back.
 func (st *skuState) stillSold(l *OrderLine) ([]*orderSale, uint32) {
-	order := orderKey(l.Order)
-	return piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && !s.planned && s.back == "" })
+	return piecesOf(st.sales, func(s *orderSale) bool { return l.owns(s.booking) && s.day == l.Day && !s.planned && s.back == "" })
 }
 
 // checkLeftOut reports the earlier sale of a line that is not imported.
@@ -23,7 +21,7 @@ func (m *orderMatcher) checkLeftOut(l *OrderLine) error {
 	if err != nil {
 		return err
 	}
-	if _, count := st.stillSold(l); count > m.listed[orderSKU{orderKey(l.Order), l.SKU}] {
+	if _, count := st.stillSold(l); count > m.listed(l) {
 		l.set(OrderDone, "it stays sold")
 		l.Check = "in this file, " + l.from.Reason + "; if you have the piece, take it back yourself"
 	}
@@ -31,30 +29,31 @@ func (m *orderMatcher) checkLeftOut(l *OrderLine) error {
 }
 
 // checkVanished reports imported sales that the file's version of their order does not list.
-func (m *orderMatcher) checkVanished(lines []*OrderLine) error {
-	orders := map[[2]string]*OrderLine{}
-	listed := map[orderSKU]bool{}
-	for _, l := range slices.Backward(lines) {
-		listed[orderSKU{orderKey(l.Order), l.SKU}] = true
-		if l.SKU != "" && l.from.Kind != orderfile.Return {
-			orders[[2]string{orderKey(l.Order), l.Day}] = l
-		}
-	}
+func (m *orderMatcher) checkVanished() error {
 	for _, sku := range slices.Sorted(maps.Keys(m.records)) {
+		reported := map[*OrderLine]bool{}
 		for _, r := range m.records[sku] {
-			key := orderSKU{orderKey(r.Order), sku}
-			l := orders[[2]string{key.order, r.Day}]
-			if l == nil || listed[key] {
+			lines := m.lines[orderKey(r.Order)]
+			if slices.ContainsFunc(lines, func(l *OrderLine) bool { return l.SKU == sku }) {
 				continue
 			}
-			listed[key] = true
+			at := slices.IndexFunc(lines, func(l *OrderLine) bool {
+				return l.SKU != "" && l.from.Kind != orderfile.Return && l.Day == r.Day && l.from.Receipt.Compare(r.Receipt) == orderfile.Same
+			})
+			if at < 0 || reported[lines[at]] {
+				continue
+			}
 			st, err := m.state(sku)
 			if err != nil {
 				return err
 			}
-			if _, count := st.stillSold(l); count > 0 {
-				l.Check = words.Join("; ", l.Check,
-					"an earlier file sold "+sku+" with this order; if it was removed, take it back yourself")
+			l := lines[at]
+			reported[l] = slices.ContainsFunc(st.sales, func(s *orderSale) bool {
+				isOfOrder := s.order == orderKey(l.Order) && s.day == l.Day && s.receipt.Compare(l.from.Receipt) == orderfile.Same
+				return isOfOrder && !s.planned && s.back == ""
+			})
+			if reported[l] {
+				l.check("an earlier file sold %s with this order; if it was removed, take it back yourself", sku)
 			}
 		}
 	}

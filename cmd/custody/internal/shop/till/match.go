@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -36,14 +35,26 @@ type orderRecord struct {
 	Count  uint32         `json:"count"`
 	Of     string         `json:"of,omitzero"`    // the order whose sale a return undoes
 	Round  int            `json:"round,omitzero"` // how often it was undone
+	// Receipt tells apart the orders of one number and day. Releases up to 0.8.0 did not write it.
+	Receipt orderfile.Receipt `json:"receipt,omitzero"`
+	Answer  Answer            `json:"answer,omitzero"` // of the kind answered
 
-	item ledger.ItemID
+	item    ledger.ItemID
+	event   ledger.EventID
+	booking *booking
+}
+
+func (l *OrderLine) record(kind orderfile.Kind, before, count uint32) orderRecord {
+	return orderRecord{Kind: kind, Order: l.Order, SKU: l.SKU, Day: l.Day, Receipt: l.from.Receipt, Before: before, Count: count}
 }
 
 // id is the same on every computer. It is also the id of the request.
 func (r orderRecord) id() string {
-	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before))) +
-		strings.Repeat("+", r.Round)
+	line := fmt.Appendf(nil, "%s %q %q %s %d%s", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before, r.Answer)
+	if on := r.Receipt; on != (orderfile.Receipt{}) {
+		line = fmt.Appendf(line, " %q %q %q %q", on.Store, on.Register, on.Time, on.Customer)
+	}
+	return fmt.Sprintf("order-%x", sha256.Sum256(line)) + strings.Repeat("+", r.Round)
 }
 
 func (r orderRecord) note() book.Note {
@@ -74,24 +85,27 @@ type orderLot struct {
 
 // orderSale is a sale of a SKU, imported or by hand.
 type orderSale struct {
-	item                 ledger.ItemID
-	stock                string
-	order, customer, day string
-	count                uint32
-	imported, planned    bool
-	back                 string // the day on which it came back
-	backByHand           bool
-	event                ledger.EventID
-	payments             []book.Payment
+	*booking      // An imported sale shares it with its record.
+	item          ledger.ItemID
+	stock         string
+	customer, day string
+	count         uint32
+	planned       bool
+	back          string // the day on which it came back
+	backByHand    bool
+	event         ledger.EventID
+	payments      []book.Payment
 }
 
 // skuState is what the book has on one SKU, with the lines so far applied.
 type skuState struct {
-	lots    []*orderLot
-	sales   []*orderSale
-	records []orderRecord
-	known   bool
-	absent  string // why nothing can be sold, or a number that was perhaps meant
+	lots     []*orderLot
+	sales    []*orderSale
+	records  []orderRecord
+	bookings []*booking
+	waits    bool // a line waits for an answer
+	known    bool
+	absent   string // why nothing can be sold, or a number that was perhaps meant
 }
 
 // orderMatcher decides on lines in the order in which they happened.
@@ -102,23 +116,27 @@ type orderMatcher struct {
 	soldAs     map[string][]ledger.ItemID // by stock number, and by that of the pieces that it is a part of
 	returned   map[string]bool            // orders of which a piece came back
 	skus       map[string]*skuState
+	lines      map[string][]*OrderLine // of the file, by orderKey
+	answers    []Answer
 	notes      []book.Note
+	noted      map[string]bool // the ids of the answers among notes
 	deliveries *holding.Deliveries
 	arrivals   *arrivals
 	// installments are those of earlier files.
 	installments map[orderSKU][]installment
-	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
-	listed, ahead map[orderSKU]uint32
+	// ahead counts the pieces that the file sells in lines that are not matched yet.
+	ahead map[orderSKU]uint32
 }
 
 type orderSKU struct{ order, sku string }
 
 var partSuffix = lazyregexp.New(`\.\d+$`)
 
-func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
+func (s *Service) newOrderMatcher(file *orderfile.File, answers []Answer) (*orderMatcher, error) {
 	m := &orderMatcher{
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
+		lines: map[string][]*OrderLine{}, answers: answers, noted: map[string]bool{},
 	}
 	notes, err := importedOrder.Texts(s.book)
 	if err != nil {
@@ -146,13 +164,12 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		key := orderKey(order)
 		return slices.ContainsFunc(m.records[sku], func(r orderRecord) bool { return orderKey(r.Order) == key })
 	})
-	m.listed = map[orderSKU]uint32{}
+	m.ahead = map[orderSKU]uint32{}
 	for _, l := range file.Lines {
 		if l.Kind == orderfile.Sale {
-			m.listed[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
+			m.ahead[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
 		}
 	}
-	m.ahead = maps.Clone(m.listed)
 	trades, err := s.book.Trades(book.CustomerSales)
 	if err != nil {
 		return nil, err
@@ -199,13 +216,19 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	m.skus[sku] = st
 	sold := slices.Clone(m.soldAs[sku])
 	for i, r := range st.records {
+		st.records[i].booking = &booking{
+			kind: r.Kind, order: orderKey(r.Order), day: r.Day, count: r.Count, receipt: r.Receipt, unmarked: r.Receipt == orderfile.Receipt{},
+		}
+		if r.Kind != answered {
+			st.bookings = append(st.bookings, st.records[i].booking)
+		}
 		_, encoded, err := m.book.Results(r.id())
 		if err != nil {
 			return nil, err
 		}
 		var results []*outbox.Result
 		if json.Unmarshal(encoded, &results) == nil && len(results) > 0 { // a reversal has none
-			st.records[i].item = results[0].Item
+			st.records[i].item, st.records[i].event = results[0].Item, results[0].Receipt.Event
 			sold = append(sold, results[0].Item)
 		}
 	}
@@ -234,7 +257,37 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 		}
 		st.add(sku, l, m.trades[l.ID], since)
 	}
+	m.assignBookings(sku, st.bookings)
 	return st, err
+}
+
+// listed counts the pieces that the file sells on a line's receipt.
+func (m *orderMatcher) listed(of *OrderLine) (count uint32) {
+	for _, l := range m.lines[orderKey(of.Order)] {
+		if l.from.Kind == orderfile.Sale && l.SKU == of.SKU && l.from.Receipt == of.from.Receipt {
+			count += l.Quantity
+		}
+	}
+	return count
+}
+
+// bookingOf returns the booking of an item's sale.
+func (st *skuState) bookingOf(t book.Trade, count uint32) (b *booking) {
+	for _, r := range st.records {
+		// The event decides if a piece came back and was sold again under the same number.
+		isOfSale := r.Kind == orderfile.Sale && r.item == t.Item && r.booking.order == orderKey(t.Invoice)
+		if isOfSale && (b == nil || r.event == t.Event) {
+			b = r.booking
+		}
+	}
+	if b == nil {
+		b = &booking{kind: orderfile.Sale, order: orderKey(t.Invoice), day: format.ISODay(t.At), count: count, byHand: true, unmarked: true}
+		st.bookings = append(st.bookings, b)
+	}
+	if b.unmarked {
+		b.receipt.Customer, b.name = orderfile.CustomerMark(t.Name), t.Name
+	}
+	return b
 }
 
 // add takes in an item that has the SKU as its number, or was sold under it.
@@ -245,19 +298,15 @@ func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since ar
 		count = max(matter.GetCount(), 1)
 	}
 	for _, t := range trades {
-		recorded := func(kind orderfile.Kind) bool {
-			return slices.ContainsFunc(st.records, func(r orderRecord) bool {
-				order := map[orderfile.Kind]string{orderfile.Sale: orderKey(r.Order), orderfile.Return: r.Of}[kind]
-				return r.Kind == kind && r.item == l.ID && order == orderKey(t.Invoice)
-			})
-		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: retail.NameKey(t.Name),
-			day: format.ISODay(t.At), count: count,
-			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
+			booking: st.bookingOf(t, count), item: l.ID, stock: l.Stock, customer: retail.NameKey(t.Name),
+			day: format.ISODay(t.At), count: count, event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
-			sale.back, sale.backByHand = format.ISODay(t.TakenBack), !recorded(orderfile.Return)
+			sale.back = format.ISODay(t.TakenBack)
+			sale.backByHand = !slices.ContainsFunc(st.records, func(r orderRecord) bool {
+				return r.Kind == orderfile.Return && r.item == l.ID && r.Of == sale.order
+			})
 		}
 		st.sales = append(st.sales, sale)
 	}
@@ -277,7 +326,7 @@ func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since ar
 func (st *skuState) imported(kind orderfile.Kind, l *OrderLine) (count uint32, otherDay string) {
 	for _, r := range st.records {
 		switch {
-		case r.Kind != kind || orderKey(r.Order) != orderKey(l.Order):
+		case r.Kind != kind || !l.owns(r.booking):
 		case r.Day == l.Day:
 			count += r.Count
 		case r.Of != orderKey(l.Order): // one receipt may have returns on several days
@@ -318,7 +367,7 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 		m.matchReturn(st, l)
 	default:
 		m.ahead[orderSKU{orderKey(l.Order), l.SKU}] -= l.Quantity
-		st.matchSale(l)
+		m.matchSale(st, l)
 		if err := m.matchPayments(st, l); err != nil {
 			return err
 		}
@@ -332,6 +381,9 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 		} else {
 			step.lot.count, st.sales = step.lot.count-step.record.Count, append(st.sales, step.sale)
 		}
+	}
+	if l.bookedTo != "" {
+		l.check("an earlier import booked it to %s, whose receipt has the same number; correct the customer of that sale", l.bookedTo)
 	}
 	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] &&
 		slices.Contains([]OrderOutcome{OrderToSell, OrderToPay, OrderDone}, l.Outcome) {
@@ -363,15 +415,15 @@ func (m *orderMatcher) try(ctx context.Context, l *OrderLine) error {
 	return nil
 }
 
-func (st *skuState) matchSale(l *OrderLine) {
+func (m *orderMatcher) matchSale(st *skuState, l *OrderLine) {
 	order := orderKey(l.Order)
 	done, otherDay := st.imported(orderfile.Sale, l)
-	_, byHand := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && !s.imported && !s.planned })
+	_, byHand := piecesOf(st.sales, func(s *orderSale) bool { return l.owns(s.booking) && s.byHand })
 	reversed, _ := st.imported(orderfile.Reversed, l)
-	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
+	_, out := piecesOf(st.sales, func(s *orderSale) bool { return l.owns(s.booking) && s.day == l.Day && s.back == "" })
 	mayBeThis := func(s *orderSale) bool {
 		customer := retail.NameKey(l.from.Customer)
-		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
+		return s.byHand && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
 			(customer == "" || s.customer == "" || s.customer == customer)
 	}
 	var inStock uint32
@@ -388,6 +440,7 @@ func (st *skuState) matchSale(l *OrderLine) {
 		l.Check = "if this export is the newer one, record the sale yourself"
 	case have >= l.Quantity:
 		l.set(OrderDone, "")
+	case m.settledByNumber(st, l):
 	case reversed > 0:
 		l.set(OrderSkipped, "another export had it as cancelled or refunded")
 		if l.from.Completed {
@@ -411,6 +464,7 @@ func (st *skuState) matchSale(l *OrderLine) {
 		if have > 0 {
 			l.Reason = fmt.Sprintf("%d more than recorded", l.Quantity-have)
 		}
+		m.checkEarly(st, l)
 	}
 }
 
@@ -422,10 +476,11 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 			if l.Quantity > singlesMax {
 				count = min(left, l.Quantity-before)
 			}
-			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order),
-				customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
-			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
-			steps = append(steps, orderStep{record, lot, sale})
+			sale := &orderSale{
+				booking: &booking{kind: orderfile.Sale, order: orderKey(l.Order), day: l.Day, count: count, receipt: l.from.Receipt},
+				stock:   lot.stock, customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true,
+			}
+			steps = append(steps, orderStep{l.record(orderfile.Sale, before, count), lot, sale})
 			left, before = left-count, before+count
 		}
 	}
@@ -435,7 +490,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 // matchReturn finds the sale of a returned piece by its receipt, else by its customer, else as the only one.
 func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Return, l)
-	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
+	sales := st.salesOfReturn(l)
 	if customer := retail.NameKey(l.from.Customer); sales == nil {
 		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
 		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
@@ -444,12 +499,17 @@ func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	}
 	_, byHand := piecesOf(sales, func(s *orderSale) bool { return s.backByHand && s.back >= l.Day })
 	open, _ := piecesOf(sales, func(s *orderSale) bool { return s.back == "" })
-	another := func(s *orderSale) bool { return s.order != open[0].order || s.order == "" && s != open[0] }
+	another := func(s *orderSale) bool {
+		return s.order != open[0].order || s.order == "" && s != open[0] || s.receipt.Compare(open[0].receipt) != orderfile.Same
+	}
 	switch {
 	case done >= l.Quantity:
 		l.set(OrderDone, "")
 	case done+byHand >= l.Quantity:
 		l.set(OrderDone, "it was taken back by hand")
+	case m.settledByNumber(st, l):
+	case st.waits: // The sale that it undoes may be the one that waits.
+		l.set(OrderUnclear, "an earlier line of this SKU waits for your answer")
 	case otherDay != "" && done == 0:
 		l.set(OrderUnclear, "this refund was imported with the date %s; if it is another one, take the piece back yourself", otherDay)
 	case open == nil:
@@ -463,16 +523,32 @@ func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 
 // matchReversal takes back the sales of an order's own line, if there are any.
 func (m *orderMatcher) matchReversal(st *skuState, l *OrderLine) {
-	reversed, _ := st.imported(orderfile.Reversed, l)
-	kept := m.listed[orderSKU{orderKey(l.Order), l.SKU}] // on another row of the order
-	if reversed == 0 && kept == 0 {
-		m.notes = append(m.notes, orderRecord{Kind: orderfile.Reversed, Order: l.Order, SKU: l.SKU, Day: l.Day, Count: l.Quantity}.note())
+	if m.settledByNumber(st, l) {
+		return
 	}
+	reversed, _ := st.imported(orderfile.Reversed, l)
+	kept := m.listed(l) // on another row of the order
 	sales, sold := piecesOf(st.sales, func(s *orderSale) bool {
-		return s.order == orderKey(l.Order) && !s.planned && (s.day == l.Day || !s.imported && s.day > l.Day)
+		return l.owns(s.booking) && !s.planned && (s.day == l.Day || s.byHand && s.day > l.Day)
 	})
 	open, out := piecesOf(sales, func(s *orderSale) bool { return s.back == "" })
 	due := min(sold-min(sold, kept), l.Quantity)
+
+	// A refund does not say where the goods are. The book does if they were taken back, or an earlier file settled it.
+	isSettled := sold-out >= due && (due > 0 || reversed > 0)
+	if l.from.MayBeKept && st.known && !isSettled {
+		switch m.answer(l, refundedQuestion) {
+		case Kept:
+			m.matchKept(st, l)
+			return
+		case "":
+			st.ask(l, refundedQuestion)
+			return
+		}
+	}
+	if reversed == 0 && kept == 0 {
+		m.notes = append(m.notes, l.record(orderfile.Reversed, 0, l.Quantity).note())
+	}
 	switch {
 	case due == 0:
 		l.set(OrderSkipped, "%s, and never recorded as sold", l.from.Reason)
@@ -484,14 +560,22 @@ func (m *orderMatcher) matchReversal(st *skuState, l *OrderLine) {
 	}
 }
 
+// matchKept takes the goods of a refunded line out of the stock, unless they are sold already. They bring no money.
+func (m *orderMatcher) matchKept(st *skuState, l *OrderLine) {
+	l.Price, l.from.Cents, l.from.Currency, l.from.Payments = "", 0, "", nil
+	m.matchSale(st, l)
+	if l.Outcome == OrderToSell {
+		l.Reason = "without a price, since it was refunded and did not come back"
+	}
+}
+
 // takeBack adds the steps that bring the number of returned pieces from before to total.
 func (l *OrderLine) takeBack(open []*orderSale, before, total uint32) {
 	l.Outcome = OrderToTakeBack
 	for _, sale := range open {
 		if before+sale.count <= total {
-			record := orderRecord{
-				Kind: orderfile.Return, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: sale.count, Of: sale.order,
-			}
+			record := l.record(orderfile.Return, before, sale.count)
+			record.Of = sale.order
 			l.steps = append(l.steps, orderStep{record, &orderLot{stock: sale.stock, count: sale.count, several: sale.count > 1}, sale})
 			before += sale.count
 		}

@@ -52,10 +52,10 @@ type Orders struct {
 	Notes   []string          `json:"notes"`
 	Lines   []*OrderLine      `json:"lines"`
 	Columns orderfile.Columns `json:"columns"`
-	// BeforeEntry counts the sales that are dated before goods without a day of purchase were registered.
-	BeforeEntry int `json:"before_entry,omitzero"`
+	// Questions are those for which lines wait.
+	Questions []Question `json:"questions,omitempty"`
 
-	notes []book.Note // cancellations and installments, which another export may lack
+	notes []book.Note // answers, cancellations and installments, which another export may lack
 }
 
 // OrderLine is one SKU of one order.
@@ -80,6 +80,9 @@ type OrderLine struct {
 	from     orderfile.Line
 	steps    []orderStep
 	payments []retail.PaymentRequest
+
+	mayBeBooked bool   // the book has its number and SKU, and the file does not show whether that is its receipt
+	bookedTo    string // the customer of another receipt, to whom an earlier import booked it
 }
 
 // NeedsPerson reports whether somebody has to look at the line.
@@ -169,7 +172,10 @@ func (o *Orders) Summary() string {
 }
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
-func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
+func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options, answers ...Answer) (*Orders, error) {
+	if err := checkAnswers(answers); err != nil {
+		return nil, err
+	}
 	country, err := s.trades.OwnCountry()
 	if err != nil {
 		return nil, err
@@ -187,7 +193,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		}
 		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
 	}
-	m, err := s.newOrderMatcher(file)
+	m, err := s.newOrderMatcher(file, answers)
 	if err != nil {
 		return nil, err
 	}
@@ -198,6 +204,10 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		if from.Currency != "" {
 			l.Price = money.New(from.Cents, from.Currency).String()
 		}
+		o.Lines = append(o.Lines, l)
+		m.lines[orderKey(l.Order)] = append(m.lines[orderKey(l.Order)], l)
+	}
+	for _, l := range o.Lines {
 		m.rememberInstallments(l)
 		if err := m.match(ctx, l); err != nil {
 			return nil, err
@@ -205,11 +215,9 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		if l.Outcome == OrderSkipped {
 			l.checkSkippedPayments()
 		}
-		o.Lines = append(o.Lines, l)
 	}
-	o.notes = m.notes
-	o.noteEarlySales()
-	return o, m.checkVanished(o.Lines)
+	o.notes, o.Questions = m.notes, openQuestions(o.Lines)
+	return o, m.checkVanished()
 }
 
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the

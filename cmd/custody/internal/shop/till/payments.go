@@ -123,9 +123,8 @@ func (m *orderMatcher) matchPayments(st *skuState, l *OrderLine) error {
 	if l.Outcome != OrderToSell && l.Outcome != OrderDone {
 		return nil
 	}
-	order := orderKey(l.Order)
 	sales, count := piecesOf(st.sales, func(s *orderSale) bool {
-		return s.order == order && !s.planned && (s.day == l.Day || !s.imported)
+		return l.owns(s.booking) && !s.planned && (s.day == l.Day || s.byHand)
 	})
 	booked := tenders{}
 	for _, sale := range sales {
@@ -250,7 +249,7 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 				return err
 			}
 			_, earlier, err := m.book.Results(id)
-			if err != nil || len(earlier) > 0 || !sale.imported || sale.back != "" {
+			if err != nil || len(earlier) > 0 || sale.byHand || sale.back != "" {
 				return err
 			}
 			cents := money.Prorate(left, uint64(sale.count), pieces)

@@ -23,7 +23,7 @@ func (s *Service) nextPaymentID(id string) (string, error) {
 	}
 }
 
-// logNotes writes the cancellations and installments of a file as a part of its action.
+// logNotes writes the answers, cancellations and installments of a file as a part of its action.
 func (s *Service) logNotes(action *book.Action, notes []book.Note) error {
 	if len(notes) == 0 {
 		return nil

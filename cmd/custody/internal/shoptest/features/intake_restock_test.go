@@ -29,6 +29,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -91,7 +92,7 @@ func (s store) differences(list string) (text string) {
 
 func (s store) order(receipt, count int) ledger.ItemID {
 	file := fmt.Sprintf("receipt,date,SKU,quantity,price\n%d,2020-02-03,C-1,%d,50 USD\n", receipt, count)
-	o := Must(s.Till.PlanOrders(s.t.Context(), []byte(file), orderfile.Options{}))
+	o := Must(s.Till.PlanOrders(s.t.Context(), []byte(file), orderfile.Options{}, till.RecordEarly))
 	Must(0, s.Till.CommitOrders(s.t.Context(), o))
 	if len(o.Lines[0].Items) != max(count, -count) {
 		s.t.Fatal(book.JSONText(o.Lines))
@@ -392,7 +393,8 @@ func (s store) planOne(like ledger.ItemID) *planning.Plan {
 func TestUndoneDeliveryKeepsDoubt(t *testing.T) {
 	s := twoNatures(t)
 	second := Must(s.Undo.Recent(1))[0].ID
-	orders := Must(s.Till.PlanOrders(t.Context(), []byte("receipt,date,SKU,quantity,price\n1,2020-02-03,C-1,1,100 USD\n"), orderfile.Options{}))
+	orders := Must(s.Till.PlanOrders(t.Context(), []byte("receipt,date,SKU,quantity,price\n1,2020-02-03,C-1,1,100 USD\n"),
+		orderfile.Options{}, till.RecordEarly))
 	WantEqual(t, "order to check", strings.Contains(orders.Lines[0].Check, "nature"), true)
 	p := s.planOne(ledger.ItemID{})
 	WantEqual(t, "warned", slices.Contains(planning.WarningCodes(p), retail.Mixed), true)

@@ -47,11 +47,10 @@ func TestOrderBeforeItsPurchase(t *testing.T) {
 	s.order(1, 1) // the rest has the purchase of its lot
 	o := wantOrders(s.Shop, t, tillHeader+"2,2019-12-19,R-1,1,700,card,\n3,2019-12-19,C-1,1,50,card,\n4,2019-12-20,R-1,1,700,card,\n"+
 		"5,2020-05-31,C-1,21,50,card,\n6,2020-06-01,C-1,21,50,card,\n7,2020-06-01,P-1,1,9,card,\n",
-		"R-1 needs-person, C-1 needs-person, R-1 sold, C-1 needs-person, C-1 sold, P-1 sold")
+		"R-1 needs-person, C-1 needs-person, R-1 sold, C-1 needs-person, C-1 sold, P-1 sold", till.RecordEarly)
 	for _, n := range []int{0, 1, 3} {
 		WantEqual(t, "code", o.Lines[n].Code, till.BeforePurchase)
 	}
-	WantEqual(t, "sales of goods without a day of purchase", o.BeforeEntry, 1)
 	WantEqual(t, "chains", s.chainsInStock(), 3)
 }
 

@@ -27,15 +27,15 @@ const (
 		"Lineitem fulfillment status,Cancelled at,Refunded Amount\n"
 )
 
-func planOrders(s *Shop, file string) *till.Orders {
+func planOrders(s *Shop, file string, answers ...till.Answer) *till.Orders {
 	return Must(s.Till.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))),
-		orderfile.Options{}))
+		orderfile.Options{}, answers...))
 }
 
 // wantOrders imports a file and checks the outcome of each line.
-func wantOrders(s *Shop, t *testing.T, file, want string) *till.Orders {
+func wantOrders(s *Shop, t *testing.T, file, want string, answers ...till.Answer) *till.Orders {
 	t.Helper()
-	o := planOrders(s, file)
+	o := planOrders(s, file, answers...)
 	Must(0, s.Till.CommitOrders(t.Context(), o))
 	var got, statuses []string
 	for _, l := range o.Lines {
@@ -97,7 +97,7 @@ func TestShopifyRefunds(t *testing.T) {
 			"#2,refunded,EUR,10,DAY,1,10,D,fulfilled,,10\n#3,voided,EUR,10,DAY,1,10,E,pending,DAY,0\n"
 	)
 	wantOrders(s, t, paid, "A sold, B sold, D sold")
-	o := wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped")
+	o := wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped", till.Returned)
 	WantEqual(t, "lines for a person", len(o.Select(true)), 2)
 	wantOrders(s, t, paid+"#3,paid,EUR,10,DAY,1,10,E,pending,,0\n", "A already-recorded, B already-recorded, D already-recorded, E skipped")
 	s.Do(s.Returns.PlanTakeBack(t.Context(), stock.Target{Item: Must(s.Stock.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
@@ -240,11 +240,11 @@ func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
 		deposit = "2020-03-02,7,Sale,1,12000,,,LAYBY_CLOSED,\n2020-03-02,7,Sale Line,1,12000,,,,A\n2020-03-02,7,Payment,,,4000,Cash,,\n"
 		rest    = "2020-03-11,7,Payment,,,8000,Cash,,\n"
 	)
-	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold").Lines[0].Check, retail.Form8300, "March 26, 2020")
+	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold", till.RecordEarly).Lines[0].Check, retail.Form8300, "March 26, 2020")
 	WantEqual(t, "to check again", len(wantOrders(s, t, header+deposit+rest, "A already-recorded").Select(true)), 0)
 
 	other := strings.NewReplacer(",7,", ",8,", ",A\n", ",B\n").Replace
-	wantOrders(s, t, other(header+deposit), "B sold")
+	wantOrders(s, t, other(header+deposit), "B sold", till.RecordEarly)
 	wantOrders(s, t, other(header+rest), " needs-person")
 	WantText(t, wantOrders(s, t, other(header+deposit+rest), "B payment-added").Lines[0].Check, retail.Form8300)
 }

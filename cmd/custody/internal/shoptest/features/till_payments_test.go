@@ -47,7 +47,7 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 			for _, payment := range fields[1:] {
 				file += sku + ",Payment,,,,,2020-03-0" + strings.ReplaceAll(payment, "/", ",") + "\n"
 			}
-			return planOrders(s, file)
+			return planOrders(s, file, till.RecordEarly)
 		}
 		Must(0, s.Till.CommitOrders(t.Context(), plan(c.first)))
 		second := plan(c.second)

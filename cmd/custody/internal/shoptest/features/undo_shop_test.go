@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -73,7 +74,7 @@ func (s shop) imports(rows string) *stockimport.Import {
 }
 
 func (s shop) orders(file string) {
-	Must(0, s.Till.CommitOrders(s.ctx, Must(s.Till.PlanOrders(s.ctx, []byte(file), orderfile.Options{}))))
+	Must(0, s.Till.CommitOrders(s.ctx, Must(s.Till.PlanOrders(s.ctx, []byte(file), orderfile.Options{}, till.RecordEarly))))
 }
 
 func (s shop) answers(material string, reply inquiry.Reply) *origin.Answer {

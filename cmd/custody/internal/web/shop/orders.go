@@ -47,10 +47,11 @@ type ordersView struct {
 	Notes      []string
 	ToSign     int
 	New, Check []till.OrderLine
+	Questions  []till.Question
 }
 
 func newOrdersView(o *till.Orders) *ordersView {
-	v := &ordersView{Summary: o.Summary(), Notes: o.Notes, ToSign: o.ToSign()}
+	v := &ordersView{Summary: o.Summary(), Notes: o.Notes, ToSign: o.ToSign(), Questions: o.Questions}
 	for _, l := range o.Select(false) {
 		v.New = append(v.New, *l)
 	}
@@ -68,14 +69,9 @@ func importOrders(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	o, err := t.Dealer.Till.PlanOrders(t.Ctx, t.Upload, options)
+	o, err := t.reviewOrders(options)
 	if err != nil {
 		return err
-	}
-	if o.ToSign() > 0 {
-		if answer, err := t.ask(t.Ctx, prompt{Orders: newOrdersView(o)}); answer.Get("choice") != "yes" {
-			return cmp.Or(err, site.ErrDeclined)
-		}
 	}
 	err = t.Dealer.Till.CommitOrders(t.Ctx, o)
 	begun := o.Count(till.OrderSold, till.OrderTakenBack, till.OrderPaid) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
@@ -87,6 +83,26 @@ func importOrders(t *task) error {
 		return fmt.Errorf("the import stopped early (%v). Nothing is lost: import the same file again, and it goes on with the rest", err)
 	}
 	return err
+}
+
+// reviewOrders shows the preview, and again after each answer, until the person confirms it.
+func (t *task) reviewOrders(options orderfile.Options) (*till.Orders, error) {
+	var answers []till.Answer
+	for {
+		o, err := t.Dealer.Till.PlanOrders(t.Ctx, t.Upload, options, answers...)
+		if err != nil || o.ToSign() == 0 && o.Questions == nil {
+			return o, err
+		}
+		reply, err := t.ask(t.Ctx, prompt{Orders: newOrdersView(o)})
+		switch {
+		case reply.Has("answer"):
+			answers = append(answers, till.Answer(reply.Get("answer")))
+		case reply.Get("choice") == "yes":
+			return o, nil
+		default:
+			return nil, cmp.Or(err, site.ErrDeclined)
+		}
+	}
 }
 
 func exportOrigins(t *task) (err error) {
