@@ -362,7 +362,8 @@ func (r looseChecker) stoneChoices(left string) (choices []string) {
 func askAboutSilentTreatments(r *draft.Reading) {
 	for _, c := range r.ByRole["treatment"] {
 		text, isAnswered := r.Raw(c)
-		if isAnswered || parse.HasDegree(text) || c.IsEmpty(text) && !strings.EqualFold(text, "none") {
+		isBlank := c.IsEmpty(text) && !strings.EqualFold(text, "none")
+		if isAnswered || isBlank || parse.HasDegree(text) {
 			continue
 		}
 		if codes, err := c.Words.Read(text, parse.Treatments); !c.IsEmpty(text) && (codes != "" || err != nil) {
