@@ -49,8 +49,8 @@ func TestDateCellIsReadAlikeInEveryFormat(t *testing.T) {
 
 func TestNumberInAnotherFormatIsNoDate(t *testing.T) {
 	for format, want := range map[any]string{
-		4: "46359", 20: "00:00", "General": "46359", `0.00" dwt"`: "46359", `0\ \d`: "46359", `0.0" mm"`: "46359", "[Red]0;[Magenta]0": "46359",
-		`General" days"`: "46359", "[$USD] #,##0": "46359 USD", "0.00E+00": "46359", `"DMY-"0`: "DMY-46359", "mm:ss": "00:00",
+		4: "46359", 20: "00:00", "General": "46359", `0.00" dwt"`: "46359 dwt", `0\ \d`: "46359 d", `0.0" mm"`: "46359 mm", "[Red]0;[Magenta]0": "46359",
+		`General" days"`: "46359 days", "[$USD] #,##0": "46359 USD", "0.00E+00": "46359", `"DMY-"0`: "DMY-46359", "mm:ss": "00:00",
 	} {
 		if got := readNumber(t, format, "46359", false); got != want {
 			t.Errorf("format %v: got %q, want %q", format, got, want)

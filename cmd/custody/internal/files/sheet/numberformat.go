@@ -71,13 +71,16 @@ func (s *styleSheet) showsDate(id int) bool {
 	return isBuiltInDate(id)
 }
 
-// numberFormats reads dates by their value, and other numbers as their cells show them. excelize formats only what is
-// in a cell, so each number is put into one, in an empty workbook with one style for each format.
+// numberFormats reads dates by their value, and amounts with the unit of their format. excelize shows the other
+// numbers, such as codes and times. It formats only what is in a cell, so each such number is put into one, in an empty
+// workbook with one style for each format.
 type numberFormats struct {
 	styleSheet
 	file   *excelize.File
 	styles map[int]int // of file, by format id; 0 if the format adds no meaning
 	known  map[styledNumber]string
+
+	sections map[int]formatSections // of the custom formats that are no dates, by id
 
 	dates    map[int]bool // by format id
 	date1904 bool         // days are counted from 1904, and not from 1900
@@ -91,7 +94,7 @@ type styledNumber struct {
 func newNumberFormats(s styleSheet, date1904 bool) (*numberFormats, error) {
 	f := &numberFormats{
 		styleSheet: s, file: excelize.NewFile(), styles: map[int]int{}, known: map[styledNumber]string{},
-		dates: map[int]bool{}, date1904: date1904,
+		dates: map[int]bool{}, date1904: date1904, sections: map[int]formatSections{},
 	}
 	var codes, styles []byte
 	count := 0
@@ -100,6 +103,9 @@ func newNumberFormats(s styleSheet, date1904 bool) (*numberFormats, error) {
 			continue
 		}
 		f.styles[id], f.dates[id] = 0, s.showsDate(id)
+		if code, custom := s.codes[id]; custom && !f.dates[id] {
+			f.sections[id] = parseSections(code)
+		}
 		if f.dates[id] || !s.addsMeaning(id) {
 			continue
 		}
@@ -130,6 +136,11 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 		return dateText(stored, f.date1904), nil
 	}
 	n := styledNumber{f.styles[id], stored}
+	if value, err := strconv.ParseFloat(stored, 64); err == nil && f.sections[id] != nil {
+		if typed, ok := f.sections[id].of(value).typed(stored, value); ok {
+			return typed, nil
+		}
+	}
 	if n.style == 0 {
 		return stored, nil
 	}
@@ -151,14 +162,28 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 	return f.known[n], err
 }
 
+// readText gives a number that is stored as text the unit that its format has for text, as in @" kg".
+func (f *numberFormats) readText(style int, text string) string {
+	if style < 0 || style >= len(f.formats) {
+		return text
+	}
+	if sections := f.sections[f.formats[style]]; sections != nil && sections[len(sections)-1].digits == "@" {
+		_, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+		if typed, ok := sections[len(sections)-1].typed(text, 1); ok && err == nil {
+			return typed
+		}
+	}
+	return text
+}
+
 var (
 	// shownCode matches a number in the form of a code, such as 12-345-6 or SKU-12, or of a time.
 	shownCode = lazyregexp.New(`^\d+[-/.]\d+[-/.]\d+|^\pL{3,}-\d+$|^\d+:\d\d`)
-	shownUnit = lazyregexp.New(`[A-Z]*\p{Sc}|\b[A-Z]{3}\b|g$|pts?$`)
+	shownUnit = lazyregexp.New(`[A-Z]*\p{Sc}|\b[A-Z]{3}\b`)
 )
 
 // withFormat gives a stored number with all its digits, and with what its format adds to
-// its meaning: a code, a time, leading zeroes, a percent, a currency or a unit.
+// its meaning: a code, a time, leading zeroes, a percent, or the currency of a built-in format.
 func withFormat(stored, shown string) string {
 	if shown == "" || shown == stored {
 		return stored

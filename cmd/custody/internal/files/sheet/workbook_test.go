@@ -86,7 +86,7 @@ func TestNumberFormatsCountInEveryRow(t *testing.T) {
 			styles = append(styles, &excelize.Style{NumFmt: id})
 		}
 	}
-	for _, format := range []string{"00000", "0.000", `0.00" g"`, "[$€-407]#,##0", "hh:mm", "General", "0.0%"} {
+	for _, format := range []string{"00000", "0.000", "[$€-407]#,##0", "hh:mm", "General", "0.0%"} {
 		styles = append(styles, &excelize.Style{CustomNumFmt: &format})
 	}
 	for _, date1904 := range []bool{false, true} {
@@ -106,7 +106,7 @@ func TestNumberFormatsCountInEveryRow(t *testing.T) {
 			want += fmt.Sprintf("%d%q", far+i, cells)
 		}
 		content, _ := file.WriteToBuffer()
-		if got := told(content.Bytes()); got != want || !strings.Contains(got, `"7 g"`) {
+		if got := told(content.Bytes()); got != want || !strings.Contains(got, `"7 €"`) {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}

@@ -129,7 +129,7 @@ func (w *workbook) readCell(x *xmlReader) (text string, isUnsaved bool) {
 	case kind == "s":
 		index, err := strconv.Atoi(strings.TrimSpace(text))
 		if err == nil && index >= 0 && index < len(w.strings) {
-			return w.strings[index], false
+			return w.formats.readText(style, w.strings[index]), false
 		}
 		x.fail(errors.New("the text of a cell is missing"))
 	case kind == "" || kind == "n":
@@ -137,5 +137,5 @@ func (w *workbook) readCell(x *xmlReader) (text string, isUnsaved bool) {
 		x.fail(err)
 		return meant, false
 	}
-	return text, false
+	return w.formats.readText(style, text), false
 }

@@ -208,7 +208,7 @@ func TestColumns(t *testing.T) {
 func TestNumbers(t *testing.T) {
 	checkAll(t, []expectation{
 		{"ct\n.67\n3/4\n1 1/2 ct\n1½\n50 pts\n0.2 g\n7E-2", "0.67 | 0.75 | 1.50 | 1.50 | 0.50 | 1.00 | 0.07", ""},
-		{"ct\n-1\n0\n1/3\n0.30-0.39\n1+\n3-Apr\n1 kg\n0.000001\n18K\n1.2.3\n(1)\n1 05\n–1", "", "expected carats"},
+		{"ct\n-1\n0\n1/3\n0.30-0.39\n1+\n3-Apr\n1 lb\n0.000001\n18K\n1.2.3\n(1)\n1 05\n–1", "", "expected carats"},
 		{"ct;sku\n1,250;A", "", "asks carat.decimal"},
 		{"ct;sku\n1,250;A\n0,5;B", "A 1.25 | B 0.50", ""},
 		{"ct;sku\n1.250;A\n0,5;B", "B 0.50", "asks carat.decimal"},

@@ -148,7 +148,10 @@ func lineOfRow(row sheet.Row, columns map[string]int, width int) (TypedLine, err
 		if whole, decimals, _ := strings.Cut(carats, ","); decimals != "" && len(decimals) < 3 { // 1,050 stays ambiguous
 			carats = whole + "." + decimals
 		}
-		l.Part = words.Join("/", strings.TrimSuffix(carats, "ct")+"ct", count)
+		if number := strings.TrimRightFunc(carats, unicode.IsLetter); parse.Unit(carats[len(number):]) == "ct" {
+			carats = strings.TrimSpace(number)
+		}
+		l.Part = words.Join("/", carats+"ct", count)
 	}
 	for _, price := range [][2]string{{columnPrice, ""}, {columnPerCarat, "/ct"}, {columnEach, string(money.Each)}} {
 		text := cell(price[0])
@@ -171,6 +174,9 @@ func plainSpace(r rune) rune {
 // withCurrency gives a row's currency to a price that has none, or only a sign that fits it, such as $.
 func withCurrency(price, currency string) string {
 	amount := strings.TrimFunc(price, func(r rune) bool { return unicode.Is(unicode.Sc, r) || r == ' ' })
+	if number, sign, _ := strings.Cut(price, " "); parse.Currencies(sign) != nil { // such as "90 kr"
+		amount = number
+	}
 	sign := strings.TrimSpace(strings.Replace(price, amount, "", 1))
 	if money.IsBare(amount) && (sign == "" || slices.Contains(parse.Currencies(sign), strings.ToUpper(currency))) {
 		return words.Join(" ", amount, currency)

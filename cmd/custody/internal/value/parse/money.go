@@ -24,6 +24,9 @@ var currencySigns = map[string][]string{
 	"€": {"EUR"}, "EURO": {"EUR"}, "£": {"GBP"}, "₹": {"INR"}, "₪": {"ILS"}, "NIS": {"ILS"}, "฿": {"THB"}, "₩": {"KRW"}, "₽": {"RUB"}, "₺": {"TRY"},
 	"US$": {"USD"}, "$US": {"USD"}, "$USD": {"USD"}, "HK$": {"HKD"}, "C$": {"CAD"}, "CA$": {"CAD"}, "A$": {"AUD"}, "AU$": {"AUD"}, "S$": {"SGD"}, "R$": {"BRL"},
 	"RMB": {"CNY"}, "元": {"CNY", "TWD", "HKD"}, "円": {"JPY"}, "美元": {"USD"}, "美金": {"USD"}, "РУБ": {"RUB"},
+	"KR": {"SEK", "NOK", "DKK", "ISK"}, "FR": {"CHF", "XOF", "XAF", "XPF"}, "SFR": {"CHF"}, "ZŁ": {"PLN"}, "KČ": {"CZK"}, "FT": {"HUF"}, "LEI": {"RON", "MDL"},
+	"TL": {"TRY"}, "R": {"ZAR"}, "RM": {"MYR"}, "RP": {"IDR"}, "NT$": {"TWD"}, "NZ$": {"NZD"}, "₱": {"PHP"}, "₫": {"VND"}, "₴": {"UAH"}, "ГРН": {"UAH"},
+	"Р": {"RUB", "BYN"}, "د.إ": {"AED"}, "ر.س": {"SAR"},
 }
 
 // currencyWords gives the sign for a currency that is written out.

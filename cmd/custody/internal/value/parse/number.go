@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -146,12 +147,15 @@ func scaled(number string, style Style, factor float64) (product uint64, exact b
 
 var microgramsPer = map[string]float64{"ct": MicrogramsPerCarat, "pt": MicrogramsPerCarat / 100, "g": 1e6, "momme": 3.75e6}
 
-// Weight reads carats, points, grams or momme.
+// Weight reads carats, points, momme, and grams with their multiples.
 func Weight(text string, style Style) (micrograms uint64, err error) {
 	number, around := split(text)
 	unit := cmp.Or(style.Unit, "ct")
 	if around != "" {
 		found, unknown := units().scan(Words(around))
+		if unknown > 0 && slices.Contains([]string{"kg", "mg"}, MassUnit(around)) {
+			return Mass(text, style)
+		}
 		if unknown > 0 || len(found) > 1 || strings.ContainsFunc(around, isSign) {
 			return 0, errWeight
 		}
