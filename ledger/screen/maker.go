@@ -1,8 +1,14 @@
 package screen
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -11,6 +17,28 @@ import (
 
 // The maker in a bar's serial counts as the bar's refiner. The ledger has that name as a stamp: in capitals and without
 // spaces, such as NORTHREFINERY.
+
+const (
+	stampLengthMax = 32 // of the issuer of a number
+	stampHashBytes = 5
+)
+
+// Stamp returns the stamp for any name of a maker. Accents and signs are left out, and Cyrillic letters become Latin
+// ones. A name that is too long loses its legal form, and then its end. A hash stands for the letters of other scripts.
+// Serials on the ledger have these stamps, so a name must keep the stamp that it has.
+func Stamp(name string) string {
+	letters := strings.Join(nameWords(name), "")
+	isForeign := func(r rune) bool { return r > unicode.MaxASCII }
+	if len(letters) > stampLengthMax || strings.ContainsFunc(letters, isForeign) {
+		letters = strings.Join(bareWords(name), "")
+	}
+	hash := ""
+	if strings.ContainsFunc(letters, isForeign) {
+		sum := sha256.Sum256([]byte(letters))
+		letters, hash = strings.Join(strings.FieldsFunc(letters, isForeign), ""), hex.EncodeToString(sum[:stampHashBytes])
+	}
+	return strings.ToUpper(letters[:min(len(letters), stampLengthMax-len(hash))] + hash)
+}
 
 // Makers returns the stamps of the makers that the serials of bars among some numbers name.
 func Makers(numbers []rules.OutsideID) (stamps []string) {
@@ -77,7 +105,11 @@ func newSpellings(names []string) spellings {
 		for end := 1; end < len(words); end++ {
 			s[strings.Join(words[:end], "")] = strings.Join(words[:end], " ")
 		}
-		whole = append(whole, [2]string{strings.Join(words, ""), name}, [2]string{strings.Join(nameWords(name), ""), name})
+		bare := strings.Join(words, "")
+		whole = append(whole, [2]string{bare, name}, [2]string{strings.Join(nameWords(name), ""), name})
+		if len(bare) > stampLengthMax || utf8.RuneCountInString(bare) < len(bare) { // Its stamp is not just its letters.
+			whole = append(whole, [2]string{strings.ToLower(Stamp(name)), name})
+		}
 	}
 	// A whole name outranks the beginning of a longer one.
 	for _, pair := range whole {
@@ -86,6 +118,11 @@ func newSpellings(names []string) spellings {
 	delete(s, "")
 	return s
 }
+
+// onlyLegalForms matches letters such as "ptyltd".
+var onlyLegalForms = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(` + strings.ReplaceAll(strings.Join(legalForms, "|"), " ", "") + `)+$`)
+})
 
 // spellOut puts the spaces back into a stamp that begins like a listed name, perhaps after a legal form, so that the
 // stamp can be compared like any other name. It returns any other stamp unchanged.
@@ -105,7 +142,11 @@ func (s spellings) spellOut(stamp string) string {
 	// What follows a listed name is a legal form or another word, which has at least two letters.
 	for _, start := range starts {
 		for end := len(start) - 2; end >= aloneLettersMin; end-- {
-			if name, ok := s[start[:end]]; ok {
+			name, ok := s[start[:end]]
+			if ok && onlyLegalForms().MatchString(start[end:]) {
+				return name
+			}
+			if ok {
 				return name + " " + start[end:]
 			}
 		}

@@ -143,5 +143,6 @@ func NameTable() map[string]any {
 	for pair := range slices.Chunk(latinPairs, 2) {
 		latin[pair[0]] = pair[1]
 	}
-	return map[string]any{"legal_forms": legalForms, "common_words": commonWords, "to_latin": latin, "alone_letters_min": aloneLettersMin}
+	return map[string]any{"legal_forms": legalForms, "common_words": commonWords, "to_latin": latin, "alone_letters_min": aloneLettersMin,
+		"stamp_length_max": stampLengthMax}
 }

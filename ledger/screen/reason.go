@@ -39,7 +39,9 @@ type Reason struct {
 	Source, Unconfirmed string
 
 	mined []string // the mining countries of the component that the rule hit
-	lead  string   // see ReportReason.Lead; empty unless say wrote the first text
+	lead  string   // see ReportReason.Lead; empty unless say or state wrote the first text
+
+	isDecided bool // the first text is enough for the flag
 }
 
 // countryList is an argument of say. It prints as codes.
@@ -52,11 +54,24 @@ func anyOf(codes ...string) countryList { return countryList{codes, " or "} }
 
 func (l countryList) String() string { return strings.Join(l.codes, l.separator) }
 
-// say adds a text. It also words the first text with the names of the countries.
+// say adds a text.
 func (r *Reason) say(format string, args ...any) {
-	if r.Texts = append(r.Texts, fmt.Sprintf(format, args...)); len(r.Texts) > 1 {
+	if r.Texts = append(r.Texts, fmt.Sprintf(format, args...)); len(r.Texts) == 1 {
+		r.lead = withCountryNames(format, args)
+	}
+}
+
+// state adds a text that leaves nothing open. The first such text of a flag has decided it, and so goes before the rest.
+func (r *Reason) state(format string, args ...any) {
+	if r.Verdict != Flagged || r.isDecided {
+		r.say(format, args...)
 		return
 	}
+	r.Texts = slices.Insert(r.Texts, 0, fmt.Sprintf(format, args...))
+	r.lead, r.isDecided = withCountryNames(format, args), true
+}
+
+func withCountryNames(format string, args []any) string {
 	named := slices.Clone(args)
 	for i, arg := range args {
 		if list, ok := arg.(countryList); ok {
@@ -67,7 +82,7 @@ func (r *Reason) say(format string, args ...any) {
 			named[i] = strings.Join(names, list.separator)
 		}
 	}
-	r.lead = fmt.Sprintf(format, named...)
+	return fmt.Sprintf(format, named...)
 }
 
 func (r *Reason) leadText() string {
@@ -163,7 +178,11 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 		if stated.needsEntries && verdict == Flagged {
 			continue
 		}
-		say(stated.format, stated.what)
+		if stated.answer == yes {
+			r.state(stated.format, stated.what)
+		} else {
+			say(stated.format, stated.what)
+		}
 		r.Origin = true
 		r.OnceStated = r.OnceStated || stated.onceStated && verdict != Flagged && !j.Inconclusive
 		r.NeedsEntries = r.NeedsEntries || stated.needsEntries
@@ -246,7 +265,7 @@ func (j *judged) countryText(f *Facts, face box, r *Reason) {
 	case len(face.countries) >= len(allCountries):
 		r.Texts = append(r.Texts, "the "+noun+" is not known")
 	case len(hit) == len(face.countries):
-		r.say("%s in %s", verb, anyOf(hit...))
+		r.state("%s in %s", verb, anyOf(hit...))
 	default:
 		possible := slices.DeleteFunc(slices.Clone(face.countries), func(c string) bool { return c == "" })
 		r.say("may be %s in %s: possible are %s", verb, anyOf(hit...), countryList{possible, ", "})
@@ -270,9 +289,9 @@ func (j *judged) producerText(f *Facts, face box, r *Reason) {
 	case f.Producer == "":
 		r.Texts = append(r.Texts, "the first producer is not known and may be one that the rule lists")
 	case j.named[j.statedProducer] || j.statedListed == yes:
-		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s", f.Producer))
+		r.state("produced by %s", f.Producer)
 	case got == yes:
-		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, which a listed owner has", f.Producer))
+		r.state("produced by %s, which a listed owner has", f.Producer)
 	case j.statedListed == maybe:
 		r.Texts = append(r.Texts, fmt.Sprintf("produced by %s, which resembles a name that the rule lists", f.Producer))
 	default:
@@ -293,7 +312,7 @@ func (j *judged) stateText(f *Facts, face box, r *Reason) {
 		r.Texts = append(r.Texts, "whether a state owns the producer is not known")
 		return
 	}
-	r.Texts = append(r.Texts, "a state owns the producer: "+vocabulary.Word(f.StateOwnership))
+	r.state("a state owns the producer: %s", vocabulary.Word(f.StateOwnership))
 }
 
 var placeWords = [...]string{"exported from", "worked on in", "of customs origin"}
@@ -303,7 +322,7 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 	add := func(step Step, format string, args ...any) {
 		if text := fmt.Sprintf(format, args...); !seen[text] {
 			seen[text] = true
-			r.say(format, args...)
+			r.state(format, args...)
 			r.addStep(step)
 		}
 	}

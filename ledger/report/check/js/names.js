@@ -66,7 +66,10 @@ const resembles = (name, other) => name.key === other.key || isWithinName(name, 
 function spellingsOf(names) {
   const beginnings = names.map(bareWords).flatMap(words => words.slice(1).map((_, i) => words.slice(0, i + 1)));
   const spellings = new Map(beginnings.map(words => [words.join(''), words.join(' ')]));
-  for (const name of names) spellings.set(bareWords(name).join(''), name).set(nameWords(name).join(''), name);
+  for (const name of names) {
+    const bare = bareWords(name).join('');
+    spellings.set(bare, name).set(nameWords(name).join(''), name).set(bare.slice(0, nameRules.stamp_length_max), name);
+  }
   spellings.delete('');
   return spellings;
 }

@@ -31,6 +31,8 @@ export const schema: {
   };
   listed: {
     rules: ListingRule[];
-    names: { legal_forms: string[]; common_words: string[]; to_latin: Record<string, string | undefined>; alone_letters_min: number };
+    names: {
+      legal_forms: string[]; common_words: string[]; to_latin: Record<string, string | undefined>; alone_letters_min: number; stamp_length_max: number;
+    };
   };
 };

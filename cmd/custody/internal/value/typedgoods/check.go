@@ -9,8 +9,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -61,9 +63,13 @@ var letterGrades = lazyregexp.New(`^[a-z]( [a-z])*$`)
 
 var separatorsOut = strings.NewReplacer(" ", "", "-", "", ".", "", "/", "")
 
-// Number takes separators out of an outside id.
+// Number takes separators out of an outside id. The maker of a bar may have any name.
 func Number(id *custodyv1.OutsideId) {
-	id.Issuer, id.Number = separatorsOut.Replace(strings.ToUpper(id.Issuer)), separatorsOut.Replace(strings.ToUpper(id.Number))
+	name := id.Issuer
+	id.Issuer, id.Number = separatorsOut.Replace(strings.ToUpper(name)), separatorsOut.Replace(strings.ToUpper(id.Number))
+	if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL && vocabulary.CheckOutsideID(id.Kind, id.Issuer, "1") != nil {
+		id.Issuer = screen.Stamp(name)
+	}
 }
 
 // grade writes clarity grades such as VS1 and IF in upper case, words in lower.

@@ -57,3 +57,13 @@ func ReportOf(goods *custodyv1.ItemRegister) string {
 	}
 	return ""
 }
+
+// SerialOf gives the maker and number of a bar, such as "EXAMPLEREFINERY:1207", or "".
+func SerialOf(goods *custodyv1.ItemRegister) string {
+	for _, id := range goods.GetOutsideIds() {
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL {
+			return id.Issuer + ":" + id.Number
+		}
+	}
+	return ""
+}
