@@ -28,7 +28,7 @@ func Mark(text string) (Alloy, error) {
 	var unstamped []token
 	for _, t := range tokens {
 		fineness := stampOf(t.text)
-		if whole, _, _ := strings.Cut(t.text, "."); len(whole) == 3 {
+		if whole, _, _ := strings.Cut(t.text, "."); len(whole) == 3 && !isInThousandths(t.text) {
 			tenths, _ := vocabulary.Exact(t.text, 10)
 			fineness = uint32(tenths)
 		}

@@ -54,12 +54,22 @@ var impliedMetals = map[uint32]custodyv1.Metal{3750: gold, 4170: gold, 5850: gol
 // Karats imply gold.
 func Fineness(text string) (Alloy, error) {
 	number, around := split(text)
+	factors := []float64{10_000, 100, 10, 1}
+	mayBeInThousandths := number != "" && strings.HasPrefix(text, number[:1]) && (around != "" || strings.ContainsAny(number, "/ "))
+	if mayBeInThousandths {
+		if tokens := tokenize(text); len(tokens) == 1 && isInThousandths(tokens[0].text) && !strings.Contains(text, "?") {
+			number, around, factors = strings.TrimSuffix(tokens[0].text, perMille), perMille, []float64{10}
+		}
+	}
 	if fineness := karats[strings.TrimSuffix(number, ".0")]; fineness != 0 && around == "" {
 		return Alloy{Metal: gold, Fineness: fineness}, nil
 	}
-	for _, factor := range []float64{10_000, 100, 10, 1} {
-		fineness, _, err := scaled(number, small, factor)
-		if err == nil && fineness >= 3000 && fineness <= 10_000 && (around == "" || around == "%" || around == "‰") {
+	for _, factor := range factors {
+		fineness, isExact, err := scaled(number, small, factor)
+		if fineness == 10_000 && !isExact { // 999.99 is not pure
+			fineness--
+		}
+		if err == nil && fineness >= 3000 && fineness <= 10_000 && (around == "" || around == "%" || around == perMille) {
 			return Alloy{Fineness: uint32(fineness)}, nil
 		}
 	}
@@ -123,6 +133,8 @@ type metalScanner struct {
 	found     []Alloy
 	unknown   []string
 	last      int // end of the last mention, with the fillers after it
+
+	endsInThousandths bool // the last mention is a number such as 585/1000
 }
 
 var connectives = []string{"and", "with", "in", "on", "of", "two", "tri", "rolled", "kt", "karat", "ct", "carat", "metal", "mixed", "alloy"}
@@ -187,8 +199,12 @@ func (s *metalScanner) isOtherWord(t, after token) bool {
 	return metals().byKey[after.text] != "plated" && !isMark(after) && !isMark(tokenAt(s.tokens, s.at-1)) && after.text != "/" && tokenAt(s.tokens, s.at-1).text != "/"
 }
 
-// stampOf reads 925, .925, 999.9 and 9999.
+// stampOf reads 925, .925, 999.9 and 9999. A number in thousandths need not be a usual stamp.
 func stampOf(number string) uint32 {
+	if isInThousandths(number) {
+		alloy, _ := Fineness(number)
+		return alloy.Fineness
+	}
 	digits := strings.TrimPrefix(strings.ReplaceAll(strings.ReplaceAll(number, ".", ""), ",", ""), "0")
 	if mark := strings.IndexAny(number, ".,"); len(digits) < 3 || mark > 0 && mark != 3 && number[0] != '0' {
 		return 0
@@ -205,11 +221,15 @@ func stampOf(number string) uint32 {
 func (s *metalScanner) number(t, after token) {
 	unit, length := massUnits().phrase(s.tokens[s.at+1:])
 	suffix := karatSuffix.FindStringSubmatch(after.text)
+	written := s.writtenFineness(t, after)
 	switch fineness := karats[t.text]; {
 	case fineness != 0 && suffix != nil:
 		s.add(Alloy{Metal: gold, Fineness: fineness, Plating: suffix[1] != ""}, 2)
 	case fineness != 0 && s.namesGold && isKaratCarat(s.tokens[s.at:]):
 		s.add(Alloy{Metal: gold, Fineness: fineness}, 2)
+	case s.lacksFineness(written):
+		s.found[len(s.found)-1].Fineness = written
+		s.extend(1)
 	case unit != "" && unit != "ct" && s.adjacent():
 		s.found[len(s.found)-1].Micrograms, _ = Mass(t.text, Style{Decimal: Point | Comma, Unit: unit})
 		s.extend(1 + length)
@@ -220,6 +240,31 @@ func (s *metalScanner) number(t, after token) {
 	default:
 		s.add(Alloy{Fineness: stampOf(t.text)}, 1)
 	}
+}
+
+// writtenFineness returns a fineness that need not be a usual stamp, or 0. It is a number in thousandths, or one of
+// three digits that follows a precious metal and has no word after it, as in "gold 980".
+func (s *metalScanner) writtenFineness(t, after token) uint32 {
+	if isInThousandths(t.text) {
+		return stampOf(t.text)
+	}
+	whole, _, _ := strings.Cut(t.text, ".")
+	followsPreciousMetal := s.adjacent() && stamps[s.found[len(s.found)-1].Metal] != nil
+	if !followsPreciousMetal || len(whole) != 3 || after.isWord || stampOf(t.text) != 0 {
+		return 0
+	}
+	alloy, _ := Fineness(t.text)
+	return alloy.Fineness
+}
+
+// lacksFineness reports whether a written fineness belongs to the metal before it. One that is unusual for that
+// metal does so only if no other metal follows.
+func (s *metalScanner) lacksFineness(fineness uint32) bool {
+	if fineness == 0 || !s.adjacent() {
+		return false
+	}
+	last := s.found[len(s.found)-1]
+	return last.Fineness == 0 && (isStamp(last.Metal, fineness) || !s.beginsOtherMetal(s.at+1))
 }
 
 // isKaratCarat reports whether tokens begin like "18ct gold" and not like "18ct aquamarine".
@@ -269,9 +314,13 @@ func (s *metalScanner) extend(length int) {
 func (s *metalScanner) add(a Alloy, length int) {
 	before := joinTokens(s.tokens[max(s.at-5, 0):s.at])
 	a.Plating = a.Plating || platedWith.MatchString(before)
+	if s.adjacent() && s.endsInThousandths && s.found[len(s.found)-1].Metal == 0 && a.Fineness == 0 { // "980/1000 gold"
+		s.found[len(s.found)-1].Metal = a.Metal
+	}
 	if !s.adjacent() || !s.found[len(s.found)-1].complete(a) {
 		s.found = append(s.found, a)
 	}
+	s.endsInThousandths = isInThousandths(s.tokens[s.at].text)
 	s.at += length
 	s.last = s.at
 }

@@ -193,6 +193,12 @@ func (s sentence) joinMarks() {
 	for i, t := range s {
 		switch next := s.at(i + 1); {
 		case !t.is(numberTerm):
+		case isInThousandths(t.first()):
+			if s.isFineness(i) {
+				s[i].class = metalTerm
+			} else if stampOf(t.first()) != 0 {
+				s[i].class = unknownTerm
+			}
 		case karats[t.first()] != 0 && next.is(caratTerm) && hasGold &&
 			(isGold(s.at(i-1)) || !s.head(i+1).is(stoneTerm) && !s.at(i-1).is(stoneTerm)) &&
 			s.at(i-1).first() != "/":

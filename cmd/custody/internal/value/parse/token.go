@@ -20,6 +20,7 @@ type token struct {
 const descriptionBytesMax = 8 << 10
 
 // tokenize splits a description. Letters and digits part, as in "18K" and "4.71Diamond".
+// A number in thousandths, such as "585/1000", is one token.
 func tokenize(text string) (tokens []token) {
 	runes := []rune(strings.Map(func(r rune) rune {
 		if r >= 0x300 && r <= 0x36f {
@@ -40,6 +41,10 @@ func tokenize(text string) (tokens []token) {
 			for isDigit(end) || isDigit(end+1) && (runes[end] == '.' || runes[end] == ',') {
 				end++
 			}
+			if length := thousandthsLength(runes[end:]); length > 0 {
+				t.text = inThousandths(string(runes[at:end]), tokenAt(tokens, len(tokens)-1), at > 0 && runes[at-1] == '#')
+				end += length
+			}
 		case isLetter(at):
 			t.isWord = true
 			for isLetter(end) {
@@ -49,7 +54,9 @@ func tokenize(text string) (tokens []token) {
 			at++
 			continue
 		}
-		t.text = string(runes[at:end])
+		if t.text == "" {
+			t.text = string(runes[at:end])
+		}
 		tokens = append(tokens, t)
 		at = end
 	}
