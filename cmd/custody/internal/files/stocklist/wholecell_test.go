@@ -26,7 +26,8 @@ func TestRowsRecordOnlyWhatAllCellsAllow(t *testing.T) {
 		// A weight of pure metal gives no fineness.
 		{"Name,Metal,Fine Wt (g)\nCoin,gold,9", "", "piece: gold ? #unclear-amount"},
 		{"Name,Metal,Fine Wt (g)\nCoin,gold,9", "fineness:gold=900", "single 10: gold 900 10 g"},
-		{"Name,Metal,Fine Wt (g),Gross Wt (g)\nCoin,gold,9,9", "", "piece 9: gold 9 g"},
+		{"Name,Metal,Fine Wt (g),Gross Wt (g)\nCoin,gold,9,9", "", "bad:2:0"},
+		{"Name,Metal,Fine Wt (g),Gross Wt (g)\nCoin,gold,9,9", "fineness:gold=unknown", "piece 9: gold 9 g"},
 
 		// The list's nature reaches only stones of a known kind.
 		{"Metal,Stone,Stone Wt\n14K,GREEN,1", "stones:GREEN=other gem",

@@ -91,7 +91,8 @@ func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) 
 	if price := priceFor(row.Price, row, k.count); price != "" && k.Price != "" && !samePrice(k.Price, price) && !samePrice(k.Price, row.Price) {
 		found = append(found, Difference{Field: "price", Was: k.Price, Now: price, Update: Reprice})
 	}
-	if row.Stock != "" && k.Stock != "" && stockKey(row.Stock) != stockKey(k.Stock) && (k.lot == nil || !book.IsNumberOf(k.Stock, row.Stock)) {
+	hasOtherNumber := row.Stock != "" && k.Stock != "" && stockKey(row.Stock) != stockKey(k.Stock) && !k.isBarOf(row)
+	if hasOtherNumber && (k.lot == nil || !book.IsNumberOf(k.Stock, row.Stock)) {
 		found = append(found, Difference{Field: "stock number", Was: k.Stock, Now: row.Stock, Update: Renumber})
 	}
 	return found

@@ -28,6 +28,7 @@ type index struct {
 	items       []*known
 	byStock     lookup // by stockKey; a number may have been used again
 	byReport    lookup
+	bySerial    lookup
 	byReference lookup
 	byID        lookup
 }
@@ -55,6 +56,7 @@ type known struct {
 
 	// These are set for jewelry and metal.
 	name     string
+	serial   string // see serialAsStock
 	lot      *lot
 	delivery *known // the item that it arrived as
 }
@@ -111,7 +113,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: typedgoods.ReportOf(goods), reference: string(goods.Reference),
 			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: wrong[item.ID],
-			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name,
+			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name, serial: serialAsStock(item.Stock, goods),
 		}
 		if k.traits.name != 0 || k.purchase != nil {
 			k.details = item.Details
@@ -139,6 +141,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 	}
 	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
 	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
+	x.bySerial = newLookup(x.items, func(k *known) string { return k.serial })
 	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
 	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
 	if err := x.addEarlierParcels(b); err != nil {
@@ -245,6 +248,9 @@ func (x *index) numbered(row *readout.Row, list *stocklist.List) (exact, similar
 			exact = append(exact, k)
 		}
 		return exact, nil
+	}
+	if bars := x.bySerial.find(serialAsStock(row.Stock, row.Register)); bars != nil {
+		return slices.DeleteFunc(slices.Clone(bars), func(k *known) bool { return !k.isBarOf(row) }), nil
 	}
 	for _, k := range x.byStock.find(stockKey(row.Stock)) {
 		if k.Stock == row.Stock {

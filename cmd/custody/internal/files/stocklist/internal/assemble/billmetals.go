@@ -21,6 +21,8 @@ import (
 // metalReader puts on a bill the metals that columns and answers name.
 type metalReader struct{ *draft.Bill }
 
+const expectedFineness = "a fineness such as 14K, 585 or 925"
+
 // readMetals reads the columns that are there to name metals.
 func (b metalReader) readMetals(isRepeated func(*table.Column) bool) {
 	if b.IsExported() {
@@ -53,8 +55,8 @@ func (b metalReader) readMetals(isRepeated func(*table.Column) bool) {
 			b.Stated = b.Stated || b.IsLong || strings.Contains(text, ";")
 		case len(found) == 1 && found[0].Metal == 0 && found[0].Fineness != 0:
 			mentions, odd = append(mentions, found...), c
-		case found == nil && c.Plays("fineness"):
-			askRole(b.Reading, c, "a fineness such as 14K, 585 or 925", "unknown")
+		case lacksFineness(text, found) && (c.Plays("fineness") || found != nil && isBullion(b.Bill)):
+			askRole(b.Reading, c, expectedFineness, "unknown")
 		case found == nil && b.describesNamedMetal(c): // such as "Two tone"
 		case isUnknownMetal():
 			askRole(b.Reading, c, "a metal such as gold 585, sterling silver or platinum 950", "base metal", "unknown")
@@ -74,6 +76,17 @@ func (b metalReader) readMetals(isRepeated func(*table.Column) bool) {
 	if odd != nil {
 		b.Assay = odd.MetalsIn(b.Text(odd))[0].Fineness
 	}
+}
+
+// isBullion reports whether the row is a bar, a coin, grain or the like.
+func isBullion(b *draft.Bill) bool { return b.Form == terms.Single || b.Form == terms.Bulk }
+
+// lacksFineness reports whether a cell has no metal, or a number that is not read as one.
+func lacksFineness(text string, found []parse.Alloy) bool {
+	isRead := func(a parse.Alloy) bool {
+		return a.Fineness != 0 || a.Micrograms != 0 || a.Plating || !typedgoods.IsPrecious(a.Metal)
+	}
+	return found == nil || terms.HasDigit(text) && !slices.ContainsFunc(found, isRead)
 }
 
 // settlePlating asks if a cell has a metal both plain and plated, as Shopify's "gold; gold-plated", and the name says solid.
@@ -122,7 +135,7 @@ func (b metalReader) readExportedMetals() {
 
 // settleMetals fills in what the dealer answered, and doubts gold that may be only a colour.
 func (b metalReader) settleMetals() {
-	needsMetal := b.Metals == nil && (b.AnyMetal != 0 || b.Fine != 0 || b.Assay != 0 || b.Form == terms.Single || b.Form == terms.Bulk)
+	needsMetal := b.Metals == nil && (b.AnyMetal != 0 || b.Fine != 0 || b.Assay != 0 || isBullion(b.Bill))
 	if needsMetal {
 		for _, alloy := range parse.MergeMetals(parse.Metals(b.MetalOfList())) {
 			b.Metals = append(b.Metals, &draft.MetalLine{Alloy: alloy})

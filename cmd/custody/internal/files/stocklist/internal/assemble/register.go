@@ -43,6 +43,7 @@ func (b registrar) register() {
 			b.divide(count)
 		}
 	}
+	b.requireAssay()
 	b.weighMetal()
 	if len(b.Problems) > 0 {
 		return

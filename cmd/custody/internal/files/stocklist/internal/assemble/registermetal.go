@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -65,6 +66,17 @@ func (b registrar) weighMetal() {
 	}
 }
 
+// requireAssay refuses a bar, a coin or grain whose fineness cannot be read. Without it, the row would be jewelry.
+func (b registrar) requireAssay() {
+	unread := slices.IndexFunc(b.Unread, func(c *table.Column) bool {
+		return c.Plays("fineness") || c.Plays("metal") && terms.HasDigit(b.Cells.Cell(c.Index))
+	})
+	isOnlyMetal := isBullion(b.Bill) && len(b.Stones) == 0
+	if unread >= 0 && isOnlyMetal && !dialog.IsTyped(b.Answer) {
+		b.Fail(b.Unread[unread], expectedFineness)
+	}
+}
+
 // isMetal reports whether the row can be registered as metal, which needs its weight and fineness.
 func (b registrar) isMetal() bool {
 	isMoreThanMetal := b.Form == terms.Finished || len(b.Metals) != 1 || len(b.Stones) > 0 || b.Incomplete
@@ -72,9 +84,7 @@ func (b registrar) isMetal() bool {
 		return false
 	}
 	m := b.Metals[0]
-	if m.Fineness == 0 && b.Fine != 0 && m.Micrograms > b.Fine { // equal weights are rounded ones
-		m.Fineness = uint32(scale(b.Fine, 10_000, m.Micrograms))
-	}
+	lacksFineness := m.Fineness == 0 && typedgoods.IsPrecious(m.Metal) && !dialog.IsTyped(b.Answer)
 	question := &dialog.Question{
 		Key: "fineness:" + words.Of(m.Metal), Text: "How fine is the " + words.Of(m.Metal) + " of bars, grain and findings that do not say it?",
 		Choices: []string{"unknown"}, Open: true,
@@ -90,12 +100,21 @@ func (b registrar) isMetal() bool {
 	switch {
 	case m.Micrograms == 0 && b.Fine == 0, m.Micrograms == 0 && !typedgoods.IsPrecious(m.Metal):
 		b.Assume(dialog.KeyForm, "recorded as a piece", "metal alone needs its weight", nil)
+	case lacksFineness && m.Micrograms != 0 && b.List.Answers[question.Key] == "" && b.needsFineness():
+		b.Ask(nil, "the fineness of the "+words.Of(m.Metal)+"; give it in a column, or for the whole list", question)
 	case m.Fineness == 0 && typedgoods.IsPrecious(m.Metal):
 		b.Assume(dialog.KeyForm, "recorded as a piece of "+words.Of(m.Metal)+" of unknown fineness", "metal alone needs its fineness", unanswered(b.Reading, question))
 	default:
 		return true
 	}
 	return false
+}
+
+// needsFineness reports whether the row has a cell that would be lost in a piece of unknown fineness. A fine weight
+// gives no fineness, because lists round their weights.
+func (b registrar) needsFineness() bool {
+	hasAssay := func(c *table.Column) bool { return c.MayHoldAssays() && b.Text(c) != "" && !c.Ignored }
+	return b.Fine != 0 || b.Form == terms.Single && b.Label("serial") != "" || slices.ContainsFunc(b.Columns, hasAssay)
 }
 
 func (b registrar) registerMetal(count uint32) {
@@ -111,7 +130,7 @@ func (b registrar) registerMetal(count uint32) {
 	if b.Form == terms.Single && count > 1 {
 		g.Form, g.EqualPieces = terms.Parcel, true
 	}
-	if fine := scale(m.Micrograms, uint64(m.Fineness), 10_000); b.Fine != 0 && max(fine, b.Fine)-min(fine, b.Fine) > max(fine/500, 50_000) {
+	if fine := scale(m.Micrograms, uint64(m.Fineness), 10_000); b.Fine != 0 && m.Fineness != 0 && max(fine, b.Fine)-min(fine, b.Fine) > max(fine/500, 50_000) {
 		b.Fail(nil, "a fine weight that is the gross weight times the fineness, "+terms.Grams(fine)).Got = terms.Grams(b.Fine)
 	}
 	b.readSerial()
@@ -133,9 +152,18 @@ func (b registrar) readSerial() {
 		typedgoods.Number(id)
 		b.Register.OutsideIds = []*custodyv1.OutsideId{id}
 		if !b.IsExported() && (b.Stock == "" || b.Stock == number) { // brands number their bars alike
-			b.Stock = id.Issuer + ":" + id.Number
+			b.Stock = words.Join(readout.YearMark, typedgoods.SerialOf(b.Register), b.yearOfBar())
 		}
 	}
+}
+
+func (b registrar) yearOfBar() string {
+	for _, c := range b.Columns {
+		if year := readout.YearOfBar(c.Text, b.Text(c)); year != "" && !c.Ignored {
+			return year
+		}
+	}
+	return ""
 }
 
 func (b registrar) metalLine(m *draft.MetalLine, count uint32) *custodyv1.BillLine {

@@ -58,6 +58,8 @@ func (t *Guess) checkProposal(c *table.Column, use dialog.ColumnUse) dialog.Colu
 	case use.Meaning != "note":
 	case headerSays(c, "+origin") && hasUnreadCountries(c):
 		return dialog.ColumnUse{Meaning: "origin"}
+	case (t.hasPieces || !t.hasLoose) && t.ByRole["fineness"] == nil && c.MayHoldAssays():
+		return dialog.ColumnUse{Meaning: "fineness"}
 	case isOnlyWeight():
 		return dialog.ColumnUse{Meaning: "carat"}
 	}

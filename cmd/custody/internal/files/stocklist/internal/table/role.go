@@ -74,7 +74,7 @@ func ReadRole(text string) (r Role) {
 		return r
 	}
 	whole, parts := RoleWords()
-	all := RoleHeaderWords(text)
+	all := RoleHeaderWords(parse.WithoutThousandths(text))
 	bare := slices.DeleteFunc(slices.Clone(all), func(word string) bool { return word == "dollar" || slices.Contains(headerCurrencies, word) })
 	if r.Meaning = whole[strings.Join(bare, "")]; r.Meaning != "" {
 		return r
@@ -101,7 +101,9 @@ func ReadRole(text string) (r Role) {
 		}
 		all = all[max(n, 1):]
 	}
-	if alloys := parse.MergeMetals(parse.Metals(text)); len(alloys) == 1 {
+	isUnitOfMetal := func(word string) bool { return isMassUnit(word) && parse.MassUnit(word) != "ct" }
+	withoutUnit := strings.Join(slices.DeleteFunc(strings.Fields(text), isUnitOfMetal), " ")
+	if alloys := parse.MergeMetals(parse.Metals(withoutUnit)); len(alloys) == 1 { // "Gold 585 (g)" weighs no 585 grams
 		r.Alloy = &alloys[0]
 	}
 	if said["@diamond"] {
@@ -243,7 +245,7 @@ func (c *Column) checkRole(afterStoneWeight bool) {
 		r.Meaning = "stones"
 	case strings.HasPrefix(c.Key, "colo") && c.Filled > 0 && c.Share(terms.IsMetalAndNoColor) >= 80:
 		r.Meaning = "metal"
-	case r.Meaning == "fineness" && c.Share(isFineness) < 50:
+	case r.Meaning == "fineness" && c.Share(isFineness) < 50 && !c.MayHoldAssays():
 		*r = Role{}
 	case holdsWeightsOfMetal():
 		r.Meaning = "metal-weight"
@@ -263,6 +265,19 @@ func isMassUnit(text string) bool { return parse.MassUnit(text) != "" }
 func isFineness(text string) bool {
 	return terms.ReadBy(parse.Fineness)(text) || terms.NamesMetal(text)
 }
+
+var (
+	assayHeader = lazyregexp.New(`assay|fineness|feingehalt|purity`)
+	assayNumber = lazyregexp.New(`^\D{0,12}(\d[.,' ]?){3}`)
+)
+
+// MayHoldAssays reports whether the header speaks of a fineness and most cells have a number of three digits or more,
+// whether or not that number can be read.
+func (c *Column) MayHoldAssays() bool {
+	return c.Filled > 0 && assayHeader.MatchString(c.Key) && !otherThanAssay.MatchString(c.Key) && c.Share(assayNumber.MatchString) >= 50
+}
+
+var otherThanAssay = lazyregexp.New(`(no|id|ref)$|cert|report|card|date|year|office|fee|cost|price`)
 
 // ShowsGoods reports whether some of the column's cells belong to jewelry or metal.
 func (c *Column) ShowsGoods(stated string) bool {

@@ -1,0 +1,47 @@
+package stockimport
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// A bar without a stock number goes by its serial, and by its year if the list has one. The year only tells bars
+// apart, so a row also finds its bar if only one of the two has a year.
+
+// serialAsStock returns the serial of a bar that has no other stock number, or "".
+func serialAsStock(stock string, goods *custodyv1.ItemRegister) string {
+	serial := typedgoods.SerialOf(goods)
+	if number, _, _ := strings.Cut(stock, readout.YearMark); stock != "" && number != serial {
+		return ""
+	}
+	return serial
+}
+
+// isBarOf reports whether an item has the serial of a row, and no other year than the row.
+func (k *known) isBarOf(row *readout.Row) bool {
+	if k.serial == "" || k.serial != serialAsStock(row.Stock, row.Register) {
+		return false
+	}
+	_, listed, _ := strings.Cut(row.Stock, readout.YearMark)
+	recorded := k.yearOfBar()
+	return listed == "" || recorded == "" || strings.HasSuffix(listed, recorded) || strings.HasSuffix(recorded, listed)
+}
+
+// yearOfBar returns the year in a bar's stock number, or else the one that the book has kept of the bar's row.
+func (k *known) yearOfBar() string {
+	if _, year, found := strings.Cut(k.Stock, readout.YearMark); found {
+		return year
+	}
+	var details map[string]string
+	_ = json.Unmarshal([]byte(k.details), &details) // An item without details has no year.
+	for header, text := range details {
+		if year := readout.YearOfBar(header, text); year != "" {
+			return year
+		}
+	}
+	return ""
+}
