@@ -41,6 +41,7 @@ func (b metalReader) readMetals(isRepeated func(*table.Column) bool) {
 			mentions = append(mentions, *c.Role.Alloy)
 		}
 		found := c.MetalsIn(text)
+		needsFineness := c.Plays("fineness") || found != nil && isBullion(b.Bill)
 		isUnknownMetal := func() bool {
 			return found == nil && c.Role.Alloy == nil && strings.HasPrefix(c.Key, "metal") &&
 				!terms.IsYesNo(text) && c.HasUnknownWord(c.Gloss(text).Text)
@@ -55,7 +56,7 @@ func (b metalReader) readMetals(isRepeated func(*table.Column) bool) {
 			b.Stated = b.Stated || b.IsLong || strings.Contains(text, ";")
 		case len(found) == 1 && found[0].Metal == 0 && found[0].Fineness != 0:
 			mentions, odd = append(mentions, found...), c
-		case lacksFineness(text, found) && (c.Plays("fineness") || found != nil && isBullion(b.Bill)):
+		case needsFineness && lacksFineness(text, found):
 			askRole(b.Reading, c, expectedFineness, "unknown")
 		case found == nil && b.describesNamedMetal(c): // such as "Two tone"
 		case isUnknownMetal():

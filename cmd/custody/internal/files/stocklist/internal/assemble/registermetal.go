@@ -84,7 +84,6 @@ func (b registrar) isMetal() bool {
 		return false
 	}
 	m := b.Metals[0]
-	lacksFineness := m.Fineness == 0 && typedgoods.IsPrecious(m.Metal) && !dialog.IsTyped(b.Answer)
 	question := &dialog.Question{
 		Key: "fineness:" + words.Of(m.Metal), Text: "How fine is the " + words.Of(m.Metal) + " of bars, grain and findings that do not say it?",
 		Choices: []string{"unknown"}, Open: true,
@@ -97,10 +96,11 @@ func (b registrar) isMetal() bool {
 	if m.Micrograms == 0 && m.Fineness != 0 {
 		m.Micrograms, m.Calculated = scale(b.Fine, 10_000, uint64(m.Fineness)), true
 	}
+	isFinenessOpen := m.Fineness == 0 && typedgoods.IsPrecious(m.Metal) && !dialog.IsTyped(b.Answer) && b.List.Answers[question.Key] == ""
 	switch {
 	case m.Micrograms == 0 && b.Fine == 0, m.Micrograms == 0 && !typedgoods.IsPrecious(m.Metal):
 		b.Assume(dialog.KeyForm, "recorded as a piece", "metal alone needs its weight", nil)
-	case lacksFineness && m.Micrograms != 0 && b.List.Answers[question.Key] == "" && b.needsFineness():
+	case isFinenessOpen && m.Micrograms != 0 && b.needsFineness():
 		b.Ask(nil, "the fineness of the "+words.Of(m.Metal)+"; give it in a column, or for the whole list", question)
 	case m.Fineness == 0 && typedgoods.IsPrecious(m.Metal):
 		b.Assume(dialog.KeyForm, "recorded as a piece of "+words.Of(m.Metal)+" of unknown fineness", "metal alone needs its fineness", unanswered(b.Reading, question))

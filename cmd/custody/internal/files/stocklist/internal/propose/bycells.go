@@ -46,6 +46,7 @@ func (t *Guess) checkProposal(c *table.Column, use dialog.ColumnUse) dialog.Colu
 		return use.Meaning == "origin" && c.Share(terms.ReadBy(parse.Countries)) == 0 && c.Share(terms.IsNature) == 0 &&
 			slices.ContainsFunc(t.Columns, hasUnreadCountries)
 	}
+	mayHaveMetal := t.hasPieces || !t.hasLoose
 	isOnlyWeight := func() bool {
 		return t.Column("carat") == nil && t.ByRole["carat"] == nil && !terms.HasDigit(c.Text) && holdsCarats(c)
 	}
@@ -58,7 +59,7 @@ func (t *Guess) checkProposal(c *table.Column, use dialog.ColumnUse) dialog.Colu
 	case use.Meaning != "note":
 	case headerSays(c, "+origin") && hasUnreadCountries(c):
 		return dialog.ColumnUse{Meaning: "origin"}
-	case (t.hasPieces || !t.hasLoose) && t.ByRole["fineness"] == nil && c.MayHoldAssays():
+	case mayHaveMetal && t.ByRole["fineness"] == nil && c.MayHoldAssays():
 		return dialog.ColumnUse{Meaning: "fineness"}
 	case isOnlyWeight():
 		return dialog.ColumnUse{Meaning: "carat"}
