@@ -34,6 +34,8 @@ type Row struct {
 	Wording  Wording
 	// Speaks has the claims that the row's cells or the answers decide, also if they leave them unknown.
 	Speaks []Claim
+	// IsCounted is set if a cell gives the number of pieces.
+	IsCounted bool
 	// AcquisitionAssumed is set if neither the list nor an answer says how the goods came.
 	AcquisitionAssumed bool
 	// Details has the cells that the ledger does not get in full, by header.

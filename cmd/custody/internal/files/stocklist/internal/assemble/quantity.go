@@ -16,6 +16,7 @@ import (
 // readQuantity returns how many equal pieces the row stands for.
 func readQuantity(r *draft.Reading) uint32 {
 	if count, err := parse.Count(r.ExportedCell("pieces")); err == nil {
+		r.IsCounted = true
 		return max(count, 1)
 	}
 	for _, c := range r.ByRole["quantity"] {
@@ -25,9 +26,11 @@ func readQuantity(r *draft.Reading) uint32 {
 		case r.IsLong && !c.Means("in-stock"):
 		case strings.HasPrefix(text, "-") && terms.HasDigit(text), err == nil && count == 0:
 			r.Skip = "none in stock"
-		case r.Text(c) != "" && r.Accept(c, err) && count > 1:
-			r.QuantityColumn = c
-			return count
+		case r.Text(c) != "" && r.Accept(c, err):
+			if r.IsCounted = true; count > 1 {
+				r.QuantityColumn = c
+				return count
+			}
 		}
 	}
 	return 1

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -132,20 +133,57 @@ func (r tradeReader) readPurchase() {
 			r.KeepPrivately(c, "not read as the day of purchase, which needs the form 2026-03-02")
 		}
 	}
-	// The cost of loose stones may be per carat.
-	if c, text := r.RoleCell("cost"); text != "" && r.Goods && !r.PricedByUnit {
-		cell, err := parse.Price(text, parse.Style{
-			Decimal: c.Decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.Decimal, parse.Point),
-		})
-		if err != nil || cell.PerCarat || cell.Cents == 0 {
-			return
-		}
-		cost := money.New(cell.Cents, r.currency(c, cell.Sign))
-		if r.Each {
-			cost = cost.Per(money.Each).Times(r.Register.Count)
-		}
-		r.Purchase.Cost, r.Purchase.CostColumn = cost.String(), strings.TrimSuffix(c.Text, dialog.AsListed)
+	r.readCost()
+}
+
+// readCost gives the purchase the cost of the whole row.
+func (r tradeReader) readCost() {
+	c, text := r.RoleCell("cost")
+	if text == "" || r.PricedByUnit {
+		return
 	}
+	cell, err := parse.Price(text, parse.Style{
+		Decimal: c.Decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.Decimal, parse.Point),
+	})
+	if err != nil || cell.Cents == 0 {
+		return
+	}
+	unit, isKnown := r.costUnit(c, cell.PerCarat)
+	if !isKnown {
+		return
+	}
+	cost := money.New(cell.Cents, r.currency(c, cell.Sign)).Per(unit).For(r.Register.Count, r.Register.Mass.GetMicrograms())
+	r.Purchase.Cost, r.Purchase.CostColumn = cost.String(), strings.TrimSuffix(c.Text, dialog.AsListed)
+}
+
+// costUnit returns what a cost is for. For loose stones, it asks if the list gives a reason to think that it is not the total.
+func (r tradeReader) costUnit(c *table.Column, saysPerCarat bool) (_ money.Unit, isKnown bool) {
+	ofRow := money.Total
+	if r.Each {
+		ofRow = money.Each
+	}
+	if format.IsJewelryOrMetal(r.Register) {
+		return ofRow, !saysPerCarat
+	}
+	switch answer := r.List.Answers[dialog.KeyCost]; {
+	case saysPerCarat, c.Unit == "ct", answer == "per-carat":
+		return money.PerCarat, true
+	case answer == "each":
+		return money.Each, r.Register.Form != terms.Bulk
+	case answer == "total":
+		return money.Total, true
+	}
+	isParcel := r.Register.Form != terms.Single && !r.Each
+	mayBeOfOneStone := isParcel && (strings.Contains(c.Key, "unit") || strings.Contains(c.Key, "item"))
+	isPricedByCarat := r.PriceUnsure || r.Column("price-per-carat") != nil || money.Stored(r.Price).Is(money.PerCarat)
+	if !mayBeOfOneStone && !isPricedByCarat {
+		return ofRow, true
+	}
+	r.Preview.Ask(&dialog.Question{
+		Key: dialog.KeyCost, Column: c.Number, Choices: []string{"total", "per-carat", "each"}, Optional: true,
+		Text: fmt.Sprintf("Is %s of loose stones the total, per carat, or for each stone? Without an answer it is kept only as a note.", c.Text),
+	})
+	return ofRow, false
 }
 
 // isName reports whether the ledger takes a text as the name of a mine or producer.
