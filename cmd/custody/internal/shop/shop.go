@@ -100,7 +100,7 @@ func New(core *dealer.Core) *Service {
 	s.Till = till.New(core, s.Retail, s.Trades, s.Payments, s.Returns)
 	s.Stocktake = stocktake.New(core)
 	s.Proposals = proposals.New(core, s.Registry, s.ShipmentMail, s.Supplier)
-	s.Intake = stockimport.New(core, s.Registry, s.Proposals, s.Received)
+	s.Intake = stockimport.New(core, s.Registry, s.Proposals, s.Received, s.Retail)
 	s.Relay = relay.New(core, s.Supplier, s.Shipments, s.ShipmentMail, s.Papers, s.Proposals)
 	s.ShipmentMail.TakeOther = s.takeLetter
 	s.Undo = undo.New(core, s.Registry, s.Trades, s.Returns, s.Workshop)

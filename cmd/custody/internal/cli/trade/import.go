@@ -81,6 +81,9 @@ be answered and "causes" may stay open. A correction of a group of materials in 
 Where --record allows both a delivery and a correction, a row is a delivery. Name the
 row, as in P-6=correction, to correct a quantity or a row with another invoice, to
 repeat an identical delivery, or to deliver more on an invoice that is partly sold.
+A correction also applies its row's new price and stock number. --record sale records
+goods that are gone or fewer as sold today, without customer or price; name them by
+stock number or item id to sell only some, or say P-6=nothing to keep them.
 --update reweigh takes up to 0.01 ct or 0.5 %. A list with one invoice is compared
 only with that invoice's goods. Nothing is reported as gone from such a list, or if
 more than twice as many items as it has rows are missing; the JSON says partial_list.

@@ -75,7 +75,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 	s.StringVar(&f.mapping, "mapping", "", "`file` of answers that --save-mapping wrote")
 	s.StringSliceVar(&f.updates, "update", nil, "`kinds` of changes to apply to known goods: correct, reweigh, price, number, or all")
 	s.StringSliceVar(&f.record, "record", nil,
-		"`how` to record rows that differ: correction, delivery, addition or nothing; for one row as in P-6=delivery")
+		"`how` to record rows that differ: correction, delivery, addition or nothing, and sale for missing goods; for one row as in P-6=delivery")
 	s.StringVar(&f.onDoubt, "on-doubt", "", "what a row is that may be known goods: same, new or skip; default: ask")
 	s.StringVar(&f.onBadLine, "on-bad-line", "refuse", "refuse: send nothing at all; skip: send the good lines")
 	s.StringVar(&f.items, "items", "", "`file` to write line, stock number and item id to, as CSV")

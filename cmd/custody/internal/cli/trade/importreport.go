@@ -304,7 +304,13 @@ func (r *importReport) writePlan(w io.Writer) {
 	writeFirst(w, r, changesShown, changed+":", r.Changed, changeText)
 	writeFirst(w, r, changesShown, "In doubt:", r.Doubtful, changeText)
 	writeFirst(w, r, examplesShown, "Listed as before, but sold or fixed since:", r.Outdated, changeText)
-	writeFirst(w, r, examplesShown, "Gone from the list, still yours on the ledger ('custody send' or 'custody release' records a sale):", r.Gone, entry)
+	writeSection(w, r, "Gone from the list or fewer, still yours on the ledger (--record sale, or STOCK=sale, records a sale):", r.Missing(),
+		func(m *stockimport.Missing) string {
+			if m.IsSale {
+				return missingText(m) + "; chosen: sale"
+			}
+			return missingText(m) + ", item " + m.Item
+		})
 	writeFirst(w, r, examplesShown, "Still in the list, but sold, returned or cut on the ledger:", r.Left, entry)
 }
 
@@ -321,7 +327,7 @@ func changeText(c *stockimport.Change) string {
 			was += " since a fix"
 		}
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, was))
-		if d.Update == "" && d.Field != stockimport.Quantity && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {
+		if d.Update == "" && d.Field != stockimport.Quantity && c.Shortfall == nil && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {
 			advice = "\n    an import cannot change that; if the registration is wrong, see 'custody correct " + c.Item + " --values'"
 		}
 	}
@@ -330,8 +336,8 @@ func changeText(c *stockimport.Change) string {
 	if c.Doubt != "" {
 		text += fmt.Sprintf("\n    %s: %s, item %s", c.Doubt, c.Goods, c.Item)
 	}
-	if gone := c.Shortfall; gone != nil {
-		advice = fmt.Sprintf("\n    %s, %s ct have left the parcel: sold, set or lost? Take them out with 'custody transform split %s', then record what became of them",
+	if gone := c.Shortfall; gone != nil && c.Sale == nil {
+		advice = fmt.Sprintf("\n    %s, %s ct have left the parcel: unless they were sold, take them out with 'custody transform split %s', then record what became of them",
 			telling.Count(int(gone.Pieces), "stone"), parse.FormatCarats(gone.Micrograms), c.Item)
 	}
 	if c.NeedsChoice() {
@@ -360,9 +366,10 @@ func (r *importReport) Text(w io.Writer) {
 	fmt.Fprintf(w, "registered %d, already there %d, refused %d, %s\n", r.Registered, r.Already, len(r.Refused), unconfirmed)
 	r.writeChoices(w)
 	for _, update := range stockimport.Updates {
-		if count := r.Offered(update); count > 0 && slices.Contains(r.Updates, update) {
+		if r.Updated[update] > 0 {
 			fmt.Fprintf(w, "%s: %d applied\n", updateNames[update], r.Updated[update])
-		} else if count > 0 {
+		}
+		if count := r.Offered(update); count > 0 && !slices.Contains(r.Updates, update) {
 			fmt.Fprintf(w, "%s: %d not applied; --update %s applies them\n", updateNames[update], count, update)
 		}
 	}

@@ -182,6 +182,10 @@ func (r *importReport) incomplete() error {
 		what = append(what, linesThat(len(r.NotCorrected), "was", "were")+" not corrected (first: "+r.NotCorrected[0].Message+")")
 		next = append(next, "Fix what was not corrected with 'custody correct ITEM'.")
 	}
+	if len(r.NotSold) > 0 {
+		what = append(what, fmt.Sprintf("%d of the missing goods could not be recorded as sold (first: %s: %s)", len(r.NotSold), r.NotSold[0].Title(), r.NotSold[0].Message))
+		next = append(next, "Record such a sale with 'custody sell ITEM'.")
+	}
 	if what == nil {
 		return nil
 	}

@@ -48,6 +48,7 @@ type (
 	ItemAndFile         = string // an item's id and a FileHash
 	ItemAndLine         = string // an item's id and the stable number of a line; see records.PartPlace
 	ItemAndRow          = string // an item's id and the values that tell one row of a stock list from another
+	ListAndGoods        = string // the start of a stock list's SHA-256, and a stock number or an item's id
 	ItemAndSale         = string // an item's id and the id of its sale
 	KeyAndTime          = string // a KeyIDText and a time, so that a merge never replaces one note by another
 	SaleAndSource       = string // a sale's id and, if the proposal is passed on, the ProposalID of its source

@@ -24,9 +24,10 @@ const (
 
 // Refresh brings the book's copy of the ledger up to date: all that the party registered, holds
 // or owns, from whichever computer, and what became of the other items in the book.
-func (b *Book) Refresh(ctx context.Context, c *client.Client) error {
+// It reports whether any of those pieces has items set in it, which only a sync copies; see SetItems.
+func (b *Book) Refresh(ctx context.Context, c *client.Client) (hasSetItems bool, err error) {
 	r := &refresh{Book: b, client: c, marks: map[ledger.ItemID]mark{}}
-	err := b.Items(func(i Item) error {
+	err = b.Items(func(i Item) error {
 		r.marks[i.ID] = mark{entry: i.Entry, signed: i.State == Signed, left: i.State == Left}
 		return nil
 	})
@@ -39,9 +40,9 @@ func (b *Book) Refresh(ctx context.Context, c *client.Client) error {
 		}
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
-	return r.flush(ctx)
+	return r.hasSetItems, r.flush(ctx)
 }
 
 type refresh struct {
@@ -51,6 +52,8 @@ type refresh struct {
 	mu    sync.Mutex // guards the rest while the lists are read
 	marks map[ledger.ItemID]mark
 	stale []*staleItem
+
+	hasSetItems bool
 }
 
 // mark is the little that is held of every item.
@@ -87,6 +90,7 @@ func (r *refresh) listed(ctx context.Context, view *custodyv1.ItemView) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	id := ledger.ItemID(view.Item)
+	r.hasSetItems = r.hasSetItems || len(view.Matter.GetChildren()) > 0
 	before := r.marks[id]
 	r.marks[id] = mark{listed: true}
 	if before.listed || before.entry == view.LastIndex && before.left == (r.StateOf(view) == Left) {

@@ -35,7 +35,7 @@ func (p *Plan) all() []*Change { return slices.Concat(p.Changes(), p.Outdated) }
 
 // Choosable returns the rows that have Choices.
 func (p *Plan) Choosable() []*Change {
-	return slices.DeleteFunc(p.all(), func(c *Change) bool { return c.Choices == nil || c.Decision == Another || c.Decision == Skip })
+	return slices.DeleteFunc(p.all(), func(c *Change) bool { return len(c.Choices) == 0 || c.Decision == Another || c.Decision == Skip })
 }
 
 // Choose sets the Choice if the row offers it, and reports that. It settles a doubt.
@@ -77,7 +77,7 @@ func (c *Change) Label(choice Choice) string {
 		if slices.ContainsFunc(c.Differences, func(d Difference) bool { _, changes := c.fix[d.value]; return d.Fixed && changes }) {
 			return "correct the record, which undoes your fix"
 		}
-		if c.fix["count"] == "" && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Quantity }) {
+		if c.fix["count"] == "" && c.Sale == nil && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Quantity }) {
 			if c.Invoiced > 0 {
 				return "correct the record, but not its quantity, which takes another import"
 			}
@@ -99,9 +99,6 @@ func (c *Change) InvoiceNote() string {
 	}
 	return "this invoice has delivered " + telling.Count(int(c.Invoiced), "piece") + " of it already"
 }
-
-// Fix returns the item and the values of a Correction. There are none if only the purchase differs.
-func (c *Change) Fix() (ledger.ItemID, typedgoods.Values) { return c.match.item.ID, c.fix }
 
 func (c *Change) delivers() bool { return c != nil && (c.Choice == Delivery || c.Choice == Addition) }
 
@@ -152,7 +149,8 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	switch {
 	case k.State != book.InStock:
 	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
-		c.fix = compareParts(row, k.goods(), k).fix
+		parts := compareParts(row, k.goods(), k)
+		c.fix, c.joined = parts.fix, parts.joined
 		if k.sealed {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool {
 				return slices.Contains(typedgoods.GradeNames, name) || slices.Contains(typedgoods.NumberNames, name)
@@ -189,10 +187,7 @@ func (p *Plan) correctsInvoice(c *Change) bool { return c.Invoiced > 0 && p.invo
 
 func (p *Plan) offerDelivery(c *Change, stock []*known) (repeated bool) {
 	k, now := c.match.item, p.listingOf(c.row)
-	var onHand uint32
-	for _, item := range stock {
-		onHand += item.count
-	}
+	onHand := piecesOf(stock)
 	if onHand != now.Count {
 		c.Differences = append(c.Differences, Difference{Field: Quantity, Was: fmt.Sprint(onHand), Now: fmt.Sprint(now.Count)})
 	}
@@ -286,7 +281,25 @@ func (p *Plan) NoteCorrection(t *book.Tx, action *book.Action, c *Change, step b
 	t.Log(action, steps...)
 }
 
-// NeedsChoice reports whether the row has a difference that no Update covers.
-func (c *Change) NeedsChoice() bool {
-	return slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Update == "" })
+// NeedsChoice reports whether the row has a difference that no Update covers, and that no sale explains.
+func (c *Change) NeedsChoice() bool { return slices.ContainsFunc(c.Differences, c.needsChoiceFor) }
+
+func (c *Change) needsChoiceFor(d Difference) bool {
+	return d.Update == "" && !c.IsSettledBySale(d)
+}
+
+// IsSettledBySale reports whether the chosen sale ends a difference.
+func (c *Change) IsSettledBySale(d Difference) bool {
+	return c.Sale != nil && (d.Field == Quantity || c.Shortfall != nil && (d.Field == "pieces" || d.Field == "carat"))
+}
+
+// isNews reports whether a difference is not explained by a fix or a sale since the row was written.
+func (c *Change) isNews(d Difference) bool { return !d.Fixed && (d.Field != Quantity || !c.isRepeated) }
+
+// ToAsk returns the rows for which a person should make a Choice. What a fix or a sale explains is not asked about.
+func (p *Plan) ToAsk() []*Change {
+	return slices.DeleteFunc(p.Choosable(), func(c *Change) bool {
+		isOpen := func(d Difference) bool { return c.isNews(d) && c.needsChoiceFor(d) }
+		return !c.IsItem() || !slices.ContainsFunc(c.Differences, isOpen)
+	})
 }

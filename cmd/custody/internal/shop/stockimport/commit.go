@@ -33,6 +33,8 @@ type ImportOptions struct {
 type ImportResult struct {
 	Result
 	NumberCheck
+	// Missing goods stay in stock, since nobody chose to record their sale.
+	Missing []*Missing
 }
 
 // PlanImport compares a list with the stock on the ledger and sets i.Plan. It needs the key, to recognize
@@ -88,7 +90,10 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer business.
 	if err := s.syncOpenOffers(ctx); err != nil {
 		return err
 	}
-	err := s.book.Refresh(ctx, s.core.Client)
+	hasSetItems, err := s.book.Refresh(ctx, s.core.Client)
+	if err == nil && hasSetItems {
+		err = s.core.Sync(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -186,12 +191,15 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		}
 	}
 	r.Result, err = run.Run(ctx, i.Plan)
-	if err == nil {
-		// The corrections are steps of the import, so that one undo takes back all of them.
-		err = s.commitCorrections(inAction, i, action, &r.Result)
+	// The corrections and sales are steps of the import, so that one undo takes back all of them.
+	if err == nil && i.corrections != nil {
+		if err = s.commitCorrections(inAction, i, action, &r.Result); err == nil {
+			err = s.commitSales(inAction, i.corrections, &r.Result)
+		}
 	}
-	if err == nil && r.Corrected+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
-		err = s.book.Refresh(ctx, s.core.Client) // for the next Compare
+	r.Missing = slices.DeleteFunc(i.Plan.Missing(), func(m *Missing) bool { return m.IsSale })
+	if err == nil && r.Corrected+len(r.Sold)+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
+		_, err = s.book.Refresh(ctx, s.core.Client) // for the next Compare
 	}
 	r.NumberCheck = s.CheckNumbers(ctx, numbered)
 	return r, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -17,56 +18,71 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Corrections is what the rows that were chosen for a correction would sign.
+// Corrections is what the chosen corrections and sales would sign.
 type Corrections struct {
-	Questions  []string           // one for each row
+	Questions  []string           // one for each row that is corrected on the ledger
 	Warnings   []business.Warning // each names all goods that it is about
 	Impossible []Uncorrected
+	Sales      []*Missing
+	Unsold     []Unsold
 
-	planned map[readout.Place]correction
+	planned  map[readout.Place][]correction // empty for a row that changes only the book
+	warnings itemWarnings
 }
 
+// correction is the planned fix of one record.
 type correction struct {
-	batch  *planning.Batch // nil if only the book changes
+	itemValues
+	batch  *planning.Batch
 	before typedgoods.Values
 }
 
-// PlanCorrections plans the chosen corrections as fixes. CommitImport signs them, which accepts their warnings.
+// PlanCorrections plans the chosen corrections as fixes, and the chosen sales. CommitImport signs them, which accepts their warnings.
 func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections, error) {
-	all := &Corrections{planned: map[readout.Place]correction{}}
+	all := &Corrections{
+		planned:  map[readout.Place][]correction{},
+		warnings: itemWarnings{labels: map[itemWarning][]string{}, at: map[itemWarning]int{}},
+	}
 	i.corrections = all
-	warnings := itemWarnings{labels: map[itemWarning][]string{}, at: map[itemWarning]int{}}
 	for _, c := range i.Plan.Choosable() {
 		if c.Choice != Correction {
 			continue
 		}
-		one, err := s.planCorrection(ctx, c)
-		if err != nil {
+		fixes, err := s.planRow(ctx, c)
+		if c.Uncorrectable = err != nil; err != nil {
 			if err := all.refuse(c, err); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		all.planned[c.Place] = one
-		if one.batch == nil {
-			continue
+		all.planned[c.Place] = fixes
+		var questions []string
+		for _, one := range fixes {
+			questions = append(questions, one.batch.Action.Question)
+			all.noteWarnings(one.batch, c.Stock)
 		}
-		all.Questions = append(all.Questions, one.batch.Action.Question)
-		label := c.Stock
-		if len(one.batch.Plans) > 0 { // otherwise only the buyers lack the values
-			label = one.batch.Plans[0].Goods.Label
-		}
-		for _, w := range one.batch.Warnings {
-			if w.Code != planning.Irreversible {
-				warnings.add(w, label)
-			}
+		if questions != nil {
+			all.Questions = append(all.Questions, strings.Join(questions, " "))
 		}
 	}
-	all.Warnings = warnings.joined
-	return all, nil
+	err := s.planSales(ctx, i.Plan, all)
+	all.Warnings = all.warnings.joined
+	return all, err
+}
+
+func (all *Corrections) noteWarnings(b *planning.Batch, label string) {
+	if len(b.Plans) > 0 { // otherwise only the buyers lack the values
+		label = b.Plans[0].Goods.Label
+	}
+	for _, w := range b.Warnings {
+		if w.Code != planning.Irreversible {
+			all.warnings.add(w, label)
+		}
+	}
 }
 
 // labelsShown is how many goods a joined warning names.
@@ -96,27 +112,49 @@ func (all *itemWarnings) add(w business.Warning, label string) {
 	}
 }
 
-func (s *Service) planCorrection(ctx context.Context, c *Change) (one correction, err error) {
-	item, values := c.Fix()
-	if len(values) == 0 {
-		return one, nil
+// planRow plans the fix of each record that a row corrects.
+func (s *Service) planRow(ctx context.Context, c *Change) ([]correction, error) {
+	divided, err := c.divideFix()
+	if err != nil {
+		return nil, err
 	}
-	if one.before, err = s.registry.Values(ctx, stock.Target{Item: item}); err != nil {
+	fixes := make([]correction, len(divided))
+	for n, values := range divided {
+		if fixes[n], err = s.planCorrection(ctx, values); err != nil {
+			return nil, err
+		}
+	}
+	return fixes, nil
+}
+
+func (s *Service) planCorrection(ctx context.Context, v itemValues) (one correction, err error) {
+	one.itemValues = v
+	if one.before, err = s.registry.Values(ctx, stock.Target{Item: v.item}); err != nil {
 		return one, err
 	}
-	if one.batch, err = s.proposals.PlanFix(ctx, stock.Target{Item: item}, registry.Fix{Values: values, Lot: true, RecordOnly: true}); err != nil {
+	// The parcel that a set stone came from has its own row, so the row of a piece does not speak for it.
+	fix := registry.Fix{Values: v.values, Lot: !v.isSet, RecordOnly: true}
+	if one.batch, err = s.proposals.PlanFix(ctx, stock.Target{Item: v.item}, fix); err != nil {
 		return one, err
 	}
 	return one, outbox.Operation{Decide: outbox.AcceptAll}.Approve(s.core.Outbox, one.batch)
 }
 
+// isGeneral reports whether an error is about more than the goods of one row.
+func isGeneral(err error) bool {
+	isOfLedger := records.IsUnavailable(err) || errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrTampered)
+	return isOfLedger || fault.CodeOf(err) == "" && !errors.Is(err, client.ErrRefused)
+}
+
+// clauseOf returns an error's text without a final period, which a front end adds.
+func clauseOf(err error) string { return strings.TrimSuffix(err.Error(), ".") }
+
 // refuse notes an error that concerns one row, and returns any other.
 func (all *Corrections) refuse(c *Change, err error) error {
-	general := records.IsUnavailable(err) || errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrTampered)
-	if general || fault.CodeOf(err) == "" && !errors.Is(err, client.ErrRefused) {
+	if isGeneral(err) {
 		return err
 	}
-	text := err.Error()
+	text := clauseOf(err)
 	if fault.CodeOf(err) == registry.NeedsNewID {
 		text += "; fix the item by itself to allow that"
 	}
@@ -128,46 +166,73 @@ func (all *Corrections) refuse(c *Change, err error) error {
 
 func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book.Action, r *Result) error {
 	all := i.corrections
-	if all == nil {
-		return nil
-	}
 	defer func() { r.NotCorrected = all.Impossible }()
+	fixed := map[ledger.ItemID]bool{}
 	for _, c := range i.Plan.Choosable() {
-		one, planned := all.planned[c.Place]
+		fixes, planned := all.planned[c.Place]
 		if !planned {
 			continue
 		}
-		steps, err := s.signCorrection(ctx, c, one)
-		if err != nil {
-			if err := all.refuse(c, err); err != nil {
-				return err
-			}
-			continue
-		}
-		r.Corrected++
+		steps, signErr := s.signRowFixes(ctx, fixes, fixed)
 		if err := s.book.Update(func(t *book.Tx) error {
-			i.Plan.NoteCorrection(t, action, c, steps[0])
-			t.Log(action, steps[1:]...)
+			if signErr == nil {
+				var first book.Step
+				if len(steps) > 0 {
+					first, steps = steps[0], steps[1:]
+				}
+				i.Plan.NoteCorrection(t, action, c, first)
+			}
+			t.Log(action, steps...)
 			return nil
 		}); err != nil {
+			return err
+		}
+		if signErr == nil {
+			r.Corrected++
+		} else if err := all.refuse(c, signErr); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// signCorrection returns the step of the row's item, which is zero if nothing is signed, then those of its lot.
-func (s *Service) signCorrection(ctx context.Context, c *Change, one correction) ([]book.Step, error) {
-	steps := make([]book.Step, 1)
-	if one.batch == nil {
-		return steps, nil
+// signRowFixes signs the fixes of one row in turn. It returns the steps of those that were recorded, even with an error,
+// and adds their items to fixed.
+func (s *Service) signRowFixes(ctx context.Context, fixes []correction, fixed map[ledger.ItemID]bool) (all []book.Step, err error) {
+	for n, one := range fixes {
+		// An earlier fix may have changed the same piece, or the same lot.
+		if n > 0 || slices.ContainsFunc(one.batch.Plans, func(p *planning.Plan) bool { return fixed[p.Item] }) {
+			one, err = s.planCorrection(ctx, one.itemValues)
+			if fault.CodeOf(err) == registry.NothingToFix {
+				continue
+			}
+			if err != nil {
+				return all, err
+			}
+		}
+		steps, err := s.signCorrection(ctx, one)
+		if err != nil {
+			return all, err
+		}
+		for at, step := range steps {
+			fixed[step.Item] = true
+			if len(fixes) > 1 { // the ledger could undo only one fix in a piece, which would leave weights that nobody gave
+				steps[at] = book.Step{Verb: step.Verb, Item: step.Item}
+			}
+		}
+		all = append(all, steps...)
 	}
+	return all, nil
+}
+
+// signCorrection returns the step of the fixed item, then those of its lot.
+func (s *Service) signCorrection(ctx context.Context, one correction) ([]book.Step, error) {
 	done, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: func() (*planning.Batch, error) { return one.batch, nil }, Decide: outbox.AcceptAll})
 	if err != nil {
 		return nil, err
 	}
-	item, _ := c.Fix()
-	steps[0] = book.Step{Verb: book.Corrected, Item: item}
+	item := one.item
+	steps := []book.Step{{Verb: book.Corrected, Item: item}}
 	if f, err := s.core.Records.Fetch(ctx, item, nil, 0); err == nil { // else undo says to correct it by hand
 		steps[0].Entry = f.Entry
 		steps[0].Before = one.before

@@ -84,8 +84,7 @@ func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) 
 	if format.IsJewelryOrMetal(goods) && format.IsJewelryOrMetal(row.Register) {
 		found = append(found, materialDifferences(row, k, goods)...)
 	}
-	// Polished may be only the default, so the reverse is no difference.
-	if row.Register.Stage == custodyv1.Stage_STAGE_ROUGH && goods.Stage == custodyv1.Stage_STAGE_POLISHED {
+	if becomesRough(goods, row.Register) {
 		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough", value: "stage"})
 	}
 	if price := priceFor(row.Price, row, k.count); price != "" && k.Price != "" && !samePrice(k.Price, price) && !samePrice(k.Price, row.Price) {
@@ -109,9 +108,6 @@ func materialDifferences(row *readout.Row, k *known, goods *custodyv1.ItemRegist
 			d.Update = Reweigh
 		}
 		found = append(found, d)
-	}
-	if row.Item == k.ID && len(row.Register.Bill) > len(goods.Bill) { // an export also lists the items set in a piece
-		return found
 	}
 	parts := compareParts(row, goods, k).found
 	was, now := format.Materials(goods), format.Materials(row.Register)

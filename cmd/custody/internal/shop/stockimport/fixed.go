@@ -1,6 +1,7 @@
 package stockimport
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -48,27 +49,28 @@ func (t traits) isPartOf(lot traits) bool {
 	return fewer && t.weightless() == lot.weightless()
 }
 
-// addEarlierParcels links each fixed parcel of stones to the parcels that had its stock number before stones were taken
-// out. A list that nobody has updated still has their count and weight.
-func (x *index) addEarlierParcels(b *book.Book) error {
-	fixed := fixedOnes(x.items)
-	if len(fixed) == 0 {
-		return nil
+// earlierParcels returns the goods that an item was split off.
+func (x *index) earlierParcels(k *known) (parcels []*known) {
+	for _, split := range x.splits.Of(k.ID) {
+		parcels = append(parcels, x.byID.find(string(split.From[:]))...)
 	}
-	splits, err := b.Splits()
-	if err != nil {
-		return err
-	}
-	for _, k := range fixed {
-		for _, split := range splits.Of(k.ID) {
-			for _, earlier := range x.byID.find(string(split.From[:])) {
-				if isStones := k.traits.name == 0; isStones && earlier.stockKey == k.stockKey {
-					k.earlierParcels = append(k.earlierParcels, earlier)
-				}
+	return parcels
+}
+
+// addEarlierParcels gives stones the purchase of the parcel that they were part of. It links a fixed parcel to the parcels
+// that had its stock number before stones were taken out, since a list that nobody has updated still has their count and weight.
+func (x *index) addEarlierParcels() {
+	for _, k := range x.items {
+		if isStones := k.traits.name == 0; !isStones {
+			continue
+		}
+		for _, earlier := range x.earlierParcels(k) {
+			k.purchase = cmp.Or(k.purchase, earlier.purchase)
+			if k.wrong != nil && earlier.stockKey == k.stockKey {
+				k.earlierParcels = append(k.earlierParcels, earlier)
 			}
 		}
 	}
-	return nil
 }
 
 // differences compares a row with its item. What the item had until a fix is marked, so that no import brings it back.

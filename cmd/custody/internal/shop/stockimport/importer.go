@@ -44,6 +44,9 @@ type Result struct {
 	// Corrected and NotCorrected are about the rows that were chosen for a Correction.
 	Corrected    int           `json:"corrected,omitempty"`
 	NotCorrected []Uncorrected `json:"not_corrected,omitempty"`
+	// Sold and NotSold are about the missing goods that were chosen for a sale.
+	Sold    []*Missing `json:"sold,omitempty"`
+	NotSold []Unsold   `json:"not_sold,omitempty"`
 }
 
 // Uncorrected is a row whose correction is not possible.

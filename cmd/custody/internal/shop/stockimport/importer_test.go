@@ -74,7 +74,7 @@ func (s *shop) plan(content string) *Plan {
 	s.must(err)
 	list, err := file.Read(answers)
 	s.must(err)
-	err = s.Book.Refresh(s.t.Context(), s.Client)
+	_, err = s.Book.Refresh(s.t.Context(), s.Client)
 	s.must(err)
 	plan, err := Compare(list, s.Book, make([]byte, keyfile.ReferenceSecretBytes))
 	s.must(err)

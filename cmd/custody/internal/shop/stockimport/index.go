@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -31,6 +32,7 @@ type index struct {
 	bySerial    lookup
 	byReference lookup
 	byID        lookup
+	splits      book.Splits
 }
 
 // known is what is held of an item of the book. A large stock has them all in memory.
@@ -41,7 +43,8 @@ type known struct {
 	sealed       bool // its description is not on the ledger, and no list may put it there
 	Stock, Price string
 	*standing
-	encoded                     []byte // its goods
+	encoded                     []byte    // its goods, with a line for all that is set in it
+	setLines                    []setLine // the places of those further lines
 	stockKey, report, reference string
 	notes                       uint64                    // see hashNotes
 	wrong                       []*custodyv1.ItemRegister // its goods before each fix
@@ -91,6 +94,19 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		}
 	}
 	x, shared := &index{secret: secret}, &standing{}
+	if x.splits, err = b.Splits(); err != nil {
+		return nil, err
+	}
+	var pieces setItems
+	if pieces, err = b.SetItems(); err != nil {
+		return nil, err
+	}
+	isSet := map[ledger.ItemID]bool{}
+	for _, items := range pieces {
+		for _, item := range items {
+			isSet[item.ID] = true
+		}
+	}
 	add := func(item book.Item) error {
 		if now, found := newer[item.ID]; found {
 			item.Recorded = now
@@ -98,6 +114,16 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		goods, err := item.Decode()
 		if err != nil || item.State == book.Signed || item.State == book.Void {
 			return err
+		}
+		if isSet[item.ID] { // the row of its piece stands for it
+			item.State = book.Left
+		}
+		var setLines []setLine
+		earlier := wrong[item.ID]
+		if pieces[item.ID] != nil {
+			earlier = pieces.beforeFixes(item.ID, goods, wrong)
+			goods, setLines = pieces.join(item.ID, goods)
+			item.Goods, _ = proto.Marshal(goods) // its parts were just decoded
 		}
 		line := sealed[item.ID.String()]
 		if line != "" {
@@ -112,7 +138,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		k := &known{
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: typedgoods.ReportOf(goods), reference: string(goods.Reference),
-			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: wrong[item.ID],
+			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: earlier, setLines: setLines,
 			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name, serial: serialAsStock(item.Stock, goods),
 		}
 		if k.traits.name != 0 || k.purchase != nil {
@@ -144,9 +170,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 	x.bySerial = newLookup(x.items, func(k *known) string { return k.serial })
 	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
 	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
-	if err := x.addEarlierParcels(b); err != nil {
-		return nil, err
-	}
+	x.addEarlierParcels()
 	return x, x.addLots(b)
 }
 
@@ -211,7 +235,7 @@ func (k *known) goods() *custodyv1.ItemRegister {
 }
 
 func (k *known) entry() Entry {
-	return Entry{Stock: k.Stock, Item: k.ID.String(), Goods: format.Brief(k.goods())}
+	return Entry{Stock: k.Stock, Name: words.OneLine(k.name), Item: k.ID.String(), Goods: format.Brief(k.goods())}
 }
 
 // identity is what a row's reference is made of. It does not depend on the file, so the ledger

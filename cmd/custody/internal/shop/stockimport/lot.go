@@ -66,11 +66,10 @@ type lot struct {
 func (x *index) addLots(b *book.Book) error {
 	deliveries, deliveriesErr := b.Deliveries()
 	listings, listingsErr := listingNote.All(b)
-	splits, splitsErr := b.Splits()
-	if err := cmp.Or(deliveriesErr, listingsErr, splitsErr); err != nil {
+	if err := cmp.Or(deliveriesErr, listingsErr); err != nil {
 		return err
 	}
-	for _, split := range splits {
+	for _, split := range x.splits {
 		for _, k := range x.byID.find(string(split.From[:])) {
 			k.sent += split.Sent
 			k.wasSplit = true
@@ -218,13 +217,28 @@ func purchaseDifferences(row *readout.Row, k *known) (found []Difference) {
 	return found
 }
 
+// isBoughtAs reports whether a row has all the loose stones of an item's purchase, so that its cost is the cost of that purchase.
+func (k *known) isBoughtAs(row *readout.Row) bool {
+	return k.purchase.Item == k.ID && !k.wasSplit && k.count == max(row.Register.Count, 1)
+}
+
+// lacksCostOf reports whether the purchase of loose stones has no cost, and their row gives it.
+func (k *known) lacksCostOf(row *readout.Row) bool {
+	hasGap := k.lot == nil && k.purchase != nil && k.purchase.Price.IsZero() && !k.purchase.WithMember()
+	return hasGap && row.Purchase.Cost != "" && k.isBoughtAs(row) && purchaseDifferences(row, k) == nil
+}
+
 // costDifferences compares the cost of all pieces that were bought, if the row's cell has changed.
 func costDifferences(row *readout.Row, k *known) []Difference {
 	if row.Purchase.Cost == "" || k.purchase == nil || k.purchase.WithMember() || k.State != book.InStock {
 		return nil
 	}
-	count := uint64(cmp.Or(k.delivery, k).piecesDelivered())
-	was, now := k.purchase.Price.String(), money.Stored(row.Purchase.Cost).Share(count, uint64(max(row.Register.Count, 1))).String()
+	was, now := k.purchase.Price.String(), row.Purchase.Cost
+	if k.lot != nil {
+		now = money.Stored(now).Share(uint64(k.delivery.piecesDelivered()), uint64(max(row.Register.Count, 1))).String()
+	} else if !k.isBoughtAs(row) || was == "" { // see lacksCostOf
+		return nil
+	}
 	if now == "" || samePrice(was, now) {
 		return nil
 	}

@@ -32,6 +32,20 @@ func (i *Import) NewRows(limit int) []ImportRow {
 	}, limit)
 }
 
+// ChangedAndOutdated divides the known rows that differ from their records. An outdated row counts as changed once the
+// dealer chooses to record it. A row that was decided to be other goods is new, and in neither.
+func (p *Plan) ChangedAndOutdated() (changed, outdated []*Change) {
+	changed = slices.DeleteFunc(p.Changes(), func(c *Change) bool { return c.Decision == Another })
+	for _, c := range p.Outdated {
+		if c.Choice == "" || c.Choice == Nothing {
+			outdated = append(outdated, c)
+		} else {
+			changed = append(changed, c)
+		}
+	}
+	return changed, outdated
+}
+
 // ChangedFields counts the rows in which each field differs, as in "fineness in 41 lines, price in 1 line".
 func ChangedFields(changes []*Change) string {
 	var fields []string

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // An Importer brings a stock list onto the ledger, and no stone of it twice.
@@ -26,7 +27,9 @@ type Plan struct {
 	// Doubtful rows resemble a known item, and no number says whether they are that item.
 	Doubtful []*Change `json:"doubtful,omitempty"`
 	// Gone items were in an earlier list of this kind, and are still in stock on the ledger.
-	Gone []Entry `json:"gone,omitempty"`
+	Gone []*Missing `json:"gone,omitempty"`
+	// Fewer are the lots and parcels among the changed rows that have more in stock than the list says.
+	Fewer []*Missing `json:"fewer,omitempty"`
 	// Partial means that the list is a delivery or an excerpt, so what it lacks of the stock is not Gone.
 	Partial bool `json:"partial_list,omitempty"`
 	// Left rows are items that were sold, returned or cut since.
@@ -50,9 +53,13 @@ type Plan struct {
 // Entry names a known item.
 type Entry struct {
 	Stock string `json:"stock,omitempty"`
+	Name  string `json:"name,omitempty"` // the shop's own
 	Item  string `json:"item"`
 	Goods string `json:"goods"`
 }
+
+// Title returns the stock number and what the shop calls the goods.
+func (e Entry) Title() string { return words.Join(" ", e.Stock, cmp.Or(e.Name, e.Goods)) }
 
 // Change is a row beside the item that it is, or may be.
 type Change struct {
@@ -74,12 +81,19 @@ type Change struct {
 	Invoiced uint32 `json:"invoiced,omitempty"`
 	// Withheld means that a choice for all rows was not applied, because the row may correct that invoice.
 	Withheld bool `json:"withheld,omitempty"`
+	// Sale is set if the pieces that the row lacks are to be recorded as sold.
+	Sale *Missing `json:"-"`
+	// Uncorrectable means that the chosen Correction is not possible; see Corrections.Impossible.
+	Uncorrectable bool `json:"-"`
 
-	usual []Choice // those that a choice for all rows applies to
-	onTop []Choice // those that would be usual but for the invoice
-	fix   typedgoods.Values
-	row   *readout.Row
-	match *match
+	usual      []Choice // those that a choice for all rows applies to
+	onTop      []Choice // those that would be usual but for the invoice
+	fix        typedgoods.Values
+	joined     map[int][]int // see comparison
+	row        *readout.Row
+	match      *match
+	stock      []*known // the items in stock that a row of jewelry or metal counts
+	isRepeated bool     // these pieces were listed and recorded before
 }
 
 // Decision settles a doubt.
@@ -106,6 +120,20 @@ func (p *Plan) Adopt(earlier *Plan) bool {
 	sameChange := func(a, b *Change) bool {
 		return a.Place == b.Place && a.Doubt == b.Doubt && a.Surplus == b.Surplus && a.Invoiced == b.Invoiced && slices.Equal(a.Choices, b.Choices) &&
 			slices.Equal(a.Differences, b.Differences)
+	}
+	sameMissing := func(a, b *Missing) bool {
+		return a.Entry == b.Entry && a.Pieces == b.Pieces && a.Micrograms == b.Micrograms
+	}
+	missing, shown := slices.Concat(p.Gone, p.Fewer), slices.Concat(earlier.Gone, earlier.Fewer)
+	for _, sale := range shown {
+		if !sale.IsSale {
+			continue
+		}
+		at := slices.IndexFunc(missing, func(m *Missing) bool { return sameMissing(m, sale) })
+		if at < 0 {
+			return false
+		}
+		missing[at].Sell()
 	}
 	decided := earlier.all()
 	if p.New != earlier.New || !slices.EqualFunc(p.all(), decided, sameChange) ||
@@ -149,10 +177,10 @@ func (p *Plan) MayRegister() bool {
 // IsFirst reports whether the book knows no goods yet.
 func (p *Plan) IsFirst() bool { return len(p.index.items) == 0 }
 
-// Offered counts the rows that an update would change.
+// Offered counts the rows that an update would change, apart from those whose Correction includes it.
 func (p *Plan) Offered(update Update) (count int) {
 	for _, c := range p.Changes() {
-		if c.offers(update) {
+		if c.offers(update) && !c.isCorrected() {
 			count++
 		}
 	}
@@ -163,8 +191,22 @@ func (c *Change) offers(update Update) bool {
 	return c != nil && c.IsItem() && !c.registers() && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Update == update })
 }
 
+// UpdatedFields names the differences of the row that only Plan.Updates applies, as in "color and price".
+func (c *Change) UpdatedFields() string {
+	var fields []string
+	for _, d := range c.Differences {
+		if d.Update != "" && c.offers(d.Update) && !c.isCorrected() {
+			fields = append(fields, d.Field)
+		}
+	}
+	return telling.List(fields, "and")
+}
+
+func (c *Change) isCorrected() bool { return c.Choice == Correction && !c.Uncorrectable }
+
+// applies reports whether an update is made for a row. A Correction says that the whole row is right, so it includes them all.
 func (p *Plan) applies(c *Change, update Update) bool {
-	return slices.Contains(p.Updates, update) && c.offers(update)
+	return c.offers(update) && (c.isCorrected() || slices.Contains(p.Updates, update))
 }
 
 // Compare holds a list against a book. To import, hold Book.LockImports and refresh the book
@@ -206,38 +248,13 @@ func compareStated(list *stocklist.List, b *book.Book, secret []byte, stated rea
 		}
 		p.compare(row, m)
 	}
-	p.findGone(layouts)
+	if err := p.findMissing(b, layouts); err != nil {
+		return nil, err
+	}
 	p.kept.addTo(list.Preview)
 	p.warnOfReplacedFixes()
 	p.warnOfMisnomers()
 	return p, nil
-}
-
-// goneForEachRow is how many items a list may lack for each of its rows, and still count as the whole stock.
-const goneForEachRow = 2
-
-// findGone sets Gone, or Partial if the list is plainly not the whole stock. An invoice answers only for its own goods.
-func (p *Plan) findGone(layouts map[string]bool) {
-	if p.list.Preview.BadCount > 0 { // a bad line may be any of them
-		return
-	}
-	var gone []*known
-	for _, k := range p.index.items {
-		switch {
-		case k.claimed || k.State != book.InStock || k.Layout == "" || !layouts[k.Layout]:
-		case p.invoice != invoice{} && !k.invoice().is(p.invoice):
-			p.Partial = true
-		default:
-			gone = append(gone, k)
-		}
-	}
-	if len(gone) > goneForEachRow*len(p.matches) {
-		p.Partial = true
-		return
-	}
-	for _, k := range gone {
-		p.Gone = append(p.Gone, k.entry())
-	}
 }
 
 func (p *Plan) rows(yield func(*readout.Row, *match) bool) {
@@ -275,15 +292,19 @@ func (p *Plan) compare(row *readout.Row, m *match) {
 		p.countUnchanged(k)
 		return
 	}
-	c := &Change{Place: row.Place, Entry: k.entry(), Differences: found, row: row, match: m}
+	c := &Change{Place: row.Place, Entry: k.entry(), Differences: found, row: row, match: m, stock: stock}
 	c.Stock = row.Stock
 	if m.by == byStock {
 		c.Shortfall = shortfall(row, k, found)
 	}
-	repeated := p.offerChoices(c, stock)
+	for i, d := range found {
+		if c.Shortfall != nil && d.Update == Reweigh { // the weight left with the stones
+			found[i].Update = ""
+		}
+	}
+	c.isRepeated = p.offerChoices(c, stock)
 	found = c.Differences
-	isNews := func(d Difference) bool { return !d.Fixed && (d.Field != Quantity || !repeated) }
-	if m.by != byLikeness && !slices.ContainsFunc(found, isNews) {
+	if m.by != byLikeness && !slices.ContainsFunc(found, c.isNews) {
 		p.countUnchanged(k)
 		if len(found) > 0 {
 			m.change = c

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
 
@@ -17,9 +18,10 @@ type Service struct {
 	registry  *registry.Service
 	proposals *proposals.Service
 	received  *transfer.Service
+	retail    *retail.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, fixes *registry.Service, proposals *proposals.Service, received *transfer.Service) *Service {
-	return &Service{core: core, book: core.Book, registry: fixes, proposals: proposals, received: received}
+func New(core *dealer.Core, fixes *registry.Service, proposals *proposals.Service, received *transfer.Service, sales *retail.Service) *Service {
+	return &Service{core: core, book: core.Book, registry: fixes, proposals: proposals, received: received, retail: sales}
 }

@@ -23,7 +23,7 @@ import (
 func (r *run) update(ctx context.Context, rows []knownRow) error {
 	notes := map[ledger.ItemID]book.Private{}
 	listings := map[ledger.ItemID]listing{}
-	var bought []knownRow
+	var bought, costed []knownRow
 	var edited []ledger.ItemID
 	for _, row := range rows {
 		isItem := row.change == nil || row.change.IsItem()
@@ -46,9 +46,14 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 		if l, isNews := r.newListing(row, differs); isNews {
 			listings[row.item.ID] = l
 		}
-		if row.Purchase != (readout.Purchase{}) && row.open == 0 && row.item.purchase == nil {
+		isOwnMake := row.item.setLines != nil && row.item.Source == "" // its cost is that of its parts, which have their purchases
+		if row.Purchase != (readout.Purchase{}) && row.open == 0 && row.item.purchase == nil && !isOwnMake {
 			bought = append(bought, row)
 			edited = append(edited, cmp.Or(row.item.delivery, row.item).ID)
+		}
+		if row.item.lacksCostOf(row.Row) {
+			costed = append(costed, row)
+			edited = append(edited, row.item.ID)
 		}
 		if row.GemNames != nil && r.Book.HasLostLine(row.item.ID) { // the list may name the stone that was replaced
 			row.GemNames = nil
@@ -97,6 +102,9 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 			for _, row := range bought {
 				notePurchase(t, cmp.Or(row.item.delivery, row.item).ID, row.Purchase)
 			}
+			for _, row := range costed {
+				t.CorrectTrade(row.item.purchase.Event, money.Stored(row.Purchase.Cost), "")
+			}
 		})
 		return nil
 	})
@@ -118,7 +126,7 @@ func (r *run) leavesDifference(c *Change) bool {
 		return true
 	}
 	return c != nil && slices.ContainsFunc(c.Differences, func(d Difference) bool {
-		return !d.Fixed && (d.isOfPurchase() || d.isOfGoods() && (!slices.Contains(r.Updates, d.Update) || c.signsFix()))
+		return !d.Fixed && (d.isOfPurchase() || d.isOfGoods() && (d.Update == "" || !r.applies(c, d.Update) || c.signsFix()))
 	})
 }
 

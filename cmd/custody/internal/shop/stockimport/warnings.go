@@ -89,6 +89,7 @@ func (s *Service) warnOfVoided(i *Import) error {
 			continue
 		}
 		i.Voided = append(i.Voided, text)
+		text = strings.TrimSuffix(text, ".")
 		if !slices.ContainsFunc(p.Warnings, func(w *readout.Warning) bool { return w.Text == text }) {
 			p.Warnings = append(p.Warnings, &readout.Warning{Text: text, Count: 1})
 		}

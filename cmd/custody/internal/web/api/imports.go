@@ -33,18 +33,20 @@ type ImportRequest struct {
 	OnDoubt          string            `json:"on_doubt,omitempty" enum:"same,new,skip" doc:"What a row is that may be known goods. Default: it is held back."`
 	Deliveries       bool              `json:"deliveries,omitempty" doc:"Pieces beyond the stock of a known number are a further delivery."`
 	UpdatePrices     bool              `json:"update_prices,omitempty"`
+	Sold             []string          `json:"sold,omitempty" maxItems:"10000" doc:"The item ids of those missing goods to record as sold today, without customer or price. Others are ignored."`
 }
 
 // ImportResult is what became of a list, or would.
 type ImportResult struct {
 	Outcome
-	Lines      int       `json:"lines"`
-	Registered int       `json:"registered" doc:"Of a dry run: to be registered."`
-	Known      int       `json:"known" doc:"Rows that were there already."`
-	Outdated   int       `json:"outdated,omitempty" doc:"Known rows whose goods were sold or corrected since. The record stays."`
-	Skipped    int       `json:"skipped,omitempty" doc:"Rows beside lines that are no goods in stock: totals, notes, sold goods, counts below 1."`
-	Complete   bool      `json:"complete" doc:"Every one of lines is on record as it stands, or outdated."`
-	LeftOut    []LeftOut `json:"left_out,omitempty" doc:"The first 1,000."`
+	Lines      int            `json:"lines"`
+	Registered int            `json:"registered" doc:"Of a dry run: to be registered."`
+	Known      int            `json:"known" doc:"Rows that were there already."`
+	Outdated   int            `json:"outdated,omitempty" doc:"Known rows whose goods were sold or corrected since. The record stays."`
+	Skipped    int            `json:"skipped,omitempty" doc:"Rows beside lines that are no goods in stock: totals, notes, sold goods, counts below 1."`
+	Complete   bool           `json:"complete" doc:"Every one of lines is on record as it stands, or outdated."`
+	LeftOut    []LeftOut      `json:"left_out,omitempty" doc:"The first 1,000."`
+	Missing    []MissingGoods `json:"missing,omitempty" doc:"Goods in stock that the list lacks, or has fewer of."`
 
 	Questions   []Question `json:"questions,omitempty" doc:"Only of a dry run or a refused list, like the following."`
 	Proposals   []Proposal `json:"proposals,omitempty"`
@@ -57,6 +59,17 @@ type LeftOut struct {
 	Line  int    `json:"line"`
 	Why   string `json:"why" doc:"bad-line, doubtful, refused, or differs: the record says something else, apart from a price that was updated."`
 	Text  string `json:"text,omitempty" doc:"Only of a dry run or a refused list."`
+}
+
+// MissingGoods are goods in stock that a list lacks, or has fewer of.
+type MissingGoods struct {
+	Item   string `json:"item"`
+	Stock  string `json:"stock,omitempty"`
+	Name   string `json:"name,omitempty" doc:"Only of a dry run."`
+	Pieces uint32 `json:"pieces" doc:"How many pieces or stones are missing."`
+	Listed uint32 `json:"listed,omitempty" doc:"How many the list still has."`
+	Sold   bool   `json:"sold,omitempty" doc:"Of a dry run: to be recorded as sold."`
+	Error  string `json:"error,omitempty" doc:"The code of why the sale was not recorded."`
 }
 
 // Question is something that only the business can say of its list.
@@ -104,19 +117,33 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 			change.Decision = stockimport.Decision(in.OnDoubt)
 		}
 	}
+	for _, m := range i.Plan.Missing() {
+		if slices.Contains(in.Sold, m.Item) {
+			m.Sell()
+		}
+	}
 	if in.Deliveries {
 		i.Plan.ChooseForAll(stockimport.Delivery)
 	}
 	if in.UpdatePrices {
 		i.Plan.Updates = []stockimport.Update{stockimport.Reprice}
 	}
-	doubts := c.importWarnings(i)
+	planned, err := c.shop.Intake.PlanCorrections(c.ctx, i)
+	if err != nil {
+		return r, err
+	}
+	doubts := append(c.importWarnings(i), planned.Warnings...)
 	r, err = previewOf(i), c.decide(doubts)
+	r.noteUnsold(planned.Unsold)
 	if r.Warnings = c.warnings(doubts); err != nil || c.shop.DryRun {
 		return r, err
 	}
 
 	done, err := c.shop.Intake.CommitImport(c.ctx, i, stockimport.ImportOptions{})
+	r.noteUnsold(done.NotSold)
+	for at := range r.Missing {
+		r.Missing[at].Name = "" // the result is stored, and a name may be a customer's
+	}
 	if done.Unconfirmed > 0 {
 		err = errors.Join(client.ErrOutcomeUnknown, err)
 	}
@@ -196,11 +223,16 @@ func previewOf(i *stockimport.Import) ImportResult {
 		return r
 	}
 	r.Registered, r.Known, r.Outdated = i.Plan.ToRegister(), i.Plan.Unchanged, len(i.Plan.Outdated)
+	r.Missing = mapped(i.Plan.Missing(), func(m *stockimport.Missing) MissingGoods {
+		return MissingGoods{Item: m.Item, Stock: m.Stock, Name: m.Name, Pieces: m.Pieces, Listed: m.Listed, Sold: m.IsSale}
+	})
 	for _, c := range slices.Concat(i.Plan.Changed, i.Plan.Doubtful) {
 		if c.IsItem() && c.Choice == "" {
 			r.Known++
 		}
-		left := slices.DeleteFunc(slices.Clone(c.Differences), func(d stockimport.Difference) bool { return slices.Contains(i.Plan.Updates, d.Update) })
+		left := slices.DeleteFunc(slices.Clone(c.Differences), func(d stockimport.Difference) bool {
+			return slices.Contains(i.Plan.Updates, d.Update) || c.IsSettledBySale(d)
+		})
 		if c.Doubt != "" && (c.Decision == "" || c.Decision == stockimport.Skip) {
 			r.leaveOut(c.Place, "doubtful", c.Doubt)
 		} else if len(left) > 0 && c.Choice == "" && c.Decision != stockimport.Another {
@@ -208,6 +240,13 @@ func previewOf(i *stockimport.Import) ImportResult {
 		}
 	}
 	return r
+}
+
+func (r *ImportResult) noteUnsold(all []stockimport.Unsold) {
+	for _, unsold := range all {
+		m := &r.Missing[slices.IndexFunc(r.Missing, func(m MissingGoods) bool { return m.Item == unsold.Item })]
+		m.Sold, m.Error, r.Complete = false, string(unsold.Code), false
+	}
 }
 
 func (r *ImportResult) leaveOut(at readout.Place, why, text string) {

@@ -22,7 +22,8 @@ import (
 // importResult is what became of a list.
 type importResult struct {
 	stockimport.ImportResult
-	Refusals site.Excerpt[string]
+	Refusals                site.Excerpt[string]
+	SoldNames, MissingNames site.Excerpt[string]
 }
 
 func importList(t *task) error {
@@ -98,7 +99,10 @@ func (t *task) planImport(i *stockimport.Import) error {
 	if err := t.askDoubts(i.Plan); err != nil {
 		return err
 	}
-	return t.askChoices(i)
+	if err := t.askSales(i.Plan); err != nil {
+		return err
+	}
+	return t.askChoices(i.Plan, i.Plan.ToAsk())
 }
 
 func (t *task) askDoubts(plan *stockimport.Plan) (err error) {
@@ -119,12 +123,13 @@ func (t *task) askDoubts(plan *stockimport.Plan) (err error) {
 
 // reviewImport shows the preview. Unless that is confirmed, the import must be planned again.
 func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
-	preview := newImportPreview(i)
-	if preview.Refusal == "" {
-		if preview.Corrections, err = t.Dealer.Intake.PlanCorrections(t.Ctx, i); err != nil {
+	var corrections *stockimport.Corrections
+	if i.Refusal() == nil {
+		if corrections, err = t.Dealer.Intake.PlanCorrections(t.Ctx, i); err != nil {
 			return false, err
 		}
 	}
+	preview := newImportPreview(i, corrections)
 	if preview.ToRegister > 0 {
 		preview.Thefts = t.Dealer.Intake.CheckThefts(t.Ctx, i)
 	}
@@ -140,6 +145,11 @@ func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
 			return false, err
 		}
 		return false, t.reviewRows(i)
+	case choice == "outdated" && preview.MayChooseOutdated:
+		if err := t.askChoices(i.Plan, choosableOutdated(i.Plan)); err != nil {
+			return false, err
+		}
+		return t.reviewImport(i)
 	case choice == "skip":
 		i.SkipBadLines = true
 		return false, nil
@@ -177,7 +187,7 @@ func (t *task) commitImport(i *stockimport.Import) error {
 	for _, r := range result.Refused {
 		refusals = append(refusals, words.Join(" ", r.Place.String(), r.Stock)+": "+site.ReasonText(t.server.Reader(), r.Reason))
 	}
-	t.Imported = &importResult{result, site.FirstOf(refusals, listedMax)}
+	t.Imported = &importResult{result, site.FirstOf(refusals, listedMax), namesOfMissing(result.Sold), namesOfMissing(result.Missing)}
 	switch {
 	case errors.Is(err, client.ErrTampered), book.IsFull(err):
 		return err

@@ -2,7 +2,6 @@ package shop
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -16,19 +15,40 @@ type importChoices struct {
 	OffersDelivery bool
 }
 
-// askChoices asks about the differences that no update covers.
-func (t *task) askChoices(i *stockimport.Import) error {
-	rows := slices.DeleteFunc(i.Plan.Choosable(), func(c *stockimport.Change) bool {
-		return !c.IsItem() || !c.NeedsChoice()
-	})
+// askSales asks which of the goods that the list lacks were sold.
+func (t *task) askSales(plan *stockimport.Plan) error {
+	missing := plan.Missing()
+	if len(missing) == 0 {
+		return nil
+	}
+	answer, err := t.ask(t.Ctx, prompt{Missing: new(namesOfMissing(missing))})
+	if err != nil {
+		return err
+	}
+	for n, m := range missing {
+		if answer.Has("all-sold") || answer.Has(fmt.Sprint("sold-", n)) {
+			m.Sell()
+		}
+	}
+	return nil
+}
+
+func namesOfMissing(missing []*stockimport.Missing) site.Excerpt[string] {
+	names := make([]string, len(missing))
+	for n, m := range missing {
+		names[n] = m.String()
+	}
+	return site.FirstOf(names, listedMax)
+}
+
+// askChoices asks how some rows are to be recorded.
+func (t *task) askChoices(plan *stockimport.Plan, rows []*stockimport.Change) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	shown := make([]stockimport.Change, len(rows))
 	usual := map[string]int{}
 	offersDelivery := false
-	for n, c := range rows {
-		shown[n] = *c
+	for _, c := range rows {
 		for _, choice := range c.Choices {
 			offersDelivery = offersDelivery || choice == stockimport.Delivery || choice == stockimport.Addition
 			if c.IsUsual(choice) {
@@ -36,7 +56,7 @@ func (t *task) askChoices(i *stockimport.Import) error {
 			}
 		}
 	}
-	answer, err := t.ask(t.Ctx, prompt{Choices: &importChoices{site.FirstOf(shown, listedMax), usual, offersDelivery}})
+	answer, err := t.ask(t.Ctx, prompt{Choices: &importChoices{site.FirstOf(copiesOf(rows), listedMax), usual, offersDelivery}})
 	if err != nil {
 		return err
 	}
@@ -47,6 +67,6 @@ func (t *task) askChoices(i *stockimport.Import) error {
 	for _, choice := range answer["all"] {
 		forAll = append(forAll, stockimport.Choice(choice))
 	}
-	i.Plan.ChooseForAll(forAll...)
+	plan.ChooseForAll(forAll...)
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Limits of what a preview lists.
@@ -40,23 +41,28 @@ type importPreview struct {
 	Doubtful    int
 	Acquisition *dialog.Question // is answered with the signature
 
-	ToRegister, Unchanged int
-	Partial               bool
-	GoneCount, LeftCount  int
-	Changes               []stockimport.Change
-	MoreChanges           site.Excerpt[stockimport.Change]
-	ChangeCount           int
-	ChangedFields         string
-	Corrections           *stockimport.Corrections
-	OpenAssumptions       []readout.Assumption
-	OtherAssumptions      string
-	Gone, Left            site.Excerpt[stockimport.Entry]
-	Updates               map[stockimport.Update]string // the question for each that is offered
-	Thefts                stockimport.NumberCheck
+	ToRegister int
+	// New, Unchanged and ChangeCount add up to Good. A further delivery is a changed line.
+	New, Unchanged    int
+	Partial           bool
+	LeftCount         int
+	Sales, Missing    site.Excerpt[string] // what the list lacks, and is or is not to be recorded as sold
+	Outdated          site.Excerpt[stockimport.Change]
+	MayChooseOutdated bool
+	Changes           []stockimport.Change
+	MoreChanges       site.Excerpt[stockimport.Change]
+	ChangeCount       int
+	ChangedFields     string
+	Corrections       *stockimport.Corrections
+	OpenAssumptions   []readout.Assumption
+	OtherAssumptions  string
+	Left              site.Excerpt[stockimport.Entry]
+	Updates           map[stockimport.Update]string // the question for each that is offered
+	Thefts            stockimport.NumberCheck
 }
 
-func newImportPreview(i *stockimport.Import) *importPreview {
-	p := &importPreview{Preview: i.List.Preview, File: i.File.Name, Dropped: i.Dropped}
+func newImportPreview(i *stockimport.Import, corrections *stockimport.Corrections) *importPreview {
+	p := &importPreview{Corrections: corrections, Preview: i.List.Preview, File: i.File.Name, Dropped: i.Dropped}
 	p.MayEdit = !p.Blocked && len(i.List.Entries) > 0
 	p.Good = p.Lines - p.BadCount
 	p.Problems = site.FirstOf(p.Bad, listedMax)
@@ -91,12 +97,20 @@ func newImportPreview(i *stockimport.Import) *importPreview {
 // UnlistedRows counts the new rows that the preview has no room for.
 func (p *importPreview) UnlistedRows() int { return max(p.ToRegister-listedMax, 0) }
 
-// ToCorrect counts the corrections that are signed.
-func (p *importPreview) ToCorrect() int {
-	if p.Corrections == nil {
-		return 0
+// Actions words all that a signature does on the ledger, as in "register 2 new lines and record 1 sale".
+func (p *importPreview) Actions() string {
+	var actions []string
+	add := func(verb string, count int, noun string) {
+		if count > 0 {
+			actions = append(actions, verb+" "+telling.Count(count, noun))
+		}
 	}
-	return len(p.Corrections.Questions)
+	add("register", p.ToRegister, "new line")
+	if p.Corrections != nil {
+		add("correct", len(p.Corrections.Questions), "record")
+		add("record", len(p.Corrections.Sales), "sale")
+	}
+	return telling.List(actions, "and")
 }
 
 // FoldsAnswers reports whether the remembered answers are too many for a line.
@@ -110,24 +124,22 @@ func (p *importPreview) offer(r *readout.Remedy) {
 
 func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.ToRegister = i.Plan.ToRegister()
-	p.Unchanged = i.Plan.Unchanged
-	p.Gone = site.FirstOf(i.Plan.Gone, listedMax)
+	p.Sales = namesOfMissing(p.Corrections.Sales)
+	p.Missing = namesOfMissing(slices.DeleteFunc(i.Plan.Missing(), func(m *stockimport.Missing) bool { return m.IsSale }))
 	p.Left = site.FirstOf(i.Plan.Left, listedMax)
-	p.GoneCount, p.LeftCount = len(i.Plan.Gone), len(i.Plan.Left)
+	p.LeftCount = len(i.Plan.Left)
 	p.Partial = i.Plan.Partial
 	p.OpenAssumptions, p.OtherAssumptions = stockimport.SplitAssumptions(p.Preview)
 	if p.Acquisition = i.AcquisitionQuestion(); p.Acquisition != nil {
 		p.Remedies = slices.DeleteFunc(p.Remedies, func(r readout.Remedy) bool { return r.Key == dialog.KeyAcquired })
 	}
 	p.OpenAssumptions = slices.DeleteFunc(p.OpenAssumptions, func(a readout.Assumption) bool { return a.Question == p.Acquisition })
-	changed := slices.DeleteFunc(slices.Concat(i.Plan.Changes(), i.Plan.Outdated), func(c *stockimport.Change) bool {
-		return c.Decision == stockimport.Another
-	})
-	changes := make([]stockimport.Change, len(changed))
-	for n, c := range changed {
-		changes[n] = *c
-	}
+	changed, outdated := i.Plan.ChangedAndOutdated()
+	changes := copiesOf(changed)
+	p.Outdated, p.MayChooseOutdated = site.FirstOf(copiesOf(outdated), listedMax), len(choosableOutdated(i.Plan)) > 0
 	p.ChangeCount = len(changes)
+	p.Unchanged = i.Plan.Unchanged - (len(i.Plan.Outdated) - len(outdated))
+	p.New = p.Good - p.Unchanged - p.ChangeCount
 	p.ChangedFields = stockimport.ChangedFields(changed)
 	p.Changes = site.FirstOf(changes, rowsUnfolded).Shown
 	p.MoreChanges = site.FirstOf(changes[len(p.Changes):], listedMax)
@@ -137,4 +149,18 @@ func (p *importPreview) addPlan(i *stockimport.Import) {
 			p.Updates[update] = question
 		}
 	}
+}
+
+// copiesOf keeps later choices from changing a page that was shown.
+func copiesOf(changes []*stockimport.Change) []stockimport.Change {
+	copies := make([]stockimport.Change, len(changes))
+	for n, c := range changes {
+		copies[n] = *c
+	}
+	return copies
+}
+
+// choosableOutdated returns the rows that are asked about only if the person wishes, such as to undo a fix.
+func choosableOutdated(plan *stockimport.Plan) []*stockimport.Change {
+	return slices.DeleteFunc(slices.Clone(plan.Outdated), func(c *stockimport.Change) bool { return len(c.Choices) == 0 })
 }

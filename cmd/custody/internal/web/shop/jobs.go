@@ -64,6 +64,7 @@ type prompt struct {
 	Grid     *gridPrompt
 	Columns  *columnsPrompt
 	Doubt    *stockimport.Change
+	Missing  *site.Excerpt[string] // the goods that a stock list lacks
 	Choices  *importChoices
 	Preview  *importPreview
 	Answer   *answerReview

@@ -1,0 +1,182 @@
+package stockimport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Missing is goods that are on the shelf by the records, and that the list lacks, or has fewer of.
+type Missing struct {
+	Entry
+	// Pieces is how many pieces or stones are missing, and Listed how many the list still has.
+	Pieces uint32 `json:"pieces"`
+	Listed uint32 `json:"listed,omitempty"`
+	// Micrograms is the weight that a parcel lacks. It is zero for other goods, and if all is gone.
+	Micrograms uint64 `json:"micrograms,omitempty"`
+	// IsSale says that the dealer has chosen to record the missing goods as sold; see Sell.
+	IsSale bool `json:"sale,omitempty"`
+
+	items  []*known // on the shelf, the oldest delivery first
+	change *Change  // nil if the list has no row for the goods
+	key    string   // of the book's note that this file has sold them
+}
+
+// String names the goods, and says how many are missing.
+func (m *Missing) String() string {
+	switch {
+	case m.Micrograms > 0:
+		return fmt.Sprintf("%s: %d of %d stones, %s ct", m.Title(), m.Pieces, m.Pieces+m.Listed, parse.FormatCarats(m.Micrograms))
+	case m.Listed > 0:
+		return fmt.Sprintf("%s: %d of %d pieces", m.Title(), m.Pieces, m.Pieces+m.Listed)
+	case m.Pieces > 1 && m.items[0].lot != nil:
+		return m.Title() + ": all " + telling.Count(int(m.Pieces), "piece")
+	}
+	return words.Join(" ", m.Stock, words.Join(", ", m.Name, m.Goods))
+}
+
+// Missing returns the goods that are gone or fewer. It leaves out a row that the dealer records as new pieces or as
+// a wrong count, because that is another explanation.
+func (p *Plan) Missing() []*Missing {
+	return slices.DeleteFunc(slices.Concat(p.Gone, p.Fewer), func(m *Missing) bool {
+		return m.change != nil && m.change.settlesQuantity(m.change.Choice)
+	})
+}
+
+// Sell chooses to record the missing goods as sold. Their row then has no other choice for its quantity.
+func (m *Missing) Sell() {
+	m.IsSale = true
+	c := m.change
+	if c == nil {
+		return
+	}
+	c.Sale = m
+	c.Choices = slices.DeleteFunc(c.Choices, c.settlesQuantity)
+	c.usual = slices.DeleteFunc(c.usual, c.settlesQuantity)
+	c.onTop = nil
+	if c.Shortfall != nil { // the row's price is that of the remaining stones, which are no item yet
+		c.Differences = slices.DeleteFunc(c.Differences, func(d Difference) bool { return d.Update == Reprice })
+	}
+}
+
+func (c *Change) settlesQuantity(choice Choice) bool {
+	return choice == Delivery || choice == Addition || choice == Correction && c.fix["count"] != ""
+}
+
+// goneForEachRow is how many items a list may lack for each of its rows, and still count as the whole stock.
+const goneForEachRow = 2
+
+// findMissing sets Gone and Fewer, or Partial if the list is plainly not the whole stock.
+func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
+	gone := p.findGone(layouts)
+	mayHaveFewer := func(c *Change) bool { return c.mayHaveFewer() && !p.Partial && p.invoice == invoice{} }
+	if gone == nil && !slices.ContainsFunc(p.Changed, mayHaveFewer) {
+		return nil
+	}
+	sold, err := book.SoldByList.All(b)
+	if err != nil {
+		return err
+	}
+	// Goods that are out on memo, sent, borrowed or reported lost are missing for a known reason.
+	busy, err := b.Rows(book.In(book.Busy).Brief())
+	if err != nil {
+		return err
+	}
+	isBusy := map[ledger.ItemID]bool{}
+	for _, row := range busy {
+		isBusy[row.ID] = true
+	}
+	isAway := func(k *known) bool { return isBusy[k.ID] || k.archived }
+
+	// The deliveries under one number are gone together.
+	type shelf struct {
+		lot   *lot
+		stock string
+	}
+	shelves := map[shelf]*Missing{}
+	for _, k := range slices.DeleteFunc(gone, isAway) {
+		m := shelves[shelf{k.lot, k.Stock}]
+		if m == nil || k.lot == nil {
+			m = &Missing{Entry: k.entry(), key: p.saleKey(k.Stock, k)}
+			shelves[shelf{k.lot, k.Stock}] = m
+			p.Gone = append(p.Gone, m)
+		}
+		m.items = append(m.items, k)
+		m.Pieces += k.count
+	}
+	for _, c := range p.Changed {
+		if !mayHaveFewer(c) {
+			continue
+		}
+		m := &Missing{Entry: c.Entry, Listed: max(c.row.Register.Count, 1), change: c, key: p.saleKey(c.Stock, c.match.item)}
+		if m.items = slices.Clone(c.stock); c.Shortfall != nil {
+			m.items, m.Micrograms = []*known{c.match.item}, c.Shortfall.Micrograms
+		}
+		m.items = slices.DeleteFunc(m.items, isAway)
+		if onShelf := piecesOf(m.items); onShelf > m.Listed {
+			m.Pieces = onShelf - m.Listed
+			p.Fewer = append(p.Fewer, m)
+		}
+	}
+
+	// A file sells goods once, even if they have come back or were delivered again since.
+	wasSold := func(m *Missing) bool { return sold.Of(m.key) }
+	p.Gone, p.Fewer = slices.DeleteFunc(p.Gone, wasSold), slices.DeleteFunc(p.Fewer, wasSold)
+	return nil
+}
+
+// findGone returns the items in stock that earlier lists of this kind had. An invoice answers only for its own goods.
+func (p *Plan) findGone(layouts map[string]bool) (gone []*known) {
+	if p.list.Preview.BadCount > 0 { // a bad line may be any of them
+		return nil
+	}
+	for _, k := range p.index.items {
+		switch {
+		case k.claimed || k.State != book.InStock || k.Layout == "" || !layouts[k.Layout] || p.index.isListedInParcel(k):
+		case p.invoice != invoice{} && !k.invoice().is(p.invoice):
+			p.Partial = true
+		default:
+			gone = append(gone, k)
+		}
+	}
+	if len(gone) > goneForEachRow*(len(p.matches)+p.list.Preview.Skipped) { // the skipped rows include those with quantity 0
+		p.Partial = true
+		return nil
+	}
+	return gone
+}
+
+// isListedInParcel reports whether a row still describes the parcel that the stones were part of.
+func (x *index) isListedInParcel(k *known) bool {
+	return k.lot == nil && slices.ContainsFunc(x.earlierParcels(k), func(parcel *known) bool { return parcel.claimed && parcel.State == book.Left })
+}
+
+// mayHaveFewer reports whether a row counts the goods in stock, and has fewer. With another supplier or invoice, it may
+// count a new delivery instead.
+func (c *Change) mayHaveFewer() bool {
+	isOtherPurchase := slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.isOfSource() && d.Was != "" })
+	hasFewerPieces := c.row.IsCounted && piecesOf(c.stock) > max(c.row.Register.Count, 1)
+	return c.Doubt == "" && !isOtherPurchase && (c.Shortfall != nil || hasFewerPieces)
+}
+
+func piecesOf(items []*known) (count uint32) {
+	for _, k := range items {
+		count += k.count
+	}
+	return count
+}
+
+// saleKey names goods of this file by what outlasts the sale of a part.
+func (p *Plan) saleKey(number string, k *known) string {
+	product := k.ID
+	if k.lot != nil {
+		product = k.lot.product
+	}
+	return sourceOf(p.list) + " " + cmp.Or(stockKey(number), product.String())
+}
