@@ -57,7 +57,9 @@ func TestImportPageAsksWhatTheListLeavesOpen(t *testing.T) {
 	upload("Stock #,Carat,Color,Nature\nB-1,4.00,K,natural\n")
 
 	b.Inspect("shop-import-doubt")
-	b.Click("Leave it out", "Finish")
+	b.Click("Leave it out")
+	b.Shows("Which were sold?", "C-3")
+	b.Click("Continue", "Finish")
 	b.Shows("Registered 0 lines.")
 
 	upload("Stock #,Carat,Color,Nature,Metal\nR-1,0.30,G,natural,18k gold\n")
