@@ -133,7 +133,7 @@ func connect(path string) (*Book, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := sql.OpenDB(cachingConnector{connector})
+	db := sql.OpenDB(cachingConnector{connector, path})
 	db.SetMaxOpenConns(1)
 	return &Book{Path: path, db: db}, nil
 }

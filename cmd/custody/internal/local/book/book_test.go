@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -196,5 +197,29 @@ func TestBackupLeavesOutTheCache(t *testing.T) {
 	must(t, err, b.WriteCopy(&after, key.Recipient()))
 	if after.Len() != before.Len() {
 		t.Errorf("a backup of %d bytes grows to %d", before.Len(), after.Len())
+	}
+}
+
+// A server that runs for months must follow a repair, and must never write to the file that was moved away.
+func TestOpenBookFollowsItsPath(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows does not move an open file")
+	}
+	b := open(t, Owner{})
+	must(t, add(b, 1, Private{}), os.Rename(b.Path, b.Path+".moved"))
+	moved, err := os.ReadFile(b.Path + ".moved")
+	must(t, err)
+	if _, err := b.Count(); err == nil || add(b, 2, Private{}) == nil {
+		t.Error("a book without its file is read or written")
+	}
+
+	repaired, err := Open(b.Path, b.Owner)
+	must(t, err)
+	must(t, add(repaired, 3, Private{}), add(repaired, 4, Private{}), repaired.Close(), add(b, 5, Private{}))
+	if got := len(items(t, b)); got != 3 {
+		t.Errorf("the open book has %d items, want the 3 of the new file", got)
+	}
+	if now, err := os.ReadFile(b.Path + ".moved"); err != nil || !bytes.Equal(now, moved) {
+		t.Errorf("the moved file has changed: %v", err)
 	}
 }

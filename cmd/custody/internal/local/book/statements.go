@@ -3,9 +3,14 @@ package book
 import (
 	"context"
 	"database/sql/driver"
+	"errors"
+	"io/fs"
+	"os"
 	"strings"
 
 	"modernc.org/sqlite"
+
+	"github.com/custodyledger/custodyledger/node/filepin"
 )
 
 // statementsMax bounds the idle statements of a connection. The book has fewer distinct queries.
@@ -13,14 +18,22 @@ const statementsMax = 512
 
 // cachingConnector opens connections that keep their prepared statements. Compiling a query, with the triggers that it
 // fires, costs more than running it. Package sql cannot keep a statement that is first needed in a transaction.
-type cachingConnector struct{ driver.Connector }
+type cachingConnector struct {
+	driver.Connector
+	path string
+}
 
 func (c cachingConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	conn, err := c.Connector.Connect(ctx)
 	if err != nil {
+		if _, statErr := os.Stat(c.path); errors.Is(statErr, fs.ErrNotExist) {
+			return nil, ErrMissing
+		}
 		return nil, err
 	}
-	return &cachingConn{sqliteConn: conn.(sqliteConn), idle: map[string]*cachedStmt{}}, nil
+	cached := &cachingConn{sqliteConn: conn.(sqliteConn), idle: map[string]*cachedStmt{}}
+	_ = cached.file.Pin(c.path) // a book in memory has no file
+	return cached, nil
 }
 
 // sqliteConn leaves out the driver's Exec and Query, so that package sql prepares every statement.
@@ -40,6 +53,16 @@ type sqliteStmt interface {
 type cachingConn struct {
 	sqliteConn
 	idle map[string]*cachedStmt // by query; a statement in use is not in it
+	file filepin.Set
+}
+
+// ResetSession has package sql connect again if the book's file was moved, deleted or replaced, as its repair does. The
+// old connection would read the old file, and would damage it by using the journal of the new one.
+func (c *cachingConn) ResetSession(context.Context) error {
+	if c.file.Check() != nil {
+		return driver.ErrBadConn
+	}
+	return nil
 }
 
 func (c *cachingConn) Prepare(query string) (driver.Stmt, error) {
