@@ -20,6 +20,7 @@ import (
 const (
 	codeUsage           fault.Code = "usage"
 	codeOutputExists    fault.Code = "output-exists"
+	codeOutputLost      fault.Code = "output-lost"
 	codeNoSuchFile      fault.Code = "no-such-file"
 	codeFileDenied      fault.Code = "file-denied"
 	codeWrongPassphrase fault.Code = "wrong-passphrase"

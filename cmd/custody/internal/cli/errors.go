@@ -176,7 +176,21 @@ func (a *App) explain(err error) errorReport {
 		f.Code = cmp.Or(fault.CodeOf(err), fault.KeyLocked)
 		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
 	}
+	a.explainRecorded(&f, err)
 	return f
+}
+
+// explainRecorded names the last event that the command recorded before it failed. It replaces advice that assumes that
+// nothing was recorded, unless the command has given its own.
+func (a *App) explainRecorded(f *errorReport, err error) {
+	last := a.request.Last()
+	if last.Client == nil || f.Exit != ExitLocal && f.Exit != ExitUnreachable {
+		return
+	}
+	f.Event = last.Receipt.Event.String()
+	if own, ok := errors.AsType[*ExitError](err); !ok || own.Hint == "" {
+		f.Hint = fmt.Sprintf("Event %s was recorded before this failure. Look at the goods with 'custody show', and repeat only what is still missing.", f.Event)
+	}
 }
 
 func (a *App) ownAssociation() string {

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -10,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 )
@@ -32,7 +35,7 @@ func (a *App) Print(r Result) error {
 		if verdict != nil && !hasOwnState {
 			state = verdict.State()
 		}
-		return a.printJSON(r, state)
+		return a.outputFailure(a.printJSON(r, state))
 	}
 	var b strings.Builder
 	r.Text(words.Output{Writer: &b, Reader: a.Reader})
@@ -43,7 +46,18 @@ func (a *App) Print(r Result) error {
 		_ = a.shop.SyncCopy(a.Context()) // so that new items have names; their ids do otherwise
 	}
 	_, err := io.WriteString(a.Out, a.notice()+a.Named(b.String()))
-	return err
+	return a.outputFailure(err)
+}
+
+// outputFailure keeps the failure to print a result from passing for a failure of the command's work.
+func (a *App) outputFailure(err error) error {
+	if _, isOfFile := errors.AsType[*fs.PathError](err); !isOfFile || a.DryRun {
+		return err
+	}
+	return &ExitError{
+		Code: ExitLocal, Err: fault.New(codeOutputLost, "", "the command has done its work, but its result could not be written (%v)", err),
+		Hint: "If the command records something, that is recorded, so do not run it again.",
+	}
 }
 
 // printJSON adds to a result the fields that any command may have: dry_run, other_pieces and, unless it is empty, state.

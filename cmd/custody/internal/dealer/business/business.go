@@ -4,7 +4,6 @@ package business
 
 import (
 	"errors"
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -78,7 +77,7 @@ func (s *Business) As(party ledger.PartyID) *Business {
 }
 
 // Open returns the business of an account's party. Without a party, or a place for its book, the
-// book is absent: ids still work, but nothing private can be kept. The caller closes the business.
+// book is absent: ids still work, but nothing private can be kept. A book that does not open is an error. The caller closes the business.
 func Open(a *account.Account) (*Business, error) {
 	c, err := a.Client()
 	if err != nil {
@@ -86,8 +85,10 @@ func Open(a *account.Account) (*Business, error) {
 	}
 	b, err := a.Book()
 	if err != nil {
-		if a.BookPath() != "" && a.OwnNode() == nil { // with an own node, OwnBackup reports the error and its remedy
-			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
+		// An empty stand-in for a book that exists would pass for a business without sales. With an own node,
+		// OwnBackup reports the error and its remedy.
+		if a.BookPath() != "" && a.OwnNode() == nil {
+			return nil, err
 		}
 		party, _ := a.OwnParty()
 		if b, err = book.Absent(book.Owner{Ledger: c.LedgerID(), Party: party}, err); err != nil {
