@@ -84,6 +84,8 @@ type Declared struct {
 
 	request DeclareRequest
 	changed map[ledger.ItemID]changedLine
+	// hasSuppliersNumbers says that the document labels the goods as the sender's invoice does.
+	hasSuppliersNumbers bool
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
@@ -185,6 +187,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	}
 	omitted = append(omitted, goods.usedUp...)
 	d := &Declared{Omitted: records.NameOmissions(omitted, label), Notes: goods.notes, request: r, changed: goods.changed}
+	d.hasSuppliersNumbers = r.cites(goods.invoice) && goods.invoice.Incoming
 	d.noteMissingWitnesses(issuance)
 	if d.NotWitnessed, err = s.core.Syncer.WitnessWarning(ids...); err != nil {
 		return nil, err

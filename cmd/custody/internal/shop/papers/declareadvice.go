@@ -93,6 +93,41 @@ func (s *Service) advise(ctx context.Context, d *Declared) error {
 		d.adviseOnEntry()
 	}
 	slices.SortStableFunc(d.Advice, func(a, b Advice) int { return cmp.Compare(b.Rank, a.Rank) })
+	return s.useOwnNumbers(d)
+}
+
+// useOwnNumbers names the goods in the advice as the signer's stock does. The document on a received invoice has the
+// supplier's numbers.
+func (s *Service) useOwnNumbers(d *Declared) error {
+	if !d.hasSuppliersNumbers {
+		return nil
+	}
+	ids := make([]ledger.ItemID, len(d.Items))
+	for i, item := range d.Items {
+		ids[i] = item.ItemID()
+	}
+	rows, err := s.book.RowsByID(ids)
+	if err != nil {
+		return err
+	}
+	own := map[string][]string{} // several lines of an invoice can have one number
+	for _, item := range d.Items {
+		number := item.Label
+		if row := rows[item.ItemID()]; row != nil && row.Stock != "" {
+			number = s.core.RowLabel(row)
+		}
+		own[item.Label] = words.AppendOnce(own[item.Label], number)
+	}
+	for i, a := range d.Advice {
+		d.Advice[i].Items = nil
+		for _, label := range a.Items {
+			numbers, isDeclared := own[label]
+			if !isDeclared { // advice on a line that was left out
+				numbers = []string{label}
+			}
+			d.Advice[i].Items = append(d.Advice[i].Items, numbers...)
+		}
+	}
 	return nil
 }
 
@@ -231,7 +266,8 @@ func (d *Declared) adviseOnStatements() {
 			}
 		}
 		if slices.Sort(unsupported); len(unsupported) > 0 {
-			d.addNote(StatementUnsupported, "The statement is about where the diamonds are from, and no document on record shows that.",
+			d.addNote(StatementUnsupported,
+				"The statement is about where the diamonds are from. A supplier's own letter does not prove that, and no independent document is on record.",
 				slices.Compact(unsupported)...)
 		}
 	}

@@ -313,12 +313,15 @@ func (x *itemFix) withoutSetItems() *custodyv1.ItemRegister {
 
 // warnOfLapsing names the documents that a restatement takes from the item's own parts.
 func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
-	var lost, narrowed []string
+	var lost, narrowed, opinions []string
 	recorded := x.Goods.RawSummary()
 	for i, part := range recorded.Parts {
 		line := int(recorded.Places[i].Line)
 		if recorded.Places[i].Item != x.Item || preview.LeavesUnchanged(line) {
 			continue
+		}
+		for _, report := range part.Reports {
+			opinions = words.AppendOnce(opinions, documentName(report.Document, part))
 		}
 		for _, d := range part.Documents {
 			switch {
@@ -332,7 +335,10 @@ func (x *itemFix) warnOfLapsing(preview *provenance.Amendment) {
 	}
 	x.warnOfLost(lost)
 	if narrowed != nil {
-		x.warn(DocumentsLapse, "these documents no longer confirm the identity, weight or fineness of the goods:  "+telling.List(narrowed, "and"))
+		x.warn(DocumentsLapse, "these documents no longer confirm the identity, weight or fineness of the goods: "+telling.List(narrowed, "and"))
+	}
+	if opinions != nil {
+		x.warn(DocumentsLapse, "papers will no longer show the findings of "+telling.List(opinions, "and")+". File each report again that fits the new values")
 	}
 }
 

@@ -1,10 +1,12 @@
 package features
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -111,5 +113,24 @@ func TestWeightLostInHeating(t *testing.T) {
 		matter := Must(s.Client.GetItem(ctx, item, client.Linearizable)).Item.Matter
 		WantEqual(t, "weight", matter.Micrograms, mass.Micrograms)
 		WantEqual(t, "loss "+plan.Lost[0], strings.HasPrefix(plan.Lost[0], c.lost), true)
+	}
+}
+
+func TestPreviewOfAFixNamesTheOpinionsThatPapersLose(t *testing.T) {
+	t.Parallel()
+	m, ctx := NewMarket(t), t.Context()
+	s := m.Open(m.Dealer())
+	for i, change := range []string{"weight=4.01ct", "shape=cushion", "treatments=heated", "origin=Kenya", "material=ruby"} {
+		stone := s.Do(s.PlanGoods("mass=4.1ct material=gem species=sapphire nature=natural stage=polished shape=oval origin=MG"))
+		report := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MG")
+		report.Number, report.SHA256[0] = strconv.Itoa(1000+i), byte(i)
+		s.Do(s.Documents.PlanDocument(ctx, stone, report))
+		reports := func() int { return len(Must(s.Fresh().Records.Summaries(stone.Item))[stone.Item].Parts[0].Reports) }
+		WantEqual(t, "reports before "+change, reports(), 1)
+		isAnnounced := slices.ContainsFunc(Must(s.Registry.PlanFix(ctx, stone, set(change))).Warnings, func(w business.Warning) bool {
+			return w.Code == registry.DocumentsLapse && strings.Contains(w.Message, "findings")
+		})
+		Must(fix(s, stone, set(change)))
+		WantEqual(t, change+" is announced", isAnnounced, reports() == 0)
 	}
 }

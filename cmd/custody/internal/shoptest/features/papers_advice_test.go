@@ -133,3 +133,21 @@ func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	shoptest.Must(buyer.Papers.PrintShipment(t.Context(), &invoice, id, true))
 	shoptest.WantText(t, invoice.String(), ">4</")
 }
+
+// The document has the supplier's numbers, but the signer looks the goods up in its own stock.
+func TestAdviceOnAReceivedInvoiceHasOwnNumbers(t *testing.T) {
+	t.Parallel()
+	m, ctx := shoptest.NewMarket(t), t.Context()
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	stone := seller.Stone("N-1").Item
+	id := seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: stone})
+	buyer.AcceptAll(id)
+	own := shoptest.Must(buyer.Fresh().Stock.Item(stone)).Stock
+	d := shoptest.Must(buyer.Papers.Declare(ctx, papers.DeclareRequest{For: declaration.US, Shipment: id}))
+	shoptest.WantEqual(t, "number in the document", d.Items[0].Label, "N-1")
+	var named []string
+	for _, a := range d.Advice {
+		named = append(named, a.Items...)
+	}
+	shoptest.WantEqual(t, "numbers in the advice", strings.Join(slices.Compact(named), " "), own)
+}
