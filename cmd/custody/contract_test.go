@@ -131,12 +131,6 @@ func TestContractForPrograms(t *testing.T) {
 		t.Errorf("the pages have %v, want %v", seen, all)
 	}
 
-	// A list says in JSON too what it may lack.
-	for _, line := range []string{"shipment list", "sales", "purchases"} {
-		if pick(maker.succeeds(line), "caveat") == "" {
-			t.Errorf("%s has no caveat", line)
-		}
-	}
 	maker.succeeds(register + "A-9")
 	maker.succeeds("shipment send A-9 --number N-9 --to Shop")
 	expect(maker.succeeds("shipment list --limit 1"), "has_more", "true")

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"image"
@@ -323,10 +322,6 @@ func (d *shopDay) salesRecords() {
 	_, table := pageGet(d.corner.Address + "sales?as=csv")
 	if typed := d.corner.types("sales", "--csv"); strings.TrimSpace(table) != typed || strings.Count(table, "'=1+1") != 2 || strings.Count(table, ",10400,") != 1 {
 		d.t.Errorf("the page gives\n%s\nand the command\n%s", table, typed)
-	}
-	header := sure(csv.NewReader(strings.NewReader(table)).ReadAll())[0]
-	if caveat := header[len(header)-1]; caveat == "sale" || !strings.Contains(d.Text(), caveat) {
-		d.t.Errorf("the table does not end with the caveat of the page: %q", header)
 	}
 	_, table = pageGet(d.corner.Address + "sales?as=xlsx")
 	workbook := sure(excelize.OpenReader(strings.NewReader(table)))

@@ -27,7 +27,7 @@ Goods from an imported list are among them if it names their purchase.`,
 		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			q.Text = strings.Join(args, " ")
 			records, err := s.Trades.Purchases(q)
-			return a.Show(purchaseList{records, s.Retail.ListCaveat()}, err)
+			return a.Show(purchaseList{records}, err)
 		}),
 	}
 	cmd.Flags().StringVar(&q.From, "from", "", "first `day`, such as 2027-07-10")
@@ -37,7 +37,6 @@ Goods from an imported list are among them if it names their purchase.`,
 
 type purchaseList struct {
 	Purchases []retail.PurchaseRecord `json:"purchases"`
-	Caveat    string                  `json:"caveat,omitempty"`
 }
 
 func (l purchaseList) Text(w io.Writer) {
@@ -47,7 +46,6 @@ func (l purchaseList) Text(w io.Writer) {
 	for _, p := range l.Purchases {
 		fmt.Fprintln(w, words.OneLine(words.Join(", ", p.Day, p.Goods, words.After("from ", p.Supplier), p.Cost, words.After("invoice ", p.Invoice), p.Credited)))
 	}
-	printCaveat(w, l.Caveat)
 }
 
 func addPurchaseFlags(a *cli.App, cmd *cobra.Command, cost *money.Price, invoice *string) {

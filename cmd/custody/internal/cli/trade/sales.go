@@ -98,11 +98,10 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 	if err != nil {
 		return err
 	}
-	caveat := s.Retail.ListCaveat()
 	if !asCSV && !asWorkbook {
-		return a.Print(salesList{records, caveat})
+		return a.Print(salesList{records})
 	}
-	table, err := records.Table(s.Settings, asWorkbook, caveat)
+	table, err := records.Table(s.Settings, asWorkbook)
 	if err == nil {
 		_, err = a.Out.Write(table)
 	}
@@ -111,7 +110,6 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 
 type salesList struct {
 	*retail.SalesRecords
-	Caveat string `json:"caveat,omitempty"`
 }
 
 // Text writes the records for a terminal.
@@ -140,5 +138,4 @@ func (r salesList) Text(w io.Writer) {
 			}
 		}
 	}
-	printCaveat(w, r.Caveat)
 }

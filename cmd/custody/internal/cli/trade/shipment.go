@@ -43,10 +43,10 @@ func shipmentList(a *cli.App) *cobra.Command {
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 			if limit <= 0 {
 				all, err := s.Shipments.Shipments(0)
-				return a.Show(shipments{Shipments: all, Caveat: s.Retail.ListCaveat()}, err)
+				return a.Show(shipments{Shipments: all}, err)
 			}
 			latest, err := s.Shipments.Shipments(limit + 1)
-			return a.Show(shipments{Shipments: latest[:min(limit, len(latest))], HasMore: len(latest) > limit, Caveat: s.Retail.ListCaveat()}, err)
+			return a.Show(shipments{Shipments: latest[:min(limit, len(latest))], HasMore: len(latest) > limit}, err)
 		}),
 	}
 	cmd.Flags().IntVar(&limit, "limit", 50, "list at most this `number` of shipments; 0 for all")
@@ -56,7 +56,6 @@ func shipmentList(a *cli.App) *cobra.Command {
 type shipments struct {
 	Shipments []*shipping.Shipment `json:"shipments"`
 	HasMore   bool                 `json:"has_more,omitempty"` // earlier shipments lie beyond --limit
-	Caveat    string               `json:"caveat,omitempty"`
 }
 
 func (r shipments) Text(w io.Writer) {
@@ -74,14 +73,6 @@ func (r shipments) Text(w io.Writer) {
 	table.Flush()
 	if r.HasMore {
 		fmt.Fprintln(w, "There are earlier shipments. To list them all, add --limit 0.")
-	}
-	printCaveat(w, r.Caveat)
-}
-
-// printCaveat ends a list with its caveat, if it has one.
-func printCaveat(w io.Writer, caveat string) {
-	if caveat != "" {
-		fmt.Fprintln(w, caveat)
 	}
 }
 

@@ -65,13 +65,12 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 		}
 		u.recovered = wasRestored
 	}
-	listedAll, err := u.findStale(ctx, from)
-	if err != nil {
+	if u.listedAll, err = u.findStale(ctx, from); err != nil {
 		return Changes{}, err
 	}
 
 	// 3. Ask for the news that changes no item: advisories, the ends of disputes, and earlier owners' late reports.
-	mayHaveGrown := listedAll || u.size != from
+	mayHaveGrown := u.listedAll || u.size != from
 	if err := s.syncAdvisories(ctx, mayHaveGrown); err != nil {
 		return Changes{}, err
 	}
@@ -85,7 +84,7 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 	// 4. Fetch and store the changed items. A few entries of other businesses are not worth a write to the disk, so
 	// the position after them is kept only in memory.
 	hasNews := len(u.stale) > 0 || u.hasLateNews()
-	if hasNews || listedAll || u.size > saved+unsavedMax {
+	if hasNews || u.listedAll || u.size > saved+unsavedMax {
 		if err := u.save(ctx, saved); err != nil {
 			return Changes{}, err
 		}
@@ -117,9 +116,10 @@ type update struct {
 	recovered bool // all items are being read again, from a ledger that was restored
 
 	// Set while finding the changes.
-	size  uint64                                // the ledger's size before any item was fetched
-	stale map[ledger.ItemID]*custodyv1.ItemView // the items to fetch, each with its view if a list supplied it
-	late  *client.ChangedSummaries              // nil if no node has reported late news
+	listedAll bool                                  // the changes were found by listing all goods, and not entry by entry
+	size      uint64                                // the ledger's size before any item was fetched
+	stale     map[ledger.ItemID]*custodyv1.ItemView // the items to fetch, each with its view if a list supplied it
+	late      *client.ChangedSummaries              // nil if no node has reported late news
 
 	// Set by save.
 	screens    bool // the book screens goods, so even plain goods need a summary
@@ -262,6 +262,9 @@ func (u *update) save(ctx context.Context, since uint64) error {
 		batch := ids[:min(len(ids), syncBatch)]
 		ids = ids[len(batch):]
 		found, err := records.FetchEach(ctx, batch, u.fetchStale)
+		if err == nil && u.listedAll {
+			found, err = u.withUsedUp(ctx, found)
+		}
 		if err != nil {
 			return err
 		}

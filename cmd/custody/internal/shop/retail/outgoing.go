@@ -36,14 +36,6 @@ var Reasons = map[book.Purpose]custodyv1.OutsideReason{
 // NoMembers reports whether the business is alone on its ledger, so that every partner is a non-member.
 func (s *Service) NoMembers() bool { return selfkept.Is(s.core.Client.Genesis().Name) }
 
-// ListCaveat says what the lists of sales, purchases and shipments may lack. A shop on its own gets "".
-func (s *Service) ListCaveat() string {
-	if s.NoMembers() {
-		return ""
-	}
-	return "Trades by another program of yours may be missing here, if their lot was split or used up while this book was new or far behind."
-}
-
 func newShipmentID() string {
 	var id [16]byte
 	rand.Read(id[:])

@@ -111,10 +111,8 @@ func (s *Trades) Sales(q SalesQuery) (*SalesRecords, error) {
 	customers := slices.DeleteFunc(link(all), func(linked []book.Trade) bool { return !slices.ContainsFunc(linked, q.names) })
 	var shown []ledger.ItemID
 	for _, linked := range customers {
-		for _, sale := range linked {
-			if q.covers(sale) {
-				shown = append(shown, sale.Item)
-			}
+		for _, sale := range q.choose(linked) {
+			shown = append(shown, sale.Item)
 		}
 	}
 	lines, err := s.core.Stock.ItemsByID(shown)
@@ -138,10 +136,21 @@ func (s *Trades) Sales(q SalesQuery) (*SalesRecords, error) {
 	return r, cmp.Or(earlierErr, copiedErr, partialErr)
 }
 
+// choose returns the sales of one customer that the query asks for. A name chooses all of them, however each sale
+// spells it, and an invoice number chooses only that invoice.
+func (q SalesQuery) choose(linked []book.Trade) []book.Trade {
+	namesCustomer := slices.ContainsFunc(linked, q.namesCustomer)
+	return slices.DeleteFunc(slices.Clone(linked), func(sale book.Trade) bool { return !q.covers(sale) || !namesCustomer && !q.names(sale) })
+}
+
 func (q SalesQuery) names(sale book.Trade) bool {
+	return q.namesCustomer(sale) || strings.EqualFold(q.Text, sale.Invoice)
+}
+
+func (q SalesQuery) namesCustomer(sale book.Trade) bool {
 	name := NameKey(sale.Name)
 	missing := func(word string) bool { return !strings.Contains(name, word) }
-	return !slices.ContainsFunc(strings.Fields(NameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
+	return !slices.ContainsFunc(strings.Fields(NameKey(q.Text)), missing)
 }
 
 func (q SalesQuery) covers(sale book.Trade) bool {
@@ -154,9 +163,8 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*stock.Item, q Sal
 	var total, cash money.Sum
 	for _, sale := range linked {
 		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))
-		if !q.covers(sale) {
-			continue
-		}
+	}
+	for _, sale := range q.choose(linked) {
 		c.Sales = append(c.Sales, newSale(sale, asSold(sale, lines[sale.Item])))
 		if sale.TakenBack.IsZero() {
 			total.Add(sale.Net())

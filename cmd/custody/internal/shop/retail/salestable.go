@@ -43,8 +43,7 @@ var salesColumns = []sheet.Column{
 
 // Table gives a workbook, or else CSV as the shop's spreadsheet writes it, with a row for each
 // payment. Only the first row of a sale has its price, so that every column adds up.
-// A caveat heads an empty last column, so that it stays with the file, even without sales, and is not read as a sale.
-func (r *SalesRecords) Table(settings business.Settings, workbook bool, caveat string) ([]byte, error) {
+func (r *SalesRecords) Table(settings business.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, c := range r.Customers {
 		for _, s := range c.Sales {
@@ -67,20 +66,13 @@ func (r *SalesRecords) Table(settings business.Settings, workbook bool, caveat s
 			}
 		}
 	}
-	columns := salesColumns
-	if caveat != "" {
-		columns = append(slices.Clone(columns), sheet.Column{Header: caveat})
-		for i := range rows {
-			rows[i] = append(rows[i], "")
-		}
-	}
 	format, err := settings.TableFormat()
 	if err != nil {
 		return nil, err
 	}
 	format.Workbook = workbook
 	var file bytes.Buffer
-	err = sheet.Write(&file, format, columns, rows)
+	err = sheet.Write(&file, format, salesColumns, rows)
 	return file.Bytes(), err
 }
 

@@ -22,7 +22,6 @@ type tradesPage struct {
 	Query         retail.SalesQuery
 	Totals        retail.Totals
 	Pages         pager
-	Caveat        string
 
 	Sales     []saleRow
 	Flagged   []*retail.CustomerRecord // among those of Sales
@@ -39,7 +38,7 @@ func (r saleRow) SharesInvoice() bool { return slices.Contains(r.Of.OpenInvoices
 
 func (v *visit) tradesPage(path, partner string) *tradesPage {
 	v.Sync(site.PagePatience)
-	return &tradesPage{Path: path, Partner: partner, Caveat: v.Dealer.Retail.ListCaveat(), Query: retail.SalesQuery{
+	return &tradesPage{Path: path, Partner: partner, Query: retail.SalesQuery{
 		Text: strings.TrimSpace(v.R.FormValue(partner)), From: v.R.FormValue("from"), To: v.R.FormValue("until"),
 	}}
 }
@@ -83,7 +82,7 @@ func (v *visit) showSales() error {
 		return err
 	}
 	if as := v.R.FormValue("as"); tableTypes[as] != "" {
-		table, err := records.Table(v.Dealer.Settings, as == "xlsx", p.Caveat)
+		table, err := records.Table(v.Dealer.Settings, as == "xlsx")
 		if err != nil {
 			return err
 		}

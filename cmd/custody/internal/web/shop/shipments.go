@@ -36,7 +36,7 @@ func (v *visit) showShipments() error {
 	if err := v.Dealer.Receiving.MarkListed(all...); err != nil {
 		return err
 	}
-	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Dealer.Retail.NoMembers(), "Caveat": v.Dealer.Retail.ListCaveat()})
+	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Dealer.Retail.NoMembers()})
 }
 
 // shipmentPage is one shipment, with what the business can do about it.
