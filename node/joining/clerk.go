@@ -134,7 +134,9 @@ func (s *Service) SettleInvitation(_ context.Context, r *custodyv1.SettleInvitat
 	case r.State == admitted && i.Requested == 0:
 		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvalidArgument, "state", "nobody can be admitted by it: no request came")
 	case i.State == admitted:
-		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvitationUsed, "state", "the request was admitted; 'custody party suspend' ends a membership")
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvitationUsed, "state", "the request was admitted; only a suspension ends a membership")
+	case i.State == refused:
+		return nil, refuse(codes.FailedPrecondition, contract.ReasonInvitationEnded, "state", "the request was refused; the business needs a new invitation")
 	}
 	return &custodyv1.SettleInvitationResponse{}, s.book.changeOne(at, func(i *invitation) { i.State = r.State })
 }

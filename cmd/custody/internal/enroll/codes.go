@@ -47,6 +47,7 @@ const (
 	NoNameColumn       fault.Code = "no-name-column"
 	UnknownRequest     fault.Code = "unknown-request"
 	AmbiguousRequest   fault.Code = "ambiguous-request"
+	RequestRefused     fault.Code = "request-refused"
 	InvitationUnused   fault.Code = "invitation-unused"
 	WordsUnavailable   fault.Code = "words-unavailable"
 	WrongGovernanceKey fault.Code = "wrong-governance-key"

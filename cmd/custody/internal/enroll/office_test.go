@@ -2,6 +2,7 @@ package enroll
 
 import (
 	"crypto/rand"
+	"errors"
 	"os"
 	"testing"
 	"time"
@@ -82,4 +83,37 @@ func TestAuditorNeedsItsOwnApproval(t *testing.T) {
 	noError(t, err)
 	_, err = must(PlanFileAdmission(g.clerk, "request", content, AdmissionOptions{})).Commit(t.Context(), Accept(WordsNotCompared))
 	wantCode(t, err, AuditorRole)
+}
+
+func TestRefusedRequestIsNeverAdmitted(t *testing.T) {
+	g := newGuild(t, honest)
+	ctx := t.Context()
+	status, _ := g.send(g.start(g.computer()))
+	o, options := g.office(), AdmissionOptions{Words: status.Words}
+	underReview := must(o.PlanAdmission(ctx, "1", options))
+	must(o.Refuse(ctx, "1"))
+	size, _ := g.Backend.Store.Head()
+
+	_, err := underReview.Commit(ctx, Approval{})
+	wantCode(t, err, RequestRefused)
+	_, err = o.PlanAdmission(ctx, "1", options)
+	wantCode(t, err, RequestRefused)
+	if after, _ := g.Backend.Store.Head(); after != size {
+		t.Error("the admission is on the ledger")
+	}
+	if err := o.joinNode.Settle(ctx, 1, custodyv1.InvitationState_INVITATION_STATE_ADMITTED); !errors.Is(err, client.ErrRefused) {
+		t.Errorf("the node notes the admission of a refused request: %v", err)
+	}
+}
+
+func TestUnusedInvitationExpires(t *testing.T) {
+	g := newGuild(t, honest)
+	g.invite()
+	o := g.office()
+	for _, want := range []string{"open", "expired"} {
+		if got := must(o.Requests(t.Context(), true))[0].State; got != want {
+			t.Errorf("the invitation is %s, want %s", got, want)
+		}
+		g.Backend.Advance(48 * time.Hour)
+	}
 }

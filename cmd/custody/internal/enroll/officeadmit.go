@@ -3,7 +3,9 @@ package enroll
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -44,18 +46,9 @@ type Admitted struct {
 
 // PlanAdmission plans to admit a request, given by number or name. The office must stay open until Commit returns.
 func (o *Office) PlanAdmission(ctx context.Context, which string, options AdmissionOptions) (*AdmissionPlan, error) {
-	applications, err := o.applications(ctx)
+	r, applications, err := o.admissible(ctx, which)
 	if err != nil {
 		return nil, err
-	}
-	r, err := findApplication(applications, which)
-	switch {
-	case err != nil:
-		return nil, err
-	case r.problem != nil:
-		return nil, r.problem
-	case r.request == nil:
-		return nil, fault.New(InvitationUnused, "", "invitation %d has not been used yet: nobody asks to be admitted by it", r.Number)
 	}
 	p := &AdmissionPlan{
 		Request: r.request, Words: r.words, Number: r.Number, Namesakes: namesakes(applications, r),
@@ -63,6 +56,25 @@ func (o *Office) PlanAdmission(ctx context.Context, which string, options Admiss
 	}
 	p.apply(options, fault.New(WordsDiffer, "", "the words differ: the request here has %q", r.words))
 	return p, nil
+}
+
+// admissible returns a request, given by number or name, or the reason why it cannot be admitted. It also returns all
+// invitations.
+func (o *Office) admissible(ctx context.Context, which string) (r *application, all []*application, err error) {
+	if all, err = o.applications(ctx); err != nil {
+		return nil, nil, err
+	}
+	switch r, err = findApplication(all, which); {
+	case err != nil:
+		return nil, nil, err
+	case r.State == custodyv1.InvitationState_INVITATION_STATE_REFUSED:
+		return nil, nil, fault.New(RequestRefused, "", "request %d was refused, so it cannot be admitted; the business needs a new invitation", r.Number)
+	case r.problem != nil:
+		return nil, nil, r.problem
+	case r.request == nil:
+		return nil, nil, fault.New(InvitationUnused, "", "invitation %d has not been used yet: nobody asks to be admitted by it", r.Number)
+	}
+	return r, all, nil
 }
 
 // PlanFileAdmission plans to admit the request in a file's content. The name appears in errors.
@@ -105,6 +117,11 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 	if err != nil {
 		return nil, err
 	}
+	if p.office != nil { // the request may have been refused while the clerk read the plan or typed the passphrase
+		if _, _, err := p.office.admissible(ctx, strconv.FormatUint(p.Number, 10)); err != nil {
+			return nil, err
+		}
+	}
 	event, err := signLast(p.Request.Draft, session.Key.Private)
 	if err != nil {
 		return nil, err
@@ -122,7 +139,10 @@ func (p *AdmissionPlan) Commit(ctx context.Context, approval Approval) (*Admitte
 	if p.office == nil {
 		return result, nil
 	}
-	if err := p.office.joinNode.Settle(ctx, p.Number, custodyv1.InvitationState_INVITATION_STATE_ADMITTED); err != nil {
+	err = p.office.joinNode.Settle(ctx, p.Number, custodyv1.InvitationState_INVITATION_STATE_ADMITTED)
+	if errors.Is(err, &client.Refused{Reason: client.ReasonInvitationEnded}) {
+		p.account.Warn(errors.New("somebody refused this request while its admission was being recorded; suspend the member unless the refusal was a mistake"))
+	} else if err != nil {
 		p.account.Warn(fmt.Errorf("the node could not note it, so the request is still listed; admit it once more: %w", err))
 	}
 	return result, nil

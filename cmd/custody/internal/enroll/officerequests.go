@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -13,6 +14,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// StateExpired is the state of an invitation that nobody has used in time.
+const StateExpired = "expired"
 
 // RequestSummary describes an invitation, and its request if one came.
 type RequestSummary struct {
@@ -39,7 +43,7 @@ func (o *Office) Requests(ctx context.Context, all bool) ([]RequestSummary, erro
 	list := []RequestSummary{}
 	for _, r := range applications {
 		if all || r.State == custodyv1.InvitationState_INVITATION_STATE_REQUESTED {
-			list = append(list, summarize(applications, r))
+			list = append(list, summarize(applications, r, o.account.Now()))
 		}
 	}
 	return list, nil
@@ -112,12 +116,15 @@ func (r *application) name() string {
 	return r.request.LegalName.Value
 }
 
-func summarize(all []*application, r *application) RequestSummary {
+func summarize(all []*application, r *application, now time.Time) RequestSummary {
 	line := RequestSummary{Number: r.Number, State: words.Of(r.State), Invited: r.Name, Country: r.Country, Requested: r.RequestedMs, Expires: r.ExpiresMs}
 	if r.Role != custodyv1.Role_ROLE_UNSPECIFIED {
 		line.Role = words.Of(r.Role)
 	}
 	if r.RequestedMs == 0 {
+		if r.State != custodyv1.InvitationState_INVITATION_STATE_REFUSED && now.UnixMilli() > int64(r.ExpiresMs) {
+			line.State = StateExpired
+		}
 		return line
 	}
 	line.Words = r.words

@@ -54,7 +54,7 @@ func (v *visit) showRequests() error {
 		switch r.State {
 		case words.Of(custodyv1.InvitationState_INVITATION_STATE_REQUESTED):
 			p.Waiting = append(p.Waiting, r)
-		case words.Of(custodyv1.InvitationState_INVITATION_STATE_OPEN), words.Of(custodyv1.InvitationState_INVITATION_STATE_BOUND):
+		case words.Of(custodyv1.InvitationState_INVITATION_STATE_OPEN), words.Of(custodyv1.InvitationState_INVITATION_STATE_BOUND), enroll.StateExpired:
 			p.Unused = append(p.Unused, r)
 		}
 	}
