@@ -2,8 +2,11 @@ package advisories
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
 )
 
 // TracedMax bounds the items of one trace.
@@ -41,6 +44,23 @@ func (v *View) Filings(sha256 []byte, use func(item ledger.ItemID, index uint64)
 			use(d.Item, index)
 		}
 	})
+}
+
+// Reports looks up a report number, of any laboratory if it has no issuer. It returns each form in which the number was
+// ever registered, and the items on which a document with the number was filed.
+func (v *View) Reports(id rules.OutsideID) (registered []rules.OutsideID, filedOn []ledger.ItemID, err error) {
+	fits := func(number rules.OutsideID) bool { return id.Issuer == "" || store.SameNumber(id, number) }
+	for _, c := range v.claimsOn(numberTopic(id)) {
+		if !c.Filed && fits(c.Number) && !slices.Contains(registered, c.Number) {
+			registered = append(registered, c.Number)
+		}
+	}
+	v.mentions(numberTopic(id), func(item ledger.ItemID, index, _ uint64) {
+		if d := v.document(index); item == d.Subjects[0] && fits(d.number()) {
+			filedOn = append(filedOn, item)
+		}
+	})
+	return registered, filedOn, v.err
 }
 
 // Reached says how a trace reached an item.

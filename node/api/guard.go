@@ -161,7 +161,7 @@ func mayAsk(c caller, subject access.Subject) *fault {
 	case subject == access.Requests:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only the association that runs this node invites and admits here; sign with its governance key, and ask its own node"}
 	case c.kind == access.Stranger:
-		return &fault{code: codes.PermissionDenied, reason: contract.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; show one ('custody login' makes it)"}
+		return &fault{code: codes.PermissionDenied, reason: contract.ReasonReadsClosed, message: "this node shows each member what concerns it, and knows members by their login certificates; log in first"}
 	case subject == access.Mail:
 		return &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only a party has mail; log in with one of its keys"}
 	case subject == access.Cases:

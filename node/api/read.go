@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -210,9 +211,17 @@ func (s *ledgerService) ListItems(ctx context.Context, request *custodyv1.ListIt
 	if f != nil {
 		return nil, f
 	}
+	// An association looks up a report number to find the goods that it is to trace or recall.
+	isByReport := request.GetOutsideId().GetKind() == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT
+	if isByReport {
+		ctx = withOversight(ctx)
+	}
 	list, question, f := listing(callerOf(ctx), request)
 	if f != nil {
 		return nil, f
+	}
+	if isByReport && callerOf(ctx).kind == access.Reader && s.config.Advisories != nil {
+		list = s.withReports(ctx, request.GetOutsideId())
 	}
 	query := newQuery(s.config.Ledger, question...)
 	position, f := query.position(request.PageToken, len(ledger.ItemID{}))
@@ -337,6 +346,33 @@ func mayList(c caller, field string, party []byte) *fault {
 		}
 	}
 	return nil
+}
+
+// withReports lists the items that have a number under any spelling of its issuer, or have a filed report with the number.
+func (s *ledgerService) withReports(ctx context.Context, id *custodyv1.OutsideId) lister {
+	return func(snapshot *store.Snapshot, after ledger.ItemID, limit int) (ids []ledger.ItemID, err error) {
+		asked := rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}
+		var registered []rules.OutsideID
+		err = s.config.Advisories.Read(ctx, snapshot, snapshot.Size(), func(view *advisories.View) (err error) {
+			registered, ids, err = view.Reports(asked)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		for _, number := range append(registered, asked) {
+			more, err := snapshot.OutsideClaims(number, after, limit)
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, more...)
+		}
+		compare := func(a, b ledger.ItemID) int { return slices.Compare(a[:], b[:]) }
+		ids = slices.DeleteFunc(ids, func(item ledger.ItemID) bool { return compare(item, after) <= 0 })
+		slices.SortFunc(ids, compare)
+		ids = slices.Compact(ids)
+		return ids[:min(len(ids), limit)], nil
+	}
 }
 
 // visibleTo leaves out others' items before a page is cut. Otherwise a page token would name
