@@ -64,6 +64,7 @@ func TestOffice(t *testing.T) {
 	d.recall()
 	d.dismiss()
 	d.suspend()
+	d.replaceKeys()
 	d.lookAround()
 	d.vote()
 	wantOfficeScreens(t, d.Audited())
@@ -318,6 +319,25 @@ func (d *officeDay) suspend() {
 	d.Shows("Example Audit", "printed or shared")
 	d.Click("Sign", "Back to the members")
 	d.Shows("Suspended by")
+	d.Inspect("office-suspended")
+	d.see("reinstate", "Reinstate")
+	d.Shows("Reinstate Example Audit?", "can read and export all trade")
+	d.Click("Sign", "Back to the members")
+	d.Hides("Suspended by")
+}
+
+func (d *officeDay) replaceKeys() {
+	d.north.types("party", "recover", d.north.author.Party().String(), "--association", d.net.Nodes()[0].Association,
+		"--new-key=new.key", "--draft=notice", "--work-factor=4")
+	d.Open(d.first.Address + "members")
+	d.see("replace-keys", "Replace lost keys")
+	d.Choose("File", "notice", sure(os.ReadFile(filepath.Join(d.north.home, "notice"))))
+	d.see("replace-keys-review", "Continue")
+	d.Shows("North Gems", "gave notice")
+	d.tickStatements("0")
+	d.sign("Sign")
+	d.first.looksFor(d.Browser, "North Gems: sign its second file between")
+	d.Inspect("office-inbox-keys")
 }
 
 // vote comes last, because it takes the second association's node out.

@@ -116,6 +116,10 @@ func (a *App) TargetInLot(text string, prefer ...stock.State) (t stock.Target, e
 		return t, err
 	}
 	a.typedName = true
+	if desk := office.New(&a.Account, s); desk.IsClerk() { // a clerk's book has no goods
+		t.Item, err = desk.ResolveGoods(a.Context(), text)
+		return t, err
+	}
 	// What the book has is enough to name an item while no node answers.
 	syncErr := a.sync(s)
 	if syncErr != nil && !errors.Is(syncErr, client.ErrUnreachable) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -131,6 +132,11 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 		c.What, c.File = "held ("+vocabulary.Word(body.Authority)+")", hex.EncodeToString(body.OrderSha256)
 	case *custodyv1.Incident:
 		c.What = "reported stolen"
+	case *custodyv1.Recall:
+		c.File = hex.EncodeToString(body.DocumentSha256)
+		if name := s.Dealer.Oversight.RecalledFileName(body); name != "" {
+			c.What = fmt.Sprintf("recalled the document %q (%s)", name, vocabulary.Word(body.Ground))
+		}
 	case interface{ GetDocumentSha256() []byte }:
 		c.File = hex.EncodeToString(body.GetDocumentSha256())
 	}

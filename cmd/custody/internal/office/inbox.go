@@ -7,8 +7,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/internal/health"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 // inboxCases is how many cases of one kind the inbox has.
@@ -25,6 +27,10 @@ type Inbox struct {
 	Thefts   []Case                  `json:"thefts"`
 	// LotFindings are on sold parts of lots. The owners of the other parts get only a note.
 	LotFindings []Case `json:"lot_findings"`
+	// NewKeys are the members whose keys the association has given notice to replace.
+	NewKeys []Member `json:"new_keys,omitzero"`
+	// IsAuditor says that the key may read the ledger, but not the association's requests.
+	IsAuditor bool `json:"-"`
 	// Incomplete says which parts could not be read or were cut short, a sentence each.
 	Incomplete []string `json:"incomplete,omitzero"`
 }
@@ -44,7 +50,9 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	}
 	requests, err := s.requests(ctx, false)
 	in.Requests = append(in.Requests, requests...)
-	in.note("Requests to join", err)
+	if in.IsAuditor = !s.Dealer.MayPost() && wire.RefusedFor(err, contract.ReasonNotPermitted); !in.IsAuditor {
+		in.note("Requests to join", err)
+	}
 
 	if s.Dealer.MayPost() { // a reader signs no drafts
 		drafts, warnings, err := s.Dealer.Drafts.DraftInbox(ctx)
@@ -53,6 +61,9 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 		for _, w := range warnings {
 			in.Incomplete = append(in.Incomplete, w.Message)
 		}
+		// An association may also answer for members whose sponsors have left, so all members are searched.
+		in.NewKeys, err = All(ctx, s.Members, MemberQuery{awaitingKeys: true})
+		in.note("Members with lost keys", err)
 	}
 	votes, err := s.AwaitedVotes(ctx)
 	in.Votes = append(in.Votes, votes...)

@@ -8,6 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -17,6 +19,8 @@ type MemberQuery struct {
 	Association ledger.PartyID
 	Auditors    bool
 	Accredited  bool
+	// awaitingKeys selects those whose keys the service's association has given notice to replace.
+	awaitingKeys bool
 }
 
 // MemberState says whether a member may trade.
@@ -42,8 +46,26 @@ type Member struct {
 	Own           bool           `json:"own"` // the association is one of its Sponsors
 	Sponsors      []Sponsor      `json:"sponsors"`
 	Accreditation *Accreditation `json:"accreditation,omitzero"` // nil unless it stands
+	// NewKeys is set while a notice to replace the member's keys is open.
+	NewKeys *KeyNotice `json:"new_keys,omitzero"`
 	// Activity is set by AddActivity, and only for members that the association sponsors.
 	Activity *Activity `json:"activity,omitzero"`
+}
+
+// KeyNotice says when an association can complete the replacement of a member's keys.
+type KeyNotice struct {
+	Association ledger.PartyID `json:"association"`
+	From        uint64         `json:"from_ms"`
+	Until       uint64         `json:"until_ms"`
+	IsDue       bool           `json:"is_due"` // the time for objections is over
+}
+
+// Step says what the association has to do, and when.
+func (n *KeyNotice) Step() string {
+	if n.IsDue {
+		return "sign its second file now; on " + telling.Day(n.Until) + " it becomes too late"
+	}
+	return "sign its second file between " + telling.Day(n.From) + " and " + telling.Day(n.Until)
 }
 
 // Sponsor is an association that vouches for a member, or has suspended it.
@@ -78,6 +100,9 @@ func (s *Service) Members(ctx context.Context, q MemberQuery, page Page) (List[M
 	list, name := List[Member]{Rows: []Member{}, Next: views.Next}, s.namer(ctx)
 	for _, v := range views.Rows {
 		m := s.member(v, associations)
+		if q.awaitingKeys && (m.NewKeys == nil || m.NewKeys.Association != s.Association()) {
+			continue
+		}
 		if m.Name = name(m.Party); m.Accreditation != nil {
 			m.Name = cmp.Or(m.Name, m.Accreditation.Name)
 		}
@@ -97,6 +122,12 @@ func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Me
 		m.State = MemberNotice
 	case v.SponsoredUntilMs != 0:
 		m.State = MemberOrphaned
+	}
+	if n := v.Notice; n != nil {
+		m.NewKeys = &KeyNotice{
+			Association: wire.PartyID(n.Association), From: n.DueMs, Until: n.DueMs + uint64(rules.CompletionPeriod.Milliseconds()),
+			IsDue: s.Dealer.Now().UnixMilli() >= int64(n.DueMs),
+		}
 	}
 	for _, membership := range v.Memberships {
 		id := wire.PartyID(membership.Association)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -74,10 +75,17 @@ func (s *Service) ResolveMember(ctx context.Context, text string) (ledger.PartyI
 	})
 }
 
-// ShareNames has the association's node keep the names of sponsored members, for the association's other computers.
-func (s *Service) ShareNames(ctx context.Context, names map[ledger.PartyID]string) error {
-	if len(names) == 0 {
+// KeepNames writes the names of sponsored members into the address book, and has the association's node keep them for
+// the association's other computers.
+func (s *Service) KeepNames(ctx context.Context, members ...Member) error {
+	members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return m.Name == "" })
+	if len(members) == 0 {
 		return nil
+	}
+	for _, m := range members {
+		if err := s.Dealer.Settings.NameMember(m.Party, m.Name); err != nil {
+			return fmt.Errorf("the names are not in your address book: %w", err)
+		}
 	}
 	const failed = "your node did not take the names, so your other computers may lack them: %w"
 	o, err := enroll.OpenOfficeByLogin(ctx, s.Account, s.Client)
@@ -85,8 +93,8 @@ func (s *Service) ShareNames(ctx context.Context, names map[ledger.PartyID]strin
 		return fmt.Errorf(failed, err)
 	}
 	defer o.Close()
-	for party, name := range names {
-		if err := o.NameMember(ctx, party, name); err != nil {
+	for _, m := range members {
+		if err := o.NameMember(ctx, m.Party, m.Name); err != nil {
 			return fmt.Errorf(failed, err)
 		}
 	}

@@ -3,13 +3,55 @@ package office
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// NameKept is the code of the warning that a reinstated member keeps its name, although another one was given.
+const NameKept fault.Code = "name-kept"
+
+// Sponsorship is the plan to sponsor one member. After Submit has recorded the plan, KeepNames keeps the member's name.
+type Sponsorship struct {
+	*planning.Plan
+	Member Member
+	Role   custodyv1.Role
+}
+
+// PlanSponsorship plans to take over a member, or to reinstate one that the association has suspended. The name may be
+// empty. It never renames one of the association's own members.
+func (s *Service) PlanSponsorship(ctx context.Context, party ledger.PartyID, name string) (*Sponsorship, error) {
+	found, err := s.Client.GetParty(ctx, party, client.Linearizable)
+	if errors.Is(err, &client.Refused{Reason: contract.ReasonNotFound}) {
+		const what = "This ledger has no such business. Check the id, or invite it."
+		return nil, business.NewRefusal(&client.Refused{Reason: ledger.UnknownParty, Message: what}, fault.Invalid, what)
+	}
+	if err != nil {
+		return nil, err
+	}
+	p := planning.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
+	m := s.member(found.Party, s.Client.Members())
+	known, typed := s.namer(ctx)(party), words.OneLine(name)
+	if !m.Own {
+		m.Name = cmp.Or(typed, known)
+		p.SayOf("Sponsor", "Sponsored", cmp.Or(m.Name, party.String()))
+		return &Sponsorship{p, m, found.Party.Role}, nil
+	}
+	if m.Name = cmp.Or(known, typed); typed != "" && typed != m.Name {
+		p.Warn(business.Warning{Code: NameKept, Routine: true, Message: fmt.Sprintf("This is your member %q, which keeps that name.", m.Name)})
+	}
+	p.SayOf("Reinstate", "Reinstated", cmp.Or(m.Name, party.String()))
+	return &Sponsorship{p, m, found.Party.Role}, nil
+}
 
 // Takeover is the plan to sponsor many members.
 type Takeover struct {

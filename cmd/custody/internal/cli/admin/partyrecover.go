@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -22,6 +23,7 @@ import (
 type takeover struct {
 	*cli.App
 	association, draft, newKey string
+	business                   string
 	with                       []string
 	workFactor                 int
 
@@ -41,19 +43,22 @@ func (t *takeover) addFlags(cmd *cobra.Command) *cobra.Command {
 
 func recoverCommand(a *cli.App) *cobra.Command {
 	t := &takeover{App: a}
-	return t.addFlags(&cobra.Command{
+	cmd := t.addFlags(&cobra.Command{
 		Use:   "recover PARTY --association NAME --new-key FILE --draft FILE",
 		Short: "Ask your association for new keys, when computer and recovery sheet are both lost",
 		Long: `Make a new key and recovery sheet, and two files for your association. It checks who you are
 and countersigns the first, which gives notice. If nobody objects within 14 days, it
-countersigns the second, and your new key replaces all old ones.
+countersigns the second, and your new key replaces all old ones. On a new computer,
+'custody open' then opens your shop.
 
 If you still have your recovery sheet, 'custody recover' works at once.
 A shop on its own has no association to ask: it replaces a lost sheet with 'custody recover --new-sheet FILE'.`,
 		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
-			return t.request(cmd, party)
+			return t.regain(cmd, party)
 		}),
 	})
+	cmd.Flags().StringVar(&t.business, "name", "", "your business's `name`, for the new sheet and your papers; without it you are asked")
+	return cmd
 }
 
 func succeedCommand(a *cli.App) *cobra.Command {
@@ -76,7 +81,11 @@ unless the business agrees.`,
 			}
 			own := s.Author.Party()
 			succession.Successor, t.body.Succession, t.keys = own[:], succession, []sign.PrivateKey{s.Key.Private}
-			return t.request(cmd, party)
+			next, err := t.request(cmd, party)
+			if err != nil {
+				return err
+			}
+			return t.Say("%s\nFrom then on --key %s signs for the party. Print the recovery sheet %s, and delete that file.", next, t.newKey, t.sheetPath())
 		}),
 	}
 	cli.Choice(cmd, &succession.Ground, "ground", "why")
@@ -85,21 +94,48 @@ unless the business agrees.`,
 	return t.addFlags(cmd)
 }
 
-func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) error {
-	second, sheet := t.draft+".complete", t.newKey+".sheet.txt"
-	if err := cmp.Or(t.NeedVersion2(t.Context(), cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
-		return err
+func (t *takeover) sheetPath() string { return t.newKey + ".sheet.txt" }
+
+// regain asks for new keys of the dealer's own business, and says how its shop opens once they are in force.
+func (t *takeover) regain(cmd *cobra.Command, party ledger.PartyID) (err error) {
+	if t.business == "" && t.Interactive() {
+		if t.business, err = t.Ask("The name of your business", ""); err != nil {
+			return err
+		}
 	}
-	association, err := t.Association(t.Context(), t.association)
+	t.business = words.OneLine(t.business)
+	next, err := t.request(cmd, party)
 	if err != nil {
 		return err
 	}
+	own, err := enroll.AwaitKey(&t.Account, enroll.AwaitedKey{Party: party, Business: t.business, Association: t.association, Path: t.newKey})
+	if err != nil { // the files are written, and the sheet sets the business up too
+		t.Warn(fmt.Errorf("the business could not be set up on this computer: %w", err))
+	}
+	then := "Then run 'custody recover' here with the new sheet, which keeps the private book that this computer has."
+	if own != nil {
+		then = "From then on 'custody open' opens your shop. If this computer has other businesses, add --profile " + own.Name + "."
+	}
+	return t.Say("%s\n%s\nPrint the recovery sheet %s, and delete that file.", next, then, t.sheetPath())
+}
+
+// request writes the new key, its sheet and the drafts, and returns what is to be done with the drafts.
+func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) (next string, err error) {
+	second, sheet := t.draft+".complete", t.sheetPath()
+	if err := cmp.Or(t.NeedVersion2(t.Context(), cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
+		return "", err
+	}
+	association, err := t.Association(t.Context(), t.association)
+	if err != nil {
+		return "", err
+	}
+	t.association = association.Name
 	fmt.Fprintln(t.Err, format.LinksEnded(&t.body))
 	if err := t.makeKeys(party, association.Name, sheet); err != nil {
-		return err
+		return "", err
 	}
 	paths := []string{t.draft, second}
-	next := fmt.Sprintf("Send %s and %s to %s. It runs 'custody countersign' on the first now, and on the second 14 days later.", t.draft, second, association.Name)
+	next = fmt.Sprintf("Send %s and %s to %s. It runs 'custody countersign' on the first now, and on the second 14 days later.", t.draft, second, association.Name)
 	if t.body.Succession.GetAgreed() {
 		paths, next = paths[:1], fmt.Sprintf("The business and %s each run 'custody countersign %s'.", association.Name, t.draft)
 	}
@@ -110,10 +146,10 @@ func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) error {
 			err = cli.WriteDraft(path, d)
 		}
 		if err != nil {
-			return err
+			return "", err
 		}
 	}
-	return t.Say("%s\nFrom then on --key %s signs for the party. Print the recovery sheet %s, and delete that file.", next, t.newKey, sheet)
+	return next, nil
 }
 
 func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string) error {
@@ -131,7 +167,7 @@ func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string)
 	}
 	t.body.Party, t.body.Key, t.body.RecoveryKey = party[:], key.Public().Bytes(), recovery.Public().Bytes()
 	t.keys = append(t.keys, key, recovery)
-	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file)}
+	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file), LegalName: ledger.Opening{Value: t.business}}
 	sheet := enroll.NewRecoverySheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
 	return errors.Join(keyfile.WriteNew(sheetPath, []byte(businessSheetText(sheet)), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, file, 0o644))
 }

@@ -1,15 +1,15 @@
 package admin
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func sponsorCommand(a *cli.App) *cobra.Command {
@@ -53,56 +53,48 @@ func sponsorOne(a *cli.App, text, name string) error {
 	if err != nil {
 		return err
 	}
-	c, err := a.Client()
+	s, err := a.Office()
 	if err != nil {
 		return err
 	}
-	found, err := c.GetParty(a.Context(), party, client.Linearizable)
-	if err == nil {
-		err = a.ConfirmRole(found.Party.GetRole())
-	}
-	if err != nil && !errors.Is(err, client.ErrRefused) { // the ledger gives its own reason below
-		return err
-	}
-	if err := nameMember(a, party, name); err != nil {
-		return err
-	}
-	written, err := a.Submit(&custodyv1.PartySponsor{Party: party[:]}, sponsoredText(party))
+	plan, err := s.PlanSponsorship(a.Context(), party, name)
 	if err != nil {
 		return err
 	}
-	if name != "" {
-		shareNames(a, map[ledger.PartyID]string{party: name})
+	if err := a.ConfirmRole(plan.Role); err != nil {
+		return err
 	}
+	if plan.Member.Name == "" {
+		a.Warn(fmt.Errorf("this computer has no name for that member, and the ledger keeps none; "+
+			"add it with 'custody contact add NAME %s'", party))
+	}
+	written, err := decide(a, s, plan.Plan, sponsoredText(party))
+	if err != nil {
+		return err
+	}
+	keepNames(a, s, plan.Member)
 	return a.Print(written)
+}
+
+// decide prints the warnings of a plan that the association signs alone, and records the plan.
+func decide(a *cli.App, s *office.Service, plan *planning.Plan, done string) (*cli.Written, error) {
+	for _, w := range plan.Warnings {
+		fmt.Fprintln(a.Err, w.Message)
+	}
+	outcome, err := s.Submit(a.Context(), outbox.AcceptAll, plan)
+	if err != nil {
+		return nil, err
+	}
+	return a.Written(outcome.Recorded.Receipt, done), nil
 }
 
 func sponsoredText(party ledger.PartyID) string {
 	return fmt.Sprintf("Party %s is sponsored by your association.", party)
 }
 
-// shareNames only warns of a failure, because the sponsorships are recorded.
-func shareNames(a *cli.App, names map[ledger.PartyID]string) {
-	s, err := a.Office()
-	if err == nil {
-		err = s.ShareNames(a.Context(), names)
-	}
-	if err != nil {
+// keepNames only warns of a failure, because the sponsorships are recorded.
+func keepNames(a *cli.App, s *office.Service, members ...office.Member) {
+	if err := s.KeepNames(a.Context(), members...); err != nil {
 		a.Warn(err)
 	}
-}
-
-// nameMember adds a name to the address book, or warns if there is none.
-func nameMember(a *cli.App, party ledger.PartyID, name string) error {
-	s, err := a.Shop()
-	switch {
-	case name != "" && err != nil:
-		return err
-	case name != "":
-		return s.AddressBook.AddContact(party, name)
-	case err == nil && s.Contacts()[party] == "":
-		a.Warn(fmt.Errorf("this computer has no name for that member, and the ledger keeps none; "+
-			"add it with 'custody contact add NAME %s'", party))
-	}
-	return nil
 }

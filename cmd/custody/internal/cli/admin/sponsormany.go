@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -60,17 +59,7 @@ func sponsorMany(a *cli.App, wanted []office.Member, yes bool) error {
 	}
 
 	// Members that an interrupted run has sponsored get their names too.
-	names := map[ledger.PartyID]string{}
-	for _, m := range slices.Concat(plan.New, plan.Already) {
-		if m.Name == "" {
-			continue
-		}
-		names[m.Party] = m.Name
-		if err := s.Dealer.Settings.NameMember(m.Party, m.Name); err != nil {
-			return err
-		}
-	}
-	shareNames(a, names)
+	keepNames(a, s, slices.Concat(plan.New, plan.Already)...)
 	return a.Print(takeoverResult{Sponsored: written, Already: len(plan.Already), LeftOut: append([]office.Member{}, plan.LeftOut...)})
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,10 +21,15 @@ func suspendCommand(a *cli.App) *cobra.Command {
 		Long: "Suspend your sponsorship of a party. It blocks the party only if no other\nassociation sponsors it; it may still return what it does not own.\n\n" +
 			format.LinksOfSalesRemain,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
-			done := fmt.Sprintf("Party %s is suspended by your association (%s).", party, words.Of(reason))
-			body := &custodyv1.PartySuspend{Party: party[:], Reason: reason}
-			fmt.Fprintln(a.Err, format.LinksEnded(body))
-			return a.Show(a.Submit(body, done))
+			s, err := a.Office()
+			if err != nil {
+				return err
+			}
+			plan, err := s.Dealer.Oversight.PlanSuspension(a.Context(), oversight.Suspension{Party: party, Reason: reason})
+			if err != nil {
+				return err
+			}
+			return a.Show(decide(a, s, plan, fmt.Sprintf("Party %s is suspended by your association (%s).", party, words.Of(reason))))
 		}),
 	}
 	cli.Choice(cmd, &reason, "reason", "why")

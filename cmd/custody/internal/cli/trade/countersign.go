@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -62,10 +63,18 @@ func readDraft(s *shop.Service, path string) (*planning.ReceivedDraft, error) {
 
 // confirmDraft shows all that a draft says, and asks whether to sign it.
 func confirmDraft(a *cli.App, s *shop.Service, d *planning.ReceivedDraft, yes bool) error {
+	if err := s.Oversight.CheckDraft(a.Context(), d.Event); err != nil {
+		return err
+	}
 	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(d.Event.Party.String()), a.Named(format.EventText(d.Event.Body)))
 	format.EventFields(a.Err, d.Message)
 	if text := s.Drafts.Dismisses(a.Context(), d); text != "" {
 		fmt.Fprintf(a.Err, "\nIt lifts %s.\n", text)
+	}
+	if desk := office.New(&a.Account, s); desk.IsClerk() {
+		if label, text := desk.Subject(a.Context(), d.Event.Body); text != "" {
+			fmt.Fprintf(a.Err, "\n%s: %s\n", label, text)
+		}
 	}
 	fmt.Fprintln(a.Err, format.LinksEnded(d.Event.Body))
 	if a.DryRun && a.Interactive() {

@@ -38,7 +38,7 @@ func (r *officeInbox) Text(w io.Writer) {
 	for _, warning := range warnings {
 		fmt.Fprintln(w, "Attention:", warning)
 	}
-	if len(warnings)+len(r.Requests)+len(r.Drafts)+len(r.Votes)+len(r.Disputes)+len(r.Findings)+len(r.LotFindings)+len(r.Thefts) == 0 {
+	if len(warnings)+len(r.Requests)+len(r.Drafts)+len(r.Votes)+len(r.Disputes)+len(r.Findings)+len(r.LotFindings)+len(r.Thefts)+len(r.NewKeys) == 0 {
 		fmt.Fprintln(w, "Nothing is waiting for you. 'custody party list' shows the members, 'custody --help' what you can do.")
 	}
 	if len(r.Requests) > 0 {
@@ -47,6 +47,12 @@ func (r *officeInbox) Text(w io.Writer) {
 	for _, request := range r.Requests {
 		name := words.OneLine(cmp.Or(request.LegalName, request.Invited))
 		fmt.Fprintf(w, "     request %d: %s\n", request.Number, words.Join(", ", name, request.Country, request.Role, request.Problem))
+	}
+	if len(r.NewKeys) > 0 {
+		fmt.Fprintln(w, "Waiting for new keys ('custody countersign FILE.complete' replaces them)")
+	}
+	for _, m := range r.NewKeys {
+		fmt.Fprintf(w, "     %s: %s\n", cmp.Or(m.Name, m.Party.String()), m.NewKeys.Step())
 	}
 	writeDrafts(w, r.Drafts)
 	if len(r.Votes) > 0 {

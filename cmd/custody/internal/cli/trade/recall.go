@@ -3,6 +3,8 @@ package trade
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +34,14 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
-	cli.Parsed(cmd, &request.DocumentSHA256, fileOrHash(a), "document", "the document as a `file`, or its SHA-256")
+	document := func(text string) ([]byte, error) {
+		sum, err := fileOrHash(a)(text)
+		if !strings.EqualFold(text, hex.EncodeToString(sum)) {
+			request.FileName = filepath.Base(text)
+		}
+		return sum, err
+	}
+	cli.Parsed(cmd, &request.DocumentSHA256, document, "document", "the document as a `file`, or its SHA-256")
 	cmd.Flags().StringVar(&request.Producer, "producer", "", "the producer's `name`, as the records have it")
 	cli.Choice(cmd, &request.Ground, "ground", "why")
 	cli.Require(cmd, "ground")

@@ -31,10 +31,41 @@ func (s *Planner) ExplainFailure(ctx context.Context, plans []*Plan, err error) 
 	if expected, ok := errors.AsType[*business.Refusal](p.Obstacle); ok && refused.Reason == expected.Reason {
 		return &business.Refusal{Refused: refused, Fault: expected.Fault}
 	}
+	if explained := s.explainSuspension(p, refused); explained != nil {
+		return explained
+	}
 	if len(p.Items()) > 1 { // any of the items may be at fault
 		return cmp.Or(explainDueDates(p.inputs, refused), err)
 	}
 	return s.stock.Explain(ctx, p.Item, err)
+}
+
+// PartnerSuspended is the code of a refusal because the other business of a trade is suspended.
+const PartnerSuspended fault.Code = "partner-suspended"
+
+// explainSuspension returns a Refusal if an offer or its acceptance was refused because the other business is
+// suspended, or else nil. The ledger gives the same reason as when the signer is suspended, but another field.
+func (s *Planner) explainSuspension(p *Plan, refused *client.Refused) error {
+	if refused.Reason != ledger.PartySuspended || refused.Field == "party" {
+		return nil
+	}
+	var partner []byte
+	var consequence string
+	switch body := p.body.(type) {
+	case *custodyv1.Offer:
+		partner, consequence = body.To, "it cannot receive goods"
+	case *custodyv1.Accept:
+		consequence = "it cannot sell these goods to you now; decline them, or wait until it is reinstated"
+		for _, offer := range p.Goods.Raw().View.GetOpenOffers() {
+			if bytes.Equal(offer.EventId, body.Offer) {
+				partner = offer.From
+			}
+		}
+	default:
+		return nil
+	}
+	return business.NewRefusal(refused, PartnerSuspended,
+		"Your business is in order, but "+s.PartyName(wire.PartyID(partner))+" is suspended, so "+consequence+".")
 }
 
 // explainDueDates returns a Refusal if one sender's goods were refused for their different due dates, or else nil.

@@ -89,8 +89,15 @@ type Account struct {
 	stored    client.Members    // guarded by mu: as last read from disk
 }
 
-// NoPrompt is the Prompt of a caller that cannot ask. A locked key then gives keyfile.ErrNoTerminal.
-func NoPrompt(string) ([]byte, error) { return nil, keyfile.ErrNoTerminal }
+// NoPrompt is the Prompt of a caller that cannot ask. A locked key then gives an error that matches
+// keyfile.ErrNoTerminal, but names no flag, because a page may show it.
+func NoPrompt(string) ([]byte, error) { return nil, lockedError{} }
+
+type lockedError struct{}
+
+func (lockedError) Error() string { return "the key is locked" }
+
+func (lockedError) Unwrap() error { return keyfile.ErrNoTerminal }
 
 // Home returns the settings folder, which need not exist.
 func (a *Account) Home() (string, error) { return Folder(a.Env) }

@@ -74,6 +74,8 @@ const (
 	itemFile NoteKind[ItemAndFile, string] = "item file"
 	// DocumentKind is the kind of document under which the ledger has a file.
 	DocumentKind NoteKind[FileHash, string] = "document kind"
+	// RecalledFile is the name of a file that an association has chosen for a recall.
+	RecalledFile NoteKind[FileHash, string] = "recalled file"
 	// lateFiling is the filing that an event made or withdrew on goods that were already gone.
 	lateFiling NoteKind[ledger.EventID, ledger.EventID] = "late filing"
 	// ListedRow is what an import keeps of a row of a stock list.

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -25,27 +26,38 @@ type Accreditation struct {
 	Second ledger.PartyID // the association that countersigns; zero if the ledger has no other
 }
 
-// PlanAccreditation plans an accreditation, which replaces any earlier one. It always needs a draft.
+// PlanAccreditation plans an accreditation, which adds to the kinds of the one that stands. It always needs a draft.
 func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*planning.Plan, error) {
 	body := &custodyv1.Accredit{Party: a.Party[:], Name: words.OneLine(a.Name)}
-	var kinds []string
-	for _, kind := range slices.Compact(slices.Sorted(slices.Values(a.Kinds))) {
+	for _, kind := range a.Kinds {
 		if document, _ := vocabulary.DocumentOf(kind); document.Issuer == vocabulary.Nobody {
 			return nil, fault.New(fault.Invalid, "kinds", "no member issues %s; leave it out",
 				vocabulary.WithArticle(vocabulary.Word(kind)))
 		}
-		body.Kinds = append(body.Kinds, &custodyv1.AccreditedKind{Kind: kind})
-		kinds = append(kinds, vocabulary.Word(kind))
 	}
 	switch {
 	case body.Name == "":
 		return nil, fault.New(fault.Missing, "name", "say under which name the business issues documents")
-	case len(kinds) == 0:
+	case len(a.Kinds) == 0:
 		return nil, fault.New(fault.Missing, "kinds", "say which kinds of documents it issues")
 	}
 	p, err := s.newJointPlan(ctx, "an accreditation", a.Second)
 	if err != nil {
 		return nil, err
+	}
+	// The ledger replaces the earlier accreditation, so the new one repeats its kinds.
+	standing, err := s.standingAccreditation(ctx, a.Party)
+	if err != nil {
+		return nil, err
+	}
+	var kinds []string
+	for _, kind := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(a.Kinds, standing.GetKinds())))) {
+		body.Kinds = append(body.Kinds, &custodyv1.AccreditedKind{Kind: kind})
+		kinds = append(kinds, vocabulary.Word(kind))
+	}
+	if standing != nil && standing.Name != body.Name {
+		p.Warn(business.Warning{Code: business.PublicWord, Routine: true, Message: fmt.Sprintf(
+			"This changes its public name, which is %q now.", words.OneLine(standing.Name))})
 	}
 	body.Second = p.CosignWith(a.Second)
 	p.Cosign(ledger.ScopeAdminister, a.Party)
@@ -54,6 +66,38 @@ func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*plan
 	p.Warn(business.Warning{Code: business.PublicWord, Routine: true, Message: fmt.Sprintf(
 		"This publishes the name %q beside the party's id, for good. Every association can then tell its trade by name.", body.Name)})
 	return p, nil
+}
+
+// standingAccreditation returns a party's accreditation, or nil if it has none or that was revoked.
+func (s *Service) standingAccreditation(ctx context.Context, party ledger.PartyID) (*custodyv1.AccreditationView, error) {
+	found, err := s.core.Client.GetParty(ctx, party, client.Linearizable)
+	if err != nil || found.Party.GetAccreditation().GetRevokedIndex() != 0 {
+		return nil, err
+	}
+	return found.Party.GetAccreditation(), nil
+}
+
+// DraftOvertaken is the code of the error for the draft of an accreditation that would end a part of a later one.
+const DraftOvertaken fault.Code = "draft-overtaken"
+
+// CheckDraft returns an error if a decision that was recorded after a draft was made forbids signing that draft.
+func (s *Service) CheckDraft(ctx context.Context, draft *ledger.Event) error {
+	switch body := draft.Body.(type) {
+	case *custodyv1.Recall:
+		return s.checkNotRecalled(ctx, body, draft.ID)
+	case *custodyv1.Accredit:
+		standing, err := s.standingAccreditation(ctx, wire.PartyID(body.Party))
+		if err != nil {
+			return err
+		}
+		for _, kind := range standing.GetKinds() {
+			if !slices.ContainsFunc(body.Kinds, func(k *custodyv1.AccreditedKind) bool { return k.Kind == kind }) {
+				return fault.New(DraftOvertaken, "", "this draft would end the accreditation that stands for: %s; "+
+					"decline it, and have the association make a new one", vocabulary.Word(kind))
+			}
+		}
+	}
+	return nil
 }
 
 // AccreditationEnd ends an accreditation.

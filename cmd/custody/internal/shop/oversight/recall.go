@@ -3,15 +3,18 @@ package oversight
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -22,6 +25,7 @@ import (
 type Recall struct {
 	Item           ledger.ItemID // may be used up
 	DocumentSHA256 []byte
+	FileName       string // of the document, if it is known; only the book keeps it
 	Producer       string
 	Ground         custodyv1.RecallGround
 	Second         ledger.PartyID // the association that countersigns; zero if the ledger has no other
@@ -42,6 +46,15 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*planning.Plan, err
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkNotRecalled(ctx, body, ledger.EventID{}); err != nil {
+		return nil, err
+	}
+	// The name is kept now, because the other association may be the one that records the recall.
+	if r.FileName != "" && !s.core.DryRun {
+		if err := book.RecalledFile.Set(s.book, hex.EncodeToString(r.DocumentSHA256), words.OneLine(r.FileName)); err != nil {
+			return nil, err
+		}
+	}
 	body.Second = p.CosignWith(r.Second)
 	p.SetBody(body)
 	p.Item = r.Item
@@ -49,6 +62,44 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*planning.Plan, err
 	s.noteReach(ctx, p, r)
 	p.Warn(planning.ForGood)
 	return p, nil
+}
+
+// RecalledAlready is the code of the error for a recall that is in force with the same ground.
+const RecalledAlready fault.Code = "recalled-already"
+
+// checkNotRecalled returns an error if another event than self has recalled the same on the same ground, and was not lifted.
+func (s *Service) checkNotRecalled(ctx context.Context, r *custodyv1.Recall, self ledger.EventID) error {
+	request := &custodyv1.ListCasesRequest{Kind: custodyv1.CaseKind_CASE_KIND_RECALL}
+	for {
+		cases, next, err := s.core.Client.ListCases(ctx, request)
+		if err != nil {
+			return err
+		}
+		for _, c := range cases {
+			earlier, ok := c.Entry.Event.Body.(*custodyv1.Recall)
+			if ok && c.Entry.Event.ID != self && isSameRecall(earlier, r) {
+				return fault.New(RecalledAlready, "", "the recall of %s (%s) is in force already, since %s; nothing more needs to be signed",
+					format.Recalled(earlier), vocabulary.Word(r.Ground), telling.Day(c.Entry.RecordedAt))
+			}
+		}
+		if request.PageToken = next; len(next) == 0 {
+			return nil
+		}
+	}
+}
+
+func isSameRecall(a, b *custodyv1.Recall) bool {
+	hasSameIDs := slices.Equal(a.Item, b.Item) && slices.Equal(a.DocumentSha256, b.DocumentSha256)
+	return a.Ground == b.Ground && hasSameIDs && advisory.ProducerKeys(a.Producer) == advisory.ProducerKeys(b.Producer)
+}
+
+// RecalledFileName returns the name under which this computer was given a recalled document, or "".
+func (s *Service) RecalledFileName(r *custodyv1.Recall) string {
+	if len(r.DocumentSha256) == 0 {
+		return ""
+	}
+	name, _ := book.RecalledFile.Get(s.book, hex.EncodeToString(r.DocumentSha256)) // the hash names the file in any case
+	return name
 }
 
 // RecallReach is the code of the warning that says how many items a recall concerns.

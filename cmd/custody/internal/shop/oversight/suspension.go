@@ -32,10 +32,3 @@ func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*planning.Pla
 	p.Warn(business.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }
-
-// PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
-func PlanSponsorship(party ledger.PartyID, name string) *planning.Plan {
-	p := planning.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
-	p.SayOf("Sponsor", "Sponsored", name)
-	return p
-}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"slices"
 	"strings"
 
@@ -22,8 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -44,14 +41,15 @@ var (
 var decisionForms = []*form{
 	{Name: "suspend", Title: "Suspend a member", Button: "Continue", run: suspendMember, Note: seeFirst,
 		Fields: []site.Field{memberID, subject, requiredChoice[custodyv1.SuspendReason]("reason", "Why")}},
+	{Name: "reinstate", Title: "Reinstate a member", Button: site.LookAgain, run: reinstateMember, Fields: []site.Field{memberID}},
 	{Name: "sponsor", Title: "Take over a member", Button: "Continue", run: sponsorMember,
-		Note: "For a business that another association admitted, or that you suspended. Ask it for its card, and check who it is.",
+		Note: "For a business that another association admitted. Ask it for its card, and check who it is.",
 		Fields: []site.Field{
 			{Name: "member", Label: "Its card or id", Required: true, Wide: true},
 			{Name: "name", Label: "Legal name", Required: true, Wide: true},
 		}},
 	{Name: "accredit", Title: "Accredit a member", Button: "Continue", run: accreditMember, complete: offerMembers,
-		Note: "The member gets a public name as the issuer of these documents. It signs too, on its own page.",
+		Note: "The member gets a public name as the issuer of these documents, and of those that it is accredited for already. It signs too, on its own page.",
 		Fields: []site.Field{
 			{Name: "member", Label: "Member", Type: "party", Required: true, Wide: true},
 			{Name: "name", Label: "Public name", Required: true, Wide: true},
@@ -74,7 +72,8 @@ var decisionForms = []*form{
 	{Name: "recall", Title: "Recall goods", Button: "Continue", run: recallGoods, complete: offerAssociations,
 		Note: "Name one of the three. Whoever has or scans goods that rest on it is warned. A recall stops no trade.",
 		Fields: []site.Field{
-			{Name: "goods", Label: "Goods, by id or report number", Wide: true}, {Name: "producer", Label: "Or a producer or refiner", Wide: true},
+			{Name: "goods", Label: "Goods, by id or report number", Linked: true, Wide: true},
+			{Name: "producer", Label: "Or a producer or refiner", Linked: true, Wide: true},
 			{Name: "file", Label: "Or a document", Type: "file", Wide: true}, requiredChoice[custodyv1.RecallGround]("ground", "Why"), second,
 		}},
 	{Name: "lift", Title: "Lift a recall", Button: "Continue", run: liftCase(office.Recalls, backToRecalls), complete: offerAssociations,
@@ -197,27 +196,34 @@ func sponsorMember(t *task) error {
 	} else if err != nil {
 		return fault.At("member", err)
 	}
-	found, err := t.Dealer.Client.GetParty(t.Ctx, party, client.Linearizable)
-	if errors.Is(err, &client.Refused{Reason: contract.ReasonNotFound}) {
-		return fault.New(fault.Invalid, "member", "this ledger has no such business; check the id, or invite it")
+	return t.sponsor(party, t.Values["name"])
+}
+
+func reinstateMember(t *task) error {
+	party := site.Parsed(t, "party", ledger.ParsePartyID)
+	if t.Invalid != nil {
+		return t.Invalid
 	}
+	return t.sponsor(party, "")
+}
+
+func (t *task) sponsor(party ledger.PartyID, name string) error {
+	plan, err := t.Office().PlanSponsorship(t.Ctx, party, name)
 	if err != nil {
 		return err
 	}
-	name := words.OneLine(t.Values["name"])
-	plan := oversight.PlanSponsorship(party, name)
-	plan.Warnings = enroll.RoleWarnings(found.Party.GetRole())
+	plan.Warnings = append(plan.Warnings, enroll.RoleWarnings(plan.Role)...)
 	var r site.Review
-	r.Facts.Add("Role", words.Of(found.Party.GetRole()))
-	r.Facts.Add("Country", telling.Country(found.Party.GetCountry()))
+	r.Facts.Add("Role", plan.Member.Role)
+	r.Facts.Add("Country", telling.Country(plan.Member.Country))
 	r.Facts.Add("Its id", party.String())
-	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*planning.Plan, error) { return plan, nil }); err != nil {
+	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*planning.Plan, error) { return plan.Plan, nil }); err != nil {
 		return err
 	}
-	if err := t.Office().ShareNames(t.Ctx, map[ledger.PartyID]string{party: name}); err != nil {
-		t.Text = words.Join(" ", t.Text, telling.Capital(err.Error())+".")
+	if err := t.Office().KeepNames(t.Ctx, plan.Member); err != nil {
+		t.Notices = append(t.Notices, site.Sentence(err.Error()))
 	}
-	return t.Dealer.Settings.NameMember(party, name)
+	return nil
 }
 
 func accreditMember(t *task) error {
@@ -363,14 +369,15 @@ func recallGoods(t *task) (err error) {
 	recall := oversight.Recall{Producer: t.Values["producer"], Ground: chosen[custodyv1.RecallGround](t, "ground")}
 	var r site.Review
 	if goods := t.Values["goods"]; goods != "" {
-		if recall.Item, err = t.Dealer.Holdings.ResolveItem(t.Ctx, goods); err != nil {
+		if recall.Item, err = t.Office().ResolveGoods(t.Ctx, goods); err != nil {
 			return fault.At("goods", err)
 		}
 		r.Facts.Add("Named as", goods)
+		r.Facts.Add(t.Office().Subject(t.Ctx, &custodyv1.Recall{Item: recall.Item[:]}))
 	}
 	if t.Values["file"] != "" {
 		sum := sha256.Sum256(t.Upload)
-		recall.DocumentSHA256 = sum[:]
+		recall.DocumentSHA256, recall.FileName = sum[:], t.Values["file"]
 		r.Facts.Add("File", t.Values["file"])
 	}
 	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*planning.Plan, error) {

@@ -31,9 +31,10 @@ type desk struct {
 	association client.Association
 	signs       bool // the key is a governance key
 
-	mu     sync.Mutex
-	inbox  []inboxSection // guarded by mu; nil until it was read
-	outage string         // guarded by mu; why no node served the last read, or empty
+	mu        sync.Mutex
+	inbox     []inboxSection // guarded by mu; nil until it was read
+	outage    string         // guarded by mu; why no node served the last read, or empty
+	isAuditor bool           // guarded by mu; false until the inbox was read
 }
 
 // visit is one request.

@@ -69,6 +69,13 @@ func (d *desk) sections() []inboxSection {
 	return append([]inboxSection{health}, others...)
 }
 
+// MayInvite reports whether the key may invite businesses, which an auditor's may not.
+func (v *visit) MayInvite() bool {
+	v.desk.mu.Lock()
+	defer v.desk.mu.Unlock()
+	return !v.desk.isAuditor
+}
+
 // readInbox asks the nodes. After an error the last inbox stays.
 func (d *desk) readInbox(ctx context.Context) (err error) {
 	defer func() {
@@ -83,8 +90,14 @@ func (d *desk) readInbox(ctx context.Context) (err error) {
 	if _, err := d.service.Account.CurrentLogin(d.service.Client.LedgerID()); err != nil {
 		return err
 	}
-	if _, err := d.service.Client.Status(ctx); err != nil { // once, instead of once for each part
+	status, err := d.service.Client.Status(ctx) // once, instead of once for each part
+	if err != nil {
 		return err
+	}
+	if status.LeaderNodeId == "" { // the reads below wait for a leader, and the clerk should not
+		d.mu.Lock()
+		d.outage = "No node leads at present, so nothing can be recorded. Health says why."
+		d.mu.Unlock()
 	}
 	in, err := d.service.Inbox(ctx)
 	if err != nil {
@@ -102,7 +115,7 @@ func (d *desk) readInbox(ctx context.Context) (err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.inbox = sections
+	d.inbox, d.isAuditor = sections, in.IsAuditor
 	return nil
 }
 
@@ -131,8 +144,13 @@ func inboxSections(in *office.Inbox) []*inboxSection {
 	for _, p := range in.Votes {
 		votes.add(p.Event, p.Headline())
 	}
+	keys := &inboxSection{Title: "Waiting for new keys", Address: "do/replace-keys"}
+	for _, m := range in.NewKeys {
+		keys.add(fmt.Sprint(m.Party, m.NewKeys.IsDue), cmp.Or(m.Name, m.Party.String())+": "+m.NewKeys.Step())
+		keys.Waits = keys.Waits || m.NewKeys.IsDue
+	}
 	return []*inboxSection{
-		health, requests, toSign, votes, caseSection("Disputes", in.Disputes, true),
+		health, requests, toSign, keys, votes, caseSection("Disputes", in.Disputes, true),
 		caseSection("Unconfirmed findings", in.Findings, true), caseSection(lotFindingsTitle, in.LotFindings, true),
 		caseSection("Stolen goods", in.Thefts, false), others,
 	}

@@ -94,6 +94,9 @@ func (v *visit) MaySuspend(m office.Member) bool {
 	})
 }
 
+// MayReinstate reports whether the association has suspended a member.
+func (v *visit) MayReinstate(m office.Member) bool { return v.CanSign() && m.Own && !v.MaySuspend(m) }
+
 // MayRevoke reports whether the association has signed a member's accreditation.
 func (v *visit) MayRevoke(m office.Member) bool {
 	return v.CanSign() && slices.Contains(m.Accreditation.Associations, v.desk.association.Name)
@@ -160,6 +163,8 @@ type tracePage struct {
 	Problem    site.Problem
 	Found      site.Excerpt[oversight.Traced]
 	Count      int
+	// Item and Producer are where the trace began, for the link to their recall.
+	Item, Producer string
 }
 
 const (
@@ -173,7 +178,14 @@ func (v *visit) showTrace() error {
 	p := tracePage{Kinds: []string{fromGoods, fromProducer, fromMember, fromDocument}, From: words.OneLine(v.R.FormValue("from"))}
 	p.Kind = cmp.Or(v.R.FormValue("kind"), fromGoods)
 	if p.From != "" {
-		found, err := v.trace(p.Kind, p.From)
+		var found []oversight.Traced
+		from, err := v.traceStart(p.Kind, p.From)
+		if err == nil {
+			found, err = v.Dealer.Oversight.Trace(v.R.Context(), from)
+		}
+		if p.Producer = from.Producer; from.Item != (ledger.ItemID{}) {
+			p.Item = from.Item.String()
+		}
 		if err != nil {
 			p.Problem = v.Explain(err)
 		}
@@ -182,16 +194,15 @@ func (v *visit) showTrace() error {
 	return v.Render("office-trace", "Trace goods", p)
 }
 
-func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
-	var from client.TraceFrom
+func (v *visit) traceStart(kind, text string) (from client.TraceFrom, err error) {
 	switch kind {
 	case fromGoods:
-		from.Item, err = v.Dealer.Holdings.ResolveItem(v.R.Context(), text)
+		from.Item, err = v.desk.service.ResolveGoods(v.R.Context(), text)
 	case fromProducer:
 		from.Producer = text
 	case fromMember:
 		if strings.Contains(text, "=") || business.Cards(text) != nil { // these would write to the address book
-			return nil, fault.New(fault.Invalid, "from", "give the member's name or id")
+			return from, fault.New(fault.Invalid, "from", "give the member's name or id")
 		}
 		from.Party, err = v.desk.service.ResolveMember(v.R.Context(), text)
 	case fromDocument:
@@ -202,8 +213,5 @@ func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 	default:
 		err = site.ErrNoPage
 	}
-	if err != nil {
-		return nil, err
-	}
-	return v.Dealer.Oversight.Trace(v.R.Context(), from)
+	return from, err
 }

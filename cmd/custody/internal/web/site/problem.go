@@ -57,6 +57,8 @@ func ProblemOf(reader words.Reader, err error) Problem {
 		return Problem{Text: Sentence(err.Error()), Next: "If that lasts, ask your association.", Pending: true}
 	case errors.Is(err, errNoAnswer), errors.Is(err, context.Canceled):
 		return Problem{Text: Sentence(errNoAnswer.Error())}
+	case errors.Is(err, keyfile.ErrNoTerminal):
+		return Problem{Text: ReasonText(reader, client.ReasonReadsClosed)}
 	case errors.Is(err, keyfile.ErrPassphrase):
 		return Problem{Text: "That is not the passphrase.", Next: "Try again. If you have forgotten it, you need your recovery sheet."}
 	case errors.Is(err, account.ErrForeignFile):
@@ -104,7 +106,8 @@ func refusalProblem(reader words.Reader, refused *client.Refused) Problem {
 		p.Next = ReasonText(reader, client.ReasonOutcomeUnknown)
 		p.Pending = true
 	}
-	if slices.Contains(ledger.Reasons, refused.Reason) {
+	// A reason's own sentence adds nothing to the text, and may be worded for the command line.
+	if _, sentence := refused.Reason.Explain(); slices.Contains(ledger.Reasons, refused.Reason) && refused.Message != sentence {
 		p.Detail = words.InTradeUnits(refused.Message)
 	}
 	if path := SplitList(refused.Field, ".["); len(path) > 1 { // attest.claims[0].level

@@ -7,11 +7,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func TestAdviceFitsItsReader(t *testing.T) {
@@ -47,6 +49,26 @@ func TestChoiceNames(t *testing.T) {
 	} {
 		if got := choiceName(code); got != want {
 			t.Errorf("%s reads %q, expected %q", code, got, want)
+		}
+	}
+}
+
+func TestNoAdviceIsForATerminal(t *testing.T) {
+	_, locked := account.NoPrompt("")
+	problems := []error{locked, keyfile.ErrNoTerminal, client.ErrOtherHistory}
+	for _, reason := range ledger.Reasons {
+		_, sentence := reason.Explain() // a node under confidential trade gives this in place of the details
+		problems = append(problems, &client.Refused{Reason: reason, Message: sentence})
+	}
+	for code := range NextSteps {
+		problems = append(problems, fault.New(code, "", "it failed"))
+	}
+	forTerminal := regexp.MustCompile(`'custodyd? | --[a-z]|CUSTODY_|terminal`)
+	for _, reader := range []words.Reader{words.Member, words.Alone, words.Clerk} {
+		for _, err := range problems {
+			if p := ProblemOf(reader, err); forTerminal.MatchString(p.String()+p.Detail) || p.Detail == p.Text {
+				t.Errorf("reader %d gets %q, with the detail %q", reader, p, p.Detail)
+			}
 		}
 	}
 }

@@ -30,6 +30,7 @@ var (
 	clerkSteps = map[fault.Code]string{
 		account.OldRules:        "Leave that out, or propose the next rules under Votes.",
 		business.UnknownItem:    "Check its id or report number.",
+		business.MistypedItem:   "Copy the id again, or give the report number.",
 		business.UnknownPartner: "Members lists their names and ids.",
 	}
 	clerkReasons = map[ledger.Reason]string{
