@@ -19,31 +19,42 @@ import (
 // treatmentsOfSpecies reads a cell that has a degree, such as "minor oil" or H(b), or a meaning of its own for a kind of
 // stone, such as jade's "Type B". It returns false for any other cell.
 func treatmentsOfSpecies(r *draft.Reading, c *table.Column, stone string) (codes []string, ok bool) {
-	// An answer about the cell's bare text is for the other stones, in which the text means something else.
-	text := r.Cells.Cell(c.Index)
-	if text == "" || r.IsUnread(c) {
+	cell := r.Cells.Cell(c.Index)
+	if cell == "" || r.IsUnread(c) {
 		return nil, false
 	}
-	spelled, meanings := parse.SpellOutTreatments(text, stone)
-	if meanings != nil {
-		r.Partly, r.Waived = append(r.Partly, c), append(r.Waived, c)
-		return answeredTreatments(r, askMeaningFor(text, stone, meanings...)), true
-	}
-	if spelled == text {
-		text = r.Text(c)
-		if spelled = text; !parse.HasDegree(text) {
-			return nil, false
-		}
-	}
-	listed, err := parse.Treatments(parse.WithoutDenials(spelled))
-	if err != nil || listed == "" {
+	read := c.BySpecies.Of(stone+":"+cell, func(string) table.SpeciesTreatments { return readForSpecies(cell, r.Text(c), stone) })
+	if read.Codes == "" && read.Meanings == nil {
 		return nil, false
 	}
 	r.Partly, r.Waived = append(r.Partly, c), append(r.Waived, c)
-	if parse.HasDegree(text) {
-		r.Warn("the ledger records a treatment without its degree; the cell is kept in your private book", terms.Quoted(text))
+	if read.Meanings != nil {
+		return answeredTreatments(r, askMeaningFor(cell, stone, read.Meanings...)), true
 	}
-	return strings.Fields(listed), true
+	if read.HasDegree {
+		r.Warn("the ledger records a treatment without its degree; the cell is kept in your private book", terms.Quoted(cell))
+	}
+	return strings.Fields(read.Codes), true
+}
+
+// readForSpecies takes a cell, and its text after the shop's answers. An answer about the cell's bare text counts only
+// if the cell has no meaning of its own for this stone, because that answer is for the other stones.
+func readForSpecies(cell, answered, stone string) table.SpeciesTreatments {
+	text := cell
+	spelled, meanings := parse.SpellOutTreatments(cell, stone)
+	if meanings != nil {
+		return table.SpeciesTreatments{Meanings: meanings}
+	}
+	if spelled == cell {
+		if text, spelled = answered, answered; !parse.HasDegree(text) {
+			return table.SpeciesTreatments{}
+		}
+	}
+	codes, err := parse.Treatments(parse.WithoutDenials(spelled))
+	if err != nil {
+		return table.SpeciesTreatments{}
+	}
+	return table.SpeciesTreatments{Codes: codes, HasDegree: parse.HasDegree(text)}
 }
 
 // listTreatments returns the codes that the shop has stated for the whole list, unless the row speaks of treatment.

@@ -74,7 +74,7 @@ func (r looseReader) treatmentsIn(c *table.Column) []string {
 		return codes
 	}
 	switch {
-	case parse.RulesOutOneTreatment(text):
+	case c.Denies.Of(text, parse.RulesOutOneTreatment):
 		r.KeepPrivately(c, "the ledger cannot rule out one treatment alone")
 		return nil // see confirmUntreated
 	case !isFlag:
@@ -130,7 +130,8 @@ func (r looseReader) confirmUntreated() {
 		}
 		return r.CellTopics(other, text).Has(parse.Treatment)
 	}
-	isOpen := c != nil && r.Register.Treatments == nil && r.Register.Nature == terms.Natural && !slices.ContainsFunc(r.Columns, mayNameAnother)
+	isDenied := c != nil && c.Denies.Of(r.Text(c), parse.RulesOutOneTreatment)
+	isOpen := isDenied && r.Register.Treatments == nil && r.Register.Nature == terms.Natural && !slices.ContainsFunc(r.Columns, mayNameAnother)
 	if isOpen && isConfirmedUntreated(r.Reading, c) {
 		r.Register.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: []string{"N"}}
 	}
@@ -138,7 +139,7 @@ func (r looseReader) confirmUntreated() {
 
 // isConfirmedUntreated reports whether a cell rules out one treatment and the shop rules out the rest. It asks once for a list.
 func isConfirmedUntreated(r *draft.Reading, c *table.Column) bool {
-	if !parse.RulesOutOneTreatment(r.Text(c)) {
+	if !c.Denies.Of(r.Text(c), parse.RulesOutOneTreatment) {
 		return false
 	}
 	answer := r.List.Answers[dialog.KeyNoHeat]

@@ -56,6 +56,8 @@ type Column struct {
 	lastIsEmpty bool
 
 	Words      Memo[string]
+	BySpecies  Memo[SpeciesTreatments] // by the stone and the cell
+	Denies     Memo[bool]              // see parse.RulesOutOneTreatment
 	Origins    Memo[*typedgoods.Origin]
 	noStones   Memo[bool]
 	OddMetals  Memo[bool]
@@ -281,4 +283,12 @@ func (c *Column) StatesStone() bool { return c.Means("species", "material", "kin
 func (c *Column) StatesNature(text string) bool {
 	kind, err := c.Kinds.Read(text, parse.ReadKind)
 	return err == nil && kind.Nature != 0 && terms.IsNatureOnly(strings.TrimSuffix(strings.TrimSuffix(parse.Key(text), "s"), "diamond"))
+}
+
+// SpeciesTreatments is what a cell with a degree, or with a meaning of its own for a kind of stone, says of that stone.
+// It is zero for any other cell.
+type SpeciesTreatments struct {
+	Codes     string   // as parse.Treatments returns them
+	Meanings  []string // the choices, if the cell can mean several things
+	HasDegree bool
 }

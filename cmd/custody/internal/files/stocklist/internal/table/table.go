@@ -245,10 +245,18 @@ func (t *Table) MarksGoods(row sheet.Row) bool {
 // KnownHeaders returns the test for a cell that is surely a header. It leaves out weak headers, many of which are cells
 // too: D, Natural.
 func KnownHeaders(a dialog.Answers) func(text string) bool {
+	var seen Memo[bool] // the rows below the header repeat a few words
 	return func(text string) bool {
-		return text != "" && (a[dialog.ColumnKey(text)] != "" || a[dialog.KeyWeight] == text || isGoodsHeader(text) ||
-			slices.ContainsFunc(ReadHeader(text).Candidates, func(c Candidate) bool { return !c.Weak || c.Field.Name == "carat" }))
+		if text == "" {
+			return false
+		}
+		isAnswered := a[dialog.ColumnKey(text)] != "" || a[dialog.KeyWeight] == text
+		return isAnswered || !terms.IsPlainNumber(text) && seen.Of(text, isKnownHeader)
 	}
+}
+
+func isKnownHeader(text string) bool {
+	return isGoodsHeader(text) || slices.ContainsFunc(ReadHeader(text).Candidates, func(c Candidate) bool { return !c.Weak || c.Field.Name == "carat" })
 }
 
 // IsDescription reports whether a column has free text about the goods that the dealer has not set aside.
