@@ -80,8 +80,8 @@ const (
 	lateFiling NoteKind[ledger.EventID, ledger.EventID] = "late filing"
 	// ListedRow is what an import keeps of a row of a stock list.
 	ListedRow FeatureNote[ItemAndRow] = "listed" // stockimport.listing
-	// SoldByList is set if the import of a stock list has recorded the sale of goods that the list lacks.
-	SoldByList NoteKind[ListAndGoods, bool] = "sold by list"
+	// SoldByList says that the import of a stock list has recorded the sale of goods that the list lacks.
+	SoldByList NoteKind[ListAndGoods, ListSale] = "sold by list"
 )
 
 // Stock numbers and deliveries.

@@ -126,7 +126,7 @@ func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
 	}
 
 	// A file sells goods once, even if they have come back or were delivered again since.
-	wasSold := func(m *Missing) bool { return sold.Of(m.key) }
+	wasSold := func(m *Missing) bool { return !sold.Of(m.key).At.IsZero() }
 	p.Gone, p.Fewer = slices.DeleteFunc(p.Gone, wasSold), slices.DeleteFunc(p.Fewer, wasSold)
 	return nil
 }

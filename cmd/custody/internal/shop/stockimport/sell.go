@@ -91,7 +91,7 @@ func (s *Service) eachSale(ctx context.Context, m *Missing, do func(outbox.Opera
 				return nil, fault.New(NotOnShelf, "", "it is not on your shelf (%s)", p.Goods.Status())
 			}
 			if isLast {
-				p.NoteUntilUndone(book.SoldByList.Note(m.key, true), "")
+				p.NoteUntilUndone(book.SoldByList.Note(m.key, book.ListSale{Stock: k.Stock, At: s.core.Now()}), "")
 			}
 			return planning.One(p, nil)
 		}})

@@ -18,15 +18,21 @@ const BeforePurchase fault.Code = "order-before-purchase"
 
 // arrival says since when the shop has some goods. Either field may be empty.
 type arrival struct {
-	bought  string // a day
-	entered string // the minute of their registration, as 2027-01-31 15:04
+	bought string // a day
+	// entered is the minute of their registration or, if that is later, of the last import of a stock list that took
+	// missing pieces of their number out of stock.
+	entered string
 }
+
+// minuteLayout sorts as text, like the day and time of a receipt.
+const minuteLayout = "2006-01-02 15:04"
 
 // arrivals finds the arrival of items from one reading of the book.
 type arrivals struct {
 	book      *book.Book
 	descents  book.Splits
 	purchases map[ledger.ItemID]book.Trade // the latest of each item, or else that of its lot
+	counted   map[string]string            // by stock number, the minute of the last sale by a stock list
 }
 
 func (s *Service) loadArrivals() (*arrivals, error) {
@@ -34,7 +40,14 @@ func (s *Service) loadArrivals() (*arrivals, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &arrivals{book: s.book, purchases: map[ledger.ItemID]book.Trade{}}
+	soldByList, err := book.SoldByList.All(s.book)
+	if err != nil {
+		return nil, err
+	}
+	a := &arrivals{book: s.book, purchases: map[ledger.ItemID]book.Trade{}, counted: map[string]string{}}
+	for _, sale := range soldByList {
+		a.counted[sale.Stock] = max(a.counted[sale.Stock], sale.At.Local().Format(minuteLayout))
+	}
 	for _, t := range trades {
 		a.purchases[t.Item] = t
 	}
@@ -48,7 +61,7 @@ func (s *Service) loadArrivals() (*arrivals, error) {
 }
 
 func (a *arrivals) of(l *stock.Item) (arrival, error) {
-	since := arrival{bought: format.ISODay(a.purchases[l.ID].At)}
+	since := arrival{bought: format.ISODay(a.purchases[l.ID].At), entered: a.counted[l.Stock]}
 	view := l.Raw().View
 	if lot := a.descents.LotOf(l.ID); lot != l.ID {
 		rows, err := a.book.Rows(book.WithID(lot))
@@ -58,7 +71,7 @@ func (a *arrivals) of(l *stock.Item) (arrival, error) {
 		view = rows[0].View
 	}
 	if ms := view.GetRegisteredAtMs(); ms != 0 {
-		since.entered = time.UnixMilli(int64(ms)).Format("2006-01-02 15:04")
+		since.entered = max(since.entered, time.UnixMilli(int64(ms)).Format(minuteLayout))
 	}
 	return since, nil
 }
@@ -75,7 +88,7 @@ func (st *skuState) boughtAfter(day string) (count uint32, first string) {
 	return count, first
 }
 
-// checkEarly asks about a sale from before its goods were entered. The stock list may have been made without the piece,
+// checkEarly asks about a sale from before its goods were entered or counted. The stock list may have been made without the piece,
 // or may be older than the sale.
 func (m *orderMatcher) checkEarly(st *skuState, l *OrderLine) {
 	sold := l.Day + " " + cmp.Or(l.from.Receipt.Time, "24:00")

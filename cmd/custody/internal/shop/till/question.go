@@ -57,9 +57,9 @@ var (
 		reason:  "it was refunded in full, and the file does not say whether the piece came back",
 	}
 	earlyQuestion = &Question{
-		Code: AskBeforeEntry, Text: "Does your stock still include the goods that were sold before you entered it?",
+		Code: AskBeforeEntry, Text: "Does your stock still include the goods that were sold before you entered or counted it?",
 		Choices: []Choice{{RecordEarly, "It includes them, so record the sales"}, {SkipEarly, "It was counted without them, so skip the sales"}},
-		reason:  "it is dated before you entered these goods, so your stock may lack the piece already",
+		reason:  "it is dated before you entered or counted these goods, so your stock may lack the piece already",
 	}
 	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion}
 )

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
@@ -13,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -280,4 +282,19 @@ func TestStolenGoodsAreNotSoldByAList(t *testing.T) {
 	s.Do(s.Reports.PlanIncident(t.Context(), stock.Target{Item: s.item("D-1").ID}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 	WantEqual(t, "sold", len(s.sellsMissing(emptierShelf).Sold), 3)
 	WantEqual(t, "the stolen stone", s.item("D-1").State, stock.InStock)
+}
+
+// The list has taken the pieces out of stock already, so the register's earlier lines would do so again.
+func TestOrdersAfterASaleByListAreQuestions(t *testing.T) {
+	s := newStore(t)
+	s.imports(fullShelf)
+	now := s.Now
+	s.Now = func() time.Time { return now().AddDate(0, 0, 1) }
+	s.sellsMissing(emptierShelf)
+	s.Now = now
+	const dayBefore = tillHeader + "1,DAY,C-1,3,150,card,\n"
+	wantQuestion(t, wantOrders(s.Shop, t, dayBefore, "C-1 needs-person"), till.AskBeforeEntry, 1)
+	wantOrders(s.Shop, t, dayBefore, "C-1 skipped", till.SkipEarly)
+	WantEqual(t, "chains", holding.Pieces(s.item("C-1")), 5)
+	wantOrders(s.Shop, t, tillHeader+"2,DAY,B-1,1,150,card,\n", "B-1 sold")
 }
