@@ -116,6 +116,11 @@ func (r bookRow) addListing(row *readout.Row) {
 			if text == "" {
 				continue
 			}
+			// A denominator is no word of the row. The hashes that release 0.8.0 stored include it, so the rows that it
+			// misread as pure metal count as changed, and can be corrected.
+			if strings.ContainsAny(text, "/⁄") {
+				text = parse.WithoutThousandths(text)
+			}
 			goods = append(goods, c.Role.Meaning+" "+text)
 			if c.Plays("name", "kind", "description", "materials", "metal", "fineness", "stones", "nature") || c.Means("nature") {
 				materials = append(materials, text)

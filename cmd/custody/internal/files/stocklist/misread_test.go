@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
@@ -78,6 +80,17 @@ func TestTodaysReadingIsNoMisreading(t *testing.T) {
 	for _, row := range rows {
 		if found := new(recheck.Finder).Find(row.Register, "Renamed", row.Details); countriesOf(row.Register) != "IN" || found != nil {
 			t.Errorf("%s: got %q, %+v", row.Name, countriesOf(row.Register), found)
+		}
+	}
+}
+
+// Release 0.8.0 recorded this row as pure silver, and stored the hash of its cells.
+func TestRowWithThousandthsCountsAsReworded(t *testing.T) {
+	for metal, isSame := range map[string]bool{"800/1000 silver": false, "800 silver": true, "Pt900/850": true} {
+		for row := range readVersion4(t, "SKU,Name,Metal\nR-1,Band,"+metal).Rows() {
+			if stored := readout.HashOfSet([]string{"Band", metal}); (row.Wording.Materials == stored) != isSame {
+				t.Errorf("%s: the hash is %s, and the stored one %s", metal, row.Wording.Materials, stored)
+			}
 		}
 	}
 }
