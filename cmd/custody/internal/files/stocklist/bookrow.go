@@ -85,7 +85,9 @@ func (r bookRow) decidedClaims() (found []readout.Claim) {
 		if terms.HasAnyOf(meanings, []string{"origin", "metal-origin", "cultivated", "made-in"}) {
 			found = append(found, readout.Origin, readout.MadeIn)
 		}
-		if slices.Contains(meanings, dialog.KeyTreatment) || c.IsRemark() && assemble.HasTreatmentMark(text) {
+		awaitsNoHeat := r.List.Answers[dialog.KeyNoHeat] == "" && c.Plays("treatment") && c.Denies.Of(text, parse.RulesOutOneTreatment)
+		statesTreatment := slices.Contains(meanings, dialog.KeyTreatment) && !awaitsNoHeat
+		if statesTreatment || c.IsRemark() && assemble.HasTreatmentMark(text) {
 			found = append(found, readout.Treatments)
 		}
 	}

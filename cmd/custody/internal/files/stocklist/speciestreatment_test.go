@@ -1,11 +1,13 @@
 package stocklist
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 )
 
 // listsOfOneStone returns made-up lists that have a stone with a treatment cell: loose, and set in a ring.
@@ -118,5 +120,50 @@ func TestNoHeatIsAskedBesideItsRows(t *testing.T) {
 	if len(p.Causes) != 1 || p.Causes[0].Key != dialog.KeyNoHeat || p.Causes[0].Lines != 2 ||
 		slices.ContainsFunc(p.Questions, func(q *dialog.Question) bool { return q.Key == dialog.KeyNoHeat }) {
 		t.Errorf("asks %+v and %+v", p.Causes, p.Questions)
+	}
+}
+
+func TestJadeInANameIsTheJadeiteOfItsRow(t *testing.T) {
+	t.Parallel()
+	for list, want := range map[string]string{
+		"Name,Stone,Stone ct,Metal\nJade pendant,Jadeite,10,14K gold":  "piece: gold 585 ?; natural jadeite 10.00 ct",
+		"Name,Stone,Stone ct,Metal\nJade pendant,Nephrite,10,14K gold": "piece: gold 585 ?; natural nephrite 10.00 ct",
+		"Name,Stone,Carat\nJade cabochon,Jadeite,5":                    "single 1 natural jadeite",
+	} {
+		if got := outcomeOf(readVersion4(t, list)); got != want {
+			t.Errorf("%q: got %s", list, got)
+		}
+	}
+	if l := readVersion4(t, "Name,Stone,Metal\nNephrite pendant,Jadeite,14K gold"); l.Tally.Doubtful != 1 {
+		t.Errorf("two kinds of jade: got %s", outcomeOf(l))
+	}
+}
+
+func TestMarkIsAboutItsOwnColumn(t *testing.T) {
+	t.Parallel()
+	for _, mark := range []string{"✓", "✔️", "☑", "x", "✗", "●"} {
+		plated := readVersion4(t, "Name,Metal,Fineness,Gross weight (g),Plated\nHoops,Gold,750,3,"+mark)
+		if plated.Tally.Doubtful != 1 {
+			t.Errorf("%s under Plated: got %s", mark, outcomeOf(plated))
+		}
+		for _, list := range []string{"Stone,Carat,Heated,Unheated\nRuby,1,%s,", "Stone,Metal,Heated,Unheated\nRuby,14K gold,%s,"} {
+			l := readVersion4(t, fmt.Sprintf(list, mark), "column.3=treatment", "column.4=treatment", "treatment:Unheated=untreated")
+			isAskedOfColumn := len(l.Preview.Causes) == 1 && l.Preview.Causes[0].Key == "treatment:Heated"
+			if got := treatmentCodesOf(l); got != "H" && (got != "" || !isAskedOfColumn) {
+				t.Errorf("%s in %q: got %s: %s", mark, list, got, outcomeOf(l))
+			}
+		}
+	}
+}
+
+// The answer holds for one list. Without it, the next list must not withdraw what the shop has confirmed.
+func TestUnansweredNoHeatDecidesNothing(t *testing.T) {
+	t.Parallel()
+	for answer, want := range map[string]bool{"": false, dialog.UnknownAnswer: true, "untreated": true} {
+		for row := range readVersion4(t, "Name,Metal,Stone,Treatment\nRing,14K,Ruby,no heat", dialog.KeyNoHeat+"="+answer).Rows() {
+			if got := slices.Contains(row.Speaks, readout.Treatments); got != want {
+				t.Errorf("with the answer %q, the row decides its treatment: %t", answer, got)
+			}
+		}
 	}
 }

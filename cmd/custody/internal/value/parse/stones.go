@@ -49,10 +49,17 @@ type Part struct {
 	from, to int // the tokens of its name, until readOrigins is done
 }
 
-// SameKind reports whether both may be the same stones: a pearl may be an akoya pearl.
+// SameKind reports whether both may be the same stones: a pearl may be an akoya pearl, and jade may be jadeite.
 func (s Part) SameKind(other Part) bool {
+	if s.isJade() && other.isJade() && (s.Species == "other" || other.Species == "other") {
+		return true
+	}
 	has := func(a, b string) bool { return strings.Contains(" "+a+" ", " "+b+" ") || b == "" }
 	return s.Material == other.Material && s.Name == other.Name && (has(s.Species, other.Species) || has(other.Species, s.Species))
+}
+
+func (s Part) isJade() bool {
+	return s.Species == "jadeite" || s.Species == "nephrite" || s.Species == "other" && s.Name == "jade"
 }
 
 // Stones finds the stones, pearls and other materials in a text such as "Ruby-5.02 Diamond - 1.07" or

@@ -193,8 +193,12 @@ func Empty(text string) bool {
 	return !strings.ContainsAny(text, "123456789") && (strings.Trim(text, "0.,-–—_*?/% ") == "" || signal(text) == "empty")
 }
 
-// YesNo reads yes or no.
+// YesNo reads yes or no. A tick is yes. A cross is neither, because lists use it for both.
 func YesNo(text string) (yes, ok bool) {
+	switch strings.TrimSuffix(text, "\ufe0f") { // the selector of a colored symbol
+	case "✓", "✔", "☑", "✅", "√":
+		return true, true
+	}
 	meaning := signal(text)
 	return meaning == "yes", meaning == "yes" || meaning == "no"
 }

@@ -179,6 +179,10 @@ func (b stoneReader) readStoneTreatment(c *table.Column, s *draft.StoneLine) {
 		return
 	}
 	text := b.Text(c)
+	if terms.IsCheckMark(text) {
+		addTreatments(s, parse.Part{Treatments: flaggedTreatments(b.Reading, c, text)})
+		return
+	}
 	if terms.IsYes(text) {
 		text = strings.TrimSuffix(c.Text, "?")
 	}

@@ -77,6 +77,7 @@ func (r looseReader) treatmentsIn(c *table.Column) []string {
 	case c.Denies.Of(text, parse.RulesOutOneTreatment):
 		r.KeepPrivately(c, "the ledger cannot rule out one treatment alone")
 		return nil // see confirmUntreated
+	case terms.IsCheckMark(text):
 	case !isFlag:
 		codes := r.wordIn(c, parse.Treatments)
 		isUnnamedTreatment := codes == "" && r.Register.Material == terms.Diamond && r.Register.Nature == terms.Natural && slices.Contains(r.Partly, c) &&
@@ -88,12 +89,18 @@ func (r looseReader) treatmentsIn(c *table.Column) []string {
 	case yes == c.Topics.Has(parse.Affirms):
 		return nil
 	}
+	return flaggedTreatments(r.Reading, c, text)
+}
+
+// flaggedTreatments reads a cell that only points to its header. The question is about that column, because the same
+// mark means the opposite under "Heated" and under "Unheated".
+func flaggedTreatments(r *draft.Reading, c *table.Column, text string) []string {
 	answer := c.Replaced[strings.ToLower(c.Name())]
-	if codes, err := parse.Treatments(strings.TrimSuffix(c.Text, "?")); err == nil && yes {
+	if codes, err := parse.Treatments(strings.TrimSuffix(c.Text, "?")); err == nil && terms.IsYes(text) {
 		answer = cmp.Or(answer, codes)
 	}
 	r.Partly = append(r.Partly, c)
-	return answeredTreatments(r.Reading, askTreatment(c.Name(), fmt.Sprintf("stones with %s %s", c.Name(), terms.Quoted(text)), treatmentChoices), answer)
+	return answeredTreatments(r, askTreatment(c.Name(), fmt.Sprintf("stones with %s %s", c.Name(), terms.Quoted(text)), treatmentChoices), answer)
 }
 
 // stoneName returns the species, or the row's word for a gem that has none on the ledger, such as "jade".

@@ -368,13 +368,13 @@ func (r *Reader) PassedOverText(c *table.Column) string {
 	return r.RemarkText(c)
 }
 
-// RemarkText returns a cell as plain text, or for "yes" its header.
+// RemarkText returns a cell as plain text, or for "yes" or a mark its header.
 func (r *Reader) RemarkText(c *table.Column) string {
 	if r.IsExported() {
 		return ""
 	}
 	text := terms.PlainText(r.Cells.Cell(c.Index))
-	if terms.IsYes(text) {
+	if terms.IsYes(text) || terms.IsCheckMark(text) {
 		return c.Text
 	}
 	return text

@@ -363,7 +363,8 @@ func askAboutSilentTreatments(r *draft.Reading) {
 	for _, c := range r.ByRole["treatment"] {
 		text, isAnswered := r.Raw(c)
 		isBlank := c.IsEmpty(text) && !strings.EqualFold(text, "none")
-		if isAnswered || isBlank || parse.HasDegree(text) {
+		hasOwnQuestion := parse.HasDegree(text) || terms.IsCheckMark(text)
+		if isAnswered || isBlank || hasOwnQuestion {
 			continue
 		}
 		if codes, err := c.Words.Read(text, parse.Treatments); !c.IsEmpty(text) && (codes != "" || err != nil) {

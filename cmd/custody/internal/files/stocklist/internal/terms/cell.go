@@ -171,7 +171,10 @@ var EndOfSentence = lazyregexp.New(`[.!](?:\s+|$)|\n`)
 
 var OtherParty = lazyregexp.New(`(?i)^(vendor|supplier|customer|client|partner|theirs)$`)
 
-func IsCheckMark(text string) bool { return slices.Contains([]string{"x", "X", "✓", "✔"}, text) }
+// IsCheckMark reports whether a cell is a mark that may mean yes. A plain tick is yes; see parse.YesNo.
+func IsCheckMark(text string) bool {
+	return slices.Contains([]string{"x", "X", "×", "✗", "✘", "☒", "●", "•"}, text)
+}
 
 // OfLooks matches the key of a column in which "Silver" or "Sapphire" is no material of the bill.
 var OfLooks = lazyregexp.New(`colou?r|glass|crystal$|dial|movement|shape|cut$|brand|collection|related|recommend`)
