@@ -97,6 +97,7 @@ func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
 	if page := first.awaits("", `<a href="health">Your association's own node does not answer`); strings.Contains(page, "call your association") {
 		t.Errorf("the clerk reads a dealer's advice:\n%s", page)
 	}
+	first.awaits("health", "The inbox is not up to date.") // the results of Health are fresh
 	custodydOf(t, a, "recover", "prepare", "-c", a.ConfigPath(), "--from", backup, "--keep", b.Member.Node, "-o", record)
 	first.types("gov", "sign", record, "--yes")
 	second.types("gov", "sign", record, "--yes")

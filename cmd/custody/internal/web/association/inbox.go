@@ -53,7 +53,12 @@ func (s inboxSection) First() []inboxLine {
 }
 
 func (v *visit) showInbox() error {
-	v.Sync(inboxTimeout)
+	began := time.Now()
+	if v.Sync(inboxTimeout); time.Since(began) >= inboxTimeout { // the leader may have gone after the read began
+		ctx, cancel := context.WithTimeout(v.R.Context(), inboxTimeout)
+		defer cancel()
+		_ = v.desk.checkLeader(ctx) // the read that is still running reports a node that does not answer
+	}
 	return v.Render("office-inbox", "Inbox", map[string]any{"Jobs": v.Jobs.Asking(), "Sections": v.desk.sections()})
 }
 
@@ -76,6 +81,18 @@ func (v *visit) MayInvite() bool {
 	return !v.desk.isAuditor
 }
 
+// checkLeader asks a node for its status. If no node leads, the inbox says so at once, because every other read would
+// first wait for a leader.
+func (d *desk) checkLeader(ctx context.Context) error {
+	status, err := d.service.Client.Status(ctx)
+	if err == nil && status.LeaderNodeId == "" {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.outage = "No node leads at present, so nothing can be recorded. Health says why."
+	}
+	return err
+}
+
 // readInbox asks the nodes. After an error the last inbox stays.
 func (d *desk) readInbox(ctx context.Context) (err error) {
 	defer func() {
@@ -90,14 +107,8 @@ func (d *desk) readInbox(ctx context.Context) (err error) {
 	if _, err := d.service.Account.CurrentLogin(d.service.Client.LedgerID()); err != nil {
 		return err
 	}
-	status, err := d.service.Client.Status(ctx) // once, instead of once for each part
-	if err != nil {
+	if err := d.checkLeader(ctx); err != nil { // once, instead of once for each part
 		return err
-	}
-	if status.LeaderNodeId == "" { // the reads below wait for a leader, and the clerk should not
-		d.mu.Lock()
-		d.outage = "No node leads at present, so nothing can be recorded. Health says why."
-		d.mu.Unlock()
 	}
 	in, err := d.service.Inbox(ctx)
 	if err != nil {
