@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -54,4 +55,10 @@ func (c *clickedComputer) joinsWithStock(name string) {
 	c.Click("Today")
 	c.Hides("Carry my stock over")
 	wantText(c.t, c.says("inbox", "--profile", alone[0].Name), members[0].Name)
+
+	archive := &pageDealer{t: c.t, home: c.home}
+	archive.openWith(c.command("open", "--no-browser", "-o", "json", "--profile", alone[0].Name))
+	if today := archive.awaits("", "These records are its archive"); strings.Contains(today, "in stock") {
+		c.t.Errorf("the archive still counts its goods as in stock:\n%s", today)
+	}
 }

@@ -52,6 +52,9 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	markErr := s.MarkWaitingSales(items...)
 	handled, err := s.handledOf(items)
 	for _, item := range items {
+		if item.where.movedTo != "" { // the business that has taken the goods over has their tasks too
+			continue
+		}
 		if kind := sectionOf(item, item.unhandled(handled)); slices.Contains(sections, kind) {
 			if kind == ToCall {
 				item.where.showsCustomer = true

@@ -299,6 +299,7 @@ func TestInvoicesAndMemos(t *testing.T) {
 		bt.WantText(t, page.String(), declaration.MovedNotice)
 	}
 	bt.WantText(t, bt.Must(old.Stock.Item(melee)).Status(), "moved")
+	bt.WantEqual(t, "tasks in the archive", len(bt.Must(old.Fresh().Stock.Inbox())), 0)
 
 	lines := s.SyncedShipment(memo).Lines
 	s.CarryOut(s.Memos.PlanSettlement(ctx, shipping.Settlement{

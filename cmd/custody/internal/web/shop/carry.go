@@ -38,6 +38,9 @@ func (v *visit) StockToCarry() []string { return v.Dealer.WaitingProfiles(v.Acco
 
 // MayJoin reports whether the shop keeps real records alone, and still works in them.
 func (v *visit) MayJoin() bool {
-	return v.Dealer.IsSelfKept() && v.Account.Profile != nil && !v.Account.Profile.Sample &&
-		v.Dealer.CheckNotCarried(ledger.ItemID{}) == nil
+	isRealShop := v.Account.Profile != nil && !v.Account.Profile.Sample
+	return v.Dealer.IsSelfKept() && isRealShop && !v.IsArchive()
 }
+
+// IsArchive reports whether the stock of these records has moved to an association's ledger.
+func (v *visit) IsArchive() bool { return v.Dealer.CheckNotCarried(ledger.ItemID{}) != nil }
