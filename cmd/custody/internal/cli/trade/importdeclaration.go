@@ -150,7 +150,7 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 		}
 	}
 	if err := s.Received.Commit(a.Context(), p, skip); err != nil {
-		if p.Count(transfer.Registered) > 0 {
+		if p.HasRecorded() {
 			a.Warn(errors.New(p.Summary() + " " + hintImportAgain))
 		}
 		return err

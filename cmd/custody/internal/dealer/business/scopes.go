@@ -36,7 +36,11 @@ func CheckScopes(has, needed ledger.Scopes) error {
 	if may == nil {
 		may = []string{"read"}
 	}
-	return fault.New(LimitedKey, "", "this computer may only %s; ask the owner", telling.List(may, "and"))
+	var reason string
+	if handsOverPart := needed&^has == ledger.ScopeTransform && needed.Has(ledger.ScopeHandOver); handsOverPart {
+		reason = ", and cannot divide a lot to hand over a part of it"
+	}
+	return fault.New(LimitedKey, "", "this computer may only %s%s; ask the owner", telling.List(may, "and"), reason)
 }
 
 // CheckKey returns the ledger's refusal if this computer's key is known to lack one of the needed scopes.

@@ -95,12 +95,16 @@ func (s *Service) planQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch
 	if sale.Country = cmp.Or(sale.Country, me.Country, letterhead.Country); sale.Country == "" {
 		return nil, fault.New(fault.Missing, "country", "the ledger cannot be reached, and your book lacks your country; say where the goods go")
 	}
-	if err := s.core.CheckKey(ledger.ScopeHandOver | ledger.ScopePassTitle); err != nil {
+	const scopes = ledger.ScopeHandOver | ledger.ScopePassTitle
+	if err := s.core.CheckKey(scopes); err != nil {
 		return nil, err
 	}
 	var sales WaitingSales
 	plan := func(item ledger.ItemID, part Sale) (*planning.Plan, error) {
 		p, queued, err := s.planFromBook(item, part)
+		if err == nil && queued.Count > 0 { // the part is split off when the sale is signed
+			err = s.core.CheckKey(scopes | ledger.ScopeTransform)
+		}
 		if err == nil {
 			waiting, paid := s.newWaitingSale(p, ledger.EventID{}, sale.Country)
 			waiting.Queue = queued

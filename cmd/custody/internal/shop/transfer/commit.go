@@ -42,6 +42,9 @@ type update struct {
 	refused book.Note
 }
 
+// HasRecorded reports whether Commit has recorded any line, even if it then failed. A reply only updates goods.
+func (p *Purchase) HasRecorded() bool { return p.Count(Registered)+p.Count(Updated) > 0 }
+
 // Commit keeps the archives in the book, and records the lines that are still to do. Each item is recorded together
 // with its past. After an error the lines say how far it came, and the same import goes on. A dry run ends after the checks.
 func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) error {

@@ -3,11 +3,13 @@ package features
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -128,4 +130,20 @@ func TestQueuedSaleNeedsAPerson(t *testing.T) {
 	_, err := s.Commit(ctx, "", planned)
 	WantEqual(t, "recording after a cancellation", fault.CodeOf(err), planning.ItemChanged)
 	WantEqual(t, "state", Must(s.Fresh().Stock.Item(canceled.Item)).State, stock.InStock)
+}
+
+// A counter's key cannot divide a lot, so it could never sign such a sale once the ledger is back.
+func TestCounterIsRefusedAPartBeforeTheSaleWaits(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t)
+	s := m.Trader("Corner Shop")
+	_, chains := s.Lots(t)
+	counter := m.Offline(s.Fresh())
+	counter.Scopes = ledger.ScopeReceive | ledger.ScopeHandOver | ledger.ScopePassTitle
+	err := queue(counter, chains, 1)
+	WantEqual(t, "code", fault.CodeOf(err), business.LimitedKey)
+	WantText(t, fmt.Sprint(err), "divide")
+	wantWaiting(t, counter)
+	Must(0, queue(counter, chains, 0))
+	wantWaiting(t, counter, "")
 }

@@ -26,7 +26,7 @@ func (t *task) takeDeclaration(d *transfer.Declaration, field string) error {
 		return err
 	}
 	if err := t.Dealer.Received.Commit(t.Ctx, p, true); err != nil {
-		if p.Count(transfer.Registered)+p.Count(transfer.Updated) > 0 {
+		if p.HasRecorded() {
 			t.Notices = append(t.Notices, p.Summary()+" Import the same declaration again, and it goes on with the rest.")
 		}
 		return err
