@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -93,12 +94,12 @@ func (s *Service) advise(ctx context.Context, d *Declared) error {
 		d.adviseOnEntry()
 	}
 	slices.SortStableFunc(d.Advice, func(a, b Advice) int { return cmp.Compare(b.Rank, a.Rank) })
-	return s.useOwnNumbers(d)
+	return d.useOwnNumbers(s.core.Business)
 }
 
 // useOwnNumbers names the goods in the advice as the signer's stock does. The document on a received invoice has the
 // supplier's numbers.
-func (s *Service) useOwnNumbers(d *Declared) error {
+func (d *Declared) useOwnNumbers(signer *business.Business) error {
 	if !d.hasSuppliersNumbers {
 		return nil
 	}
@@ -106,7 +107,7 @@ func (s *Service) useOwnNumbers(d *Declared) error {
 	for i, item := range d.Items {
 		ids[i] = item.ItemID()
 	}
-	rows, err := s.book.RowsByID(ids)
+	rows, err := signer.Book.RowsByID(ids)
 	if err != nil {
 		return err
 	}
@@ -114,7 +115,7 @@ func (s *Service) useOwnNumbers(d *Declared) error {
 	for _, item := range d.Items {
 		number := item.Label
 		if row := rows[item.ItemID()]; row != nil && row.Stock != "" {
-			number = s.core.RowLabel(row)
+			number = signer.RowLabel(row)
 		}
 		own[item.Label] = words.AppendOnce(own[item.Label], number)
 	}
