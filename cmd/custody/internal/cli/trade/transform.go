@@ -29,7 +29,8 @@ func Transform(a *cli.App) *cobra.Command {
 		Short: "Cut, split, merge, melt, refine, treat, assemble, take apart or rework goods",
 		Long: `Say what became of goods that you hold and own, or hold to work on them.
 
-  cut          stones of one item into other items; they are polished unless you say
+  cut          stones of one item into other items; they are polished unless you say. --stock
+               is the number of the first
   split        a parcel, bulk or metal into several; every part may be of every origin,
                unless each --out says with from= how you sorted. With --take the rest
                keeps its stock number, grades and share of price and cost
@@ -81,7 +82,11 @@ A line of --out or --add is made of key=value words:
 				return err
 			}
 			action.TakesPart = (len(flags.take) > 0 || process == custodyv1.Process_PROCESS_SPLIT) && !flags.asksName(a)
-			action.Print = func(r *outbox.Result) error { return a.Print(newTransformed(a, words.Of(process), r)) }
+			action.Print = func(r *outbox.Result) error {
+				result := newTransformed(a, words.Of(process), r)
+				result.namesLoss = process == custodyv1.Process_PROCESS_CUT || process == custodyv1.Process_PROCESS_TREAT
+				return a.Print(result)
+			}
 			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
 					return nil, err
@@ -106,7 +111,7 @@ A line of --out or --add is made of key=value words:
 	f.StringArrayVar(&flags.take, "take", nil, "`ITEM=PART` if only a part of a parcel or metal goes in: MEL=12, MEL=0.24ct/12 or G-1=4g; for split, the PART alone")
 	f.StringSliceVar(&flags.remove, "remove", nil, "rework: `items` taken out of the piece")
 	f.StringArrayVar(&flags.file, "file", nil, "rework: `ITEM=MASS` of metal taken off a part")
-	cli.Parsed(cmd, &flags.Treatments, typedgoods.Treatments, "treatments", "treat: the `treatments`, such as heated, or AGTA codes such as H+O@2020")
+	f.StringVar(&flags.Treatments, "treatments", "", "treat: the `treatments`, such as heated, or AGTA codes such as H+O@2020")
 	f.StringVar(&flags.Country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.Scales, "scales", false, "what does not add up is a difference between scales, not a loss")
 	flags.benchFlags.add(cmd)
@@ -118,11 +123,12 @@ A line of --out or --add is made of key=value words:
 // transformed is what a change of matter made.
 type transformed struct {
 	*cli.Written
-	Process string   `json:"process"`
-	Outputs []string `json:"outputs,omitempty"`
-	Lost    []string `json:"lost,omitempty"`
-	brief   bool
-	isTask  bool // its text names what was made and lost
+	Process   string   `json:"process"`
+	Outputs   []string `json:"outputs,omitempty"`
+	Lost      []string `json:"lost,omitempty"`
+	brief     bool
+	isTask    bool // its text names what was made and lost
+	namesLoss bool // its text names what was lost
 }
 
 func (r *transformed) Text(w io.Writer) {
@@ -139,6 +145,9 @@ func (r *transformed) Text(w io.Writer) {
 	}
 	for _, item := range r.Outputs {
 		fmt.Fprintf(w, "  made   %s\n", item)
+	}
+	if r.namesLoss {
+		return
 	}
 	for _, lost := range r.Lost {
 		fmt.Fprintf(w, "  lost   %s\n", lost)

@@ -28,8 +28,9 @@ func KeepSplits(t *book.Tx, entry client.Entry) {
 			}
 		}
 		meltsOne := body.Process == custodyv1.Process_PROCESS_MELT && len(body.Inputs) == 1 && len(body.Additions) == 0
+		hasOneSource := meltsOne || body.Process == custodyv1.Process_PROCESS_CUT
 		for i, o := range body.Outputs {
-			if meltsOne || o.BillLine != 0 && len(body.Inputs) > 0 {
+			if (hasOneSource || o.BillLine != 0) && len(body.Inputs) > 0 {
 				t.AddMadeFrom(ledger.NewItemID(entry.Event.ID, uint32(i)), wire.ItemID(body.Inputs[0].GetItem()), entry.Index)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -73,6 +74,9 @@ func (b *transformBuilder) balance(scales bool, treated *custodyv1.Mass) error {
 	}
 	return nil
 }
+
+// lossNote says in a sentence what balance has stated as lost.
+func (b *transformBuilder) lossNote() string { return "Lost: " + strings.Join(b.lostShown, "; ") + "." }
 
 // addMatter counts goods as going in, with the weight that their origins account for. A reweighing changes only the former.
 func (b *transformBuilder) addMatter(m *custodyv1.MatterView) {

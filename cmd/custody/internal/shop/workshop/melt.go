@@ -74,7 +74,7 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, e
 	}
 	j.plan.Lost = b.lost
 	if len(b.lost) > 0 {
-		j.notes = append(j.notes, "Lost: "+strings.Join(b.lostShown, "; ")+".")
+		j.notes = append(j.notes, b.lossNote())
 	}
 	if r.Label.Stock == "" {
 		if r.Label.Stock, err = j.nextNumber(j.plan.Goods.Stock); err != nil {

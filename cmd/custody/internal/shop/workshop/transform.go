@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
@@ -19,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -34,12 +31,13 @@ type Transformation struct {
 	Take       map[ledger.ItemID]*custodyv1.Portion
 	Remove     []ledger.ItemID // rework: parts taken out of the piece
 	Filings    []Filing        // rework
-	Treatments *custodyv1.Treatments
+	Treatments string          // as typedgoods.TreatmentsOf reads them
 	Mass       *custodyv1.Mass // treat: the weight afterward; nil if it is as before
 	Country    string          // by name or code
 	// Scales says that what does not add up is a difference between scales, not a loss.
 	Scales bool
-	Label  business.Label // of the only output
+	// Label is that of the only output. Several cut stones share its name, and its stock number is that of the first.
+	Label business.Label
 }
 
 // Filing is metal taken off a part of a piece.
@@ -65,7 +63,13 @@ func (t Transformation) Check() error {
 			return fault.At("out", err)
 		}
 	}
-	if !t.Label.Empty() && len(t.outputs()) != 1 && (t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Out) > 0) {
+	isForTakenPart := t.Process == custodyv1.Process_PROCESS_SPLIT && len(t.Out) == 0
+	cutsSeveral := t.Process == custodyv1.Process_PROCESS_CUT && len(t.Out) > 1
+	if cutsSeveral && (!t.Label.Price.IsZero() || len(t.Label.Picture) > 0) {
+		return fault.New(LabelNeedsOneItem, "", "a price or picture is for one new item")
+	}
+	hasItemsToLabel := len(t.outputs()) == 1 || isForTakenPart || cutsSeveral
+	if !t.Label.Empty() && !hasItemsToLabel {
 		return fault.New(LabelNeedsOneItem, "", "a stock number, name or picture is for one new item%s",
 			map[bool]string{true: "; say what came out"}[len(t.Out) == 0])
 	}
@@ -92,9 +96,16 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*plannin
 	if err != nil {
 		return nil, err
 	}
+	treatments, err := readTreatments(t.Treatments, p.Goods.Raw().View.GetMatter())
+	if err != nil {
+		return nil, err
+	}
 	b := &transformBuilder{client: s.core.Client, parts: parts, body: &custodyv1.Transform{
-		Process: t.Process, Country: p.Country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
+		Process: t.Process, Country: p.Country("country", t.Country), Treatments: treatments,
 	}}
+	if err := s.core.FitRules(ctx, b.body); err != nil { // the treatments may move to an event of their own
+		return nil, err
+	}
 	if err := b.build(ctx, t); err != nil {
 		return nil, err
 	}
@@ -104,14 +115,21 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*plannin
 	*p.Change() = planning.Change{OfOutput: true, Label: t.Label}
 	p.Outputs = len(b.body.Outputs)
 	p.Lost = b.lost
-	process := words.Of(t.Process)
-	outcome := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
-	if t.Process == custodyv1.Process_PROCESS_TREAT {
-		outcome = p.Goods.Label + " is now recorded as " + telling.TreatmentWords(t.Treatments.GetCodes())
+	switch {
+	case t.Process == custodyv1.Process_PROCESS_CUT && p.Outputs > 0:
+		err = s.completeCutting(p, splits, b, t.Label)
+	case t.Process == custodyv1.Process_PROCESS_TREAT && p.Outputs == 0:
+		err = s.completeTreatment(p, splits, b, t.Mass)
+	default:
+		process := words.Of(t.Process)
+		outcome := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
+		p.Title = "Record work (" + process + ") on " + p.Goods.Title()
+		p.Question = p.Title + ": " + outcome + words.After("; lost: ", strings.Join(b.lostShown, "; ")) + "?"
+		p.Text = process + ": " + outcome + "."
 	}
-	p.Title = "Record work (" + process + ") on " + p.Goods.Title()
-	p.Question = p.Title + ": " + outcome + words.After("; lost: ", strings.Join(b.lostShown, "; ")) + "?"
-	p.Text = process + ": " + outcome + "."
+	if err != nil {
+		return nil, err
+	}
 	for _, split := range splits {
 		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question
 		p.Text += " " + split.Text

@@ -92,7 +92,8 @@ func TestWeightLostInHeating(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	for _, c := range []struct{ weighed, heated, lost string }{
-		{"", "97ct", "3 ct"}, {"99.6ct", "96.6ct", "3 ct"}, {"100.4ct", "97.4ct", "3 ct"}, {"", "90ct", ""}, {"", "103ct", ""},
+		{"", "97ct", "3 ct"}, {"99.6ct", "96.6ct", "3 ct"}, {"100.4ct", "97.4ct", "3 ct"}, {"", "103ct", ""},
+		{"", "95ct", "5 ct"}, {"", "94.99ct", "5.01 ct"}, {"", "90ct", "10 ct"}, {"99.6ct", "80ct", "19.6 ct"}, {"100.4ct", "95.39ct", "5.01 ct"},
 	} {
 		fields := typedgoods.Fields{"is": "mass=100ct count=9 material=gem species=sapphire nature=natural stage=rough", "acquired": "produced"}
 		item := s.Do(s.Registry.PlanRegistration(ctx, Must(registry.ParseRegistration(fields)))).Item
@@ -101,10 +102,12 @@ func TestWeightLostInHeating(t *testing.T) {
 		}
 		mass := Must(typedgoods.Weighed(c.heated))
 		plan, err := s.Workshop.PlanTransform(ctx, workshop.Transformation{
-			Process: custodyv1.Process_PROCESS_TREAT, Items: []ledger.ItemID{item}, Treatments: Must(typedgoods.Treatments("heated")), Mass: mass,
+			Process: custodyv1.Process_PROCESS_TREAT, Items: []ledger.ItemID{item}, Treatments: "heated", Mass: mass,
 		})
 		if err == nil {
-			_, err = s.Commit(ctx, "", plan)
+			if made := Must(s.Commit(ctx, "", plan))[0].Made(); made != nil {
+				item = made[0]
+			}
 		}
 		if WantEqual(t, c.heated+" is refused", err != nil, c.lost == ""); err != nil {
 			t.Log(err)
@@ -112,6 +115,9 @@ func TestWeightLostInHeating(t *testing.T) {
 		}
 		matter := Must(s.Client.GetItem(ctx, item, client.Linearizable)).Item.Matter
 		WantEqual(t, "weight", matter.Micrograms, mass.Micrograms)
+		WantEqual(t, "treatments", strings.Join(matter.Treatments.GetCodes(), " "), "H")
+		WantEqual(t, "stage", matter.Stage, custodyv1.Stage_STAGE_ROUGH)
+		WantEqual(t, "count", matter.Count, 9)
 		WantEqual(t, "loss "+plan.Lost[0], strings.HasPrefix(plan.Lost[0], c.lost), true)
 	}
 }

@@ -203,7 +203,7 @@ func transform(c *call, in TransformRequest) (Result, error) {
 	t := workshop.Transformation{
 		Process: parsed(&p, "process", in.Process, words.Parse[custodyv1.Process]), Country: in.Country, Label: c.label(&p, in.Label),
 		Out: mapped(in.Outputs, Goods.line), Add: mapped(in.Additions, Goods.statedLine),
-		Treatments: parsed(&p, "treatments", in.Treatments, typedgoods.Treatments), Take: map[ledger.ItemID]*custodyv1.Portion{},
+		Treatments: in.Treatments, Take: map[ledger.ItemID]*custodyv1.Portion{},
 	}
 	parts := mapped(in.Inputs, func(i Input) *custodyv1.Portion { return parsed(&p, "inputs", i.Part, workshop.ParseTake) })
 	if err := t.Check(); err != nil || p.err != nil {
