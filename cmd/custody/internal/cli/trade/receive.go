@@ -76,7 +76,13 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 			}
 			receipt.Disclosure = append([]byte{}, content...) // not nil for an empty file
 		}
+		if len(receipt.Earlier) == len(items) { // the request is planned again
+			receipt.Earlier = nil
+		}
 		last, err = s.Receiving.PlanReceipt(cmd.Context(), t, receipt)
+		if err == nil {
+			receipt.Earlier = append(receipt.Earlier, last)
+		}
 		return last, err
 	})
 	if fault.CodeOf(err) == shipping.WrongDisclosure {

@@ -195,12 +195,7 @@ func (s *Receiving) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnsw
 		return p, nil
 	}
 	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.shipments.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
-	var numbers []string
-	for _, l := range accepted {
-		if l.NextStock != "" {
-			numbers = append(numbers, l.NextStock)
-		}
-	}
+	numbers := p.numbers
 	if len(numbers) > 2 && !sh.Credit && slices.Equal(numbers[1:], continueSeries(numbers[:1], nil, "0", len(numbers)-1)) {
 		numbers = []string{numbers[0] + " to " + numbers[len(numbers)-1]}
 	}
@@ -249,22 +244,25 @@ func (s *Receiving) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipme
 		if earlier != nil && earlier.stock != "" {
 			l.NextStock = earlier.stock
 			r.Stock = earlier.stock
-		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Goods.Stock == "" || l.Part != "") {
+		} else if r.Stock == "" && needsNumber(line.Goods, mode, sh.Credit || l.Part != "") {
+			theirs := ""
 			if !sh.Credit && wire.MovesTitle(mode) {
-				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Goods.Raw().Goods); err != nil {
-					return err
-				}
+				theirs = l.SenderStock
 			}
-			if r.Stock == "" {
-				r.Stock = numbers.next(line.Goods.Raw().Goods.GetMaterial())
+			if err := numbers.assign(&r, theirs, line.Goods.Raw().Goods); err != nil {
+				return err
 			}
 			l.NextStock = r.Stock
+		}
+		if number := cmp.Or(r.Stock, line.Goods.Stock); number != "" && isPriced(mode) {
+			p.numbers = append(p.numbers, number) // goods that were held on memo keep their number
 		}
 		if wire.MovesTitle(mode) {
 			r.Cost, r.Invoice = l.Price, sh.Number
 		}
 		o := l.offer
 		open := &custodyv1.OpenOffer{EventId: l.Offer[:], From: sh.Partner[:], Mode: o.Mode, UntilMs: o.UntilMs, Part: o.Part}
+		line.Goods.Label = cmp.Or(r.Stock, line.Goods.Label)
 		if err := s.accept(n, line, open, sh.Partner, r); err != nil {
 			return err
 		}

@@ -33,6 +33,8 @@ type Receipt struct {
 	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
 	Screen   screening.ScreenOptions
 	Screened bool
+	// Earlier has the other receipts of the same request, whose stock numbers are not in the book yet.
+	Earlier []*planning.Plan
 }
 
 // PlanReceipt plans the acceptance of an offer. It first fetches the mail, which has the warnings of the sender's book.
@@ -58,18 +60,29 @@ func (s *Receiving) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) 
 	if err := s.core.Planner.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
+	lost, lostErr := s.LostAnswers()
+	listed, err := s.shipments.listedLine(t.Item, offer)
+	if err := cmp.Or(lostErr, err); err != nil {
+		return nil, err
+	}
+	p.Goods.Label = cmp.Or(r.Stock, p.Goods.Label)
+	earlier := lost.renewedBy(offer.EventId)
+	getsNumber := r.Stock == "" && needsNumber(p.Goods, offer.Mode, offer.Part != nil)
+	if getsNumber && earlier != nil {
+		r.Stock = earlier.stock
+	}
+	if getsNumber && r.Stock == "" {
+		if err := s.numberReceipt(&r, p.Goods, offer, listed); err != nil {
+			return nil, err
+		}
+	}
 	if err := s.accept(s.core.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
 		return nil, err
 	}
-	lost, err := s.LostAnswers()
-	if err != nil {
-		return nil, err
+	if getsNumber {
+		p.Text += " In your book: " + r.Stock + "."
 	}
-	lost.renewedBy(offer.EventId).replaceWith(p)
-	listed, err := s.shipments.listedLine(t.Item, offer)
-	if err != nil {
-		return nil, err
-	}
+	earlier.replaceWith(p)
 	listed.warnOfFigures(p)
 	if listed.Offer == (ledger.EventID{}) && isPriced(offer.Mode) {
 		p.Warn(missingMessage("These goods"))
@@ -91,7 +104,6 @@ func (s *Receiving) accept(n business.Namer, p *planning.Plan, offer *custodyv1.
 	} else if part != nil {
 		p.Separates = "missing"
 	}
-	p.Goods.Label = cmp.Or(r.Stock, p.Goods.Label)
 	purpose, err := n.PurposeOf(wire.EventID(offer.EventId), offer.Mode)
 	if err != nil {
 		return err

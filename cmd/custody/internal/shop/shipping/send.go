@@ -75,7 +75,8 @@ type ShipmentPlan struct {
 	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
 	// givesNumber says that the plan sends a shipment, which gets a number.
 	givesNumber   bool
-	completesSale bool // it accepts a title that a sale to a customer may wait for
+	numbers       []string // the stock numbers of the accepted lines
+	completesSale bool     // it accepts a title that a sale to a customer may wait for
 	shipments     *Shipments
 	receiving     *Receiving // set if the plan accepts goods
 }

@@ -10,9 +10,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -69,9 +71,39 @@ func (s *Receiving) newNumberer(partner ledger.PartyID) (*numberer, error) {
 	return n, cmp.Or(goodsErr, notesErr, purchasesErr, err)
 }
 
+// needsNumber reports whether accepting an offer brings goods into stock that have no number yet. isNewItem says that the
+// goods cannot keep the number that the book has for the offered item, as with a part of it.
+func needsNumber(goods *stock.Item, mode custodyv1.Mode, isNewItem bool) bool {
+	return isPriced(mode) && (goods.Stock == "" || isNewItem)
+}
+
+// assign gives a receipt its stock number. theirs is the seller's number for goods that are bought, or "".
+func (n *numberer) assign(r *Receipt, theirs string, goods *custodyv1.ItemRegister) (err error) {
+	if r.Stock, r.restocks, err = n.reordered(theirs, goods); err == nil && r.Stock == "" {
+		r.Stock = n.next(goods.GetMaterial())
+	}
+	return err
+}
+
+// numberReceipt gives goods that are accepted by themselves the number that they would get in a shipment.
+func (s *Receiving) numberReceipt(r *Receipt, goods *stock.Item, offer *custodyv1.OpenOffer, listed manifestLine) error {
+	numbers, err := s.newNumberer(wire.PartyID(offer.From))
+	if err != nil {
+		return err
+	}
+	for _, p := range r.Earlier {
+		numbers.given[p.Change().Label.Stock] = true
+	}
+	theirs := ""
+	if wire.MovesTitle(offer.Mode) && !listed.isCredit() {
+		theirs = listed.Stock
+	}
+	return numbers.assign(r, theirs, goods.Raw().Goods)
+}
+
 // reordered returns the number and product of pieces that the partner has sold before under the same number.
 func (n *numberer) reordered(theirs string, goods *custodyv1.ItemRegister) (number string, product ledger.ItemID, err error) {
-	if goods.GetForm() != custodyv1.Form_FORM_PIECE {
+	if theirs == "" || goods.GetForm() != custodyv1.Form_FORM_PIECE {
 		return "", product, nil
 	}
 	if product, err = n.core.Holdings.ProductNumbered(n.bought[theirs]); product != (ledger.ItemID{}) {

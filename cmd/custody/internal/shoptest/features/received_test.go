@@ -227,3 +227,15 @@ func TestNewsReachesGoodsThatWereSold(test *testing.T) {
 	t.take(t.shop, files, transfer.Known)
 	bt.WantEqual(test, "stolen", bt.Must(buyer.Fresh().Records.Summaries(item))[item].Concerns.Has(summary.Stolen), true)
 }
+
+func TestAcceptanceNamesGoodsThatWereOnMemo(t *testing.T) {
+	t.Parallel()
+	m := bt.NewMarket(t)
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	lines := m.Stones(seller, 2, "100 USD")
+	buyer.AcceptAll(seller.Ship(shipping.MemoShipment, buyer, lines[0]))
+	seller.AcceptAll(buyer.Fresh().Ship(shipping.ReturnShipment, seller, shipping.LineRequest{Item: lines[0].Item}))
+	invoice := seller.Fresh().Ship(shipping.SaleShipment, buyer, lines...)
+	plan := bt.Must(buyer.Receiving.PlanAnswer(t.Context(), shipping.ShipmentAnswer{Shipment: invoice, All: true}))
+	bt.WantText(t, plan.Text, "In your book: S-0001 and S-0002.")
+}
