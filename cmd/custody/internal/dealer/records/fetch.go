@@ -142,6 +142,11 @@ func (f *Record) describe() {
 		}
 		keywords = append(keywords, origin.Mine, origin.Producer)
 	}
+	for _, entry := range f.History {
+		if document, ok := entry.Event.Body.(*custodyv1.Attest); ok && document.Number != "" {
+			keywords = append(keywords, document.Issuer, document.Number)
+		}
+	}
 	for _, id := range g.OutsideIds {
 		if !slices.Contains(reports, NumberText(id)) { // report and inscription are often the same
 			reports = append(reports, NumberText(id))

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -18,7 +19,7 @@ func newSearch(text string, inTrades bool) *book.Search {
 	if strings.TrimSpace(text) == "" {
 		return nil
 	}
-	s := &book.Search{ID: business.IDPrefix(text), Trades: inTrades}
+	s := &book.Search{ID: business.IDPrefix(text), Number: documentNumberIn(text), Trades: inTrades}
 	for _, word := range strings.Fields(text) {
 		// A word may go on, but a colour such as F must not find "fancy".
 		term := business.Fold(word)
@@ -30,6 +31,27 @@ func newSearch(text string, inTrades bool) *book.Search {
 		}
 	}
 	return s
+}
+
+// documentDigitsMin is the fewest digits that a search takes for a document's number. Fewer may be a weight or a price.
+const documentDigitsMin = 5
+
+// documentNumberIn returns a text without the spaces and punctuation that the ledger drops from a document's number, as
+// Fold writes it. It returns "" if the text has too few digits.
+func documentNumberIn(text string) string {
+	digits := 0
+	number := strings.Map(func(r rune) rune {
+		if unicode.IsDigit(r) {
+			digits++
+		} else if !unicode.IsLetter(r) {
+			return -1
+		}
+		return r
+	}, text)
+	if digits < documentDigitsMin {
+		return ""
+	}
+	return business.Fold(number)
 }
 
 // withoutCanceledCopies leaves out the goods of an undone import that were imported again, unless their id is sought.

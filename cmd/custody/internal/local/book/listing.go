@@ -65,8 +65,10 @@ func (t *Tx) SetListing(l *Listing) {
 
 // Search finds a line that has all Terms, or whose id begins with ID.
 type Search struct {
-	Terms  []string // each with a space before it; see reportDigitsMin
-	ID     string
+	Terms []string // each with a space before it; see reportDigitsMin
+	ID    string
+	// Number is the whole text as the ledger would record a document's number, with a space on each side, or "".
+	Number string
 	Trades bool // TradeWords count too
 }
 
@@ -78,6 +80,9 @@ func (s *Search) Finds(l *Listing) bool {
 	if s == nil || s.ID != "" && strings.HasPrefix(l.Item.String(), s.ID) {
 		return true
 	}
+	if s.Number != "" && strings.Contains(l.Words, s.Number) {
+		return true
+	}
 	return len(s.Terms) > 0 && !slices.ContainsFunc(s.Terms, func(term string) bool {
 		return !strings.Contains(l.Words, term) && !(s.Trades && strings.Contains(l.TradeWords, term)) &&
 			!(len(term) > reportDigitsMin && strings.HasSuffix(l.Report, term[1:]))
@@ -87,6 +92,9 @@ func (s *Search) Finds(l *Listing) bool {
 // selection is Finds in SQL.
 func (s *Search) selection() Selection {
 	chosen := s.having(s.Terms)
+	if s.Number != "" {
+		chosen = chosen.Or(Selection{where: `instr(words, ?)`, args: []any{s.Number}})
+	}
 	if s.ID != "" {
 		return chosen.Or(Selection{where: `substr(item, 1, ?) = ?`, args: []any{len(s.ID), s.ID}})
 	}
