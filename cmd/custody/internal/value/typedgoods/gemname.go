@@ -49,6 +49,35 @@ func (g *Goods) settleSpecies() error {
 	return nil
 }
 
+// alsoCalled maps a variety to another one that the trade names together with it, for one kind of stone.
+var alsoCalled = map[string]string{
+	"padparadscha": "sapphire", "paraiba": "indicolite", "onyx": "agate", "jasper": "agate", "moonstone": "labradorite",
+	"tahitian": "south-sea",
+}
+
+// checkOneKind refuses a species that names several kinds of stone. The rules accept "ruby sapphire", because both are
+// corundum.
+func checkOneKind(species string) error {
+	groups, varieties := map[string]bool{}, map[string]bool{}
+	for word := range strings.FieldsFuncSeq(words.Lower(species), func(r rune) bool { return strings.ContainsRune(" ,;/&+", r) }) {
+		word = strings.TrimSuffix(strings.Replace(word, "rubies", "ruby", 1), "s")
+		switch group := vocabulary.SpeciesGroup(word); {
+		case word == "diamond":
+			groups[word] = true
+		case group == "" || group == "other":
+		case group == word:
+			groups[group] = true
+		default:
+			groups[group] = true
+			varieties[cmp.Or(alsoCalled[word], word)] = true
+		}
+	}
+	if len(groups) > 1 || len(varieties) > 1 {
+		return fmt.Errorf("%.60q names several kinds of stone; enter each kind by itself, with its own weight", species)
+	}
+	return nil
+}
+
 // GemNames returns the typed names of the other gems in the result of Registration.
 func (f Fields) GemNames(r *custodyv1.ItemRegister, bill ...string) (names format.GemNames) {
 	typed := func(line string) string {

@@ -18,6 +18,9 @@ func (g *Goods) missingMass() error {
 // Output makes of a line what a change of matter makes. What it does not say of
 // material, nature, stage and species is as in like, the first of the inputs.
 func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
+	if err := checkOneKind(g.Description.GetSpecies()); err != nil {
+		return nil, err
+	}
 	if err := g.checkKnown(); err != nil {
 		return nil, err
 	}
@@ -53,6 +56,9 @@ func (g *Goods) Output(like *custodyv1.MatterView) (*custodyv1.Output, error) {
 
 // Line makes of a line a part of a piece that has no id of its own.
 func (g *Goods) Line() (*custodyv1.BillLine, error) {
+	if err := checkOneKind(g.Description.GetSpecies()); err != nil {
+		return nil, err
+	}
 	if err := g.Refuse("only items have it", "hs", "report", "inscription", "serial", "huid", "sgtin", "equal", "from", "line"); err != nil {
 		return nil, err
 	}
@@ -84,6 +90,9 @@ func (g *Goods) Line() (*custodyv1.BillLine, error) {
 
 // Registration makes of a line goods that are new to the ledger.
 func (g *Goods) Registration(acquired custodyv1.Acquisition) (*custodyv1.ItemRegister, error) {
+	if err := checkOneKind(g.Description.GetSpecies()); err != nil {
+		return nil, err
+	}
 	if err := g.checkKnown(); err != nil {
 		return nil, err
 	}
