@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -94,7 +95,11 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 	if err := s.readCultivation(ctx, p, &d); err != nil {
 		return nil, err
 	}
-	if d.TreatmentText != "" {
+	if parse.RulesOutOneTreatment(d.TreatmentText) {
+		if claims, err = d.keepFindingInBook(p, claims); err != nil {
+			return nil, err
+		}
+	} else if d.TreatmentText != "" {
 		if d.Treatments, err = typedgoods.TreatmentsOf(d.TreatmentText, d.speciesIn(p)); err != nil {
 			return nil, typedgoods.ValueError("treatments", d.TreatmentText, err)
 		}
@@ -121,6 +126,10 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 		return nil, err
 	}
 	s.describeDocument(p, d, body)
+	if !p.Change().Label.Empty() {
+		p.Note(fmt.Sprintf("The ledger has no code for %q, which says less than untreated. "+
+			"Your notes on the goods keep those words, and printouts do not have them.", d.TreatmentText))
+	}
 	isNoted, err := s.noteWhoIsTold(ctx, p, body)
 	if err == nil && !isNoted {
 		err = s.noteIfStranger(ctx, p, d.Kind)
@@ -129,6 +138,18 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 		return nil, err
 	}
 	return p, s.fileOnPiece(ctx, p, body)
+}
+
+// keepFindingInBook notes a finding such as "no heat" in the laboratory's own words, because the ledger can record only
+// a treatment or the absence of all. It returns the claims without the one about treatment.
+func (d Document) keepFindingInBook(p *planning.Plan, claims []*custodyv1.ClaimMade) ([]*custodyv1.ClaimMade, error) {
+	claims = slices.DeleteFunc(claims, func(c *custodyv1.ClaimMade) bool { return c.Claim == custodyv1.Claim_CLAIM_TREATMENT })
+	if len(claims) == 0 {
+		return nil, fault.New(fault.Missing, "claims", "the ledger has no code for %q, so only your own book can keep that; "+
+			"to file the document, also say what else it shows, such as identity", d.TreatmentText)
+	}
+	p.Change().Label.Details = map[string]string{words.OneLine(words.Join(" ", "report", d.Issuer, d.Number)): d.TreatmentText}
+	return claims, nil
 }
 
 // speciesIn returns the species of the loose stones or the line that the document is about, or "".
