@@ -98,6 +98,7 @@ type holdings interface {
 	Of(name string) (*holding.Holding, error)
 	One(name string, item ledger.ItemID) (*holding.LeftOut, error)
 	OneForCustomer(name string, item ledger.ItemID) (*holding.LeftOut, error)
+	MadeLinks(item ledger.ItemID) (from, into []ledger.ItemID, err error)
 	IsSoldInParts(name string) (bool, error)
 	Deliveries() (*holding.Deliveries, error)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Status says where the goods are: "on memo with North Gems until 30 December 2026".
@@ -81,6 +82,9 @@ func (item *Item) placeText() string {
 	case voided:
 		return "registration taken back"
 	case usedUp:
+		if m := item.row.View.GetMatter(); m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count <= 1 {
+			return "taken apart" // only equal pieces can also end by a split
+		}
 		return "used up to make other goods"
 	case destroyed:
 		return "destroyed"

@@ -54,6 +54,9 @@ func (m *MaterialShares) Total() (total OriginShare) {
 	return total
 }
 
+// CountsFineContent reports whether the material is a metal, of which only parts with a known fineness are in the sums.
+func (m *MaterialShares) CountsFineContent() bool { return m.unit == custodyv1.Material_MATERIAL_METAL }
+
 // Weight writes a mass in the material's unit.
 func (m *MaterialShares) Weight(micrograms uint64, tag telling.Tag) string {
 	if tag.Metal != nil && !telling.IsStone(m.unit) {

@@ -38,18 +38,14 @@ var (
 )
 
 var goodsKinds = []goodsKind{
-	{"jewelry", "Jewelry", "Continue", []site.Field{
+	{"jewelry", "Jewelry", "Continue", slices.Concat([]site.Field{
 		ownName,
 		{Name: "metal", Label: "Metal", Example: "gold 14k 3.9g", Required: true},
 		{Name: "mass", Label: "Total weight", Example: "4.1g"},
-		{Name: "stones", Label: "Stones, if it has any", Example: "diamond or sapphire"},
-		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "unknown", "natural", "laboratory-grown", "cultured", "imitation"}},
-		{Name: "pieces", Label: "How many stones", Type: "number"},
-		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
-		cultivatedIn,
+	}, stoneFields(), []site.Field{
 		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
 		acquired, earlierRecord,
-	}, planJewelry},
+	}), planJewelry},
 	{"stone", "Loose stones", "Sign and add", []site.Field{
 		{Name: "carat", Label: "Carat", Example: "0.72", Required: true},
 		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}, Required: true},
@@ -83,7 +79,8 @@ func fitNewGoods(v *visit, f *filled) error {
 	kind := kindNamed(v.R.FormValue("kind"))
 	f.Fields = slices.Concat([]site.Field{{Name: "kind", Type: "hidden", Linked: true}}, kind.fields, purchaseFields)
 	f.Button = kind.button
-	f.Usual = strings.Fields("kind name stones nature bill-incomplete material species treatments origin earlier stock supplier cost invoice-file")
+	f.Usual = strings.Fields("kind name stones nature pieces carat stones-2 nature-2 pieces-2 carat-2 bill-incomplete " +
+		"material species stage treatments origin earlier stock supplier cost invoice-file")
 	return nil
 }
 

@@ -122,6 +122,8 @@ func (p *itemPage) BenchWork() (fitting []*form) {
 		fits bool
 	}{
 		{"assemble", p.MayWork()},
+		{"cut", p.MayWork() && workshop.MayCutStones(m.GetMaterial())},
+		{"treat", p.MayWork() && telling.IsStone(m.GetMaterial())},
 		{"replace-stone", atBench && hasStones},
 		{"size", atBench},
 		{"rework", atBench},

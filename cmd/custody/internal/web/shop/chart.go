@@ -43,6 +43,12 @@ var chartLegend = [declaration.KnowledgeCount]chartPiece{
 
 func (r chartRow) isDisputed() bool { return r.Shares[declaration.Disputed] != origin.OriginShare{} }
 
+// LacksOnlyCountry reports whether all goods have a stated origin, so that the items to ask about are laboratory-grown
+// stones without a country.
+func (r chartRow) LacksOnlyCountry() bool {
+	return r.Shares[declaration.NotKnown] == origin.OriginShare{} && !r.isDisputed()
+}
+
 // Leading returns the materials that most need an answer: every disputed material, then all that is from Russia and
 // all natural diamonds that lack an origin, since importers must certify those, and then the materials with the most items to ask about.
 func (c chart) Leading() []chartRow {
@@ -87,6 +93,9 @@ func (c chart) shareText(m *origin.MaterialShares, share origin.OriginShare, aft
 	}
 	if share.Unweighed > 0 {
 		unweighed = telling.Count(share.Unweighed, "part") + " not weighed"
+		if m.CountsFineContent() {
+			unweighed = telling.Count(share.Unweighed, "part") + " of unknown weight or fineness"
+		}
 	}
 	return words.Join(" and ", weighed, unweighed)
 }

@@ -177,7 +177,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 func allForms() []*form {
 	return slices.Concat(forms, supplierForms, relayForms, screeningForms, shipmentForms, backupForms, aloneForms, computerForms, orderForms,
-		benchForms, benchTaskForms, borderForms, correctionForms, proposalForms, noticeForms, draftForms, undoForms, declarationForms,
+		benchForms, benchTaskForms, stoneWorkForms, borderForms, correctionForms, proposalForms, noticeForms, draftForms, undoForms, declarationForms,
 		nonMemberForms, carryForms, letterheadForms, []*form{addForm, wordsForm, witnessForm})
 }
 

@@ -51,6 +51,7 @@ type itemPage struct {
 	Proposals    []*proposals.Proposal
 	SupplierWord stock.SupplierWord
 	Kept         string // see retail.KeptInReturn
+	Own          itemBook
 
 	// These come from the verified record. Without one, Missing says why.
 	Heading                      string
@@ -68,6 +69,8 @@ type itemPage struct {
 	Missing                      string
 	Actions                      itemActions
 	MayVoid                      bool // the rules still allow taking the registration back
+
+	papers []*provenance.Attestation
 }
 
 // DisplayName prefers the shop's own description.
@@ -105,6 +108,9 @@ func (v *visit) showItem() error {
 		if p.MayPropose, err = v.Dealer.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
 			return err
 		}
+	}
+	if p.Own, err = v.readItemBook(l, p.papers); err != nil {
+		return err
 	}
 	p.Actions = p.actions(v.offer())
 	return v.Render("item", l.Title(), p)
@@ -277,7 +283,11 @@ func (p *itemPage) addEntries(item *provenance.Item, names telling.Names, locale
 		}
 		p.Evidence.Add(telling.Capital(telling.Level(level)), telling.Capital(telling.List(claims, "and")))
 	}
-	for _, span := range slices.Backward(g.Holders(item)) {
+	// Setting a stone and taking it out again start new spans, although nobody else gets the stone.
+	spans := slices.CompactFunc(g.Holders(item), func(a, b provenance.Span) bool {
+		return names.Holder(a.Custody) == names.Holder(b.Custody) && len(a.Terms) == len(b.Terms) && isBenchWork(a.From, b.From)
+	})
+	for _, span := range slices.Backward(spans) {
 		text := telling.Capital(names.Holder(span.Custody))
 		if last := len(span.Terms) - 1; last >= 0 {
 			text += fmt.Sprintf(" (%s from %s)", vocabulary.Word(span.Terms[last].Mode), names.Party(span.Terms[last].From))
@@ -297,7 +307,8 @@ func (p *itemPage) addEntries(item *provenance.Item, names telling.Names, locale
 		p.Holders.Add("Before", "Not known. It was traded in as the goods of an earlier record, "+ledger.ItemID(made.EarlierItem).String()+
 			". Nobody has checked that they are the same.")
 	}
-	for _, a := range item.Papers() {
+	p.papers = item.Papers()
+	for _, a := range p.papers {
 		issuer := a.Attest.Issuer
 		if a.Attest.Own {
 			issuer = names.Party(a.Party)
@@ -314,6 +325,15 @@ func (p *itemPage) addEntries(item *provenance.Item, names telling.Names, locale
 		}
 		p.Documents.Add(locale.DayOf(a.RecordedAt), telling.Capital(text))
 	}
+}
+
+// isBenchWork reports whether the later of two events is a transformation.
+func isBenchWork(a, b *provenance.Event) bool {
+	if a.Index > b.Index {
+		b = a
+	}
+	_, isWork := b.Body.(*custodyv1.Transform)
+	return isWork
 }
 
 func (v *visit) sendSummary() error {

@@ -94,6 +94,7 @@ func (p *shipmentPage) Tickable() []*shipping.ShipmentLine {
 type shipmentRow struct {
 	*shipping.ShipmentLine
 	Link         string // id of the item's page
+	IsIncoming   bool
 	Box, Checked bool
 	ToReturn     bool // for credit
 }
@@ -119,7 +120,7 @@ func (p *shipmentPage) Rows() []shipmentRow {
 func rowsOf(sh *shipping.Shipment) []shipmentRow {
 	rows := make([]shipmentRow, len(sh.Lines))
 	for i, l := range sh.Lines {
-		rows[i] = shipmentRow{ShipmentLine: l, Link: cmp.Or(l.Received, l.Item).String()}
+		rows[i] = shipmentRow{ShipmentLine: l, Link: cmp.Or(l.Received, l.Item).String(), IsIncoming: sh.Incoming}
 	}
 	return rows
 }

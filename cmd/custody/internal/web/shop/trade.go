@@ -129,7 +129,7 @@ func planIncident(t *task, item stock.Target) (*planning.Plan, error) {
 
 func planRegistration(t *task, _ stock.Target) (*planning.Plan, error) {
 	fields := typedgoods.Fields(maps.Clone(t.Values))
-	fields["origin"] = cmp.Or(site.Parsed(t, "cultivated", t.cultivatedOrigin), fields["origin"])
+	fields["origin"] = cmp.Or(t.cultivatedOrigin(""), fields["origin"])
 	return t.planGoods(registry.ParseRegistration(fields))
 }
 
@@ -151,9 +151,13 @@ func (t *task) planGoods(r registry.Registration, err error) (*planning.Plan, er
 	return t.Dealer.Registry.PlanRegistration(t.Ctx, r)
 }
 
-// cultivatedOrigin returns the origin of stones or pearls of the form's nature that come from some countries.
-func (t *task) cultivatedOrigin(countries string) (string, error) {
-	nature, _ := words.Parse[custodyv1.Nature](t.Values["nature"])
+// cultivatedOrigin reads where stones or pearls were farmed or grown. The suffix is one of stoneSuffixes.
+func (t *task) cultivatedOrigin(suffix string) string {
+	nature, _ := words.Parse[custodyv1.Nature](t.Values["nature"+suffix])
+	return site.Parsed(t, "cultivated"+suffix, func(countries string) (string, error) { return t.parseCultivation(nature, countries) })
+}
+
+func (t *task) parseCultivation(nature custodyv1.Nature, countries string) (string, error) {
 	kind := typedgoods.CultivationOf(nature)
 	if kind == 0 || t.Values["origin"] != "" {
 		return "", errors.New("this is for cultured pearls and laboratory-grown stones, which have no mining country")

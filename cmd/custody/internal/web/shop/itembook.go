@@ -1,0 +1,108 @@
+package shop
+
+import (
+	"cmp"
+	"encoding/hex"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+)
+
+// itemBook is what an item's page shows of the shop's own book.
+type itemBook struct {
+	Purchase           look.Facts
+	Files              []book.KeptFile // such as reports
+	SupplierFiles      []book.KeptFile // a customer must not see these, since their names may give the supplier away
+	MadeFrom, MadeInto []*stock.Item
+}
+
+// readItemBook reads the book about an item. papers are the documents on the item's record.
+func (v *visit) readItemBook(l *stock.Item, papers []*provenance.Attestation) (b itemBook, err error) {
+	if b.Purchase, err = v.purchaseOf(l); err != nil {
+		return b, err
+	}
+	files, err := v.filesOf(l.ID, papers)
+	if err != nil {
+		return b, err
+	}
+	for _, f := range files {
+		if f.Supplier == "" {
+			b.Files = append(b.Files, f)
+		} else {
+			b.SupplierFiles = append(b.SupplierFiles, f)
+		}
+	}
+	from, into, err := v.Dealer.Holdings.MadeLinks(l.ID)
+	if err != nil {
+		return b, err
+	}
+	if b.MadeFrom, err = v.itemsByNumber(from); err != nil {
+		return b, err
+	}
+	b.MadeInto, err = v.itemsByNumber(into)
+	return b, err
+}
+
+// purchaseOf returns the supplier, invoice and cost of an item, or else of the goods that it came out of.
+func (v *visit) purchaseOf(l *stock.Item) (facts look.Facts, _ error) {
+	own, ownErr := v.Dealer.TradesOf(l.ID, book.Purchases)
+	purchase, inheritedErr := v.Dealer.InheritedPurchase(l.ID)
+	share, err := v.Dealer.Workshop.CostShare(l)
+	if err := cmp.Or(ownErr, inheritedErr, err); err != nil {
+		return nil, err
+	}
+	if len(own) > 0 {
+		purchase = &own[len(own)-1]
+	}
+	if purchase == nil {
+		return nil, nil
+	}
+	facts.Add("Bought from", purchase.Name)
+	facts.Add("Invoice", purchase.Invoice)
+	switch paid := purchase.Price.String(); {
+	case share != "":
+		facts.Add("Cost", share+", its share of "+paid+" by weight")
+	case purchase.Item != l.ID && purchase.Price.Is(money.Total):
+		facts.Add("Cost", paid+" for all of "+v.Dealer.ItemName(purchase.Item))
+	default:
+		facts.Add("Cost", paid)
+	}
+	return facts, nil
+}
+
+// filesOf returns the item's own files, and those of its papers. A paper may have been filed on a stone before the stone
+// was cut or set.
+func (v *visit) filesOf(item ledger.ItemID, papers []*provenance.Attestation) ([]book.KeptFile, error) {
+	own, err := v.Dealer.Files.List(item)
+	if err != nil || len(papers) == 0 {
+		return own, err
+	}
+	belongs := map[string]bool{}
+	for _, f := range own {
+		belongs[f.SHA256] = true
+	}
+	for _, a := range papers {
+		belongs[hex.EncodeToString(a.Attest.DocumentSha256)] = true
+	}
+	all, err := v.Dealer.Files.List(ledger.ItemID{})
+	return slices.DeleteFunc(all, func(f book.KeptFile) bool { return !belongs[f.SHA256] }), err
+}
+
+func (v *visit) itemsByNumber(ids []ledger.ItemID) (items []*stock.Item, _ error) {
+	for _, id := range ids {
+		item, err := v.Dealer.Item(id)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, item)
+	}
+	slices.SortFunc(items, func(a, b *stock.Item) int {
+		return cmp.Or(cmp.Compare(len(a.Label), len(b.Label)), cmp.Compare(a.Label, b.Label))
+	})
+	return items, nil
+}
