@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -135,13 +136,17 @@ func series(number string) string {
 }
 
 // PartsBought returns what was split off the goods of the chosen purchases, in the order of stock numbers.
-// It leaves out a part that a member bought out of a parcel, which only that member can prove.
+// It leaves out a part that a member bought out of a parcel, which only that member can prove. It also leaves
+// out stones that were cut since, which are no longer the goods that were bought.
 func (s *Service) PartsBought(purchases []book.Trade, chosen func(book.Trade) bool) (ids []ledger.ItemID, err error) {
 	inherited, err := s.lineage.InheritedPurchases(lineage.LatestByItem(purchases))
 	if err != nil {
 		return nil, err
 	}
 	maps.DeleteFunc(inherited, func(_ ledger.ItemID, p book.Trade) bool { return !chosen(p) })
+	if err := s.dropCutStones(inherited); err != nil {
+		return nil, err
+	}
 	items, err := s.Items(book.WithID(slices.Collect(maps.Keys(inherited))...))
 	slices.SortFunc(items, ByNumber)
 	for _, item := range items {
@@ -150,6 +155,31 @@ func (s *Service) PartsBought(purchases []book.Trade, chosen func(book.Trade) bo
 		}
 	}
 	return ids, err
+}
+
+// dropCutStones removes the items that have their purchase by way of a cut. A cut is the only work that makes items of
+// loose stones without splitting them.
+func (s *Service) dropCutStones(inherited map[ledger.ItemID]book.Trade) error {
+	splits, splitsErr := s.Book.Splits()
+	descents, err := s.Book.Descents()
+	if err := cmp.Or(splitsErr, err); err != nil {
+		return err
+	}
+	productsOf := map[ledger.ItemID][]ledger.ItemID{}
+	for item, purchase := range inherited {
+		if source, wasMade := descents[splits.LotOf(item)]; wasMade && source.Entry > purchase.Entry {
+			productsOf[source.From] = append(productsOf[source.From], item)
+		}
+	}
+	sources, err := s.Book.RowsByID(slices.Collect(maps.Keys(productsOf)))
+	for source, row := range sources {
+		if telling.IsStone(row.View.GetMatter().GetMaterial()) {
+			for _, item := range productsOf[source] {
+				delete(inherited, item)
+			}
+		}
+	}
+	return err
 }
 
 // MissingSales returns the goods that the ledger shows as sold to a customer while
