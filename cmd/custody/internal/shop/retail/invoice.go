@@ -16,6 +16,24 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
+const receiptMark = " (receipt of "
+
+// ReceiptInvoice returns the invoice number for a receipt whose own number is another sale's already, such as
+// "7 (receipt of 2027-01-08, back)". The count is above 1 if even the day and the register are the same.
+func ReceiptInvoice(number, day, register string, count int) string {
+	text := words.Join(", ", day, fmt.Sprintf("%.40s", register))
+	if count > 1 {
+		text += fmt.Sprint(", ", count)
+	}
+	return number + receiptMark + text + ")"
+}
+
+// ReceiptNumber returns an invoice number without what ReceiptInvoice has added.
+func ReceiptNumber(invoice string) string {
+	number, _, _ := strings.Cut(invoice, receiptMark)
+	return number
+}
+
 // CreditText describes the returns for credit of a trade, or returns "".
 func CreditText(t book.Trade) string {
 	var all []string

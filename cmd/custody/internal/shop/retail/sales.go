@@ -144,7 +144,7 @@ func (q SalesQuery) choose(linked []book.Trade) []book.Trade {
 }
 
 func (q SalesQuery) names(sale book.Trade) bool {
-	return q.namesCustomer(sale) || strings.EqualFold(q.Text, sale.Invoice)
+	return q.namesCustomer(sale) || strings.EqualFold(q.Text, sale.Invoice) || strings.EqualFold(q.Text, ReceiptNumber(sale.Invoice))
 }
 
 func (q SalesQuery) namesCustomer(sale book.Trade) bool {

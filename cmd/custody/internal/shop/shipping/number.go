@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -79,7 +80,7 @@ func (s *Shipments) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	}
 	for _, number := range old.Invoices {
 		if taken[words.Lower(number)] = true; series[number] == "" && start == firstNumbers[SaleShipment] {
-			invoices = append(invoices, number)
+			invoices = append(invoices, retail.ReceiptNumber(number))
 		}
 	}
 	archived := maps.Clone(taken) // their copies would disturb the order
@@ -96,7 +97,7 @@ func (s *Shipments) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		}
 		for _, sale := range sales {
 			if sale.Invoice != "" && series[sale.Invoice] == "" && !archived[words.Lower(sale.Invoice)] {
-				taken[words.Lower(sale.Invoice)], invoices = true, append(invoices, sale.Invoice)
+				taken[words.Lower(sale.Invoice)], invoices = true, append(invoices, retail.ReceiptNumber(sale.Invoice))
 			}
 		}
 	}

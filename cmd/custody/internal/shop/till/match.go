@@ -35,6 +35,8 @@ type orderRecord struct {
 	Count  uint32         `json:"count"`
 	Of     string         `json:"of,omitzero"`    // the order whose sale a return undoes
 	Round  int            `json:"round,omitzero"` // how often it was undone
+	// Invoice is the invoice number of a sale, if that is not the order's.
+	Invoice string `json:"invoice,omitzero"`
 	// Receipt tells apart the orders of one number and day. Releases up to 0.8.0 did not write it.
 	Receipt orderfile.Receipt `json:"receipt,omitzero"`
 	Answer  Answer            `json:"answer,omitzero"` // of the kind answered
@@ -88,6 +90,7 @@ type orderSale struct {
 	*booking      // An imported sale shares it with its record.
 	item          ledger.ItemID
 	stock         string
+	invoice       string // empty while it is planned
 	customer, day string
 	count         uint32
 	planned       bool
@@ -176,7 +179,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File, answers []Answer) (*orde
 	}
 	for _, t := range trades {
 		m.trades[t.Item] = append(m.trades[t.Item], t)
-		m.returned[orderKey(t.Invoice)] = m.returned[orderKey(t.Invoice)] || !t.TakenBack.IsZero()
+		m.returned[orderOf(t)] = m.returned[orderOf(t)] || !t.TakenBack.IsZero()
 	}
 	voided, err := s.book.VoidedSales()
 	if err != nil {
@@ -275,13 +278,13 @@ func (m *orderMatcher) listed(of *OrderLine) (count uint32) {
 func (st *skuState) bookingOf(t book.Trade, count uint32) (b *booking) {
 	for _, r := range st.records {
 		// The event decides if a piece came back and was sold again under the same number.
-		isOfSale := r.Kind == orderfile.Sale && r.item == t.Item && r.booking.order == orderKey(t.Invoice)
+		isOfSale := r.Kind == orderfile.Sale && r.item == t.Item && r.booking.order == orderOf(t)
 		if isOfSale && (b == nil || r.event == t.Event) {
 			b = r.booking
 		}
 	}
 	if b == nil {
-		b = &booking{kind: orderfile.Sale, order: orderKey(t.Invoice), day: format.ISODay(t.At), count: count, byHand: true, unmarked: true}
+		b = &booking{kind: orderfile.Sale, order: orderOf(t), day: format.ISODay(t.At), count: count, byHand: true, unmarked: true}
 		st.bookings = append(st.bookings, b)
 	}
 	if b.unmarked {
@@ -299,7 +302,7 @@ func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since ar
 	}
 	for _, t := range trades {
 		sale := &orderSale{
-			booking: st.bookingOf(t, count), item: l.ID, stock: l.Stock, customer: retail.NameKey(t.Name),
+			booking: st.bookingOf(t, count), item: l.ID, stock: l.Stock, invoice: t.Invoice, customer: retail.NameKey(t.Name),
 			day: format.ISODay(t.At), count: count, event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {

@@ -217,7 +217,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		}
 	}
 	o.notes, o.Questions = m.notes, openQuestions(o.Lines)
-	return o, m.checkVanished()
+	return o, cmp.Or(m.checkVanished(), m.nameInvoices())
 }
 
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
@@ -400,7 +400,9 @@ func blocked(p *planning.Plan) error {
 }
 
 func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*planning.Plan, error) {
-	sale := retail.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country, Number: from.SKU}
+	sale := retail.Sale{
+		Customer: from.Customer, Address: from.Address, Invoice: cmp.Or(step.record.Invoice, from.Order), Country: from.Country, Number: from.SKU,
+	}
 	var err error
 	if sale.Day, err = retail.ParseDay(from.Day); err != nil {
 		return nil, fault.At("date", err)

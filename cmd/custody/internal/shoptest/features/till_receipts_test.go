@@ -1,6 +1,7 @@
 package features
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -196,5 +197,61 @@ func TestSalesBeforeTheStockListAreQuestions(t *testing.T) {
 	for _, answers := range [][]till.Answer{{"early=yes"}, {till.SkipEarly, till.RecordEarly}} {
 		_, err := s.Till.PlanOrders(t.Context(), []byte(early), orderfile.Options{}, answers...)
 		WantEqual(t, "code", fault.CodeOf(err), fault.Invalid)
+	}
+}
+
+// invoicesText lists the customers that a search finds, each with the invoices and the cash.
+func invoicesText(s shop, search string) string {
+	var all []string
+	for _, c := range Must(s.Trades.Sales(retail.SalesQuery{Text: search})).Customers {
+		var invoices []string
+		for _, sale := range c.Sales {
+			invoices = append(invoices, sale.Invoice)
+		}
+		all = append(all, fmt.Sprintf("%s: %s %v", c.Name, strings.Join(invoices, " + "), c.Cash))
+	}
+	slices.Sort(all)
+	return strings.Join(all, "; ")
+}
+
+func TestReceiptsOfOneNumberAreDifferentInvoices(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	const front = "A Customer: 1 []"
+	back := func(pairs ...string) string {
+		return strings.NewReplacer(append(pairs, "B Customer", "", ",95,", ",95 USD,")...).Replace(backSale)
+	}
+	for name, c := range map[string]struct {
+		files []string
+		want  string
+	}{
+		"two files":   {[]string{frontSale, back(",C,", ",A,")}, ": 1 (receipt of 2020-02-03, back) [95 USD]; " + front},
+		"one file":    {[]string{frontSale + back()}, ": 1 (receipt of 2020-02-03, back) [95 USD]; " + front},
+		"answered":    {[]string{frontSale, back("14:40", "10:05")}, ": 1 (receipt of 2020-02-03, back) [95 USD]; " + front},
+		"another day": {[]string{frontSale, back(",C,", ",A,", "02-03", "02-04", "Back", "Front")}, ": 1 (receipt of 2020-02-04, front) [95 USD]; " + front},
+		"one register": {
+			[]string{frontSale + back("Back", "Front", "B Customer", "B") + back("Back", "Front", "B Customer", "C")},
+			front + "; B: 1 (receipt of 2020-02-03, front) [95 USD]; C: 1 (receipt of 2020-02-03, front, 2) [95 USD]",
+		},
+		"a further line": {
+			[]string{frontSale, back(), back(",C,", ",A,")},
+			": 1 (receipt of 2020-02-03, back) + 1 (receipt of 2020-02-03, back) [190 USD]; " + front,
+		},
+		"a corrected customer": {
+			[]string{frontSale, strings.ReplaceAll(frontSale+strings.Replace(frontSale, ",C,", ",A,", 1), "A Customer", "")},
+			"A Customer: 1 + 1 []",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := tillShop(t)
+			for i, file := range slices.Concat(c.files, c.files) {
+				o := planOrders(s.Shop, registerHeader+file, till.RecordEarly, till.NewReceipt)
+				if i >= len(c.files) {
+					WantEqual(t, "lines that are recorded already", o.Count(till.OrderDone), len(o.Lines))
+				}
+				Must(0, s.Till.CommitOrders(t.Context(), o))
+			}
+			WantEqual(t, "customers", invoicesText(s, "1"), c.want)
+		})
 	}
 }
