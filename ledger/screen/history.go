@@ -52,13 +52,19 @@ func (j *judged) statements(f *Facts, listed nameList, stamps spellings) (list [
 		}
 		return no
 	}
+	maker := func(stamp string) answer { return name(stamps.spellOut(stamp)) }
+	refiner := func(text string) answer { // see LatinName
+		if text != "" && isStamp(text) {
+			return max(name(text), maker(text))
+		}
+		return name(text)
+	}
 	add(j.mines.match(f.Mine), "from the mine %s", f.Mine)
-	add(name(f.Refiner), "refined by %s", f.Refiner)
-	for _, refiner := range f.RefinedBy {
-		add(name(refiner), "refined by %s", refiner)
+	add(refiner(f.Refiner), "refined by %s", f.Refiner)
+	for _, text := range f.RefinedBy {
+		add(refiner(text), "refined by %s", text)
 	}
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
-	maker := func(stamp string) answer { return name(stamps.spellOut(stamp)) }
 	for _, stamp := range f.Makers {
 		add(maker(stamp), "the bar's serial names the maker %s", stamp)
 	}
@@ -78,7 +84,7 @@ func (j *judged) statements(f *Facts, listed nameList, stamps spellings) (list [
 		}
 		add(j.mines.match(s.Mine), other, s.Mine)
 		add(name(s.Producer), other, s.Producer)
-		add(name(s.Refiner), other, s.Refiner)
+		add(refiner(s.Refiner), other, s.Refiner)
 		add(id(s.RefinerID), other, s.RefinerID)
 	}
 	for _, country := range f.Earlier.Countries {

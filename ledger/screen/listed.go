@@ -74,14 +74,20 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 		}
 	}
 	check("the producer", f.Producer, Flagged)
-	check("the refiner", f.Refiner, Flagged)
-	for _, name := range f.RefinedBy {
-		check("the refiner", name, Flagged)
-	}
 	checkStamps := func(role string, stamps []string, limit Verdict) {
 		for _, stamp := range stamps {
 			check(role, strings.ToUpper(s.lists.stamps().spellOut(stamp)), limit)
 		}
+	}
+	checkRefiner := func(role, name string) {
+		if name != "" && isStamp(name) { // see LatinName
+			checkStamps(role, []string{name}, Flagged)
+		}
+		check(role, name, Flagged)
+	}
+	checkRefiner("the refiner", f.Refiner)
+	for _, name := range f.RefinedBy {
+		checkRefiner("the refiner", name)
 	}
 	checkStamps("the bar's maker", f.Makers, Flagged)
 	checkStamps("the issuer of an earlier number,", f.formerIssuers, Flagged)
@@ -94,7 +100,7 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 	}
 	for _, other := range f.Alternatives {
 		check("the producer once stated,", other.Producer, Flagged)
-		check("the refiner once stated,", other.Refiner, Flagged)
+		checkRefiner("the refiner once stated,", other.Refiner)
 	}
 	for _, name := range slices.Concat(f.Earlier.Producers, f.Earlier.Refiners) {
 		check("a name in its history,", name, Undetermined)

@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -38,6 +39,20 @@ func Stamp(name string) string {
 		letters, hash = strings.Join(strings.FieldsFunc(letters, isForeign), ""), hex.EncodeToString(sum[:stampHashBytes])
 	}
 	return strings.ToUpper(letters[:min(len(letters), stampLengthMax-len(hash))] + hash)
+}
+
+// LatinName returns a form of any name that the ledger takes, and that screening finds again: its words without accents
+// and signs and with Latin letters for Cyrillic ones, or else its Stamp.
+func LatinName(name string) string {
+	words := nameWords(name)
+	latin := strings.Join(words, " ")
+	if len(latin) > ledger.StringBytesMax || utf8.RuneCountInString(latin) < len(latin) {
+		return Stamp(name)
+	}
+	for i, word := range words {
+		words[i] = strings.ToUpper(word[:1]) + word[1:]
+	}
+	return strings.Join(words, " ")
 }
 
 // Makers returns the stamps of the makers that the serials of bars among some numbers name.

@@ -44,11 +44,16 @@ func TestStampOfAnyNameIsFlaggedByThatName(t *testing.T) {
 		}
 		bar, _ := madeUpGoods(t, "gold, recycled")
 		bar.Parts[0].Numbers = []rules.OutsideID{{Kind: barSerial, Issuer: Stamp(name), Number: "1"}}
+		grain, _ := madeUpGoods(t, "gold, recycled")
+		grain.Parts[0].Origins[0].Refiner = LatinName(name)
 		byRule := NewScreener(&Policy{Rules: []Rule{{ID: "listed", Producers: []string{name}}}})
 		byList := NewScreener(&Policy{}).WithLists(NewWatchlist(&List{Name: "example", Entries: []Entry{{ID: "1", Names: []string{name}}}}), Partners{})
 		for _, s := range []*Screener{byRule, byList} {
 			if got := s.Summary(ledger.ItemID{}, bar, at(t, "2026-12-31").Low, 0).Verdict; got != Flagged {
 				t.Errorf("%s is %s", name, got)
+			}
+			if got := s.Summary(ledger.ItemID{}, grain, at(t, "2026-12-31").Low, 0).Verdict; got != Flagged {
+				t.Errorf("the refiner %s is %s", LatinName(name), got)
 			}
 		}
 	}

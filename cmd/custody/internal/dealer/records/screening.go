@@ -235,8 +235,18 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	// 1. Collect the rules and lists that flag a part, and those that cannot clear what was stated for a part.
 	var flagged, undetermined []string
 	hasCause := map[int]bool{} // by the number of the part, from 1
-	for _, c := range r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components {
+	components := r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components
+	flagsOfPart := map[int][]string{}
+	for _, c := range components {
+		flags, _ := causesOf(c)
+		flagsOfPart[c.Part] = append(flagsOfPart[c.Part], flags...)
+	}
+	for _, c := range components {
 		flags, doubts := causesOf(c)
+		// What flags the gold of a bar says nothing new by leaving the rest of its alloy undetermined.
+		doubts = slices.DeleteFunc(doubts, func(cause string) bool {
+			return slices.Contains(flagsOfPart[c.Part], strings.TrimSuffix(cause, onceStated))
+		})
 		for _, cause := range flags {
 			flagged = words.AppendOnce(flagged, cause)
 		}
@@ -259,6 +269,8 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	return summary.List(list...), nil
 }
 
+const onceStated = " by an earlier statement"
+
 // causesOf names the rules and lists that flag a component. If none does, it names those that leave the component
 // undetermined because of a listed country or name. A mere gap in the record is no cause.
 func causesOf(c screen.ComponentResult) (flagged, undetermined []string) {
@@ -277,7 +289,7 @@ func causesOf(c screen.ComponentResult) (flagged, undetermined []string) {
 		case reason.Verdict == screen.Flagged:
 			flagged = append(flagged, cause)
 		case reason.OnceStated:
-			undetermined = append(undetermined, cause+" by an earlier statement")
+			undetermined = append(undetermined, cause+onceStated)
 		case reason.Stated:
 			undetermined = append(undetermined, cause)
 		}

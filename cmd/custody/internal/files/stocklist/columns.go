@@ -119,7 +119,7 @@ func readSample(t *table.Table, c *table.Column, text string) string {
 		if terms.IsYesNo(text) || c.SaysNoStones(text) {
 			return ""
 		}
-		return cmp.Or(materialsIn(c, text), natureIn(text), notUnderstood)
+		return cmp.Or(materialsIn(c, text), natureIn(text), finenessIn(c, text), notUnderstood)
 	case "nature":
 		return cmp.Or(natureIn(text), notUnderstood)
 	case "origin", "metal-origin":
@@ -165,6 +165,14 @@ func readSample(t *table.Table, c *table.Column, text string) string {
 func natureIn(text string) string {
 	kind, _ := parse.ReadKind(text)
 	return words.InFull(kind.Nature)
+}
+
+// finenessIn reads a fineness whose metal another cell or an answer has to name.
+func finenessIn(c *table.Column, text string) string {
+	if found := c.MetalsIn(text); c.Plays("metal", "fineness") && len(found) == 1 && found[0].Fineness != 0 {
+		return "fineness " + typedgoods.FinenessText(found[0].Fineness)
+	}
+	return ""
 }
 
 func materialsIn(c *table.Column, text string) string {

@@ -72,6 +72,28 @@ func Number(id *custodyv1.OutsideId) {
 	}
 }
 
+var plainName = lazyregexp.New(`^[A-Za-z]+( [A-Za-z]+)*$`)
+
+// IsName reports whether the ledger takes a text as the name of a mine, producer or refiner.
+func IsName(text string) bool {
+	if text == "" || len(text) <= ledger.StringBytesMax && plainName.MatchString(text) { // This saves encoding an event.
+		return true
+	}
+	_, rejection := FormRejection(&custodyv1.ItemRegister{
+		Form: custodyv1.Form_FORM_SINGLE, Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED,
+		Origin: []*custodyv1.OriginComponent{{Micrograms: 1, Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Mine: text}},
+	})
+	return rejection == nil
+}
+
+// RefinerName returns any name of a refiner in a form that the ledger takes.
+func RefinerName(name string) string {
+	if IsName(name) {
+		return name
+	}
+	return screen.LatinName(name)
+}
+
 // grade writes clarity grades such as VS1 and IF in upper case, words in lower.
 func grade(text string) string {
 	if len(text) <= 2 || strings.ContainsAny(text, "123") {

@@ -311,6 +311,8 @@ func setSourceName(l *custodyv1.BillLine, name, text string) (err error) {
 		return errors.New("these goods have several origins, and one name would stand for all; leave it empty")
 	case text != "" && name == "refiner-id":
 		text, err = RefinerID(text)
+	case name == "refiner":
+		text = RefinerName(text)
 	}
 	was := *field(main[0])
 	for _, c := range l.Origin {

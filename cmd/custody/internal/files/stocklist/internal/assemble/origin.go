@@ -95,7 +95,7 @@ func (r originReader) nameSource(c *custodyv1.OriginComponent, mine, producer st
 	mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer))
 	isUnrecordable := func() bool {
 		return len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) &&
-			mine != "" || !isName(mine) || !isName(producer)
+			mine != "" || !typedgoods.IsName(mine) || !typedgoods.IsName(producer)
 	}
 	switch {
 	case mine+producer == "" || r.List.Answers[dialog.KeySources] == "private" || r.IsExported():

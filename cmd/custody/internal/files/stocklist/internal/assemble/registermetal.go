@@ -203,7 +203,7 @@ func (b registrar) metalOrigin(m *draft.MetalLine, composition []*custodyv1.Cons
 			if len(b.Stones) == 0 {
 				originReader{b.Reading}.nameSource(c, b.Label("mine"), b.Label("producer"))
 			}
-			if c.Refiner = b.Label("refiner"); c.Refiner != "" {
+			if c.Refiner = b.refinerName(); c.Refiner != "" {
 				c.RefinerId = strings.ToUpper(b.Label("refiner-id"))
 			}
 		}
@@ -221,4 +221,14 @@ func (b registrar) doubtFineWeight() {
 			"without one the metal's weight is unknown, so even a coin or bar is recorded as a finished piece")
 		b.Warn("a weight of pure metal without a fineness is kept in your private book only", terms.Grams(b.Fine))
 	}
+}
+
+func (b registrar) refinerName() string {
+	listed := b.Label("refiner")
+	name := typedgoods.RefinerName(listed)
+	if name != listed {
+		c, _ := b.RoleCell("refiner")
+		b.KeepPrivately(c, "the ledger gets this name in plain Latin letters, or as a code that screening recognizes")
+	}
+	return name
 }

@@ -14,9 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // tradeReader reads what any goods cost, where they were bought and whose they are.
@@ -184,13 +182,4 @@ func (r tradeReader) costUnit(c *table.Column, saysPerCarat bool) (_ money.Unit,
 		Text: fmt.Sprintf("Is %s of loose stones the total, per carat, or for each stone? Without an answer it is kept only as a note.", c.Text),
 	})
 	return ofRow, false
-}
-
-// isName reports whether the ledger takes a text as the name of a mine or producer.
-func isName(text string) bool {
-	_, rejection := typedgoods.FormRejection(&custodyv1.ItemRegister{
-		Form: terms.Single, Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED,
-		Origin: []*custodyv1.OriginComponent{{Micrograms: 1, Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Mine: text}},
-	})
-	return text == "" || rejection == nil
 }
