@@ -192,4 +192,7 @@ func (r *importReport) writeChoices(w io.Writer) {
 	if kept := slices.DeleteFunc(r.Missing(), func(m *stockimport.Missing) bool { return m.IsSale }); len(kept) > 0 {
 		fmt.Fprintf(w, "gone from the list or fewer, and still in your stock: %d; --record sale records them as sold\n", len(kept))
 	}
+	if r.GoneUnknown {
+		fmt.Fprintln(w, "gone from the list: not known until you correct the bad lines")
+	}
 }

@@ -141,6 +141,9 @@ func (r *importReport) writeTotals(w io.Writer, compared bool) {
 		}
 		fmt.Fprintf(w, "new %d, unchanged %d, changed %d, in doubt %d, gone %d\n", r.New, r.Unchanged, len(r.Changed), len(r.Doubtful), len(r.Gone))
 	}
+	if r.GoneUnknown {
+		fmt.Fprintln(w, "Some of your stock is not in the good lines. Nothing is counted as gone until you correct the bad lines, since any of them may be those goods.")
+	}
 	if r.Partial {
 		fmt.Fprintln(w, "The list is a delivery or a part of your stock, so the rest is not counted as gone.")
 	}

@@ -38,7 +38,13 @@ func (s *Reader) DuplicatesOf(ctx context.Context, f *Record) (found []Duplicate
 	if found != nil {
 		return found, nil
 	}
+	isOnlyOtherYear := false
 	if f.View.Contested {
+		if isOnlyOtherYear, err = s.sharesOnlyWithOtherYears(ctx, f); err != nil {
+			return nil, err
+		}
+	}
+	if f.View.Contested && !isOnlyOtherYear {
 		if found, err = s.Duplicates(ctx, f.ID, f.Goods.OutsideIds); err != nil {
 			return nil, err
 		}

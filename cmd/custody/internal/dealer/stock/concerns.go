@@ -9,10 +9,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Problems returns the item's stops and warnings, except that something is not checked.
@@ -32,6 +34,35 @@ func (item *Item) Shown() summary.Concerns {
 // claimedFirst returns the one note that lists show: its owner must learn that somebody else uses a number.
 func (item *Item) claimedFirst() summary.Concerns {
 	return item.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.ClaimedFirst && item.State != Gone })
+}
+
+// liftOtherYears marks that note as lifted for bars whose serial only bars of other years have. It does so only for a shop
+// on its own: on an association's ledger, the book does not show whether a stranger has that serial too.
+func (s *Service) liftOtherYears(items []*Item, lifted map[string]bool) error {
+	bars := slices.DeleteFunc(slices.Clone(items), func(item *Item) bool {
+		return len(item.claimedFirst()) == 0 || len(item.row.Goods.GetOutsideIds()) != 1 || typedgoods.SerialOf(item.row.Goods) == ""
+	})
+	if len(bars) == 0 || !s.IsSelfKept() {
+		return nil
+	}
+	bySerial := map[string][]ledger.ItemID{}
+	err := s.Book.Goods(records.Everywhere, func(id ledger.ItemID, goods *custodyv1.ItemRegister) {
+		serial := typedgoods.SerialOf(goods)
+		bySerial[serial] = append(bySerial[serial], id)
+	})
+	if err != nil {
+		return err
+	}
+	for _, bar := range bars {
+		differs, err := s.records.HasOwnYear(bar.ID, bySerial[typedgoods.SerialOf(bar.row.Goods)])
+		if err != nil {
+			return err
+		}
+		for _, c := range bar.claimedFirst() {
+			lifted[bar.keyOf(c)] = differs
+		}
+	}
+	return nil
 }
 
 // ToCheck returns the concerns that make goods Contested.

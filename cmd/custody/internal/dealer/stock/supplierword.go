@@ -118,7 +118,7 @@ func (s *Service) SupplierWords(items ...*Item) (map[ledger.ItemID]SupplierWord,
 // handledNews has the keys of concerns and the handles of advisories that need no more attention.
 type handledNews struct {
 	byShop map[string]bool // the shop has dealt with them
-	lifted map[string]bool // the supplier has lifted these warnings
+	lifted map[string]bool // the supplier has lifted these warnings, or the years of bars explain them
 }
 
 // handledOf returns the notes on what the shop has dealt with, and adds the items' lifted warnings. A stop stays open.
@@ -139,5 +139,5 @@ func (s *Service) handledOf(items []*Item) (handled handledNews, err error) {
 			}
 		}
 	}
-	return handled, nil
+	return handled, s.liftOtherYears(items, handled.lifted)
 }

@@ -1,9 +1,9 @@
 package stockimport
 
 import (
-	"encoding/json"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,21 +27,5 @@ func (k *known) isBarOf(row *readout.Row) bool {
 		return false
 	}
 	_, listed, _ := strings.Cut(row.Stock, readout.YearMark)
-	recorded := k.yearOfBar()
-	return listed == "" || recorded == "" || strings.HasSuffix(listed, recorded) || strings.HasSuffix(recorded, listed)
-}
-
-// yearOfBar returns the year in a bar's stock number, or else the one that the book has kept of the bar's row.
-func (k *known) yearOfBar() string {
-	if _, year, found := strings.Cut(k.Stock, readout.YearMark); found {
-		return year
-	}
-	var details map[string]string
-	_ = json.Unmarshal([]byte(k.details), &details) // An item without details has no year.
-	for header, text := range details {
-		if year := readout.YearOfBar(header, text); year != "" {
-			return year
-		}
-	}
-	return ""
+	return !records.YearsDiffer(listed, records.YearOfBar(k.Stock, k.details))
 }

@@ -35,6 +35,8 @@ type ImportResult struct {
 	NumberCheck
 	// Missing goods stay in stock, since nobody chose to record their sale.
 	Missing []*Missing
+	// GoneUnknown is that of the Plan.
+	GoneUnknown bool
 }
 
 // PlanImport compares a list with the stock on the ledger and sets i.Plan. It needs the key, to recognize
@@ -197,6 +199,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 			err = s.commitSales(inAction, i.corrections, &r.Result)
 		}
 	}
+	r.GoneUnknown = i.Plan.GoneUnknown
 	r.Missing = slices.DeleteFunc(i.Plan.Missing(), func(m *Missing) bool { return m.IsSale })
 	if err == nil && r.Corrected+len(r.Sold)+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
 		_, err = s.book.Refresh(ctx, s.core.Client) // for the next Compare

@@ -7,9 +7,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Missing is goods that are on the shelf by the records, and that the list lacks, or has fewer of.
@@ -72,7 +74,7 @@ func (c *Change) settlesQuantity(choice Choice) bool {
 // goneForEachRow is how many items a list may lack for each of its rows, and still count as the whole stock.
 const goneForEachRow = 2
 
-// findMissing sets Gone and Fewer, or Partial if the list is plainly not the whole stock.
+// findMissing sets Gone or GoneUnknown, and Fewer. It sets Partial if the list is plainly not the whole stock.
 func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
 	gone := p.findGone(layouts)
 	mayHaveFewer := func(c *Change) bool { return c.mayHaveFewer() && !p.Partial && p.invoice == invoice{} }
@@ -83,16 +85,15 @@ func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
 	if err != nil {
 		return err
 	}
-	// Goods that are out on memo, sent, borrowed or reported lost are missing for a known reason.
-	busy, err := b.Rows(book.In(book.Busy).Brief())
+	busy, err := b.Rows(book.In(book.Busy))
 	if err != nil {
 		return err
 	}
-	isBusy := map[ledger.ItemID]bool{}
+	isElsewhere := map[ledger.ItemID]bool{}
 	for _, row := range busy {
-		isBusy[row.ID] = true
+		isElsewhere[row.ID] = !isInShop(row.View, b.Party)
 	}
-	isAway := func(k *known) bool { return isBusy[k.ID] || k.archived }
+	isAway := func(k *known) bool { return isElsewhere[k.ID] || k.archived }
 
 	// The deliveries under one number are gone together.
 	type shelf struct {
@@ -128,14 +129,23 @@ func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
 	// A file sells goods once, even if they have come back or were delivered again since.
 	wasSold := func(m *Missing) bool { return !sold.Of(m.key).At.IsZero() }
 	p.Gone, p.Fewer = slices.DeleteFunc(p.Gone, wasSold), slices.DeleteFunc(p.Fewer, wasSold)
+	if len(p.Gone) > 0 && p.list.Preview.BadCount > 0 {
+		p.Gone, p.GoneUnknown = nil, true
+	}
 	return nil
+}
+
+// isInShop reports whether a list of the party's stock should have an item. Goods that are out on memo, sent, borrowed,
+// lost or stolen are missing for a known reason. Goods that only have a warning are not.
+func isInShop(v *custodyv1.ItemView, party ledger.PartyID) bool {
+	isOwner := func(share *custodyv1.TitleShare) bool { return wire.PartyID(share.GetOwner().GetParty()) == party }
+	isAtHand := wire.PartyID(v.GetCustody().GetParty()) == party && len(v.GetOpenOffers()) == 0
+	isReported := v.GetLost() || v.GetStolen()
+	return isAtHand && !isReported && slices.ContainsFunc(v.GetTitle().GetShares(), isOwner)
 }
 
 // findGone returns the items in stock that earlier lists of this kind had. An invoice answers only for its own goods.
 func (p *Plan) findGone(layouts map[string]bool) (gone []*known) {
-	if p.list.Preview.BadCount > 0 { // a bad line may be any of them
-		return nil
-	}
 	for _, k := range p.index.items {
 		switch {
 		case k.claimed || k.State != book.InStock || k.Layout == "" || !layouts[k.Layout] || p.index.isListedInParcel(k):
@@ -145,7 +155,7 @@ func (p *Plan) findGone(layouts map[string]bool) (gone []*known) {
 			gone = append(gone, k)
 		}
 	}
-	if len(gone) > goneForEachRow*(len(p.matches)+p.list.Preview.Skipped) { // the skipped rows include those with quantity 0
+	if len(gone) > goneForEachRow*(len(p.matches)+p.list.Preview.BadCount+p.list.Preview.Skipped) { // the skipped rows include those with quantity 0
 		p.Partial = true
 		return nil
 	}

@@ -32,6 +32,8 @@ type Plan struct {
 	Fewer []*Missing `json:"fewer,omitempty"`
 	// Partial means that the list is a delivery or an excerpt, so what it lacks of the stock is not Gone.
 	Partial bool `json:"partial_list,omitempty"`
+	// GoneUnknown means that the good rows lack goods of the stock, which are not Gone because a bad line may be any of them.
+	GoneUnknown bool `json:"gone_unknown,omitempty"`
 	// Left rows are items that were sold, returned or cut since.
 	Left []Entry `json:"left,omitempty"`
 	// Outdated rows count as unchanged, but their goods were sold or fixed since.

@@ -10,6 +10,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -297,4 +299,59 @@ func TestOrdersAfterASaleByListAreQuestions(t *testing.T) {
 	wantOrders(s.Shop, t, dayBefore, "C-1 skipped", till.SkipEarly)
 	WantEqual(t, "chains", holding.Pieces(s.item("C-1")), 5)
 	wantOrders(s.Shop, t, tillHeader+"2,DAY,B-1,1,150,card,\n", "B-1 sold")
+}
+
+const (
+	barHeader = "Item,Refiner,Serial,Year,Metal,Fineness,Gross weight (g)\n"
+	bar2019   = "Bar,Example Refinery,1207,2019,Gold,999.9,100\n"
+	bar2021   = "Bar,Example Refinery,1207,2021,Gold,999.9,100\n"
+	otherBar  = "Bar,Example Refinery,1300,2021,Gold,999.9,100\n"
+)
+
+func TestContestedGoodsCanBeGone(t *testing.T) {
+	s := newStore(t)
+	s.imports(barHeader + bar2019 + bar2021 + otherBar)
+	WantEqual(t, "place", s.item("EXAMPLEREFINERY:1207/2019").Raw().Place, book.Busy)
+	WantText(t, s.missing(barHeader+bar2021+otherBar), "1207/2019")
+	WantText(t, s.missing(barHeader+bar2019+otherBar), "1207/2021")
+	WantEqual(t, "sold", len(s.sellsMissing(barHeader+bar2021+otherBar).Sold), 1)
+}
+
+func TestBadLineHidesWhatIsGone(t *testing.T) {
+	s := newStore(t)
+	s.imports(barHeader + bar2019 + otherBar)
+	const badLine = "Bar,Example Refinery,1400,2021,Gold,999.9,heavy\n"
+	for rows, want := range map[string]string{bar2019 + badLine: "0 true", bar2019: "1 false", bar2019 + otherBar + badLine: "0 false"} {
+		answers := dialog.Answers{dialog.KeyConfirm: "all"}
+		file := Must(stocklist.Open("made-up.csv", []byte(barHeader+rows), answers))
+		i := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Answers: answers, Attended: true}))
+		Must(0, i.Compare())
+		p := i.Plan
+		WantEqual(t, rows, fmt.Sprint(len(p.Gone), p.GoneUnknown), want)
+	}
+}
+
+func TestOwnBarOfAnotherYearIsNoDuplicate(t *testing.T) {
+	t.Parallel()
+	s := store{Shop: alone(t, "Corner Shop").Shop, t: t}
+	s.imports(barHeader + bar2019 + bar2021)
+	duplicates := func() int {
+		return len(Must(s.Retail.PlanSale(t.Context(), stock.Target{Item: s.item("EXAMPLEREFINERY:1207/2019").ID}, retail.Sale{})).Duplicates)
+	}
+	WantEqual(t, "duplicates", duplicates(), 0)
+	WantEqual(t, "lines in the inbox", len(Must(s.Stock.Inbox())), 0)
+	s.Do(s.PlanGoods("mass=100g alloy=gold999.9 form=single serial=Example_Refinery:1207"))
+	WantEqual(t, "duplicates beside a bar without a year", duplicates(), 1)
+	WantEqual(t, "lines in the inbox beside that bar", len(Must(s.Stock.Inbox())), 3)
+}
+
+func TestAnotherBusinessMayHaveTheSerialOfOwnBars(t *testing.T) {
+	t.Parallel()
+	market := NewMarket(t)
+	s, other := store{Shop: market.Trader("Corner Shop"), t: t}, market.Trader("Other Shop")
+	s.imports(barHeader + bar2019 + bar2021)
+	other.Do(other.PlanGoods("mass=100g alloy=gold999.9 form=single serial=Example_Refinery:1207"))
+	p := Must(s.Retail.PlanSale(t.Context(), stock.Target{Item: s.item("EXAMPLEREFINERY:1207/2019").ID}, retail.Sale{}))
+	WantEqual(t, "duplicates", len(p.Duplicates), 1)
+	WantEqual(t, "lines in the inbox", len(Must(s.Stock.Inbox())), 2)
 }

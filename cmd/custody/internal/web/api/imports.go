@@ -48,6 +48,8 @@ type ImportResult struct {
 	LeftOut    []LeftOut      `json:"left_out,omitempty" doc:"The first 1,000."`
 	Missing    []MissingGoods `json:"missing,omitempty" doc:"Goods in stock that the list lacks, or has fewer of."`
 
+	GoneUnknown bool `json:"gone_unknown,omitempty" doc:"Missing leaves out the goods that the list lacks, because a bad line may be any of them."`
+
 	Questions   []Question `json:"questions,omitempty" doc:"Only of a dry run or a refused list, like the following."`
 	Proposals   []Proposal `json:"proposals,omitempty"`
 	Assumptions []string   `json:"assumptions,omitempty"`
@@ -223,6 +225,7 @@ func previewOf(i *stockimport.Import) ImportResult {
 		return r
 	}
 	r.Registered, r.Known, r.Outdated = i.Plan.ToRegister(), i.Plan.Unchanged, len(i.Plan.Outdated)
+	r.GoneUnknown = i.Plan.GoneUnknown
 	r.Missing = mapped(i.Plan.Missing(), func(m *stockimport.Missing) MissingGoods {
 		return MissingGoods{Item: m.Item, Stock: m.Stock, Name: m.Name, Pieces: m.Pieces, Listed: m.Listed, Sold: m.IsSale}
 	})

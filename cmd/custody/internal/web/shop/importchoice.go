@@ -21,7 +21,7 @@ func (t *task) askSales(plan *stockimport.Plan) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	answer, err := t.ask(t.Ctx, prompt{Missing: new(namesOfMissing(missing))})
+	answer, err := t.ask(t.Ctx, prompt{Missing: new(namesOfMissing(missing)), GoneUnknown: plan.GoneUnknown})
 	if err != nil {
 		return err
 	}

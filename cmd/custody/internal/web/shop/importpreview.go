@@ -45,6 +45,7 @@ type importPreview struct {
 	// New, Unchanged and ChangeCount add up to Good. A further delivery is a changed line.
 	New, Unchanged    int
 	Partial           bool
+	GoneUnknown       bool
 	LeftCount         int
 	Sales, Missing    site.Excerpt[string] // what the list lacks, and is or is not to be recorded as sold
 	Outdated          site.Excerpt[stockimport.Change]
@@ -128,7 +129,7 @@ func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.Missing = namesOfMissing(slices.DeleteFunc(i.Plan.Missing(), func(m *stockimport.Missing) bool { return m.IsSale }))
 	p.Left = site.FirstOf(i.Plan.Left, listedMax)
 	p.LeftCount = len(i.Plan.Left)
-	p.Partial = i.Plan.Partial
+	p.Partial, p.GoneUnknown = i.Plan.Partial, i.Plan.GoneUnknown
 	p.OpenAssumptions, p.OtherAssumptions = stockimport.SplitAssumptions(p.Preview)
 	if p.Acquisition = i.AcquisitionQuestion(); p.Acquisition != nil {
 		p.Remedies = slices.DeleteFunc(p.Remedies, func(r readout.Remedy) bool { return r.Key == dialog.KeyAcquired })

@@ -59,20 +59,22 @@ type outcome struct {
 type prompt struct {
 	Error string // about the last answer
 
-	Choice   *choice
-	Fix      *fixQuestion
-	Grid     *gridPrompt
-	Columns  *columnsPrompt
-	Doubt    *stockimport.Change
-	Missing  *site.Excerpt[string] // the goods that a stock list lacks
-	Choices  *importChoices
-	Preview  *importPreview
-	Answer   *answerReview
-	Received *declarationReview
-	Cutting  string // the doubt whether diamonds were mined in a country
-	Asker    *askerChoice
-	Orders   *ordersView
-	Shipment *shipping.ShipmentPlan
+	Choice  *choice
+	Fix     *fixQuestion
+	Grid    *gridPrompt
+	Columns *columnsPrompt
+	Doubt   *stockimport.Change
+	Missing *site.Excerpt[string] // the goods that a stock list lacks
+	// GoneUnknown says that Missing may be incomplete; see stockimport.Plan.
+	GoneUnknown bool
+	Choices     *importChoices
+	Preview     *importPreview
+	Answer      *answerReview
+	Received    *declarationReview
+	Cutting     string // the doubt whether diamonds were mined in a country
+	Asker       *askerChoice
+	Orders      *ordersView
+	Shipment    *shipping.ShipmentPlan
 }
 
 // promptOf returns the shop's part of the prompt that a job waits at, or zero.
