@@ -217,7 +217,10 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		}
 	}
 	o.notes, o.Questions = m.notes, openQuestions(o.Lines)
-	return o, cmp.Or(m.checkVanished(), m.nameInvoices())
+	if err := m.checkVanished(); err != nil {
+		return nil, err
+	}
+	return o, m.nameInvoices()
 }
 
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
