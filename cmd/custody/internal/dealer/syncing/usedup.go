@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -75,7 +76,10 @@ func (u *update) ownWorkBehind(ctx context.Context, f *records.Record) (*custody
 	history := f.History
 	if history == nil { // the record of an item that has not changed since then has no history
 		for entry, err := range u.Client.History(ctx, f.ID, client.Linearizable) {
-			if err != nil && !errors.Is(err, client.ErrPartial) {
+			if wire.RefusedFor(err, contract.ReasonNotFound) || errors.Is(err, client.ErrPartial) { // a recovery may have lost the item
+				break
+			}
+			if err != nil {
 				return nil, err
 			}
 			history = append(history, entry)
