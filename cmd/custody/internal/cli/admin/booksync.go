@@ -55,7 +55,7 @@ func (s bookStatus) Text(w io.Writer) {
 		fmt.Fprintln(w, "Your book is not back from its backup yet. Run 'custody recover' again when your association's node answers.")
 	} else if s.Unreadable > 0 {
 		fmt.Fprintf(w, "This computer cannot read %s of the backup. Run 'custody book sync' on another of your computers, then here.\n"+
-			"If you have no other, run 'custody recover' with your sheet.\n",
+			"If you have no other, run 'custody recover' with your sheet. If your association replaced your keys, the earlier backup stays closed.\n",
 			telling.Count(s.Unreadable, "part"))
 	}
 }
