@@ -194,6 +194,12 @@ func TestRunbook(t *testing.T) {
 		o.recovers()
 	}
 
+	// The handover follows the approval by a round of signatures.
+	o.await("the new keys are not in force", func() bool {
+		_, report, err := o.client.PolicyBundle(o.ctx)
+		return err == nil && len(report.Handovers) == 1
+	})
+
 	// Without a third node, nothing is final unless this one signs with its new keys.
 	o.must(o.Nodes()[2].Stop(o.ctx))
 	item := o.finalStone()
