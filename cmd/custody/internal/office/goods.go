@@ -61,7 +61,7 @@ func reportNumbers(text string) []*custodyv1.OutsideId {
 	}
 	// The whole text may be the number, as in "GRS2027-011234". Or its last word is the number, after any laboratory's name.
 	numbers := typedgoods.OutsideIDs("", parse.Key(text), "")
-	if at := strings.LastIndex(text, " "); at > 0 {
+	if at := strings.LastIndex(text, " "); at > 0 && strings.ContainsAny(text[at:], "0123456789") {
 		numbers = append(numbers, typedgoods.OutsideIDs(text[:at], parse.Key(text[at:]), "")...)
 	}
 	for _, number := range numbers {
