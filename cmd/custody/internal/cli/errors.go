@@ -180,15 +180,18 @@ func (a *App) explain(err error) errorReport {
 	return f
 }
 
-// explainRecorded names the last event that the command recorded before it failed. It replaces advice that assumes that
-// nothing was recorded, unless the command has given its own.
+// explainRecorded names the last event that the command recorded before it failed. It replaces the general advice, which
+// assumes that nothing was recorded. The advice of a command, or for the code of a feature's error, knows better.
 func (a *App) explainRecorded(f *errorReport, err error) {
 	last := a.request.Last()
 	if last.Client == nil || f.Exit != ExitLocal && f.Exit != ExitUnreachable {
 		return
 	}
 	f.Event = last.Receipt.Event.String()
-	if own, ok := errors.AsType[*ExitError](err); !ok || own.Hint == "" {
+	own, isOwn := errors.AsType[*ExitError](err)
+	typed, isTyped := errors.AsType[*fault.Error](err)
+	hasOwnAdvice := isOwn && own.Hint != "" || isTyped && nextStep(typed.Code, typed.Values) != ""
+	if !hasOwnAdvice {
 		f.Hint = fmt.Sprintf("Event %s was recorded before this failure. Look at the goods with 'custody show', and repeat only what is still missing.", f.Event)
 	}
 }
