@@ -246,7 +246,7 @@ func (l *List) FactsOfList() []*dialog.Question {
 		{Key: dialog.KeyWeighs, Text: "The weight is", Choices: slices.Sorted(maps.Keys(dialog.WeighsLabels)), Labels: dialog.WeighsLabels},
 		{Key: dialog.KeyParcels, Text: "Weights of several loose stones", Choices: []string{"each", "all"}, Labels: dialog.EachOrAll},
 		{Key: dialog.KeyPrice, Text: "The price is", Choices: []string{"total", "per-carat"}},
-		{Key: dialog.KeyCost, Text: "The cost of loose stones is", Choices: []string{"total", "per-carat", "each"}},
+		{Key: dialog.KeyCost, Text: "The cost of loose stones is", Choices: dialog.CostChoices},
 		{Key: dialog.KeySheet, Text: "Sheet", Open: true},
 		dialog.AskOrigin, dialog.AskSources, dialog.AskGold, dialog.AskZircon, dialog.AskMetal, dialog.AskUnit, dialog.AskUncounted, dialog.AskVariants,
 	} {

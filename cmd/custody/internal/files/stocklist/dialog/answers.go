@@ -73,6 +73,9 @@ const (
 	KeyNoHeat       = "no-heat"       // untreated or unknown, of stones that are listed as "no heat" or "no oil"
 )
 
+// CostChoices are the answers to KeyCost.
+var CostChoices = []string{"total", "per-carat", "each"}
+
 // HoldsForOneList reports whether an answer says nothing of the next list with the same headers.
 func HoldsForOneList(key string) bool {
 	return WordsOf(key) != nil || key == KeySilver || key == KeyUnnamedMetal || key == KeyUnderPlating ||
@@ -106,7 +109,7 @@ func (a Answers) Validate() error {
 		KeyNature: append(slices.Clone(natures), UnknownAnswer), KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
 		KeyAcquired: words.All[custodyv1.Acquisition](), KeyBasis: words.All[custodyv1.MassBasis](),
 		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyParcels: {"all", "each"}, KeyUnit: slices.Concat(WeightUnits, GoodsUnits[1:]),
-		KeyCost:  {"total", "per-carat", "each"},
+		KeyCost:  CostChoices,
 		KeyStage: AskStage.Choices, KeyOwner: OwnerChoices, KeyPearls: PearlChoices, KeySpecies: nil, KeyTreatment: nil,
 		KeyCurrency: nil, KeyLab: nil, KeySeparator: nil, KeyEncoding: nil, KeySheet: nil, KeyWeight: nil,
 		KeyCount: nil, KeyUncounted: AskUncounted.Choices, KeyVariants: AskVariants.Choices, KeyUnnamedMetal: nil, KeyUnderPlating: nil,

@@ -91,9 +91,10 @@ func settleFilling(r *draft.Reading, species string, codes []string) (settled []
 		q := askMeaningFor(text, species, "flux healed", glassFilled)
 		answer := r.List.Answers[q.Key]
 		answered, _ := parse.Treatments(answer)
-		isStillOpen := answered == "" && (answer == "" || !parse.Empty(answer)) ||
-			slices.Contains(strings.Fields(answered), "F") && !parse.SaysGlassFilled(answer)
-		if isStillOpen { // either nature would be a guess, so the row waits
+		saysUnknown := answer != "" && parse.Empty(answer)
+		isUnanswered := answered == "" && !saysUnknown
+		namesNoFiller := slices.Contains(strings.Fields(answered), "F") && !parse.SaysGlassFilled(answer)
+		if isUnanswered || namesNoFiller { // either nature would be a guess, so the row waits
 			r.Fail(nil, "to be told what fills the "+species+": flux from heating, or glass").Got = terms.Quoted(text)
 			r.Questions = append(r.Questions, q.Question)
 			return codes, true

@@ -178,7 +178,7 @@ func (r tradeReader) costUnit(c *table.Column, saysPerCarat bool) (_ money.Unit,
 		return ofRow, true
 	}
 	r.Preview.Ask(&dialog.Question{
-		Key: dialog.KeyCost, Column: c.Number, Choices: []string{"total", "per-carat", "each"}, Optional: true,
+		Key: dialog.KeyCost, Column: c.Number, Choices: dialog.CostChoices, Optional: true,
 		Text: fmt.Sprintf("Is %s of loose stones the total, per carat, or for each stone? Without an answer it is kept only as a note.", c.Text),
 	})
 	return ofRow, false

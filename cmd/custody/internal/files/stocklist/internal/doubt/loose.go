@@ -362,12 +362,13 @@ func (r looseChecker) stoneChoices(left string) (choices []string) {
 func askAboutSilentTreatments(r *draft.Reading) {
 	for _, c := range r.ByRole["treatment"] {
 		text, isAnswered := r.Raw(c)
-		isBlank := c.IsEmpty(text) && !strings.EqualFold(text, "none")
-		hasOwnQuestion := parse.HasDegree(text) || terms.IsCheckMark(text)
-		if isAnswered || isBlank || hasOwnQuestion {
+		if isAnswered || c.IsEmpty(text) && !strings.EqualFold(text, "none") {
 			continue
 		}
 		if codes, err := c.Words.Read(text, parse.Treatments); !c.IsEmpty(text) && (codes != "" || err != nil) {
+			continue
+		}
+		if hasOwnQuestion := parse.HasDegree(text) || terms.IsCheckMark(text); hasOwnQuestion {
 			continue
 		}
 		// "No" under "Heated" rules out one treatment only.
