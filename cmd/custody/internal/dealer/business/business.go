@@ -77,7 +77,8 @@ func (s *Business) As(party ledger.PartyID) *Business {
 }
 
 // Open returns the business of an account's party. Without a party, or a place for its book, the
-// book is absent: ids still work, but nothing private can be kept. A book that does not open is an error. The caller closes the business.
+// book is absent: ids still work, but nothing private can be kept. A book that does not open is an error.
+// The caller closes the business.
 func Open(a *account.Account) (*Business, error) {
 	c, err := a.Client()
 	if err != nil {

@@ -36,8 +36,8 @@ func (item *Item) claimedFirst() summary.Concerns {
 	return item.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.ClaimedFirst && item.State != Gone })
 }
 
-// liftOtherYears marks that note as lifted for bars whose serial only bars of other years have. It does so only for a shop
-// on its own: on an association's ledger, the book does not show whether a stranger has that serial too.
+// liftOtherYears marks the note of a shared number as lifted for bars whose serial only bars of other years have.
+// It does so only for a shop on its own: on an association's ledger, the book does not show whether a stranger has that serial too.
 func (s *Service) liftOtherYears(items []*Item, lifted map[string]bool) error {
 	bars := slices.DeleteFunc(slices.Clone(items), func(item *Item) bool {
 		return len(item.claimedFirst()) == 0 || len(item.row.Goods.GetOutsideIds()) != 1 || typedgoods.SerialOf(item.row.Goods) == ""
