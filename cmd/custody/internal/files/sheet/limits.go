@@ -6,7 +6,8 @@ import (
 	"io"
 )
 
-// Limits of a workbook, each inclusive and for all sheets together. A refusal names the limit.
+// Limits of a workbook, each inclusive and for all sheets together. A refusal names the limit. That of rows holds for a
+// text too.
 const (
 	unpackedBytesMax = 256 << 20 // of the parts that are read
 	textBytesMax     = 64 << 20  // of all cells, and again of the shared strings

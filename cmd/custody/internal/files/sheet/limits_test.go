@@ -109,3 +109,14 @@ func FuzzNumberFormat(f *testing.F) {
 		}
 	})
 }
+
+func TestTextHasTheRowLimitOfAWorkbook(t *testing.T) {
+	for _, end := range []string{"\n", "\r", "\r\n\r\n"} {
+		for extra, isRefused := range []bool{false, true} {
+			_, err := Read([]byte(strings.Repeat("a,1"+end, rowsMax+extra)), Format{}, func(string) bool { return false })
+			if (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "more than 250000 rows") {
+				t.Errorf("%d rows that end with %q: %v", rowsMax+extra, end, err)
+			}
+		}
+	}
+}

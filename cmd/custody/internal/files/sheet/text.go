@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
 	"strings"
@@ -29,9 +30,24 @@ func readText(content []byte, stated Format, known func(string) bool) (*Sheet, e
 		return nil, err
 	}
 	separator := findSeparator(text[:min(len(text), trialBytes)], stated.Separator, known)
-	return &Sheet{
-		Format: Format{Separator: separator, Encoding: encoding}, EncodingNote: noteOn(text, encoding), Rows: textRows(text, separator),
-	}, nil
+	rows := textRows(text, separator)
+	if bytes.Count(text, []byte("\n")) >= rowsMax { // blank lines and those within a cell are no rows
+		if err := checkRowsCount(rows); err != nil {
+			return nil, err
+		}
+	}
+	return &Sheet{Format: Format{Separator: separator, Encoding: encoding}, EncodingNote: noteOn(text, encoding), Rows: rows}, nil
+}
+
+// checkRowsCount stops reading at the first row past the limit.
+func checkRowsCount(rows iter.Seq[Row]) error {
+	count := 0
+	for range rows {
+		if count++; count > rowsMax {
+			return fmt.Errorf("this file is too large to read: it has more than %d rows; divide it into several files", rowsMax)
+		}
+	}
+	return nil
 }
 
 // findSeparator gives the separator under which most headers are known.
