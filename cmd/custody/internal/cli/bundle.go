@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -185,7 +186,7 @@ func BundleItems(a *App, cmd *cobra.Command, args []string, list, offer string) 
 	case len(args) == 0 && offer == "":
 		return nil, Usage(cmd, "name items, a --list of them, or an --offer")
 	}
-	return ParseItems(a, args)
+	return ParseItems(a, words.Distinct(args))
 }
 
 // UnfitSummaries says that no summary beside a bundle counts.

@@ -151,6 +151,10 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err != nil {
 		return nil, err
 	}
+	if len(goods.ids) > declaration.ItemsMax {
+		return nil, fault.New(declaration.TooLarge, "",
+			"%d items are too many for one declaration: at most %d", len(goods.ids), declaration.ItemsMax)
+	}
 	own.AsShipped = goods.asShipped
 	isOfOneDelivery := func(id ledger.ItemID) bool { _, ok := goods.changedSinceArrival()[id]; return ok }
 	mixed, err := s.Undeclarable(ctx, slices.DeleteFunc(slices.Clone(goods.ids), isOfOneDelivery))
@@ -167,10 +171,6 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	}
 	goods.usedUp = append(goods.usedUp, mixed...)
 	ids := goods.ids
-	if len(ids) > declaration.ItemsMax {
-		return nil, fault.New(declaration.TooLarge, "",
-			"%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
-	}
 	issuing, issuance, err := s.core.Client.BeginIssuance(ctx)
 	if err != nil {
 		return nil, err

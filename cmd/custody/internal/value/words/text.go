@@ -64,6 +64,18 @@ func After(label, value string) string {
 // Unspaced removes the spaces that copying puts into an id.
 func Unspaced(text string) string { return strings.Join(strings.Fields(text), "") }
 
+// Distinct returns the first of each set of equal texts, in their order.
+func Distinct(texts []string) (distinct []string) {
+	seen := make(map[string]bool, len(texts))
+	for _, text := range texts {
+		if !seen[text] {
+			seen[text] = true
+			distinct = append(distinct, text)
+		}
+	}
+	return distinct
+}
+
 // AppendOnce appends a text unless the list has it.
 func AppendOnce(texts []string, text string) []string {
 	if slices.Contains(texts, text) {

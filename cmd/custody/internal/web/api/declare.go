@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -19,7 +20,7 @@ import (
 // DeclareRequest declares goods that are chosen in one way: items, all, a shipment or a sale.
 type DeclareRequest struct {
 	Envelope
-	Items         []string `json:"items,omitempty" maxItems:"100000" doc:"Ids or stock numbers. Sold goods need the scope prices."`
+	Items         []string `json:"items,omitempty" maxItems:"50000" doc:"Ids or stock numbers. Sold goods need the scope prices."`
 	All           bool     `json:"all,omitempty" doc:"All goods that the business owns."`
 	Shipment      string   `json:"shipment,omitempty" maxLength:"200" doc:"Its id or number. Needs the scope prices, like sale and name_suppliers."`
 	Sale          string   `json:"sale,omitempty" maxLength:"200" doc:"The number of the business's invoice."`
@@ -53,7 +54,7 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 		return r, invalid("items", errors.New("choose the goods in one way: items, all, shipment or sale"))
 	}
 	if len(in.Items) > 0 && p.err == nil {
-		request.Items, p.err = c.currentItems(in.Items)
+		request.Items, p.err = c.currentItems(words.Distinct(in.Items))
 	}
 	namesOthers := in.Shipment != "" || in.Sale != "" || in.NameSuppliers || slices.ContainsFunc(request.Items, c.isGone)
 	if namesOthers {
