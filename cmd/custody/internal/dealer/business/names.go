@@ -179,7 +179,7 @@ func (s *Business) nameIDs(text string, name func(id string) string) string {
 		return text
 	}
 	// Find the typed texts that contain an id. The error is ignored, because an unreadable book has no names either.
-	withIDs, _ := s.Book.TypedTexts("*" + strings.Repeat("[0-9A-Z]", idLength) + "*")
+	withIDs, _ := s.Book.TypedIDs()
 	var typed, patterns []string
 	for _, t := range withIDs {
 		if line := words.OneLine(t.Text); strings.Contains(text, line) {

@@ -217,7 +217,10 @@ func (b *Book) sourceLinks(from, to string, keys []ledger.ItemID) (map[ledger.It
 
 // prepareCache makes the tables of the cache and of the read model if the book lacks them.
 func (t *Tx) prepareCache() error {
-	for _, c := range [][2]string{{"cache_summaries", summarySchema}, {"cache_arrivals", arrivalSchema}, {"cache_lines", modelSchema}} {
+	for _, c := range [][2]string{
+		{"cache_summaries", summarySchema}, {"cache_arrivals", arrivalSchema}, {"cache_lines", modelSchema},
+		{"cache_items_with_ids", typedIDsSchema},
+	} {
 		var exists bool
 		err := t.tx.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = ?`, c[0]).Scan(&exists)
 		if err == nil && !exists {
