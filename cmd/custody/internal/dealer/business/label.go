@@ -34,12 +34,12 @@ func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
 	if l.Stock == "" {
 		return nil
 	}
-	rows, err := s.Book.Rows(book.WithStock(l.Stock))
+	rows, err := s.Book.Rows(book.PresentWithStock(l.Stock))
 	if err != nil {
 		return err
 	}
 	for _, row := range rows {
-		if row.ID != item && row.Place != book.Gone && !AreDeliveries(s.Book, item, row.ID) {
+		if row.ID != item && !AreDeliveries(s.Book, item, row.ID) {
 			return fault.New(fault.Invalid, "stock", "%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
 		}
 	}

@@ -1,6 +1,8 @@
 package holding
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -9,9 +11,10 @@ import (
 
 // This file decides which items belong to a stock number, by the rules on the type Holding.
 
-// family is the items of one stock number, of all times.
+// family is the items of one stock number, of all times. It does not change once it is read.
 type family struct {
 	number string
+	version string // of the book, before the family was read
 	// relatives has the items whose numbers begin with the number, and all that they were split off.
 	relatives  map[ledger.ItemID]*book.Relative
 	deliveries *book.Deliveries
@@ -30,9 +33,25 @@ type member struct {
 	lot ledger.ItemID // the first item of the lot, or of the product's first delivery
 }
 
-func readFamily(b *book.Book, number string) (*family, error) {
+func (f *Finder) familyOf(number string) (*family, error) {
+	// The serial misses a change of an offer, and the version may repeat in a book that was replaced.
+	serial, serialErr := f.Book.Serial()
+	version, err := f.Book.Version()
+	if err := cmp.Or(serialErr, err); err != nil {
+		return nil, err
+	}
+	version = fmt.Sprint(version, " ", serial)
+	if last := f.last.Load(); last != nil && last.number == number && last.version == version {
+		return last, nil
+	}
+	found, err := readFamily(f.Book, number, version)
+	f.last.Store(found)
+	return found, err
+}
+
+func readFamily(b *book.Book, number, version string) (*family, error) {
 	f := &family{
-		number: number, relatives: map[ledger.ItemID]*book.Relative{},
+		number: number, version: version, relatives: map[ledger.ItemID]*book.Relative{},
 		deliveries: &book.Deliveries{}, members: map[ledger.ItemID]*member{},
 	}
 	if number == "" {

@@ -14,6 +14,7 @@ package holding
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -26,6 +27,7 @@ import (
 type Finder struct {
 	*business.Business
 	stock *stock.Service
+	last  atomic.Pointer[family] // a request asks for the same number several times
 }
 
 // New returns the Finder of a business.
@@ -57,7 +59,7 @@ type Holding struct {
 // It reads only the items whose numbers begin with that number, and asks no node.
 func (f *Finder) Of(name string) (*Holding, error) {
 	number := stock.NumberIn(name)
-	family, err := readFamily(f.Book, number)
+	family, err := f.familyOf(number)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,8 @@ func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State)
 	if text = strings.TrimSpace(text); text == "" {
 		return id, errors.New("no item is named; give its stock number or report number")
 	}
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
+	byNumber := func(text string) ([]*book.Row, error) { return s.byNumber(text, prefer) }
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byPrefix, s.bySpelling, s.byReference, s.byDeclaredNumber} {
 		if rows, err := find(text); err != nil {
 			return id, err
 		} else if len(rows) > 0 {
@@ -59,9 +60,9 @@ func (l *Item) HasNumber(name string) bool {
 }
 
 // byNumber searches by stock number or report number.
-func (s *Service) byNumber(text string) ([]*book.Row, error) {
+func (s *Service) byNumber(text string, prefer []State) ([]*book.Row, error) {
 	number, onlyStock := strings.CutPrefix(text, "stock:")
-	rows, err := s.Book.Rows(book.WithStock(number))
+	rows, err := s.withStock(number, prefer)
 	lab, report, _ := parse.Report(text)
 	if err != nil || onlyStock || report == "" {
 		return rows, err
@@ -73,6 +74,18 @@ func (s *Service) byNumber(text string) ([]*book.Row, error) {
 		}
 	}
 	return rows, err
+}
+
+// withStock returns the rows with a stock number. It reads the goods that are gone only if they could be chosen.
+func (s *Service) withStock(number string, prefer []State) ([]*book.Row, error) {
+	present, err := s.Items(book.PresentWithStock(number))
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(present, func(item *Item) bool { return len(prefer) == 0 || slices.Contains(prefer, item.State) }) {
+		return s.Book.Rows(book.WithStock(number))
+	}
+	return s.Book.Rows(book.PresentWithStock(number))
 }
 
 // byReference finds a stock number that another computer registered, or one that was lost.

@@ -24,7 +24,8 @@ func (s *Service) Scanned(text string) (*Item, error) {
 	if id, err := ledger.ParseItemID(words.Unspaced(text)); err == nil {
 		return s.Item(id)
 	}
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byReference} {
+	byNumber := func(text string) ([]*book.Row, error) { return s.byNumber(text, nil) }
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byReference} {
 		rows, err := find(text)
 		if err != nil {
 			return nil, err

@@ -55,6 +55,11 @@ func (b *Book) HasDottedNumbers(number string) (found bool, err error) {
 	return found, err
 }
 
+// DottedNumbers returns the stock numbers that begin with a number and a dot.
+func (b *Book) DottedNumbers(number string) ([]string, error) {
+	return b.column(`SELECT stock FROM items WHERE stock > ? COLLATE NOCASE AND stock < ? COLLATE NOCASE`, number+".", number+"/")
+}
+
 func (b *Book) relatives(where string, args ...any) (all []Relative, err error) {
 	var r Relative
 	var id, split, creditedFrom, delivery string
@@ -63,14 +68,14 @@ func (b *Book) relatives(where string, args ...any) (all []Relative, err error) 
 			coalesce(`+noteOf(splitFrom.Kind(), "i.item")+`,
 				(SELECT `+creditedSplit+` FROM trades back CROSS JOIN offers o WHERE back.item = i.item AND `+isCreditedPart+`
 					AND `+noteOf(creditFor.Kind(), "back.event")+` IS NOT NULL), ''),
-			coalesce((SELECT sale.item FROM trades back
+			coalesce(iif(`+hasNotes(creditFor.Kind())+`, (SELECT sale.item FROM trades back
 				CROSS JOIN trades sale ON sale.event = nullif(`+noteOf(creditFor.Kind(), "back.event")+`, '') ->> 'offer'
-				WHERE back.item = i.item AND back.purchase AND back.entry > 0 ORDER BY back.entry), ''),
-			coalesce(`+noteOf(delivered.Kind(), "i.item")+`, ''),
+				WHERE back.item = i.item AND back.purchase AND back.entry > 0 ORDER BY back.entry), NULL), ''),
+			coalesce(`+rareNoteOf(delivered.Kind(), "i.item")+`, ''),
 			coalesce(`+noteOf(Rest.Kind(), "i.item")+`, '') != '',
-			coalesce(`+noteOf(sentPart.Kind(), "i.stock")+`, ''),
+			coalesce(`+rareNoteOf(sentPart.Kind(), "i.stock")+`, ''),
 			EXISTS (SELECT 1 FROM trades t WHERE t.item = i.item AND NOT t.purchase)
-				OR `+noteOf(lastOutgoing.Kind(), "i.item")+` IS NOT NULL
+				OR `+rareNoteOf(lastOutgoing.Kind(), "i.item")+` IS NOT NULL
 		FROM items i LEFT JOIN views v USING (item) WHERE `+where, targets, func() (err error) {
 		r := r
 		if r.Item, err = ledger.ParseItemID(id); err != nil {

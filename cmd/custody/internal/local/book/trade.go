@@ -261,8 +261,10 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 
 // rareNoteOf is noteOf for a kind that many books lack, which SQLite then finds out once.
 func rareNoteOf(kind Kind, column string) string {
-	return `iif(EXISTS (SELECT 1 FROM notes WHERE kind = '` + string(kind) + `'), ` + noteOf(kind, column) + `, NULL)`
+	return `iif(` + hasNotes(kind) + `, ` + noteOf(kind, column) + `, NULL)`
 }
+
+func hasNotes(kind Kind) string { return `EXISTS (SELECT 1 FROM notes WHERE kind = '` + string(kind) + `')` }
 
 func timeOf(ms int64) time.Time {
 	if ms == 0 {

@@ -89,6 +89,9 @@ func WithStock(number string) Selection {
 	return Selection{where: `v.item IN (SELECT item FROM items WHERE stock = ? COLLATE NOCASE)`, args: []any{number}}
 }
 
+// PresentWithStock is WithStock without the goods that are gone. A lot leaves one of those behind with each sale.
+func PresentWithStock(number string) Selection { return WithStock(number).At(Shelf, Busy, Offered) }
+
 // WithReport selects items by a report number, with or without its laboratory and a space before it.
 func WithReport(number string) Selection {
 	return Selection{where: `v.item IN (SELECT item FROM views WHERE report > '' AND instr(report, ?1) AND instr(' ' || report || ',', ' ' || ?1 || ','))`, args: []any{number}}

@@ -39,14 +39,9 @@ func (s *arrivalChecks) goodsNumbered(stock string) (*book.Row, error) {
 	if stock == "" {
 		return nil, nil
 	}
-	rows, err := s.book.Rows(book.WithStock(stock))
-	if err != nil {
+	rows, err := s.book.Rows(book.PresentWithStock(stock))
+	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
-	for _, row := range rows {
-		if row.Place != book.Gone {
-			return row, nil
-		}
-	}
-	return nil, nil
+	return rows[0], nil
 }

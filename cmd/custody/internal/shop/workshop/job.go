@@ -51,7 +51,7 @@ type job struct {
 	resold  []*stock.Item // those that enter a customer's piece without their record
 	loose   []*goods      // what the job leaves besides its product
 	notes   []string
-	numbers map[string]int // the last part number given, by stock number
+	numbers map[string]int // how many part numbers were given, by stock number
 	work    book.Work      // see finishTask
 	edits   []book.Edit
 }
@@ -213,9 +213,10 @@ func made(step *planning.Plan, index int, from *goods, label business.Label) *go
 }
 
 // nextNumber is like PartNumber, and also skips the numbers that the job has given.
-func (j *job) nextNumber(stock string) (number string, err error) {
-	number, j.numbers[stock], err = j.partNumberAfter(stock, j.numbers[stock])
-	return number, err
+func (j *job) nextNumber(stock string) (string, error) {
+	j.numbers[stock]++
+	numbers, err := j.PartNumbers(stock, j.numbers[stock])
+	return numbers[len(numbers)-1], err
 }
 
 // finish words the plan, and adds the concerns of the goods.

@@ -199,29 +199,31 @@ func (s *Service) labelOf(item ledger.ItemID) (business.Label, error) {
 
 // PartNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
 func (s *Service) PartNumber(stock string) (string, error) {
-	number, _, err := s.partNumberAfter(stock, 0)
-	return number, err
+	numbers, err := s.PartNumbers(stock, 1)
+	return numbers[0], err
 }
 
-// PartNumbers is like PartNumber for several parts.
-func (s *Service) PartNumbers(stock string, count int) (numbers []string, err error) {
-	numbers = make([]string, count)
-	for i, last := 0, 0; i < count && err == nil; i++ {
-		numbers[i], last, err = s.partNumberAfter(stock, last)
-	}
-	return numbers, err
-}
-
-func (s *Service) partNumberAfter(stock string, last int) (number string, n int, err error) {
+// PartNumbers is like PartNumber for several parts. The numbers are empty if the lot has none, or with an error.
+func (s *Service) PartNumbers(stock string, count int) ([]string, error) {
+	numbers := make([]string, count)
 	if stock == "" {
-		return "", 0, nil
+		return numbers, nil
 	}
-	for n := last + 1; ; n++ {
-		next := fmt.Sprint(stock, ".", n)
-		if rows, err := s.book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
-			return next, n, err
+	dotted, err := s.book.DottedNumbers(stock)
+	if err != nil {
+		return numbers, err
+	}
+	isTaken := make(map[string]bool, len(dotted))
+	for _, number := range dotted {
+		isTaken[number[len(stock):]] = true
+	}
+	for i, n := 0, 1; i < count; n++ {
+		if suffix := fmt.Sprint(".", n); !isTaken[suffix] {
+			numbers[i] = stock + suffix
+			i++
 		}
 	}
+	return numbers, nil
 }
 
 // CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
