@@ -78,6 +78,7 @@ type Book struct {
 	absent error // why there is no file
 
 	guard atomic.Pointer[func() error] // see Guard
+	hold  readHold
 
 	untracked bool       // it is temporary, so its changes are not synced
 	attaching sync.Mutex // held while another book is attached
@@ -253,6 +254,7 @@ func (b *Book) Derive(change func(*Tx) error) error {
 }
 
 func (b *Book) transact(change func(*Tx) error) error {
+	b.hold.interrupt()
 	tx, err := b.db.Begin()
 	if err != nil {
 		return b.failed(err)
@@ -292,7 +294,8 @@ func (b *Book) each(query string, targets []any, found func() error, args ...any
 			return b.failedRead(err)
 		}
 	}
-	rows, err := b.db.Query(query, args...)
+	rows, done, err := b.hold.query(b.db, query, args)
+	defer done()
 	if err != nil {
 		return b.failedRead(err)
 	}

@@ -87,6 +87,7 @@ func (t *Tx) MarkBuilt(m Model, items ...ledger.ItemID) {
 
 // read runs queries on one state of the book.
 func (b *Book) read(queries func(*Tx)) error {
+	b.hold.interrupt()
 	tx, err := b.db.BeginTx(context.Background(), &sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return b.failed(err)

@@ -176,6 +176,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 	if err := checkAnswers(answers); err != nil {
 		return nil, err
 	}
+	defer s.book.HoldReads()()
 	country, err := s.trades.OwnCountry()
 	if err != nil {
 		return nil, err
@@ -239,7 +240,8 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			return err
 		}
 	}
-	failed := map[string]bool{}
+	defer s.book.HoldReads()()
+	failed, uncopied := map[string]bool{}, map[string]bool{}
 	progress := meter.Begin(ctx, "Recording sales and refunds", o.ToSign())
 	defer progress.End()
 	for _, l := range o.Lines {
@@ -253,7 +255,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 		}
 		var reminder string
 		for _, step := range l.steps {
-			result, err := s.commitOrderStep(ctx, l, step)
+			result, err := s.commitOrderStep(ctx, l, step, uncopied)
 			if err != nil && !concernsOneLine(err) {
 				return err
 			}
@@ -275,7 +277,16 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
 		}
 	}
-	return nil
+	return s.copyOrders(ctx, uncopied)
+}
+
+// copyOrders brings the book's copy of the ledger up to date, if it lacks a step of some SKUs.
+func (s *Service) copyOrders(ctx context.Context, uncopied map[string]bool) error {
+	if len(uncopied) == 0 {
+		return nil
+	}
+	clear(uncopied)
+	return s.core.SyncLedger(ctx)
 }
 
 func concernsOneLine(err error) bool {
@@ -290,17 +301,22 @@ type orderStep struct {
 	sale   *orderSale
 }
 
-func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (_ *outbox.Result, err error) {
+// commitOrderStep records a step, and adds its SKU to those that the book's copy lacks. Only a later step of the same
+// SKU needs that copy.
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep, uncopied map[string]bool) (_ *outbox.Result, err error) {
+	if uncopied[l.SKU] {
+		if err := s.copyOrders(ctx, uncopied); err != nil {
+			return nil, err
+		}
+	}
 	if step.record, err = s.nextRound(step.record); err != nil {
 		return nil, err
 	}
 	done, err := s.core.Outbox.Execute(ctx, l.operation(ctx, s, step))
-	if err == nil {
-		err = s.core.SyncLedger(ctx) // the next part's number depends on it
-	}
 	if err != nil {
 		return nil, err
 	}
+	uncopied[l.SKU] = true
 	item := done.Results[0].Item
 	if step.record.Kind == orderfile.Return {
 		step.lot.item = item
@@ -308,6 +324,9 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	}
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item
+		if err := s.copyOrders(ctx, uncopied); err != nil {
+			return nil, err
+		}
 		lot, lotErr := s.book.Rows(book.WithID(step.lot.item))
 		rest, err := s.core.Stock.CurrentRows(lot)
 		step.lot.item = ledger.ItemID{}
