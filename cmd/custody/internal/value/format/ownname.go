@@ -74,23 +74,24 @@ func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string
 	return strings.Join(facts, " · ")
 }
 
-// mayNameColor is true of every text that goldColor matches, and is much faster.
-func mayNameColor(lower string) bool {
-	return slices.ContainsFunc([]string{"yellow", "white", "rose", "ky", "kw", "kr", "kty", "ktw", "ktr"},
-		func(part string) bool { return strings.Contains(lower, part) })
+func containsAny(text string, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }
 
 // colorOfGold returns "gold" unless the notes name exactly one color.
 func colorOfGold(notes string) (color string) {
-	if !mayNameColor(strings.ToLower(notes)) {
-		return "gold"
-	}
-	for _, match := range goldColor.FindAllStringSubmatch(notes, -1) {
-		named := map[byte]string{'y': "yellow", 'w': "white", 'r': "rose"}[strings.ToLower(strings.Join(match[1:], ""))[0]]
-		if color != "" && color != named {
-			return "gold"
+	// No match has a comma before its end. The pattern is slow, so it gets only the pieces of text that may match.
+	for piece := range strings.SplitAfterSeq(notes, ",") {
+		if !containsAny(strings.ToLower(piece), "yellow", "white", "rose", "ky", "kw", "kr", "kty", "ktw", "ktr") {
+			continue
 		}
-		color = named
+		for _, match := range goldColor.FindAllStringSubmatch(piece, -1) {
+			named := map[byte]string{'y': "yellow", 'w': "white", 'r': "rose"}[strings.ToLower(strings.Join(match[1:], ""))[0]]
+			if color != "" && color != named {
+				return "gold"
+			}
+			color = named
+		}
 	}
 	return cmp.Or(color, "gold")
 }

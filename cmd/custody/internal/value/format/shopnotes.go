@@ -112,6 +112,9 @@ var saysPlated = lazyregexp.New(`(?i)\b(no[nt]?[ -])?(?:\d\d? ?kt? )?(?:gold[ -]
 
 // layerIn returns the word of the shop's notes for gold that may be plating, if they have exactly one.
 func layerIn(notes string) (said telling.Layer) {
+	if !containsAny(strings.ToLower(notes), "plat", "filled", "vermeil", "gp", "gf") { // much faster than saysPlated
+		return ""
+	}
 	for _, match := range saysPlated.FindAllStringSubmatch(notes, -1) {
 		word := telling.Plated
 		if match[4] != "" {
