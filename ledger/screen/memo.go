@@ -8,19 +8,22 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// memoMax bounds the judgments that a screener keeps.
-const memoMax = 1 << 13
+// A screener keeps up to memoVariantsMax judgments for each of memoMax keys.
+const (
+	memoMax         = 1 << 11
+	memoVariantsMax = 4
+)
 
 // ForMany returns a screener whose Summary judges equal materials once. The summaries must not change while it is in use.
 func (s *Screener) ForMany() *Screener {
 	with := *s
-	with.memo = &memo{known: map[memoKey]*judgment{}}
+	with.memo = &memo{known: map[memoKey][]*judgment{}}
 	return &with
 }
 
 type memo struct {
 	mu    sync.Mutex
-	known map[memoKey]*judgment
+	known map[memoKey][]*judgment
 }
 
 // memoKey only spreads the judgments. All facts are compared.
@@ -56,16 +59,17 @@ func (s *Screener) judgment(f *Facts, placedLoose bool) judgment {
 	}
 	s.memo.mu.Lock()
 	defer s.memo.mu.Unlock()
-	j := s.memo.known[key]
-	if j == nil || j.placedLoose != placedLoose || !reflect.DeepEqual(j.facts, f) {
+	variants := s.memo.known[key]
+	at := slices.IndexFunc(variants, func(j *judgment) bool { return j.placedLoose == placedLoose && reflect.DeepEqual(j.facts, f) })
+	if at < 0 {
 		if len(s.memo.known) == memoMax {
 			clear(s.memo.known)
 		}
-		j = s.judgeAnew(f, placedLoose)
-		s.memo.known[key] = j
+		at, variants = 0, slices.Insert(variants[:min(len(variants), memoVariantsMax-1)], 0, s.judgeAnew(f, placedLoose))
+		s.memo.known[key] = variants
 	}
-	own := *j
-	own.reasons = slices.Clone(j.reasons)
+	own := *variants[at]
+	own.reasons = slices.Clone(own.reasons)
 	return own
 }
 
