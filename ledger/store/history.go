@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,7 +16,10 @@ import (
 // about sixteen others. What has one follows from the entry's leaf, which nobody who
 // signs an event can choose.
 
-const entriesPerLandmark = 16
+const (
+	entriesPerLandmark = 16
+	shortHistoryMax    = 2 // entries after the first
+)
 
 func isLandmark(leaf merkle.Hash) bool { return leaf[0]%entriesPerLandmark == 0 }
 
@@ -52,11 +56,7 @@ func (s *Snapshot) ItemEntries(item ledger.ItemID, from uint64, use func(index u
 		}
 	}
 	for next := max(from, state.Registered+1); next <= state.LastIndex; {
-		last, err := s.landmark(item, next, state.LastIndex)
-		if err != nil {
-			return err
-		}
-		walked, err := s.walkBack(item, last, next)
+		walked, err := s.stretch(item, next, state.LastIndex)
 		if err != nil {
 			return err
 		}
@@ -65,9 +65,22 @@ func (s *Snapshot) ItemEntries(item ledger.ItemID, from uint64, use func(index u
 				return err
 			}
 		}
-		next = last + 1
+		next = walked[0].index + 1
 	}
 	return nil
+}
+
+// stretch gives the next entries that name an item, from an index on and up to its last entry at most, the latest
+// first. Most histories are short, and reading a few entries costs less than seeking a landmark.
+func (r reading) stretch(item ledger.ItemID, from, last uint64) ([]walkedEntry, error) {
+	walked, err := r.walkBack(item, last, from, shortHistoryMax+1)
+	if err == nil && len(walked) <= shortHistoryMax { // damage at the end must not hide the earlier stretches
+		return walked, nil
+	}
+	if last, err = r.landmark(item, from, last); err != nil {
+		return nil, err
+	}
+	return r.walkBack(item, last, from, math.MaxInt)
 }
 
 // landmark gives the first one of [from, last), else last.
@@ -86,10 +99,10 @@ type walkedEntry struct {
 }
 
 // walkBack gives the entries that name an item from index at, which does, back to the
-// first one that is not below least.
-func (r reading) walkBack(item ledger.ItemID, at, least uint64) ([]walkedEntry, error) {
+// first one that is not below least, and at most count of them.
+func (r reading) walkBack(item ledger.ItemID, at, least uint64, count int) ([]walkedEntry, error) {
 	var walked []walkedEntry
-	for at >= least {
+	for at >= least && len(walked) < count {
 		e, err := r.event(at)
 		if err != nil {
 			return nil, err
