@@ -35,7 +35,7 @@ test test-race: export RAPID_SEED ?= 1
 # The quick tests try a fifth of each property's cases.
 test test-race: export RAPID_CHECKS ?= $(if $(CUSTODY_QUICK_SEARCHES),20,$(if $(CUSTODY_LONG_TESTS),100,20))
 # Compiler, linker and tests trade memory for time.
-test test-race: export GOGC ?= 400
+build test test-race: export GOGC ?= 400
 # Several test programs run at once, so each collects garbage earlier once it is large.
 test test-race: export GOMEMLIMIT ?= 2GiB
 # Files in memory save a quarter of the CPU time. A TMPDIR that is set wins.
