@@ -13,7 +13,7 @@ import (
 
 // family is the items of one stock number, of all times. It does not change once it is read.
 type family struct {
-	number string
+	number  string
 	version string // of the book, before the family was read
 	// relatives has the items whose numbers begin with the number, and all that they were split off.
 	relatives  map[ledger.ItemID]*book.Relative

@@ -264,7 +264,9 @@ func rareNoteOf(kind Kind, column string) string {
 	return `iif(` + hasNotes(kind) + `, ` + noteOf(kind, column) + `, NULL)`
 }
 
-func hasNotes(kind Kind) string { return `EXISTS (SELECT 1 FROM notes WHERE kind = '` + string(kind) + `')` }
+func hasNotes(kind Kind) string {
+	return `EXISTS (SELECT 1 FROM notes WHERE kind = '` + string(kind) + `')`
+}
 
 func timeOf(ms int64) time.Time {
 	if ms == 0 {
