@@ -87,7 +87,7 @@ func (m *market) build(language string) []string {
 	}
 	m.buildAsTheGuideSays(language)
 	if language == "TypeScript" {
-		return []string{"node", repository + "/scripts/first/typescript/generated/js/dealer.js"}
+		return []string{"node", repository + "/scripts/first/typescript/dealer.ts"}
 	}
 	return []string{"/usr/bin/python3", repository + "/scripts/first/python/dealer.py"}
 }

@@ -81,7 +81,7 @@ func (d demo) custody(dealer, arguments string) string {
 const clientGuide = "docs/developer/clients.md"
 
 // runsFirstProgram finds the command of the guide that stands between a language's build and its dealer's program.
-var runsFirstProgram = regexp.MustCompile(`/(go|first\.js|first\.py) `).MatchString
+var runsFirstProgram = regexp.MustCompile(`/(go|first\.ts|first\.py) `).MatchString
 
 // builtExamples has the languages whose examples this run of the tests has built.
 var builtExamples = map[string]bool{}

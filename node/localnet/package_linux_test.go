@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	packageFolder     = "scripts/first/typescript"
+	packageFolder     = "node/client/typescript"
 	firstTransferMax  = 20 // lines of TypeScript
 	packagePassphrase = "made up"
 )

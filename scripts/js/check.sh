@@ -34,11 +34,14 @@ $tools/openapi-typescript cmd/custody/internal/web/api/openapi.json --output scr
 $tools/eslint --config scripts/js/eslint.config.js scripts/js/story.js
 $tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types --types node scripts/js/story.js
 
-# The build of the TypeScript package generates its types and runs tsc, also on its examples and tests.
+# The build of the TypeScript package generates its types and runs tsc, also on its tests.
+library=node/client/typescript
+npm ls --prefix $library >/dev/null 2>&1 || npm ci --prefix $library --ignore-scripts --no-audit --no-fund
+npm run --silent --prefix $library build
 examples=scripts/first/typescript
-[ -d $examples/node_modules/@peculiar/x509 ] || npm ci --prefix $examples --ignore-scripts --no-audit --no-fund
-npm run --silent --prefix $examples build
-$tools/eslint --config scripts/js/eslint.typescript.config.js $examples/{.,src,test}/*.ts
-$tools/eslint --config scripts/js/eslint.config.js $examples/{.,verifier}/*.js
-$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target es2022 --module nodenext --typeRoots scripts/js/node_modules/@types --types node $examples/{build,verifier/sha2}.js
-npm test --silent --prefix $examples
+(cd $examples && npm install --silent --ignore-scripts --no-audit --no-fund)
+$library/node_modules/.bin/tsc --project $examples
+$tools/eslint --config scripts/js/eslint.typescript.config.js $library/{src,test}/*.ts $examples/*.ts
+$tools/eslint --config scripts/js/eslint.config.js $library/{.,verifier}/*.js
+$tools/tsc --checkJs --allowJs --noEmit --strict --skipLibCheck --target esnext --module nodenext --typeRoots scripts/js/node_modules/@types --types node $library/{build,verifier/sha2}.js
+npm test --silent --prefix $library

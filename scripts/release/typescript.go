@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-const typeScriptFolder = "scripts/first/typescript"
+const typeScriptFolder = "node/client/typescript"
 
 // packTypeScript returns the TypeScript package. npm lists its files, but does not pack them, because the bytes of
 // npm's archive depend on the umask and on the version of Node.js.

@@ -4,12 +4,12 @@ import { readFileSync } from "node:fs";
 
 import { acceptance, Dealer, idText, type Item, madeItem, naturalDiamond, OutcomeUnknown, parseId, sale } from "custodyledger";
 
-import { Outbox } from "./outbox.js";
+import { Outbox } from "./outbox.ts";
 
 const USAGE = `usage, with CUSTODY_PASSPHRASE_FILE set:
-  dealer.js sell   GENESIS KEY OUTBOX BUYER STOCK-LIST   register the listed stones and offer them
-  dealer.js accept GENESIS KEY OUTBOX SELLER             accept the seller's open offers
-  dealer.js follow GENESIS KEY OUTBOX SELLER             accept them, and keep accepting new offers`;
+  dealer.ts sell   GENESIS KEY OUTBOX BUYER STOCK-LIST   register the listed stones and offer them
+  dealer.ts accept GENESIS KEY OUTBOX SELLER             accept the seller's open offers
+  dealer.ts follow GENESIS KEY OUTBOX SELLER             accept them, and keep accepting new offers`;
 
 async function main(args: string[], passphraseFile?: string) {
   const [command, genesis, key, folder, partnerId, listPath] = args;

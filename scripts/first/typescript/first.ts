@@ -3,7 +3,7 @@ import { Dealer, idText, madeItem, naturalDiamond, parseId, sale } from "custody
 
 async function main(args: string[], passphraseFile?: string) {
   if (args.length !== 5 || !passphraseFile) {
-    throw new Error("usage: CUSTODY_PASSPHRASE_FILE=FILE node first.js GENESIS KEY BUYER STOCK-NUMBER CARATS");
+    throw new Error("usage: CUSTODY_PASSPHRASE_FILE=FILE node first.ts GENESIS KEY BUYER STOCK-NUMBER CARATS");
   }
   const [genesis, key, buyerId, stockNumber, carats] = args;
   const buyer = parseId("party", buyerId);

@@ -9,8 +9,12 @@ import { type Dealer, decodeSigned, encodeSigned, type Event, Refused, type Sign
 // any node sees it. NAME.receipt is the verified proof that the event is final.
 export class Outbox {
   refusals = 0;
+  private folder: string;
+  private dealer: Dealer;
 
-  constructor(private folder: string, private dealer: Dealer) {
+  constructor(folder: string, dealer: Dealer) {
+    this.folder = folder;
+    this.dealer = dealer;
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, 0o700);
     // An earlier run may have been killed before its last file's name was on disk.
     syncFolder(dirname(resolve(folder)));

@@ -8,7 +8,7 @@ const PAGE = "../../../ledger/report/check/js";
 
 fs.rmSync("generated", { recursive: true, force: true });
 fs.cpSync("../../../proto/custody", "generated/proto/custody", { recursive: true, filter: (path) => !path.endsWith(".go") });
-fs.cpSync("../details.proto", "generated/proto/details.proto");
+fs.cpSync("../../../scripts/first/details.proto", "generated/proto/details.proto");
 fs.cpSync("../../../LICENSE", "generated/LICENSE");
 fs.cpSync("verifier", "generated/verifier", { recursive: true });
 fs.cpSync(`${PAGE}/summarytypes.d.ts`, "generated/verifier/summarytypes.d.ts");
