@@ -77,6 +77,9 @@ func (c *Client) append(ctx context.Context, writes []Write, send func(context.C
 	if bytes > RequestBytesMax {
 		return nil, tooLarge(bytes)
 	}
+	if err := c.refuseStopped(ctx, writes...); err != nil {
+		return nil, err
+	}
 	var receipts []ledger.Receipt
 	call, err := c.with(ctx, recording, func(ctx context.Context, n *node) error {
 		messages, err := send(ctx, n)

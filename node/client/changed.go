@@ -1,13 +1,17 @@
 package client
 
 import (
+	"bytes"
 	"context"
+	"iter"
+	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Changes is one page from [Client.ListChanged].
+// Changes is one page from [Client.ListChanged], or one step of [Dealer.WatchChanges].
 type Changes struct {
 	// Items are the changed items. An item may occur more than once.
 	Items []ledger.ItemID
@@ -42,4 +46,75 @@ func (c *Client) ListChanged(ctx context.Context, party ledger.PartyID, from uin
 		return nil
 	})
 	return keep(changes, err)
+}
+
+// newsInterval is how often a watch asks for changed summaries, of which no stream tells.
+const newsInterval = 2 * time.Second
+
+// WatchChanges iterates over the changes of the dealer's goods from the index from on, and waits for new ones. It
+// covers new offers to the dealer, and bad news that names no item, such as the recall of a producer or a late finding
+// on a lot. Read the items with [Dealer.GetItem] for their stops, or with [Client.Summaries] for all their concerns.
+//
+// To resume, pass the [Changes.Next] of the last step that you handled. The iteration ends when the caller leaves the
+// loop, or with an error, which wraps the context's cause when ctx ends. One node supplies the changes, without proof.
+func (d *Dealer) WatchChanges(ctx context.Context, from uint64) iter.Seq2[Changes, error] {
+	return func(yield func(Changes, error) bool) {
+		for next := from; ctx.Err() == nil; d.awaitEntry(ctx, next) {
+			changes, err := d.changesFrom(ctx, next)
+			if err != nil {
+				yield(Changes{}, err)
+				return
+			}
+			if len(changes.Items) > 0 && !yield(changes, nil) {
+				return
+			}
+			next = changes.Next
+		}
+		yield(Changes{}, context.Cause(ctx))
+	}
+}
+
+// awaitEntry returns when an entry from an index on concerns the dealer, or after newsInterval.
+func (d *Dealer) awaitEntry(ctx context.Context, from uint64) {
+	ctx, cancel := context.WithTimeout(ctx, newsInterval)
+	defer cancel()
+	for _, err := range d.WatchMine(ctx, from) {
+		if err == nil {
+			return
+		}
+	}
+	<-ctx.Done() // the next request for changes reports a lasting failure
+}
+
+// changesFrom returns, once each, the items whose state or summary may have changed from an index on.
+func (d *Dealer) changesFrom(ctx context.Context, from uint64) (Changes, error) {
+	party := d.Party()
+	news, err := d.ListChangedSummaries(ctx, party, from)
+	if err != nil {
+		return Changes{}, err
+	}
+	items := news.Items
+	for next := from; next < news.Size; {
+		page, err := d.ListChanged(ctx, party, next)
+		if err != nil {
+			return Changes{}, err
+		}
+		items = append(items, page.Items...)
+		if next = page.Next; next >= page.Size {
+			break
+		}
+	}
+	// If there is too much news, or a recovery has shortened the ledger, any item may have changed.
+	if news.All || news.Size < from {
+		for _, query := range []ItemQuery{{Owner: &party}, {Holder: &party}, {OfferedTo: &party}, {Had: &party}} {
+			for view, err := range d.Client.ListItems(ctx, query, Linearizable) {
+				if err != nil {
+					return Changes{}, err
+				}
+				items = append(items, ledger.ItemID(view.Item))
+			}
+		}
+	}
+	slices.SortFunc(items, func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
+	return Changes{Items: slices.Compact(items), Next: news.Size, Size: news.Size}, nil
 }

@@ -142,6 +142,8 @@ type Client struct {
 	toLeader   bool
 	leader     leader // nobody, unless toLeader
 
+	refusesStopped bool // the client belongs to a Dealer
+
 	checkpoints checkpoints
 	onRecorded  func(context.Context, ledger.SignedEvent, ledger.Receipt) // may be nil
 

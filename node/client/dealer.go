@@ -17,6 +17,9 @@ import (
 
 // Dealer is what most programs use: an [Author] that signs with a business's key, and a [Client] that logs in with
 // the same key. It has the methods of both. [Open] returns one.
+//
+// Before a Dealer sends an offer, an acceptance or a release, it reads the signed summary of the goods. If they have a
+// stop, such as a recall, the error is a [*Stopped].
 type Dealer struct {
 	*Client
 	*Author
@@ -65,7 +68,15 @@ func NewDealer(config Config, key keyfile.Key) (*Dealer, error) {
 		return &certificate, err
 	}
 	c, err := New(config)
-	return keep(&Dealer{c, author, key.ReferenceSecret}, err)
+	if err != nil {
+		return nil, err
+	}
+	return dealerOf(c, author, key.ReferenceSecret), nil
+}
+
+func dealerOf(c *Client, author *Author, referenceSecret []byte) *Dealer {
+	c.refusesStopped = true
+	return &Dealer{c, author, referenceSecret}
 }
 
 // NaturalDiamond returns the goods to pass to [Author.Register] for one polished natural diamond of unknown origin,

@@ -48,9 +48,9 @@
 //  4. [Author.Accept] signs the acceptance of an offer to you.
 //  5. [Client.Append] sends a signed event, and returns when it is recorded.
 //  6. [Dealer.Record] sends a signed event, and returns a verified proof when it is final.
-//  7. [Client.GetItem] returns an item's holder, owner and open offers.
-//  8. [Client.ListItems] lists your stock, or the items that are offered to you.
-//  9. [Client.WatchMine] follows the entries that concern you, such as new offers.
+//  7. [Dealer.GetItem] returns an item's holder, owner, open offers and stops.
+//  8. [Dealer.ListItems] lists your stock, or the items that are offered to you.
+//  9. [Dealer.WatchChanges] follows the changes of your goods, such as new offers and recalls.
 //  10. [Client.SummaryFile] returns a proof of an item's origin, which anybody can verify.
 //
 // A Dealer embeds an [Author], which only signs, and a [Client], which talks to the nodes. Signing sends nothing.
@@ -67,7 +67,7 @@
 //
 //   - [*OutcomeUnknown]: the event may be recorded. Send the same event again, or ask [Client.Receipt].
 //   - [*Refused]: a node rejected the request, and [Refused.Reason] says why. The event is not recorded,
-//     but see [Refused.EarlierSendUnknown].
+//     but see [Refused.EarlierSendUnknown]. A [*Stopped] is the Dealer's own refusal of goods with a stop.
 //   - [*Unreachable]: no node could serve the call, and the call recorded nothing. Try again later.
 //   - [*Tampered]: a node's answer failed verification. Tell the association that runs the node.
 //
@@ -109,14 +109,16 @@
 //     [Client.VerifyReceipt], [Client.Absent], [Client.DisputeEnd].
 //   - Read items and parties: [Client.GetItem], [Client.ListItems], [Client.History], [Client.ProveItem],
 //     [Client.FinalItem], [Client.GetParty], [Client.GetPartyAt], [PartyOf].
-//   - Follow changes: [Client.WatchMine], [Client.Watch], [Client.ListChanged], [Client.ListChangedSummaries].
+//   - Follow changes: [Dealer.WatchChanges], [Client.WatchMine], [Client.Watch], [Client.ListChanged],
+//     [Client.ListChangedSummaries].
 //   - Prove origin with a summary: [Client.SummaryFile], [Client.Summaries],
 //     [Client.SummariesAsOf], [Client.PartSummaries], [Client.LinkedSummary], [Client.BeginIssuance],
 //     [Client.Endorse].
 //   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle],
 //     [Client.BundleAdvisories].
-//   - Look for recalls and thefts: [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice],
-//     [Client.Trace], [Client.FindClaim], [Client.FindLinked].
+//   - Look for recalls and thefts: [Dealer.GetItem], [Dealer.ListItems], [Dealer.FinalItem], [AcceptStops],
+//     [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice], [Client.Trace],
+//     [Client.FindClaim], [Client.FindLinked].
 //   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke].
 //   - Exchange encrypted mail: [Client.CallMail].
 //   - Carry what the client has learned over to the next run: [Client.Members], [Client.RefreshMembers],

@@ -23,6 +23,9 @@ type SignedPromise struct {
 // [Client.Append].
 func (c *Client) AppendReceived(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (SignedPromise, error) {
 	write := Write{Event: event, Openings: openings}
+	if err := c.refuseStopped(ctx, write); err != nil {
+		return SignedPromise{}, err
+	}
 	request := write.request()
 	request.Wait = custodyv1.Wait_WAIT_RECEIVED
 	var promise SignedPromise

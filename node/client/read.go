@@ -64,6 +64,8 @@ func readAt(message *custodyv1.ReadAt) ReadAt {
 // If the caller no longer has the item, the response's AsOfIndex is the entry by which the item left, and the state
 // is as of that entry. The error is a [*Refused] with [ReasonNotFound] if the item does not exist, or if the caller
 // may not see it.
+//
+// The view's Recalled and Stolen know only of entries that name the item. [Dealer.GetItem] also checks its summary.
 func (c *Client) GetItem(ctx context.Context, item ledger.ItemID, consistency Consistency) (*custodyv1.GetItemResponse, error) {
 	var response *custodyv1.GetItemResponse
 	_, err := c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {

@@ -106,6 +106,9 @@ func (s *Stream) Send(writes ...Write) (uint64, error) {
 	if p.bytes = proto.Size(p.request); p.bytes > RequestBytesMax-sequenceBytesMax {
 		return 0, tooLarge(p.bytes)
 	}
+	if err := s.client.refuseStopped(s.ctx, writes...); err != nil {
+		return 0, err
+	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -32,7 +32,7 @@ func (c *Client) Watch(ctx context.Context, from uint64, item *ledger.ItemID) it
 
 // WatchMine is like [Client.Watch], for the entries that concern the party that is logged in. Those are its own
 // events, events that name it, such as offers to it, and the entries that it may see on its goods. The client
-// cannot detect an entry that the node leaves out.
+// cannot detect an entry that the node leaves out. The recall of a producer is no such entry: see [Dealer.WatchChanges].
 //
 // To follow new offers without missing one, call [Client.Status], then list the open offers with [Client.ListItems],
 // and then watch from the Size of that status.

@@ -1,0 +1,193 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Stopped is the error of a [Dealer] that has not sent an offer, an acceptance or a release, because the goods have a
+// stop, such as a recall or a theft. It wraps a [*Refused] with the reason STOPPED. [AcceptStops] overrides it.
+type Stopped struct {
+	Item ledger.ItemID
+	// Stops has the code [summary.NotChecked] if the nodes gave no summary of the goods.
+	Stops summary.Concerns
+	// Event is the position of the event in its group.
+	Event int
+}
+
+func (e *Stopped) Error() string { return e.Unwrap().Error() }
+
+// Unwrap returns the refusal.
+func (e *Stopped) Unwrap() error {
+	message := fmt.Sprintf("item %s has a stop (%s); to go on all the same, use AcceptStops", e.Item, strings.Join(codesOf(e.Stops), ", "))
+	return &Refused{Reason: "STOPPED", Message: message, Code: codes.FailedPrecondition, Event: e.Event}
+}
+
+type acceptedStopsKey struct{}
+
+// AcceptStops returns a context under which a [Dealer] sends events although their goods have stops with these codes.
+// Use it after a person has agreed, for example to return recalled goods to their supplier.
+func AcceptStops(ctx context.Context, codes ...summary.Code) context.Context {
+	return context.WithValue(ctx, acceptedStopsKey{}, codes)
+}
+
+// refuseStopped returns a *Stopped if a dealer's write would move goods with a stop that the caller has not accepted.
+func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
+	if !c.refusesStopped {
+		return nil
+	}
+	positions := map[ledger.ItemID]int{}
+	var items []ledger.ItemID
+	for position, write := range writes {
+		item, moves := movedItem(write.Event)
+		if _, isListed := positions[item]; moves && !isListed {
+			positions[item] = position
+			items = append(items, item)
+		}
+	}
+	stops, err := c.stopsOf(ctx, items)
+	if err != nil {
+		return err
+	}
+	accepted, _ := ctx.Value(acceptedStopsKey{}).([]summary.Code)
+	for _, item := range items {
+		open := stops[item].Filter(func(stop summary.Concern) bool { return !slices.Contains(accepted, stop.Code) })
+		if len(open) == 0 {
+			continue
+		}
+		// A write that was recorded before the stop must still get its receipt when it is sent again.
+		if receipt, _, err := c.Receipt(ctx, writes[0].Event.ID(), Linearizable); err != nil || receipt != nil {
+			return err
+		}
+		return &Stopped{Item: item, Stops: open, Event: positions[item]}
+	}
+	return nil
+}
+
+// movedItem returns the item of an offer, an acceptance or a release. A malformed event is left for the node to refuse.
+func movedItem(signed ledger.SignedEvent) (item ledger.ItemID, moves bool) {
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, signed)
+	if rejection != nil {
+		return item, false
+	}
+	var id []byte
+	switch body := event.Body.(type) {
+	case *custodyv1.Offer:
+		id = body.GetItem().GetItem()
+	case *custodyv1.Accept:
+		id = body.GetItem().GetItem()
+	case *custodyv1.Release:
+		id = body.GetItem().GetItem()
+	}
+	if len(id) != len(item) {
+		return item, false
+	}
+	return ledger.ItemID(id), true
+}
+
+// stopsOf returns the stops in the items' signed summaries. An item without a summary gets summary.NotChecked.
+func (c *Client) stopsOf(ctx context.Context, items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+	stops := make(map[ledger.ItemID]summary.Concerns, len(items))
+	for _, item := range items {
+		stops[item] = summary.Concerns{{Code: summary.NotChecked, Rank: summary.Stop}}
+	}
+	found, err := c.Summaries(ctx, slices.Collect(maps.Keys(stops))...)
+	if err != nil && !errors.Is(err, ErrNoSummaries) {
+		return nil, err
+	}
+	for item, signed := range found {
+		stops[item] = signed.Body.Concerns.Filter(func(concern summary.Concern) bool { return concern.Rank == summary.Stop })
+	}
+	return stops, nil
+}
+
+func codesOf(concerns summary.Concerns) (codes []string) {
+	for _, concern := range concerns {
+		codes = append(codes, string(concern.Code))
+	}
+	return slices.Compact(codes)
+}
+
+// addStops adds the stops of the items' signed summaries to a node's views, which know only of entries that name an item.
+func (d *Dealer) addStops(ctx context.Context, views ...*custodyv1.ItemView) error {
+	items := make([]ledger.ItemID, len(views))
+	for i, view := range views {
+		items[i] = ledger.ItemID(view.Item)
+	}
+	stops, err := d.stopsOf(ctx, items)
+	for i, view := range views {
+		found := stops[items[i]]
+		if len(found) == 0 {
+			continue
+		}
+		view.Recalled = view.Recalled || found.Has(summary.Recalled)
+		view.Stolen = view.Stolen || found.Has(summary.Stolen)
+		view.Lost = view.Lost || found.Has(summary.Lost)
+		all := slices.Concat(view.GetNews().GetCodes(), codesOf(found))
+		slices.Sort(all)
+		view.News = &custodyv1.ItemNews{Codes: slices.Compact(all)}
+	}
+	return err
+}
+
+// GetItem is like [Client.GetItem], but also reads the item's signed summary. The view's Recalled, Stolen and Lost then
+// cover news about the item's producer, documents and lot too, and News has the code of each stop. If the nodes gave no
+// summary, News has the code "not-checked", and those three fields prove nothing.
+func (d *Dealer) GetItem(ctx context.Context, item ledger.ItemID, consistency Consistency) (*custodyv1.GetItemResponse, error) {
+	response, err := d.Client.GetItem(ctx, item, consistency)
+	if err != nil {
+		return nil, err
+	}
+	return keep(response, d.addStops(ctx, response.Item))
+}
+
+// FinalItem is like [Client.FinalItem], and adds the item's stops to the view as [Dealer.GetItem] does.
+func (d *Dealer) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, error) {
+	stated, err := d.Client.FinalItem(ctx, item)
+	if err != nil {
+		return nil, err
+	}
+	return keep(stated, d.addStops(ctx, stated.Item))
+}
+
+// ListItems is like [Client.ListItems], and adds each item's stops to its view as [Dealer.GetItem] does.
+func (d *Dealer) ListItems(ctx context.Context, query ItemQuery, consistency Consistency) iter.Seq2[*custodyv1.ItemView, error] {
+	return func(yield func(*custodyv1.ItemView, error) bool) {
+		var batch []*custodyv1.ItemView
+		yieldBatch := func() (goesOn bool) {
+			if err := d.addStops(ctx, batch...); err != nil {
+				yield(nil, err)
+				return false
+			}
+			for _, view := range batch {
+				if !yield(view, nil) {
+					return false
+				}
+			}
+			batch = nil
+			return true
+		}
+		for view, err := range d.Client.ListItems(ctx, query, consistency) {
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if batch = append(batch, view); len(batch) == contract.SummarySubjectsMax && !yieldBatch() {
+				return
+			}
+		}
+		yieldBatch()
+	}
+}
