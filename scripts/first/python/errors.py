@@ -35,14 +35,24 @@ class WrongProof(Exception):
 
 # With these reasons a node says that it cannot serve now. A new connection also cures a login that has ended.
 NOT_SERVING = {"NO_LEADER", "CATCHING_UP", "OVERLOADED", "STOPPING", "DISK_FULL", "LOGIN_ENDED"}
+# With these reasons a node says that the associations have not signed its answer yet.
+NOT_SIGNED = {"NOT_FINAL", "MOVED_ON", "ITEM_MOVED", "NO_QUORUM", "NOT_SIGNING"}
 # With these reasons a node has given up on a request that it may have begun.
 GAVE_UP = {"OUTCOME_UNKNOWN", "DEADLINE", "DATA_FAULT", "NODE_FAULT", "SLOW_READER", "IDLE"}
+# gRPC itself refuses a request with these codes, before a node's code can give a reason.
+LIBRARY_REASONS = {
+    grpc.StatusCode.RESOURCE_EXHAUSTED: "TOO_LARGE",
+    grpc.StatusCode.INVALID_ARGUMENT: "INVALID_ARGUMENT",
+    grpc.StatusCode.UNIMPLEMENTED: "METHOD_CLOSED",
+    grpc.StatusCode.PERMISSION_DENIED: "METHOD_CLOSED",
+    grpc.StatusCode.UNAUTHENTICATED: "METHOD_CLOSED",
+}
 
 
 def classify(error: grpc.RpcError):
-    """An error without a reason, such as a timeout or a lost connection, says nothing about the outcome."""
-    reason = reason_of(error)
-    if reason in NOT_SERVING:
+    """A timeout or a lost connection has no reason, and says nothing about the outcome."""
+    reason = reason_of(error) or LIBRARY_REASONS.get(error.code())
+    if reason in NOT_SERVING | NOT_SIGNED:
         return Unreachable(f"{reason}: {error.details()}", retry_seconds_of(error))
     if reason is None or reason in GAVE_UP:
         return OutcomeUnknown(f"{reason or error.code().name}: {error.details()}", retry_seconds_of(error))
