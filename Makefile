@@ -57,7 +57,7 @@ install-test: ## try archive, package, upgrade and image in a fresh Debian witho
 
 operations-test: ## try runbook, alerts, dashboard, cache, manifests, litewitness and the example clients with the real tools; needs root
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
-	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|PackageFollowsChanges|CacheInFrontOfAFollower|Litewitness)$$' -operations
+	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|ServiceSurvivesCrashes|PackageFollowsChanges|CacheInFrontOfAFollower|Litewitness)$$' -operations
 
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
 	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot' -pilot

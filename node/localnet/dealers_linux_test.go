@@ -56,7 +56,8 @@ type market struct {
 	firstIndex    uint64 // of the entries that the programs write
 }
 
-func newMarket(t *testing.T, language string) *market {
+// emptyMarket returns a market without programs.
+func emptyMarket(t *testing.T) *market {
 	m := &market{dir: t.TempDir()}
 	m.network = launch(t, func(ctx context.Context, program string) (*localnet.Net, error) {
 		return localnet.Found(ctx, localnet.Options{
@@ -64,12 +65,17 @@ func newMarket(t *testing.T, language string) *market {
 		})
 	}, nil)
 	m.admit()
+	m.must(os.WriteFile(m.dir+"/passphrase", []byte("made up"), 0o600))
+	return m
+}
+
+func newMarket(t *testing.T, language string) *market {
+	m := emptyMarket(t)
 	var list strings.Builder
 	for i := range transfersCount {
 		fmt.Fprintf(&list, "A/%d,1.%02d\n", i, i)
 	}
 	m.must(os.WriteFile(m.dir+"/stock.txt", []byte(list.String()), 0o600))
-	m.must(os.WriteFile(m.dir+"/passphrase", []byte("made up"), 0o600))
 
 	program := m.build(language)
 	m.seller = m.newProgram(program, "sell", m.dealers[0], m.dealers[1].Party().String(), m.dir+"/stock.txt")

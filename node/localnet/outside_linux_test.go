@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -41,6 +42,8 @@ func TestAgainstTheDemo(t *testing.T) {
 	t.Run("a wholesaler's day with that key", func(t *testing.T) { in(t).wholesalersDay() })
 	t.Run("the packed package", func(t *testing.T) { in(t).packedPackage() })
 	t.Run("forged receipts", func(t *testing.T) { in(t).forgedReceipts() })
+	t.Run("an oversized request in Python", func(t *testing.T) { in(t).oversizedInPython() })
+	t.Run("bad news and a proxy", func(t *testing.T) { in(t).badNewsAndProxy() })
 }
 
 func (n *network) unusedAddress() string {
@@ -178,6 +181,24 @@ func (d demo) forgedReceipts() {
 				d.t.Errorf("%.30s, forged with %q: %v\n%s", script, what, err, output)
 			}
 		}
+	}
+}
+
+// oversizedInPython shows that the Python example does not send again what a node will never read.
+func (d demo) oversizedInPython() {
+	d.buildAsTheGuideSays("Python")
+	output := d.paste(`cd scripts/first/python; /usr/bin/python3 -c '
+import json, os, dealer, errors
+genesis = open(os.environ["CUSTODY_GENESIS"], "rb").read()
+key = dealer.open_key(os.environ["SELLER_KEY"], open(os.environ["CUSTODY_PASSPHRASE_FILE"], "rb").read().strip())
+from nodes import METADATA, calls
+try:
+    dealer.Nodes(json.loads(genesis), dealer.Signer(genesis, key)).attempt(
+        lambda node: node.Append(calls.AppendRequest(event=dealer.events.SignedEvent(event=bytes(2 << 20))), metadata=METADATA))
+except errors.Refused as refusal:
+    print(refusal.reason)'`)
+	if !strings.Contains(output, string(ledger.TooLarge)) {
+		d.t.Errorf("expected the refusal %s, got %q", ledger.TooLarge, output)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/version"
 )
 
 const (
@@ -24,21 +26,49 @@ const (
 	packagePassphrase = "made up"
 )
 
-// packedPackage installs the packed TypeScript package in an empty folder, and follows its README there.
+// installPackage packs the TypeScript package where Go does not work, and returns an empty folder that it is installed in.
+func (n *network) installPackage() string {
+	n.buildAsTheGuideSays("TypeScript")
+	folder, programs := n.t.TempDir(), n.t.TempDir()
+	n.must(os.Symlink("/bin/false", programs+"/go"))
+	n.shell(strings.Join([]string{
+		"export PATH=" + programs + ":$PATH npm_config_prefer_offline=true npm_config_audit=false",
+		"(cd " + packageFolder + " && npm pack --silent --ignore-scripts=false --pack-destination " + folder + ")",
+		"cd " + folder + " && npm install --ignore-scripts --prefix . ./custodyledger-" + version.Development + ".tgz",
+	}, "\n"))
+	return folder
+}
+
+// packedPackage follows the README of the packed package, and then loads the package in the other ways.
 func (d demo) packedPackage() {
-	d.buildAsTheGuideSays("TypeScript")
-	readme, folder := packageFolder+"/README.md", d.t.TempDir()
-	program := regexp.MustCompile("(?s)```ts\n(.*?)```").FindStringSubmatch(readFile(d.t, readme))[1]
-	if lines := strings.Count(program, "\n"); lines > firstTransferMax {
+	readme, folder := packageFolder+"/README.md", d.installPackage()
+	programs := regexp.MustCompile("(?s)```ts\n(.*?)```").FindAllStringSubmatch(readFile(d.t, readme), -1)
+	if lines := strings.Count(programs[0][1], "\n"); lines > firstTransferMax {
 		d.t.Errorf("the README's program has %d lines, at most %d", lines, firstTransferMax)
 	}
-	d.must(os.WriteFile(folder+"/transfer.mts", []byte(program), 0o600))
+	const opening = `Dealer.open({ genesis: process.env.CUSTODY_GENESIS!, key: process.env.SELLER_KEY!, passphraseFile: process.env.CUSTODY_PASSPHRASE_FILE! })
+	.then((dealer) => dealer.list("offeredTo").then(({ size }) => console.log("size", size)).finally(() => dealer.close()));`
+	for name, text := range map[string]string{
+		"transfer.mts": programs[0][1],
+		"graded.mts":   programs[1][1],
+		"required.cts": `import { Dealer } from "custodyledger";` + opening,
+	} {
+		d.must(os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600))
+	}
+	commands := commandsOf(d.t, readme)
 	output := d.paste(
-		"export npm_config_prefer_offline=true npm_config_audit=false npm_config_ignore_scripts=true",
-		"(cd "+packageFolder+" && npm pack --silent --pack-destination "+folder+")",
-		"cd "+folder+" && npm install --prefix . ./custodyledger-*.tgz",
-		strings.Join(commandsOf(d.t, readme)["A first transfer"], "\n"),
+		"TOOLS=$PWD/"+packageFolder+"/node_modules/.bin; PATH=$TOOLS:$PATH; cd "+folder,
+		"tsc --strict --types node --module nodenext --noEmit transfer.mts graded.mts",
+		"tsc --strict --types node --module commonjs --skipLibCheck required.cts && grep -q 'require(' required.cjs && node required.cjs",
+		strings.Join(slices.Concat(commands["A first transfer"], commands["Grades, a report and the origin"], commands["Running it"]), "\n"),
+		"esbuild required.cts --bundle --platform=node --outfile=bundle.cjs",
+		"rm -r node_modules && node bundle.cjs && sed -i s/NPM-1/NPM-3/ bundle.mjs && node bundle.mjs",
 	)
+	for text, want := range map[string]int{"\nsize ": 2, "is received": 2, "mined in BW, according to the seller": 1} {
+		if got := strings.Count("\n"+output, text); got != want {
+			d.t.Errorf("%q was printed %d times, expected %d:\n%s", text, got, want, output)
+		}
+	}
 	received := regexp.MustCompile(`item (\w{33}) is received: entry \d+ is final`).FindStringSubmatch(output)
 	if received == nil {
 		d.t.Fatal(output)
@@ -55,6 +85,12 @@ func (d demo) wholesalersDay() {
 		"node "+packageFolder+`/generated/js/test/day.js "$CUSTODY_GENESIS" "$DEMO/erp.key" "$BUYER_KEY" "$CUSTODY_PASSPHRASE_FILE" "$DEMO/day.summaries"`,
 		`custody verify "$DEMO/day.summaries"`,
 	)
+}
+
+// badNewsAndProxy runs those tests of the package that need a ledger.
+func (d demo) badNewsAndProxy() {
+	d.buildAsTheGuideSays("TypeScript")
+	d.paste("node --test --test-concurrency 1 " + packageFolder + "/generated/js/test/{live,tunnel}.js")
 }
 
 // TestPackageFollowsChanges keeps one process of the TypeScript package trading while the nodes change. The process

@@ -27,7 +27,10 @@ func (r release) packTypeScript() (file, error) {
 			return file{}, fmt.Errorf("npm %s in %s: %w\n%s", arguments[0], typeScriptFolder, err, listing)
 		}
 	}
-	var packages [1]struct{ Files []struct{ Path string } }
+	var packages [1]struct {
+		Version string
+		Files   []struct{ Path string }
+	}
 	if err := json.Unmarshal(listing, &packages); err != nil {
 		return file{}, fmt.Errorf("the output of npm pack: %w", err)
 	}
@@ -38,8 +41,8 @@ func (r release) packTypeScript() (file, error) {
 		if err != nil {
 			return file{}, err
 		}
-		if listed.Path == "package.json" {
-			data = bytes.Replace(data, []byte(`"version": "0.0.0"`), fmt.Appendf(nil, `"version": %q`, r.version[1:]), 1)
+		if listed.Path == "package.json" { // a build between two releases has a version of its own
+			data = bytes.Replace(data, fmt.Appendf(nil, `"version": %q`, packages[0].Version), fmt.Appendf(nil, `"version": %q`, r.version[1:]), 1)
 		}
 		files = append(files, file{name: listed.Path, mode: 0o644, data: data})
 	}

@@ -1,19 +1,33 @@
 // Fills the folder generated with what the package takes from the rest of the repository: the .proto files and the
 // check page's verifier. The modules in the folder verifier take the place of the page's modules of the same name.
-import { execFileSync } from "node:child_process";
 import fs from "node:fs";
-import process from "node:process";
+
+import protobuf from "protobufjs";
 
 const PAGE = "../../../ledger/report/check/js";
+const SERVICES = ["custody/v1/ledger.proto", "custody/v1/audit.proto", "custody/v1/summaries.proto", "details.proto"];
 
 fs.rmSync("generated", { recursive: true, force: true });
 fs.cpSync("../../../proto/custody", "generated/proto/custody", { recursive: true, filter: (path) => !path.endsWith(".go") });
 fs.cpSync("../../../scripts/first/details.proto", "generated/proto/details.proto");
 fs.cpSync("../../../LICENSE", "generated/LICENSE");
+
+// The definitions are a module, so that a bundler takes them along.
+const definitions = JSON.stringify(loadProtos(SERVICES, { keepCase: false }).toJSON());
+fs.writeFileSync("generated/definitions.ts", `export const definitions: string = ${JSON.stringify(definitions)};\n`);
+
 fs.cpSync("verifier", "generated/verifier", { recursive: true });
 fs.cpSync(`${PAGE}/summarytypes.d.ts`, "generated/verifier/summarytypes.d.ts");
-fs.writeFileSync("generated/verifier/schema.js", execFileSync(process.env.GO || "go", ["run", "./schema"]));
+fs.writeFileSync("generated/verifier/schema.js", `export const schema = ${JSON.stringify(verifierSchema())};\n`);
 copyImportsOf("index.js");
+fs.cpSync("generated/verifier", "generated/js/generated/verifier", { recursive: true }); // tsc compiles only TypeScript
+
+/** @type {(files: string[], options: protobuf.IParseOptions) => protobuf.Root} */
+function loadProtos(files, options) {
+  const root = new protobuf.Root();
+  root.resolvePath = (_, file) => `generated/proto/${file}`;
+  return root.loadSync(files, options).resolveAll().root;
+}
 
 /** @param {string} name A module in generated/verifier. */
 function copyImportsOf(name) {
@@ -23,4 +37,33 @@ function copyImportsOf(name) {
     fs.cpSync(`${PAGE}/${imported}`, `generated/verifier/${imported}`);
     copyImportsOf(imported);
   }
+}
+
+/** Returns the part of the page's module schema.js that verifying needs. The page gets it from schemaModule in Go. */
+function verifierSchema() {
+  const root = loadProtos(["custody/v1/event.proto", "custody/summary/v1/summary.proto"], { keepCase: true });
+  /** @type {Record<string, object>} */
+  const messages = {};
+  /** @type {Record<string, object>} */
+  const enums = {};
+
+  /** @type {(type: protobuf.Type | protobuf.Enum) => string} Adds a type and all that it uses, and returns its name. */
+  function add(type) {
+    if (type instanceof protobuf.Enum) {
+      // MODE_MEMO_TO_SALE becomes memo_to_sale.
+      const [[zero], ...values] = Object.entries(type.values);
+      const prefix = zero.replace(/UNSPECIFIED$/, "");
+      enums[type.name] = Object.fromEntries(values.map(([name, number]) => [number, name.replace(prefix, "").toLowerCase()]));
+    } else if (!messages[type.name]) {
+      /** @type {Record<number, object>} */
+      const fields = (messages[type.name] = {});
+      for (const { id, name, type: scalar, resolvedType, repeated } of type.fieldsArray) {
+        fields[id] = { name, type: resolvedType ? add(resolvedType) : scalar, list: repeated || undefined };
+      }
+    }
+    return type.name;
+  }
+
+  for (const name of ["custody.v1.Event", "custody.v1.Motion", "custody.summary.v1.Summary"]) add(root.lookupType(name));
+  return { bodies: root.lookupType("custody.v1.Event").oneofs.body.oneof, messages, enums };
 }

@@ -2,9 +2,7 @@
 // docs/developer/clients.md explains it.
 import { readFileSync } from "node:fs";
 
-import { acceptance, Dealer, idText, type Item, madeItem, naturalDiamond, OutcomeUnknown, parseId, sale } from "custodyledger";
-
-import { Outbox } from "./outbox.ts";
+import { acceptance, Dealer, idText, type Item, madeItem, naturalDiamond, Outbox, OutcomeUnknown, parseId, Refused, sale } from "custodyledger";
 
 const USAGE = `usage, with CUSTODY_PASSPHRASE_FILE set:
   dealer.ts sell   GENESIS KEY OUTBOX BUYER STOCK-LIST   register the listed stones and offer them
@@ -19,14 +17,19 @@ async function main(args: string[], passphraseFile?: string) {
 
   const partner = parseId("party", partnerId);
   const dealer = await Dealer.open({ genesis, key, passphraseFile, patienceMs: Infinity, onRetry });
-  const outbox = new Outbox(folder, dealer);
+  const onFinal = (name: string, [{ index }]: { index: number }[]) => console.log(`${name}: entry ${index} is final`);
+  const outbox = await Outbox.open(folder, dealer, { onFinal, onRefused });
 
   if (sells) await sell(dealer, outbox, partner, listPath);
   else await buy(dealer, outbox, partner, command === "follow");
   dealer.close();
-  if (outbox.refusals > 0) {
-    throw new Error(`refused events: ${outbox.refusals}; they stay in ${folder}, and a run with the same values sends them again`);
-  }
+}
+
+// Reports a refusal, so that one stone does not hold up the others. It throws any other error.
+function onRefused(subject: string, error: unknown) {
+  if (!(error instanceof Refused)) throw error;
+  console.error(`${subject}: ${error.message}`);
+  process.exitCode = 1;
 }
 
 function onRetry(error: Error) {
@@ -39,21 +42,24 @@ async function sell(dealer: Dealer, outbox: Outbox, buyer: Buffer, listPath: str
     const [number, ...rest] = line.split(",").map((field) => field.trim());
     const carats = rest.join(",");
     const goods = naturalDiamond(carats, { reference: dealer.stockReference(number) });
-    await outbox.skipRefusal(number, async () => {
+    try {
       // A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
       const stone = await outbox.record(`register-${number}-${carats}ct`, goods);
       await outbox.record(`offer-${number}-to-${idText("party", buyer)}`, sale(madeItem(stone), buyer));
-    });
+    } catch (error) {
+      onRefused(number, error);
+    }
   }
 }
 
-// Accepts the seller's open offers. With follow, it does so again whenever an entry concerns us.
+// Accepts the seller's open offers. With follow, it does so again whenever our goods or offers change.
+// The dealer refuses to accept goods with a stop, such as a recall.
 async function buy(dealer: Dealer, outbox: Outbox, seller: Buffer, follow: boolean) {
-  // An acceptance that was recorded just before a crash has closed its offer, but still lacks its receipt.
-  await outbox.resume();
-  for (;;) {
-    const { items, size } = await dealer.list("offeredTo");
-    for (const item of items) await accept(dealer, outbox, seller, item);
+  for (let { items, size } = await dealer.list("offeredTo"); ; { items, size } = await dealer.changed(size)) {
+    for (const item of items) {
+      for (const { rank, code } of item.concerns) if (rank !== "note") console.log(`item ${idText("item", item.item)} has a ${rank}: ${code}`);
+      await accept(dealer, outbox, seller, item);
+    }
     if (!follow) return;
     await dealer.watch(size).next();
   }
@@ -69,7 +75,7 @@ async function accept(dealer: Dealer, outbox: Outbox, seller: Buffer, item: Item
   if (!offer) return;
   // If the item changes first, the ledger refuses this acceptance, and the next one gets a new name.
   const name = `accept-${idText("item", item.item)}-${item.lastIndex}`;
-  await outbox.skipRefusal(name, () => outbox.record(name, acceptance(item, offer)));
+  await outbox.record(name, acceptance(item, offer)).catch((error: unknown) => onRefused(name, error));
 }
 
 main(process.argv.slice(2), process.env.CUSTODY_PASSPHRASE_FILE).catch((error: Error) => {

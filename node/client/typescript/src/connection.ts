@@ -5,7 +5,7 @@ import tls from "node:tls";
 
 import { credentials, Metadata, type requestCallback } from "@grpc/grpc-js";
 
-import { NEWEST_RULES, type Node } from "#verifier";
+import { NEWEST_RULES, type Node } from "../generated/verifier/index.js";
 import type { AuditServiceClient } from "../generated/custody/v1/AuditService.js";
 import type { GetConsistencyProofResponse__Output } from "../generated/custody/v1/GetConsistencyProofResponse.js";
 import type { LedgerServiceClient } from "../generated/custody/v1/LedgerService.js";
@@ -13,6 +13,7 @@ import type { SummaryServiceClient } from "../generated/custody/v1/SummaryServic
 import { sha256 } from "./bytes.js";
 import { Unreachable } from "./errors.js";
 import { services } from "./protos.js";
+import { type Proxy, proxyFor, ProxyLoginRefused, splitAddress, tunnel } from "./proxy.js";
 
 export type Login = { key: Buffer; certificate: Buffer };
 export type Connection = { nodeId: string; ledger: LedgerServiceClient; audit: AuditServiceClient; summaries: SummaryServiceClient };
@@ -26,13 +27,19 @@ METADATA.set("custody-rules-version", String(NEWEST_RULES));
 
 export async function connectTo(node: Node, login: Login): Promise<Connection> {
   const { client_address: address, tls_key_sha256: keyHash } = "endpoint" in node ? node.endpoint : node;
-  const certificate = await certificateAt(address).catch(() => undefined);
-  if (!certificate) throw new Unreachable(`${node.id} does not answer at ${address}`);
+  const proxy = proxyFor(address);
+  const certificate = await certificateAt(address, proxy).catch((error: Error) => {
+    throw error instanceof ProxyLoginRefused ? error : new Unreachable(`${node.id} does not answer at ${address}: ${error.message}`);
+  });
   if (sha256(certificate.publicKey.export({ type: "spki", format: "der" })).toString("hex") !== keyHash) {
     throw new Unreachable(`${address} shows another TLS key than the ledger records for ${node.id}`);
   }
   const trust = credentials.createSsl(Buffer.from(certificate.toString()), login.key, login.certificate);
-  const ledger = new services.LedgerService(address, trust, {
+  const ledger = new services.LedgerService(proxy?.address ?? address, trust, {
+    // gRPC would choose a proxy by rules of its own.
+    "grpc.enable_http_proxy": 0,
+    ...(proxy && { "grpc.http_connect_target": `dns:${address}`, "grpc.default_authority": address }),
+    ...(proxy?.credentials && { "grpc.http_connect_creds": proxy.credentials }),
     "grpc.ssl_target_name_override": node.id,
     "grpc.max_receive_message_length": 32 << 20,
     // Pings end a watch whose node has gone silent.
@@ -44,12 +51,15 @@ export async function connectTo(node: Node, login: Login): Promise<Connection> {
   return { nodeId: node.id, ledger, audit, summaries: new services.SummaryService(address, trust, shared) };
 }
 
-async function certificateAt(address: string): Promise<X509Certificate | undefined> {
-  const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
-  const socket = tls.connect({ host, port: Number(port), ALPNProtocols: ["h2"], rejectUnauthorized: false });
+async function certificateAt(address: string, proxy?: Proxy): Promise<X509Certificate> {
+  const signal = AbortSignal.timeout(CALL_MS);
+  const route = proxy ? { socket: await tunnel(proxy, address, signal) } : splitAddress(address);
+  const socket = tls.connect({ ...route, ALPNProtocols: ["h2"], rejectUnauthorized: false });
   try {
-    await once(socket, "secureConnect", { signal: AbortSignal.timeout(CALL_MS) });
-    return socket.getPeerX509Certificate();
+    await once(socket, "secureConnect", { signal });
+    const certificate = socket.getPeerX509Certificate();
+    if (!certificate) throw new Error("it shows no certificate");
+    return certificate;
   } finally {
     socket.destroy();
   }

@@ -5,6 +5,8 @@ import type { BadRequest__Output } from "../generated/details/BadRequest.js";
 import type { ErrorInfo__Output } from "../generated/details/ErrorInfo.js";
 import type { RetryInfo__Output } from "../generated/details/RetryInfo.js";
 import type { Status__Output } from "../generated/details/Status.js";
+import type { Concern } from "../generated/verifier/index.js";
+import { idText } from "./ids.js";
 import { messageType } from "./protos.js";
 import type { SignedEvent } from "./signing.js";
 
@@ -13,6 +15,14 @@ export class Refused extends Error {
   /** position is that of the event at fault in a group, from 0. It is also 0 if no single event is at fault. */
   constructor(readonly reason: string, message: string, readonly field?: string, readonly position = 0) {
     super(`refused${position > 0 ? ` at position ${position}` : ""}: ${reason}: ${field ? `${field}: ` : ""}${message}`);
+  }
+}
+
+/** The dealer has not sent an offer, an acceptance or a release, because the goods have a stop, such as a recall. */
+export class Stopped extends Refused {
+  constructor(readonly item: Buffer, readonly stops: Concern[], position: number) {
+    const codes = JSON.stringify([...new Set(stops.map(({ code }) => code))]);
+    super("STOPPED", `item ${idText("item", item)} has a stop; to go on all the same, pass { accept: ${codes} }`, undefined, position);
   }
 }
 
@@ -47,8 +57,18 @@ export class Fork extends WrongProof {
 
 // With these reasons a node says that it cannot serve now. A new connection also cures a login that has ended.
 const NOT_SERVING = ["NO_LEADER", "CATCHING_UP", "OVERLOADED", "STOPPING", "DISK_FULL", "LOGIN_ENDED"];
+// With these reasons a node says that the associations have not signed its answer yet.
+const NOT_SIGNED = ["NOT_FINAL", "MOVED_ON", "ITEM_MOVED", "NO_QUORUM", "NOT_SIGNING"];
 // With these reasons a node has given up on a request that it may have begun.
 const GAVE_UP = ["OUTCOME_UNKNOWN", "DEADLINE", "DATA_FAULT", "NODE_FAULT", "SLOW_READER", "IDLE"];
+// gRPC itself refuses a request with these codes, before a node's code can give a reason.
+const LIBRARY_REASONS: Partial<Record<status, string>> = {
+  [status.RESOURCE_EXHAUSTED]: "TOO_LARGE",
+  [status.INVALID_ARGUMENT]: "INVALID_ARGUMENT",
+  [status.UNIMPLEMENTED]: "METHOD_CLOSED",
+  [status.PERMISSION_DENIED]: "METHOD_CLOSED",
+  [status.UNAUTHENTICATED]: "METHOD_CLOSED",
+};
 
 /** Gives an error of gRPC its kind, and returns any other error as it is. */
 export function classify(error: unknown): unknown {
@@ -56,10 +76,11 @@ export function classify(error: unknown): unknown {
   const { reason, metadata } = detailOf<ErrorInfo__Output>(error, "ErrorInfo") ?? {};
   const delay = detailOf<RetryInfo__Output>(error, "RetryInfo")?.retryDelay;
   const retryAfterMs = delay ? delay.seconds * 1000 + delay.nanos / 1e6 : 0;
-  if (!reason && error.code === status.UNIMPLEMENTED) return new Refused("METHOD_CLOSED", error.details);
+  const libraryReason = LIBRARY_REASONS[error.code];
+  if (!reason && libraryReason) return new Refused(libraryReason, error.details);
   // A timeout or a lost connection has no reason, and says nothing about the outcome.
   if (!reason || GAVE_UP.includes(reason)) return new OutcomeUnknown(error.message, retryAfterMs);
-  const isNotServing = NOT_SERVING.includes(reason) || error.code === status.UNAVAILABLE;
+  const isNotServing = NOT_SERVING.includes(reason) || NOT_SIGNED.includes(reason) || error.code === status.UNAVAILABLE;
   if (isNotServing || delay) return new Unreachable(`${reason}: ${error.details}`, retryAfterMs);
   const field = detailOf<BadRequest__Output>(error, "BadRequest")?.fieldViolations[0]?.field;
   return new Refused(reason, error.details, field, Number(metadata?.event ?? 0));

@@ -2,12 +2,13 @@
 import type { Attest } from "../generated/custody/v1/Attest.js";
 import type { Event } from "../generated/custody/v1/Event.js";
 import type { ItemRegister } from "../generated/custody/v1/ItemRegister.js";
-import type { ItemView__Output } from "../generated/custody/v1/ItemView.js";
 import type { Offer } from "../generated/custody/v1/Offer.js";
 import type { OpenOffer__Output } from "../generated/custody/v1/OpenOffer.js";
 import type { Output } from "../generated/custody/v1/Output.js";
 import { sha256 } from "./bytes.js";
-import { eventId, idText, itemId } from "./ids.js";
+import { wholeNumber } from "./exact.js";
+import { eventId, type Id, idText, itemId, parseId } from "./ids.js";
+import type { Item } from "./items.js";
 import { WEEK_MS } from "./signing.js";
 
 /** An item and the last event that changed it. An Item is one too. */
@@ -21,7 +22,7 @@ const refOf = ({ item, prev }: ItemRef): ItemRef => ({ item, prev });
 /** Returns the item that a registration makes, or the output of a split at a position. */
 export function madeItem(signed: { event: Buffer }, position = 0): ItemRef {
   const prev = eventId(signed);
-  return { item: itemId(prev, position), prev };
+  return { item: itemId(prev, wholeNumber(position, "the position")), prev };
 }
 
 /** Takes the weight as text, because 0.29 * 200000 is not exact. */
@@ -36,6 +37,8 @@ export function micrograms(carats: string): number {
 /** Registers a polished natural diamond of unknown origin, from stock before joining. A count above 1 makes it a parcel. */
 export function naturalDiamond(carats: string, fields: ItemRegister = {}): Event {
   const mass = micrograms(carats);
+  const count = fields.count === undefined ? 1 : wholeNumber(fields.count, "event.itemRegister.count");
+  if (count === 0) throw new TypeError("event.itemRegister.count is 0; expected 1 or more stones");
   const itemRegister: ItemRegister = {
     material: "MATERIAL_DIAMOND",
     nature: "NATURE_NATURAL",
@@ -43,17 +46,16 @@ export function naturalDiamond(carats: string, fields: ItemRegister = {}): Event
     acquisition: "ACQUISITION_STOCK_BEFORE_JOINING",
     mass: { micrograms: mass, basis: "MASS_BASIS_STATED" },
     origin: [{ micrograms: mass, kind: "ORIGIN_KIND_UNKNOWN" }],
-    form: (fields.count ?? 1) > 1 ? "FORM_COUNTED_PARCEL" : "FORM_SINGLE",
+    form: count > 1 ? "FORM_COUNTED_PARCEL" : "FORM_SINGLE",
     ...fields,
-    count: fields.count === 1 ? undefined : fields.count,
+    count: count > 1 ? count : undefined,
   };
   return { itemRegister };
 }
 
 /** Offers an item for sale, for a week. The terms can name a part, another mode or another expiry. */
-export function sale(item: ItemRef, buyer: Buffer, terms: Offer = {}): Event {
-  if (typeof buyer === "string") throw new Error('expected the buyer\'s id as bytes, got text; convert it with parseId("party", text)');
-  return { offer: { item: refOf(item), to: buyer, mode: "MODE_SALE", expiresAtMs: Date.now() + WEEK_MS, ...terms } };
+export function sale(item: ItemRef, buyer: Id, terms: Offer = {}): Event {
+  return { offer: { item: refOf(item), to: parseId("party", buyer), mode: "MODE_SALE", expiresAtMs: Date.now() + WEEK_MS, ...terms } };
 }
 
 /** States that all the goods of one of the item's open offers have arrived. */
@@ -63,7 +65,7 @@ export function acceptance(item: ItemRef, offer: OpenOffer__Output | undefined):
 }
 
 /** Splits a parcel or bulk of stones or pearls into new items. The lot's id and stock reference end. */
-export function split(lot: ItemView__Output, parts: Part[]): Event {
+export function split(lot: Item, parts: Part[]): Event {
   if (!lot.matter) throw new Error("the lot has no matter; pass the result of Dealer.item");
   const { material, form, nature, stage, species, countBasis, equalPieces } = lot.matter;
   const outputs = parts.map(({ carats, count, ...fields }): Output => ({
@@ -79,7 +81,7 @@ export function split(lot: ItemView__Output, parts: Part[]): Event {
 }
 
 /** Files a copy of a laboratory's grading report, and claims that it describes the item. The ledger gets only the file's hash. */
-export function gradingReport(item: Buffer, file: Uint8Array, report: Attest & { issuer: string; number: string }): Event {
+export function gradingReport(item: Id, file: Uint8Array, report: Attest & { issuer: string; number: string }): Event {
   const claims: Attest["claims"] = [{ claim: "CLAIM_IDENTITY", level: "EVIDENCE_DOCUMENTED" }];
-  return { attest: { item, kind: "DOCUMENT_KIND_GRADING_REPORT", documentSha256: sha256(file), claims, ...report } };
+  return { attest: { item: parseId("item", item), kind: "DOCUMENT_KIND_GRADING_REPORT", documentSha256: sha256(file), claims, ...report } };
 }

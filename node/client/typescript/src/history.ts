@@ -1,5 +1,5 @@
 // Remembers the one history that a running dealer has verified, and compares other final checkpoints with it.
-import { consistent, type Note, parseNote } from "#verifier";
+import { consistent, type Note, parseNote } from "../generated/verifier/index.js";
 import { Fork, Unreachable } from "./errors.js";
 
 /** A verified checkpoint, its signed note, and the node that showed it. */

@@ -1,7 +1,7 @@
 // Calls the ledger through whichever node answers, and keeps the list of nodes current.
 import { setTimeout } from "node:timers/promises";
 
-import { parseBundle, RECOVERY } from "#verifier";
+import { parseBundle, RECOVERY } from "../generated/verifier/index.js";
 import { type Connection, connectTo, consistencyProofOf, membersProofOf } from "./connection.js";
 import { classify, Fork, NotWitnessed, OutcomeUnknown, Temporary, Unreachable } from "./errors.js";
 import { History, type Prover, shownBy } from "./history.js";
@@ -43,7 +43,10 @@ export class Nodes {
         // If another call has closed the connection, gRPC throws a plain Error at the next request.
         const isShutDown = this.current !== connecting && thrown instanceof Error && thrown.constructor === Error && !("code" in thrown);
         const error = isShutDown ? new OutcomeUnknown(thrown.message) : classify(thrown);
-        if (!(error instanceof Temporary)) throw error;
+        if (!(error instanceof Temporary)) {
+          await connecting.catch(() => this.drop(connecting)); // the next call must not inherit a failure to connect
+          throw error;
+        }
         this.drop(connecting);
         giveUpAt ??= Date.now() + (this.retries.patienceMs ?? 60_000);
         const wait = Math.max(error.retryAfterMs, pause * (0.5 + Math.random() / 2));

@@ -1,19 +1,21 @@
 // Loads the definitions of the messages and of the services.
-import { fileURLToPath } from "node:url";
-
 import { loadPackageDefinition } from "@grpc/grpc-js";
-import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
+import { fromJSON, type MessageTypeDefinition } from "@grpc/proto-loader";
 
 import type { ProtoGrpcType as Audit } from "../generated/audit.js";
+import { definitions } from "../generated/definitions.js";
 import type { ProtoGrpcType as Ledger } from "../generated/ledger.js";
 import type { ProtoGrpcType as Summaries } from "../generated/summaries.js";
 
-const protos = loadSync(["custody/v1/ledger.proto", "custody/v1/audit.proto", "custody/v1/summaries.proto", "details.proto"], {
-  includeDirs: [fileURLToPath(new URL("../../proto", import.meta.url))], // from generated/js/src
-  longs: Number,
-  enums: String,
-  defaults: true,
-});
+export type Field = { type: string; rule?: "repeated" };
+export type MessageSchema = { fields: Record<string, Field>; oneofs?: Record<string, { oneof: string[] }> };
+export type EnumSchema = { values: Record<string, number> };
+
+const root = JSON.parse(definitions);
+const protos = fromJSON(root, { longs: Number, enums: String, defaults: true });
+
+/** The messages and enums of the package custody.v1, by name. */
+export const schemas: Record<string, MessageSchema | EnumSchema | undefined> = root.nested.custody.nested.v1.nested;
 
 export const services = (loadPackageDefinition(protos) as unknown as Audit & Ledger & Summaries).custody.v1;
 

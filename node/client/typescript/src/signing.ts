@@ -3,6 +3,7 @@ import { createHmac, createPrivateKey, randomBytes, sign } from "node:crypto";
 
 import type { Event } from "../generated/custody/v1/Event.js";
 import { dsse, EVENT_TYPE, sha256 } from "./bytes.js";
+import { encodeEvent } from "./exact.js";
 import { keyId, parseId } from "./ids.js";
 import type { Key } from "./keyfile.js";
 import { messageType } from "./protos.js";
@@ -57,6 +58,7 @@ export class Signer {
 
   /** The ledger refuses a second live item with the same reference. `custody import` computes the same reference. */
   stockReference(stockNumber: string): Buffer {
+    if (typeof stockNumber !== "string") throw new TypeError(`expected the stock number as text, got ${stockNumber}`);
     if (!stockNumber.trim()) throw new Error("the stock number is empty");
     if (!this.#key.reference_secret) throw new Error("the key file has no reference_secret; use a key from 'custody key add'");
     const secret = Buffer.from(this.#key.reference_secret, "hex");
@@ -75,43 +77,4 @@ function signWith(key: Key, payloadType: string, payload: Buffer): Buffer {
   const x = publicKeyOf(key).subarray(1).toString("base64url"); // after the byte for the key's kind
   const d = Buffer.from(key.seed, "hex").toString("base64url");
   return sign(null, dsse(payloadType, payload), createPrivateKey({ format: "jwk", key: { kty: "OKP", crv: "Ed25519", x, d } }));
-}
-
-function encodeEvent(event: Event): Buffer {
-  const type = messageType<Event>("custody.v1.Event");
-  const given = withoutZeros(event) as Event;
-  const bytes = type.serialize(given);
-  demandEncoded(given, type.deserialize(bytes), "event");
-  return bytes;
-}
-
-function isMessage(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
-}
-
-// A node refuses a field that is encoded as zero, and protobuf.js encodes every field that is set.
-function withoutZeros(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutZeros);
-  if (!isMessage(value)) return value;
-  const fields = Object.entries(value).filter(([, field]) => !isZero(field));
-  return Object.fromEntries(fields.map(([name, field]) => [name, withoutZeros(field)]));
-}
-
-function isZero(value: unknown): boolean {
-  if (value instanceof Uint8Array) return value.length === 0;
-  if (typeof value === "string") return value === "" || /^[A-Z_]+_UNSPECIFIED$/.test(value);
-  return value === undefined || value === null || value === 0 || value === false;
-}
-
-// protobuf.js drops unknown fields and enum names, and rounds numbers. Nobody should sign what they did not say.
-function demandEncoded(given: unknown, decoded: unknown, path: string) {
-  if (decoded === undefined) throw new Error(`${path} is not a field; see event.proto`);
-  if (Array.isArray(given) || isMessage(given)) {
-    for (const [name, field] of Object.entries(given)) {
-      demandEncoded(field, (decoded as Record<string, unknown> | null)?.[name], `${path}.${name}`);
-    }
-    return;
-  }
-  const isComparable = typeof given === typeof decoded && typeof given !== "object";
-  if (isComparable && given !== decoded) throw new Error(`${path} cannot have the value ${given}; see event.proto`);
 }

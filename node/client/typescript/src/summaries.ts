@@ -1,5 +1,5 @@
 // Fetches signed summaries from a node, and packs them into the file of SPEC.md, section 22.
-import { summariesMagic } from "#verifier";
+import { summariesMagic } from "../generated/verifier/index.js";
 import type { FinalStatement__Output } from "../generated/custody/v1/FinalStatement.js";
 import { bigEndian, sized } from "./bytes.js";
 import { type Connection, METADATA, STREAM_MS, within } from "./connection.js";

@@ -1,5 +1,5 @@
 // Verifies receipts and summaries, with the check page's verifier.
-import * as page from "#verifier";
+import * as page from "../generated/verifier/index.js";
 import { bigEndian, sha256, sized } from "./bytes.js";
 import { NotWitnessed, WrongProof } from "./errors.js";
 import type { SignedEvent } from "./signing.js";
@@ -96,6 +96,16 @@ export class Verifier {
   async #demandWitnesses(note: page.Note) {
     if (this.#witnesses) await page.demandCosigned(note, this.#witnesses, "a demanded witness has not signed the checkpoint", "unwitnessed");
   }
+}
+
+/** Takes apart the proofs of events, which were verified earlier and saved one after the other. */
+export function readReceipts(events: SignedEvent[], text: string): Receipt[] {
+  const proofs = text.split(/^(?=c2sp\.org\/tlog-proof@v1$)/m);
+  return events.map(({ event, signatures }, position) => {
+    const [proof, , index, , note] = RECEIPT.exec(proofs[position] ?? "") ?? [];
+    if (!proof) throw new Error("a saved receipt cannot be read; delete its file to get it again");
+    return { event, signatures, index: Number(index), size: page.parseNote(Buffer.from(note)).size, proof };
+  });
 }
 
 // Gives any failure of a check its kind.

@@ -1,29 +1,21 @@
 // Holds the package against the ledger's frozen vectors.
 import assert from "node:assert/strict";
-import { createPrivateKey, createPublicKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { Metadata, status } from "@grpc/grpc-js";
 
-import { type Entry, parseBundle } from "#verifier";
+import { type Entry, parseBundle } from "../generated/verifier/index.js";
 import { classify } from "../src/errors.js";
 import { itemId, keyId } from "../src/ids.js";
 import * as custody from "../src/index.js";
 import { messageType } from "../src/protos.js";
+import { keyOf, madeUpSigner } from "./support.js";
 
 const read = (path: string) => readFileSync(new URL(`../../../../../../ledger/${path}`, import.meta.url));
 const vectors = (name: string) => JSON.parse(read(`testdata/vectors/${name}.json`).toString());
 const hex = (text: string) => Buffer.from(text, "hex");
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString("base64");
-
-// The seeds of the vectors' keys are names, padded with zeros.
-function keyOf(name: string): custody.Key {
-  const seed = Buffer.concat([Buffer.from(name)], 32);
-  const privateKey = createPrivateKey({ key: Buffer.concat([hex("302e020100300506032b657004220420"), seed]), format: "der", type: "pkcs8" });
-  const publicKey = createPublicKey(privateKey).export({ format: "der", type: "spki" }).subarray(-32);
-  return { seed: seed.toString("hex"), public_key: `01${publicKey.toString("hex")}` };
-}
 
 function receiptOf(entry: Entry, note: Uint8Array): [custody.SignedEvent, string] {
   const bytes = Buffer.from(entry.bytes);
@@ -48,6 +40,10 @@ await test("ids", () => {
   for (const key of keys) assert.equal(keyId(hex(key.wire)).toString("hex"), key.key_id);
   for (const item of items) assert.equal(custody.idText("item", itemId(hex(item.event_id), item.position)), item.item_id_text);
   for (const { kind, text, id } of texts) assert.equal(custody.parseId(kind, text).toString("hex"), id);
+  for (const { kind, text, id } of texts) {
+    for (const form of [id, hex(id)]) assert.deepEqual(custody.parseId(kind, form), custody.parseId(kind, text));
+  }
+  assert.throws(() => custody.parseId("item", Buffer.alloc(32)), /no item id/);
   for (const { kind, text, why } of refused) assert.throws(() => custody.parseId(kind, text), why);
 });
 
@@ -69,13 +65,6 @@ await test("events get the same bytes and signatures", () => {
     signedCount++;
   }
   assert.ok(signedCount >= 25, `only ${signedCount} events have known keys`);
-});
-
-await test("nothing is signed that the encoding would change", () => {
-  const signer = new custody.Signer(Buffer.from("{}"), { ...keyOf("asha"), party: vectors("ids").keys[0].party_id_text });
-  for (const fields of [{ colour: "G" }, { nature: "NATURE_MINED" }, { count: 2.5 }, { count: NaN }, { mass: { micrograms: 0.29 * 200000 } }]) {
-    assert.throws(() => signer.sign(custody.naturalDiamond("1", fields as object)), /itemRegister/, JSON.stringify(fields));
-  }
 });
 
 await test("summaries", async () => {
@@ -149,8 +138,8 @@ await test("a refusal has the position of the event at fault", () => {
 
 await test("wrong input is not signed", () => {
   assert.throws(() => custody.acceptance({ item: Buffer.alloc(20), prev: Buffer.alloc(32) }, undefined), /no open offer/);
-  assert.throws(() => custody.sale({ item: Buffer.alloc(20), prev: Buffer.alloc(32) }, "TEXT" as never), /parseId/);
-  const signer = new custody.Signer(Buffer.alloc(0), { ...keyOf("seller"), party: custody.idText("party", Buffer.alloc(20, 1)) });
+  assert.throws(() => custody.sale({ item: Buffer.alloc(20), prev: Buffer.alloc(32) }, "TEXT" as never), /no party id/);
+  const signer = madeUpSigner();
   assert.throws(() => signer.sign({ ...custody.naturalDiamond("1"), occurredAtMs: 1_800_000_000 }), /occurredAtMs/);
   signer.sign({ ...custody.naturalDiamond("1"), occurredAtMs: 1_800_000_000_000 });
 });
@@ -160,4 +149,14 @@ await test("an error has the pause that the node asks for", () => {
   const error = errorOf(status.RESOURCE_EXHAUSTED, detail("ErrorInfo", { reason: "OVERLOADED" }), pause);
   assert.ok(error instanceof custody.Unreachable);
   assert.equal(error.retryAfterMs, 1500);
+});
+
+await test("an error says whether another try can help", () => {
+  const lasting = [status.RESOURCE_EXHAUSTED, status.INVALID_ARGUMENT, status.UNIMPLEMENTED, status.PERMISSION_DENIED, status.UNAUTHENTICATED];
+  const reasons = lasting.map((code) => errorOf(code)).map((error) => error instanceof custody.Refused && error.reason);
+  assert.deepEqual(reasons, ["TOO_LARGE", "INVALID_ARGUMENT", "METHOD_CLOSED", "METHOD_CLOSED", "METHOD_CLOSED"]);
+  for (const code of [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.INTERNAL]) assert.ok(errorOf(code) instanceof custody.OutcomeUnknown);
+  for (const reason of ["NO_QUORUM", "NOT_FINAL", "NOT_SIGNING"]) {
+    assert.ok(errorOf(status.FAILED_PRECONDITION, detail("ErrorInfo", { reason })) instanceof custody.Unreachable, reason);
+  }
 });

@@ -1,7 +1,7 @@
 // The types of index.js, as far as the package uses them.
-import type { Summary } from "./summarytypes.js";
+import type { Concern, Summary } from "./summarytypes.js";
 
-export type { Summary };
+export type { Concern, Summary };
 export type Endpoint = { client_address: string; tls_key_sha256: string };
 // Under rules version 1 and in a genesis, a node's endpoint is among its own fields.
 export type Node = { id: string; association: string } & (Endpoint | { endpoint: Endpoint });
