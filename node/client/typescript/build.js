@@ -32,6 +32,8 @@ function loadProtos(files, options) {
 /** @param {string} name A module in generated/verifier. */
 function copyImportsOf(name) {
   const source = fs.readFileSync(`generated/verifier/${name}`, "utf8");
+  const [lacking] = /\bschema\.(?!js\b|bodies\b|messages\b|enums\b)\w+/.exec(source) ?? [];
+  if (lacking) throw new Error(`${name} uses ${lacking}, which verifierSchema does not provide`);
   for (const [, imported] of source.matchAll(/^(?:import|export) .* from ['"]\.\/(.+)['"];/gm)) {
     if (fs.existsSync(`generated/verifier/${imported}`)) continue;
     fs.cpSync(`${PAGE}/${imported}`, `generated/verifier/${imported}`);
