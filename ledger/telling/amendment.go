@@ -29,9 +29,14 @@ var fieldWords = map[summary.Field]string{
 
 // Amended returns a clause for each change: gold fineness was 14K, now 18K.
 func Amended(changes summary.Changes) (list []string) {
-	for _, c := range changes {
+	for i, c := range changes {
 		name := cmp.Or(fieldWords[c.Field], strings.ReplaceAll(string(c.Field), "-", " "))
-		switch {
+		switch metal := newMaterial(changes[:i], c.Of); {
+		case c.Field == summary.FieldFineness && metal == "metal": // the summary calls base metal pure
+			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now no precious metal"))
+		case c.Field == summary.FieldFineness && metal != "" && c.Now != "":
+			now := changedValue(summary.Change{Of: metal, Field: c.Field}, c.Now)
+			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now", now, metal))
 		case c.Field != summary.FieldMaterial:
 			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now", changedValue(c, c.Now)))
 		case c.Was == "":
@@ -43,6 +48,14 @@ func Amended(changes summary.Changes) (list []string) {
 		}
 	}
 	return list
+}
+
+// newMaterial returns what a part has become, if the last of the earlier changes replaces its material.
+func newMaterial(earlier summary.Changes, of string) string {
+	if last := len(earlier) - 1; last >= 0 && earlier[last].Field == summary.FieldMaterial && earlier[last].Was == of {
+		return earlier[last].Now
+	}
+	return ""
 }
 
 func changedValue(c summary.Change, value string) string {

@@ -273,3 +273,12 @@ func TestKaratOfMeltGoesToWrongInput(t *testing.T) {
 		WantText(t, shop.value(bar.Item, "material"), "gold 41")
 	})
 }
+
+func TestPreviewOfAnotherMetalGivesGoldNoNewFineness(t *testing.T) {
+	t.Parallel()
+	s := NewMarket(t).Trader("Example Jewels")
+	for metal, want := range map[string]string{"steel": "was 14K, now no precious metal", "silver 925": "was 14K, now 925 silver"} {
+		ring := s.Do(s.PlanGoods("form=piece", "gold 14k 4g"))
+		WantText(t, Must(s.Registry.PlanFix(t.Context(), ring, set("1.material="+metal))).Questions(), want)
+	}
+}
