@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 
@@ -231,7 +232,11 @@ func notices(ctx context.Context, snapshot *store.Snapshot, view *advisories.Vie
 	}
 	view.Flagged(func(id ledger.ItemID) bool {
 		item, ok := snapshot.Item(id)
-		if !ok || item.Status != rules.Live || item.Set() || len(request.Party) > 0 && !access.Concerns(snapshot, ledger.PartyID(request.Party), item) {
+		if ok && len(request.Party) > 0 && !access.Concerns(snapshot, ledger.PartyID(request.Party), item) {
+			found, err = addSellersNotice(c, snapshot, view, item, found)
+			return err == nil
+		}
+		if !ok || item.Status != rules.Live || item.Set() {
 			return true
 		}
 		at := item.LastIndex
@@ -243,10 +248,41 @@ func notices(ctx context.Context, snapshot *store.Snapshot, view *advisories.Vie
 		}
 		return true
 	})
-	if c.kind == access.Reader {
-		return found, nil
+	if c.kind == access.Reader || err != nil {
+		return found, err
 	}
 	return addSoldNews(snapshot, view, c.party, found)
+}
+
+// addSellersNotice adds the advisories of an item that the caller has handed to another member. The caller gets what it
+// would get by naming the item. It makes no difference whether a later owner has set, divided or sold the item, since
+// the list would give that away.
+func addSellersNotice(
+	c caller, snapshot *store.Snapshot, view *advisories.View, item rules.Item, found []*custodyv1.ItemAdvisories,
+) ([]*custodyv1.ItemAdvisories, error) {
+	if c.kind != access.Member {
+		return found, nil
+	}
+	had, err := snapshot.Had(c.party, item.ID)
+	if err != nil || had.Owned == 0 {
+		return found, retryIfFilling(err)
+	}
+	_, _, loss, err := snapshot.Event(had.Owned)
+	if err != nil {
+		return nil, err
+	}
+	if sale, _ := loss.Body.(*custodyv1.Accept); !bytes.Equal(sale.GetItem().GetItem(), item.ID[:]) {
+		return found, nil // the caller has used the item up, or has sold it as a part of a piece
+	}
+	sight, err := sightOfParty(snapshot, c, item.ID)
+	if err != nil || !sight.Advised() {
+		return found, err
+	}
+	at, err := lastWithin(snapshot, item, sight.State)
+	if n := notice(c, snapshot, view, item, at); len(n.Advisories) > 0 {
+		found = append(found, &custodyv1.ItemAdvisories{Item: n.Item, Advisories: n.Advisories})
+	}
+	return found, err
 }
 
 func hasNews(n *custodyv1.ItemAdvisories) bool {

@@ -356,8 +356,8 @@ func (x *GatherAdvisoriesResponse) GetLists() []*FinalStatement {
 
 type ListAdvisoriesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The items that this party owns, holds, is offered or has sold to a non-member. A dealer
-	// names itself. An association or auditor may name any party, or none for the whole ledger.
+	// The items that this party owns, holds, is offered or has sold to a non-member. A dealer names itself, and also gets
+	// those that it has sold to members. An association or auditor may name any party, or none for the whole ledger.
 	Party []byte `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// Instead of a party: one item.
 	Item          []byte       `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`

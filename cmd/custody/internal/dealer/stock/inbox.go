@@ -95,6 +95,7 @@ func sectionOf(item *Item, news summary.Concerns) Kind {
 	case item.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
 		return ToCall
 	case item.State == Gone && !item.left && slices.ContainsFunc(news, needsCall),
+		item.isAdvisedAfterSale() && news.Rank() >= summary.Warning,
 		item.State == Gone && item.toTell != nil && slices.ContainsFunc(news, isNewsToMembers):
 		return ToCall
 	case item.State == Gone && !item.left && len(news) > 0:
@@ -110,6 +111,9 @@ func sectionOf(item *Item, news summary.Concerns) Kind {
 	}
 	return item.State
 }
+
+// isAdvisedAfterSale reports whether the business has sold goods to a member, and a node lists advisories on them.
+func (item *Item) isAdvisedAfterSale() bool { return item.left && len(item.row.Advisories.Counted) > 0 }
 
 // ResolveTarget is ResolveItem that also takes a number of the inbox. Where a stock number is the
 // same, line:1 and stock:1 say which is meant.
