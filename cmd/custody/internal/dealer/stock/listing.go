@@ -120,7 +120,7 @@ func (r TableRow) listing(withWords bool) *book.Listing {
 	}
 	if withWords {
 		l.Specs = r.shortSpecs(telling.Tag{})
-		l.Words, l.TradeWords = textOf(r.Item)+business.Fold(l.Specs)+business.Fold(r.countries...), business.Fold(r.Supplier, r.Invoice)+business.Fold(r.inputs...)
+		l.Words, l.TradeWords = textOf(r.Item)+business.Fold(l.Specs)+business.Fold(r.summarized...), business.Fold(r.Supplier, r.Invoice)+business.Fold(r.inputs...)
 		for _, t := range r.trades {
 			l.TradeWords += business.Fold(t.Name, t.Address, t.Invoice, t.Price.String(), t.Note)
 		}
@@ -132,7 +132,7 @@ func (item *Item) marks() (marks book.Marks) {
 	if len(item.ToCheck()) > 0 {
 		marks |= book.MarkToCheck
 	}
-	if !item.left && len(item.News()) > 0 {
+	if (!item.left || item.isAdvisedAfterSale()) && len(item.News()) > 0 {
 		marks |= book.MarkAdvised
 	}
 	if slices.ContainsFunc(item.Shown(), summary.Concern.Private) {

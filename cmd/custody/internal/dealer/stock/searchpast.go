@@ -13,8 +13,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// addPast lets searches find goods by the countries in their summaries, and by the suppliers and invoices of all that went
-// into them.
+// addPast lets searches find goods by the countries and reports in their summaries, and by the suppliers and invoices of
+// all that went into them.
 func (s *Service) addPast(rows []TableRow) error {
 	for batch := range slices.Chunk(rows, modelBatch) {
 		var summarized []*book.Row
@@ -34,15 +34,18 @@ func (s *Service) addPast(rows []TableRow) error {
 		}
 		for i, r := range batch {
 			if found := summaries[r.ID]; found != nil {
-				batch[i].countries, batch[i].inputs = countriesOf(found), inputs[r.ID]
+				batch[i].summarized, batch[i].inputs = wordsOf(found), inputs[r.ID]
 			}
 		}
 	}
 	return nil
 }
 
-func countriesOf(s *records.Summary) (names []string) {
+func wordsOf(s *records.Summary) (names []string) {
 	for _, part := range s.Parts {
+		for _, report := range part.Reports {
+			names = append(names, report.Document.Issuer, report.Number)
+		}
 		for _, o := range part.Origins {
 			for code := range strings.FieldsSeq(o.Countries) {
 				names = words.AppendOnce(names, telling.Country(code))

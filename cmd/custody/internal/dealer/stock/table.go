@@ -58,9 +58,9 @@ type TableRow struct {
 	Invoice  string
 	Bought   time.Time
 
-	trades            []*book.Trade
-	countries, inputs []string // see addPast
-	outOfTotals       bool
+	trades             []*book.Trade
+	summarized, inputs []string // see addPast
+	outOfTotals        bool
 }
 
 // Weight returns the row's weight in the unit of its trade, or "" if it is unknown.
