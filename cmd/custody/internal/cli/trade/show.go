@@ -183,7 +183,7 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
-	cost, costErr := s.Workshop.CostShare(line)
+	cost, costErr := s.Workshop.CostOf(line.ID)
 	reported := origin.ReportedOrigins(line.ID, line.Summary)
 	what := line.What()
 	if line.Goods.GetForm() == 0 { // a final statement has only the weight and the count
@@ -197,7 +197,7 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 		}
 	}
 	return &shownItem{
-		listedItem: listed, Duplicates: duplicates, Reported: reported, CostShare: cost, trades: trades, inherited: inherited,
+		listedItem: listed, Duplicates: duplicates, Reported: reported, CostShare: cost.ShareOf(line.ID).String(), trades: trades, inherited: inherited,
 		Unmatched: unmatched, NotWitnessed: notWitnessed, KeptInReturn: wasKept, item: line,
 		word: said[line.ID], what: what, material: line.Goods.GetMaterial(), isSplitOff: records.IsSplitOff(ctx, s.Client, view),
 	}, cmp.Or(pictureErr, err, inheritedErr, costErr)

@@ -94,3 +94,6 @@ func AreDeliveries(b *book.Book, x, y ledger.ItemID) bool {
 	all, err := b.Deliveries()
 	return err == nil && all.Product(x) == all.Product(y) && all.Of(x) != all.Of(y)
 }
+
+// ReportNote is the first word in the name of a detail that keeps a laboratory's finding, such as "no heat".
+const ReportNote = "report"

@@ -67,15 +67,15 @@ func LatestByItem(trades []book.Trade) map[ledger.ItemID]book.Trade {
 // InheritedPurchase returns the purchase of the goods that an item came from. It returns nil if there is no such
 // purchase, or if the item has a purchase of its own.
 func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
-	splits, err := s.Book.Descents()
-	if err != nil {
-		return nil, err
-	}
 	own, err := s.Book.TradesOf(item, book.Purchases)
 	if err != nil || len(own) > 0 {
 		return nil, err
 	}
-	for _, split := range splits.Of(item) {
+	ancestry, err := s.Book.Ancestry(item)
+	if err != nil {
+		return nil, err
+	}
+	for _, split := range ancestry {
 		trades, err := s.TradesOf(split.From, book.Purchases)
 		if err != nil {
 			return nil, err
@@ -87,21 +87,23 @@ func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
 	return nil, nil
 }
 
-// SupplierOf returns the supplier and invoice of an item or of the goods that it came out of, or "".
-func (s *Tracer) SupplierOf(item ledger.ItemID) (string, error) {
+// PurchaseOf returns the latest purchase of an item, or else its InheritedPurchase.
+func (s *Tracer) PurchaseOf(item ledger.ItemID) (*book.Trade, error) {
 	own, err := s.TradesOf(item, book.Purchases)
 	if err != nil {
-		return "", err
-	}
-	purchase, err := s.InheritedPurchase(item)
-	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if len(own) > 0 {
-		purchase = &own[len(own)-1]
+		return &own[len(own)-1], nil
 	}
+	return s.InheritedPurchase(item)
+}
+
+// SupplierOf returns the supplier and invoice of an item or of the goods that it came out of, or "".
+func (s *Tracer) SupplierOf(item ledger.ItemID) (string, error) {
+	purchase, err := s.PurchaseOf(item)
 	if purchase == nil {
-		return "", nil
+		return "", err
 	}
 	return words.OneLine(words.Join(", ", purchase.Name, words.After("invoice ", purchase.Invoice))), nil
 }

@@ -94,22 +94,9 @@ func (s *Service) CurrentRows(rows []*book.Row) (found []*book.Row, err error) {
 // successors returns the new items that the same goods have become: the rest of a parcel, a reworked piece,
 // a recut stone, or all parts of a split that has no rest. What was melted or made into something else has none.
 func successors(b *book.Book, old *book.Row) ([]*book.Row, error) {
-	if old.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_CONSUMED || len(old.View.Prev) != len(ledger.EventID{}) {
-		return nil, nil
-	}
-	var outputs []*book.Row
-	for i := uint32(0); ; i++ {
-		rows, err := b.Rows(book.WithID(ledger.NewItemID(ledger.EventID(old.View.Prev), i)))
-		if err != nil {
-			return nil, err
-		}
-		if len(rows) == 0 || rows[0].View.RegisteredIndex <= old.View.RegisteredIndex { // no circle, whatever a node says
-			break
-		}
-		outputs = append(outputs, rows[0])
-	}
-	if len(outputs) == 0 {
-		return nil, nil
+	outputs, err := b.OutputsOf(old)
+	if len(outputs) == 0 || err != nil {
+		return nil, err
 	}
 	rest, restErr := book.Rest.Get(b, outputs[0].ID)
 	isSplit, splitErr := b.IsSplitOff(outputs[0].ID)

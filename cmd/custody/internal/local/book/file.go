@@ -46,19 +46,25 @@ func (t *Tx) AddFile(f File, supplier string, items ...ledger.ItemID) {
 // Files lists the kept files, oldest first.
 func (b *Book) Files() ([]KeptFile, error) { return b.files(`true`) }
 
-// FilesOf is like Files for one item, and for the goods that it was split off.
+// FilesOf is like Files for one item, and for the goods that it was split off. Of the goods that it was made from, the
+// item has only the supplier's files, since a report on rough is none on a cut stone.
 func (b *Book) FilesOf(item ledger.ItemID) ([]KeptFile, error) {
-	splits, err := b.Splits()
+	ancestry, err := b.Ancestry(item)
 	if err != nil {
 		return nil, err
 	}
-	items := []ledger.ItemID{item}
-	for _, split := range splits.Of(item) {
-		items = append(items, split.From)
+	lot, sources := []ledger.ItemID{item}, []ledger.ItemID{}
+	for _, step := range ancestry {
+		if step.IsMade || len(sources) > 0 {
+			sources = append(sources, step.From)
+		} else {
+			lot = append(lot, step.From)
+		}
 	}
-	return b.files(`EXISTS (SELECT 1 FROM json_each(?) i CROSS JOIN notes WHERE kind = ? AND subject = i.value || ' ' || sha256
-		AND notes.value != '')`,
-		jsonList(items), string(itemFile))
+	// A link's subject is the item, a space and the hash. The exclamation mark is the character after the space.
+	const isLinked = `sha256 IN (SELECT substr(subject, length(i.value) + 2) FROM json_each(?) i CROSS JOIN notes
+		WHERE kind = ? AND subject > i.value || ' ' AND subject < i.value || '!' AND notes.value != '')`
+	return b.files(`(`+isLinked+` OR supplier != '' AND `+isLinked+`)`, jsonList(lot), string(itemFile), jsonList(sources), string(itemFile))
 }
 
 func (b *Book) files(where string, args ...any) (all []KeptFile, err error) {

@@ -113,7 +113,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 				l := Must(s.Fresh().Stock.Item(part))
 				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Description),
 					fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
-				WantEqual(t, "cost", Must(s.Workshop.CostShare(l)), "100 USD")
+				WantEqual(t, "cost", Must(s.Workshop.CostOf(l.ID)).ShareOf(l.ID).String(), "100 USD")
 				WantEqual(t, "discreet", Must(book.Sealed.Get(s.Book, part)) != "", discreet)
 			}
 			WantEqual(t, "price", Must(owner.Stock.Item(part)).Price.String(), "400 USD/ct")

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/proto"
@@ -131,6 +130,8 @@ func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error)
 		return invalid("is not counted: expected a weight, such as 5g or 0.5ct")
 	case m.Count > 1 && count == 0 && !estimated:
 		return invalid("is counted: expected how many, such as 12 or 0.24ct/12")
+	case m.Count > 1 && count >= m.Count && mass == 0 && telling.IsStone(m.Material):
+		return invalid("has %d stones: expected fewer than that, or the carats and the number, as in %dct/1", m.Count, count)
 	case m.Count > 1 && count >= m.Count:
 		return invalid("has %d: expected fewer than that", m.Count)
 	case mass > 0 && mass >= m.Micrograms:
@@ -224,40 +225,6 @@ func (s *Service) PartNumbers(stock string, count int) ([]string, error) {
 		}
 	}
 	return numbers, nil
-}
-
-// CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
-// It is "" if the item is all that was bought, or the book cannot tell.
-func (s *Service) CostShare(l *stock.Item) (string, error) {
-	purchases, purchasesErr := s.core.Lineage.TradesOf(l.ID, book.Purchases)
-	purchase, inheritedErr := s.core.Lineage.InheritedPurchase(l.ID)
-	splits, err := s.book.Splits()
-	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
-		return "", err
-	}
-	if len(purchases) > 0 {
-		purchase = &purchases[len(purchases)-1]
-	}
-	if purchase == nil || !purchase.Price.Is(money.Total) {
-		return "", nil
-	}
-	if !slices.Contains(splits.From(purchase.Item), l.ID) { // weight does not divide a cost between stones and metal
-		return "", nil
-	}
-	bought, err := s.core.Stock.Item(purchase.Item)
-	if err != nil {
-		return "", nil // the book has no copy of it
-	}
-	whole, now := bought.Raw().View.GetMatter().GetMicrograms(), l.Raw().View.GetMatter().GetMicrograms()
-	for _, split := range splits {
-		if split.From == purchase.Item && split.Entry > purchase.Entry {
-			whole += split.Sent
-		}
-	}
-	if now == 0 || now >= whole {
-		return "", nil
-	}
-	return purchase.Price.Share(now, whole).String(), nil
 }
 
 // ParseCount reads a number of pieces. Empty text is 0, which stands for all.

@@ -50,28 +50,21 @@ func (v *visit) readItemBook(l *stock.Item, papers []*provenance.Attestation) (b
 
 // purchaseOf returns the supplier, invoice and cost of an item, or else of the goods that it came out of.
 func (v *visit) purchaseOf(l *stock.Item) (facts look.Facts, _ error) {
-	own, ownErr := v.Dealer.TradesOf(l.ID, book.Purchases)
-	purchase, inheritedErr := v.Dealer.InheritedPurchase(l.ID)
-	share, err := v.Dealer.Workshop.CostShare(l)
-	if err := cmp.Or(ownErr, inheritedErr, err); err != nil {
+	cost, err := v.Dealer.Workshop.CostOf(l.ID)
+	if cost.Purchase == nil || err != nil {
 		return nil, err
 	}
-	if len(own) > 0 {
-		purchase = &own[len(own)-1]
+	paid := cost.Purchase.Price
+	amount := cmp.Or(cost.Share, paid).String()
+	if cost.Of != l.ID && paid.Is(money.Total) {
+		amount += " for all of " + v.Dealer.ItemName(cost.Of)
 	}
-	if purchase == nil {
-		return nil, nil
+	if !cost.Share.IsZero() {
+		amount += ", its share of " + paid.String() + " by weight"
 	}
-	facts.Add("Bought from", purchase.Name)
-	facts.Add("Invoice", purchase.Invoice)
-	switch paid := purchase.Price.String(); {
-	case share != "":
-		facts.Add("Cost", share+", its share of "+paid+" by weight")
-	case purchase.Item != l.ID && purchase.Price.Is(money.Total):
-		facts.Add("Cost", paid+" for all of "+v.Dealer.ItemName(purchase.Item))
-	default:
-		facts.Add("Cost", paid)
-	}
+	facts.Add("Bought from", cost.Purchase.Name)
+	facts.Add("Invoice", cost.Purchase.Invoice)
+	facts.Add("Cost", amount)
 	return facts, nil
 }
 

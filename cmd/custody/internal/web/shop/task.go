@@ -90,11 +90,10 @@ func (t *task) commit() error {
 	t.Text = result.Text
 	if t.Outgoing {
 		t.Shipment = result.Shipment
-		t.item = result.Item
 	}
 	if made := result.Made(); made != nil {
 		t.item = made[0]
-	} else if t.Line == nil {
+	} else if t.Line == nil || t.Outgoing || len(result.Numbered) > 0 { // a part gets its number when it is taken out
 		t.item = result.Item
 	}
 	if t.Line == nil || t.Name == "document" { // the item may have a new number
