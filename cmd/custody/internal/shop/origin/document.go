@@ -118,7 +118,7 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 	if err := s.core.NeedRulesOf(ctx, body, d.novelty(body)); err != nil {
 		return nil, err
 	}
-	if err := s.checkFinding(ctx, p, body); err != nil {
+	if err := s.checkFinding(ctx, p, body, d.TreatmentText); err != nil {
 		return nil, err
 	}
 	checkDrawn(p, d, subjectOf(p.Record(), d.Part, d.Line))
@@ -148,7 +148,7 @@ func (d Document) keepFindingInBook(p *planning.Plan, claims []*custodyv1.ClaimM
 		return nil, fault.New(fault.Missing, "claims", "the ledger has no code for %q, so only your own book can keep that; "+
 			"to file the document, also say what else it shows, such as identity", d.TreatmentText)
 	}
-	p.Change().Label.Details = map[string]string{words.OneLine(words.Join(" ", "report", d.Issuer, d.Number)): d.TreatmentText}
+	p.Change().Label.Details = map[string]string{words.OneLine(words.Join(" ", business.ReportNote, d.Issuer, d.Number)): d.TreatmentText}
 	return claims, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
@@ -11,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -80,11 +82,12 @@ func (s *Documents) previewDocument(ctx context.Context, item *records.Record, b
 
 // checkFinding warns of a document that contradicts the record or an earlier document. If the rules in force refuse
 // it for that, it returns their refusal, with the vote that is needed.
-func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
+func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *custodyv1.Attest, typedFinding string) error {
 	if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE || p.Obstacle != nil {
 		return nil
 	}
 	effect, err := s.previewDocument(ctx, p.Record(), body)
+	warnOfDenial(p, body, typedFinding, effect.Record.Treatments)
 	found := DescribeEffect(effect)
 	if err != nil || found == "" {
 		return err
@@ -110,6 +113,21 @@ func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *cu
 	p.Warn(business.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
+}
+
+// warnOfDenial warns of a report that rules out a recorded treatment. The ledger raises no concern about such a report,
+// because the goods may have been treated after it.
+func warnOfDenial(p *planning.Plan, body *custodyv1.Attest, typedFinding string, recorded []string) {
+	denied := parse.DeniedTreatments(typedFinding, recorded)
+	if slices.Contains(body.Treatments.GetCodes(), "N") {
+		denied = slices.DeleteFunc(slices.Clone(recorded), func(code string) bool { return code == "N" })
+	}
+	if len(denied) == 0 {
+		return
+	}
+	p.Warn(business.Warning{Code: ContraryFinding, Field: "treatments", Routine: true, Message: fmt.Sprintf(
+		"This contradicts the record: the document says %s, the record %s. Check that the document is about these goods. "+
+			"Printouts go on disclosing the treatment.", cmp.Or(typedFinding, "not treated"), telling.TreatmentWords(denied))})
 }
 
 // DescribeEffect says how a document differs from the record or an earlier document; "" if it does not.

@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -93,6 +97,9 @@ func (s *Service) completeTreatment(p *planning.Plan, splits []*planning.Plan, b
 	if len(b.lost) > 0 {
 		p.Note(b.lossNote())
 	}
+	if err := s.warnOfReports(p, stones, b.body.Treatments.GetCodes()); err != nil {
+		return err
+	}
 	before := b.inputs[0].Matter
 	lossMax := before.GetMicrograms() * treatLossPercentMax / 100
 	if len(b.body.Balances) == 0 || b.body.Balances[0].LossMicrograms <= lossMax {
@@ -126,6 +133,38 @@ func (s *Service) completeTreatment(p *planning.Plan, splits []*planning.Plan, b
 		note += " The new record does not have the number " + p.Goods.Report + "."
 	}
 	p.Note(note)
+	return nil
+}
+
+// ReportOutdated is the code of the warning that a treatment makes a laboratory's finding untrue.
+const ReportOutdated fault.Code = "report-outdated"
+
+// warnOfReports names the reports that rule out a new treatment, whether the ledger or only the book has their finding.
+func (s *Service) warnOfReports(p *planning.Plan, stones *goods, codes []string) error {
+	summaries, err := s.core.Records.Summaries(p.Item)
+	if err != nil {
+		return err
+	}
+	var findings []string
+	if known := summaries[p.Item]; known != nil {
+		for _, part := range known.Parts {
+			for _, report := range part.Reports {
+				if slices.Contains(report.Treatments, "N") {
+					findings = append(findings, words.Join(" ", "report", report.Document.Issuer, report.Number, "says not treated"))
+				}
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(stones.label.Details)) {
+		text := stones.label.Details[name]
+		if strings.HasPrefix(name, business.ReportNote) && len(parse.DeniedTreatments(text, codes)) > 0 {
+			findings = append(findings, name+" says "+text)
+		}
+	}
+	if len(findings) > 0 {
+		p.Warn(business.Warning{Code: ReportOutdated, Routine: true, Message: telling.Capital(telling.List(findings, "and")) +
+			". That is no longer true after this treatment, so do not sell the goods with that finding."})
+	}
 	return nil
 }
 

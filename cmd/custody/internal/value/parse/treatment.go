@@ -49,6 +49,19 @@ func Treatments(text string) (string, error) {
 // WithoutDenials removes words such as "no heat", for which the ledger has no code.
 func WithoutDenials(text string) string { return denial.ReplaceAllString(text, ",") }
 
+// DeniedTreatments returns those of some treatment codes that words such as "no heat" or "no oil" rule out.
+func DeniedTreatments(text string, codes []string) []string {
+	var denied []string
+	for _, phrase := range denial.FindAllString(text, -1) {
+		if strings.Contains(strings.ToLower(phrase), "oil") {
+			denied = append(denied, "O")
+		} else {
+			denied = append(denied, "H", "FH", "HP", "U") // healing and diffusion need heat too
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(codes), func(code string) bool { return !slices.Contains(denied, code) })
+}
+
 // RulesOutOneTreatment reports whether a text says only "no heat", "no oil" or the like, which is less than "untreated".
 func RulesOutOneTreatment(text string) bool {
 	rest := WithoutDenials(text)
