@@ -33,6 +33,7 @@ type Job struct {
 
 	mu      sync.Mutex
 	current Progress      // guarded by mu
+	refused Uploads       // guarded by mu; the files of a form that is shown again
 	changed chan struct{} // guarded by mu; closed and replaced with every change
 }
 

@@ -100,7 +100,12 @@ func (t *Task) Conclude(err error) {
 
 // End publishes the outcome.
 func (t *Task) End() {
-	t.update(func(p *Progress) { *p = Progress{Ended: true, Outcome: t.Outcome} })
+	t.update(func(p *Progress) {
+		*p = Progress{Ended: true, Outcome: t.Outcome}
+		if t.Reopen != "" {
+			t.refused = t.Uploads
+		}
+	})
 }
 
 // anyTask is a *Task, or a type that embeds one.

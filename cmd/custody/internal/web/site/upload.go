@@ -57,6 +57,9 @@ func (v *Visit) ReadForm(f *Filled) (upload Uploads, err error) {
 		}
 		if field.Type == "file" { // never a path on this computer
 			value, upload[field.Name], err = v.uploaded(field.Name)
+			if value == "" && v.R.PostFormValue(field.Name+"-again") != "" {
+				value, upload[field.Name] = v.server.Jobs.refusedFile(*f, field.Name)
+			}
 		}
 		if err != nil {
 			return nil, err
@@ -64,6 +67,18 @@ func (v *Visit) ReadForm(f *Filled) (upload Uploads, err error) {
 		f.Values[field.Name] = strings.Clone(value[:min(len(value), field.bytesMax()+1)]) // validate refuses the excess
 	}
 	return upload, nil
+}
+
+// refusedFile returns a file of the latest refused attempt to send a form. A browser cannot fill in such a field again.
+func (js *Jobs) refusedFile(f Filled, field string) (name string, content []byte) {
+	for _, j := range js.Where(func(j *Job) bool { return j.Name == f.Name && j.RequestID == f.RequestID }) {
+		j.mu.Lock()
+		if kept := j.refused[field]; kept != nil && f.RequestID != "" {
+			name, content = j.Values[field], kept
+		}
+		j.mu.Unlock()
+	}
+	return name, content
 }
 
 func joinLines(values []string) string {
