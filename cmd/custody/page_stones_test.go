@@ -87,6 +87,21 @@ func TestHeatingOnThePage(t *testing.T) {
 	if strings.Contains(shop.pageAt("item/"+shop.id("RS-2")), "Treatments: heated") {
 		t.Error("the rest of the parcel is heated too")
 	}
+	wantText(t, shop.pageAt("item/"+shop.id("RS-2.1")), "600 USD, its share of 3000 USD")
+
+	// A small loss makes no new record, and the result still shows the heated part.
+	done := shop.submits("treat", "RS-2", "amount=10ct/1", "treatments=heated", "mass=9.9")
+	if !strings.Contains(done, "9.90 ct") || strings.Contains(done, "Used up") {
+		t.Errorf("the result does not show the heated stone: %s", done)
+	}
+}
+
+func TestFormsOfLooseStones(t *testing.T) {
+	shop := newGemDealer(t)
+	shop.buysRough("RS-1", "32", "4")
+	if strings.Contains(shop.pageAt("do/sell?item="+shop.id("RS-1")), `name="pieces"`) {
+		t.Error("the form asks how many stones of a parcel are sold")
+	}
 }
 
 func TestCuttingAndTreatingByCommand(t *testing.T) {

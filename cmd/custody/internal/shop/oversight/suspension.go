@@ -15,6 +15,9 @@ import (
 // EndsLinks is the code of the warning that printed or shared links stop working.
 const EndsLinks fault.Code = "ends-links"
 
+// StopsTrade is the code of the warning that a suspended business cannot trade.
+const StopsTrade fault.Code = "stops-trade"
+
 // Suspension ends an association's sponsorship of a party.
 type Suspension struct {
 	Party  ledger.PartyID
@@ -29,6 +32,8 @@ func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*planning.Pla
 	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
 	p := planning.NewPlan(body)
 	p.SayOf("Suspend", "Suspended", s.core.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
+	p.Warn(business.Warning{Code: StopsTrade, Routine: true, Message: "Unless another association sponsors it, the business can " +
+		"no longer record, buy or sell goods. It can only return goods, decline and withdraw offers."})
 	p.Warn(business.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -144,8 +145,18 @@ func (q SalesQuery) choose(linked []book.Trade) []book.Trade {
 }
 
 func (q SalesQuery) names(sale book.Trade) bool {
-	return q.namesCustomer(sale) || strings.EqualFold(q.Text, sale.Invoice) || strings.EqualFold(q.Text, ReceiptNumber(sale.Invoice))
+	return q.namesCustomer(sale) || strings.EqualFold(q.Text, sale.Invoice) || q.namesInvoice(ReceiptNumber(sale.Invoice))
 }
+
+// namesInvoice reports whether the text is the number of an invoice, perhaps without a prefix such as "INV-". It compares
+// whole runs of letters and of digits, so 1001 is not 11001.
+func (q SalesQuery) namesInvoice(number string) bool {
+	typed, runs := invoiceRun.FindAllString(strings.ToLower(q.Text), -1), invoiceRun.FindAllString(strings.ToLower(number), -1)
+	prefix := max(0, slices.IndexFunc(runs, func(run string) bool { return run[0] <= '9' }))
+	return len(typed) > 0 && (slices.Equal(typed, runs) || slices.Equal(typed, runs[prefix:]))
+}
+
+var invoiceRun = lazyregexp.New(`\d+|\pL+`)
 
 func (q SalesQuery) namesCustomer(sale book.Trade) bool {
 	name := NameKey(sale.Name)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -150,6 +151,9 @@ func (s *Service) addTerms(p *planning.Plan, reason custodyv1.OutsideReason, to 
 		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
 		p.Change().Outwork = &business.Outwork{With: to.Customer, Due: to.Due}
 	}
+	if err := s.warnOfEarlyDay(p, to.Day); err != nil {
+		return err
+	}
 	switch {
 	case format.ISODay(to.Day) > format.ISODay(s.core.Now()):
 		return futureDay(to.Day)
@@ -159,6 +163,32 @@ func (s *Service) addTerms(p *planning.Plan, reason custodyv1.OutsideReason, to 
 		return s.addSale(p, to)
 	case to.hasDetails():
 		return fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
+	}
+	return nil
+}
+
+// SoldBeforeBought is the code of the warning that a sale is dated before the purchase of its goods.
+const SoldBeforeBought fault.Code = "sold-before-bought"
+
+// lateEntryMonths is how long after the first sales a shop may enter a purchase from a non-member. Such a purchase has
+// the day on which it was entered, unless the shop gave another.
+const lateEntryMonths = 6
+
+func (s *Service) warnOfEarlyDay(p *planning.Plan, day time.Time) error {
+	if day.IsZero() {
+		return nil
+	}
+	purchase, err := s.core.Lineage.PurchaseOf(p.Item)
+	if purchase == nil {
+		return err
+	}
+	earliest := purchase.At
+	if !purchase.WithMember() {
+		earliest = earliest.AddDate(0, -lateEntryMonths, 0)
+	}
+	if format.ISODay(day) < format.ISODay(earliest) {
+		p.Warn(business.Warning{Code: SoldBeforeBought, Field: "date", Routine: true, Message: fmt.Sprintf(
+			"This sale is dated %s, but your book has the goods as bought on %s.", s.core.Day(day), s.core.Day(purchase.At))})
 	}
 	return nil
 }

@@ -195,6 +195,11 @@ func (s *Receiving) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnsw
 		return p, nil
 	}
 	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.shipments.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
+	if len(declined) > 0 && len(p.numbers) > 0 { // the numbers differ from those that the whole shipment would have got
+		pairs := " In your book: " + words.Some(numbersWithTheirs(accepted), linesNamedMax, "and") + "."
+		p.Question, p.Text = p.Question+pairs, p.Text+pairs
+		return p, nil
+	}
 	numbers := p.numbers
 	if len(numbers) > 2 && !sh.Credit && slices.Equal(numbers[1:], continueSeries(numbers[:1], nil, "0", len(numbers)-1)) {
 		numbers = []string{numbers[0] + " to " + numbers[len(numbers)-1]}
@@ -203,6 +208,20 @@ func (s *Receiving) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnsw
 		p.Text += " In your book: " + words.Some(numbers, 8, "and") + "."
 	}
 	return p, nil
+}
+
+// linesNamedMax is how many lines of a shipment a sentence names. The shipment's page has all of them.
+const linesNamedMax = 20
+
+func numbersWithTheirs(accepted []*ShipmentLine) []string {
+	numbers := make([]string, len(accepted))
+	for i, l := range accepted {
+		numbers[i] = cmp.Or(l.NextStock, l.Label)
+		if l.SenderStock != "" && l.SenderStock != numbers[i] {
+			numbers[i] += " (their " + l.SenderStock + ")"
+		}
+	}
+	return numbers
 }
 
 func itemsOf(lines []*ShipmentLine) []ledger.ItemID {

@@ -3,6 +3,7 @@ package features
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"flag"
@@ -444,6 +445,28 @@ func TestRefusedReplyNamesItsBadNews(t *testing.T) {
 		WantEqual(t, "goods with bad news in the "+name, fmt.Sprint(slices.Compact(goods)), "[S-1 S-2]")
 	}
 	WantEqual(t, "entries", shop.size(), size)
+}
+
+// The commands and the shop app advise importing again if HasRecorded is true. A reply registers nothing.
+func TestHalfRecordedReplyIsImportedAgain(t *testing.T) {
+	p := newPair(t, "CA")
+	ring := p.shop.typeIn("Example Gems", "K-560", "S", "007")[0]
+	reply := p.supplier.reply(p.supplier.open(p.shop.request("Example Gems")).Name)
+	purchase := p.shop.planReply(reply)
+	WantEqual(t, "recorded before", purchase.HasRecorded(), false)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	p.shop.AfterStep = func(step string) {
+		if step == "settled" {
+			interrupt()
+		}
+	}
+	WantEqual(t, "interrupted", p.shop.Received.Commit(ctx, purchase, false) != nil, true)
+	p.shop.AfterStep = nil
+	WantEqual(t, "registered", purchase.Count(transfer.Registered), 0)
+	WantEqual(t, "recorded", purchase.HasRecorded(), true)
+	WantEqual(t, "recorded twice", p.shop.takeReply(reply).HasRecorded(), false)
+	WantEqual(t, "origins", originsOf(p.shop.summaryOf(ring)), "[CA MZ recycled]")
 }
 
 func TestUndoOfAReply(t *testing.T) {

@@ -54,6 +54,9 @@ func parseTotalOrPerCarat(text string) (Price, error) {
 // ParseLike is like Parse, but gives a bare amount, or one with a sign such as $, the currency of another price,
 // unless that is by weight.
 func ParseLike(text string, other Price) (Price, error) {
+	if other.Is(PerCarat) && IsBare(text) {
+		return Price{}, unclear("that may be per carat or for all: write %[1]s/ct or %[1]s", fmt.Sprintf("%.20s %s", text, other.Currency()))
+	}
 	if !other.Is(Total, Each) {
 		return Parse(text)
 	}

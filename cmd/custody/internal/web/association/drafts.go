@@ -15,7 +15,9 @@ var draftForms = []*form{
 		run: countersign, Fields: []site.Field{site.DraftID}},
 	{Name: "close-draft", Title: "Decline or withdraw", Button: site.LookAgain, run: closeDraft, Fields: []site.Field{site.DraftID}},
 	{Name: "replace-keys", Title: "Replace lost keys", Button: "Continue", run: replaceKeys,
-		Note:   "A member that has lost all its keys sends you two files. Sign the first now. The inbox then says when to sign the second, whose name ends in .complete.",
+		Note: "A member that has lost all its keys and its sheet makes two files for you. The shop app cannot make them, so take the member " +
+			"through “A dealer who lost everything” in the clerk's manual. " +
+			"Sign the first file now. The inbox then says when to sign the second, whose name ends in .complete.",
 		Fields: []site.Field{{Name: "file", Label: "File", Type: "file", Required: true, Wide: true}}},
 }
 

@@ -46,6 +46,9 @@ func (s shownValues) show(name, recorded string, unit telling.Tag) string {
 // change returns the value to fix, given what a field holds now. isChanged is false if the field says what was shown.
 func (s shownValues) change(name, typed string) (value string, isChanged bool) {
 	shown := s.Get(name)
+	if withoutLine(name) == "weight" && strings.HasSuffix(shown, "ct") {
+		typed = inCarats(typed)
+	}
 	switch kind := withoutLine(name); {
 	case typed == shown, kind == "weight" && isSameWeight(typed, shown):
 		return "", false

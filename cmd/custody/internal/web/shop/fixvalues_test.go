@@ -38,6 +38,16 @@ func TestValuesAreShownInTheShopsWords(t *testing.T) {
 	}
 }
 
+func TestBareWeightOfAStoneIsInCarats(t *testing.T) {
+	for recorded, want := range map[string]string{"2.4 ct": "2.50ct", "2.4 g": "2.50"} {
+		shown := shownValues{url.Values{}}
+		shown.show("weight", recorded, format.Grams.Tag())
+		if got, _ := shown.change("weight", "2.50"); got != want {
+			t.Errorf("after %s, got %q, want %q", recorded, got, want)
+		}
+	}
+}
+
 func TestRoundingIsNeverAChange(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		unit := rapid.SampledFrom([]format.MetalUnit{format.Grams, format.Pennyweights}).Draw(t, "unit").Tag()

@@ -67,7 +67,7 @@ var (
 		{Name: "spool", Label: spoolLabel, Example: "50ft", Wide: true, OnRequest: true},
 		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, retail.Means...)},
-		{Name: "part", Label: "Amount, if a part", Example: "500", Money: true},
+		{Name: "part", Label: "Amount paid, if not all", Example: "500", Money: true},
 		{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
 	}
 )

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -49,6 +50,9 @@ func fitSale(v *visit, f *filled) error {
 		if count > m.GetCount() {
 			f.Fields[at].Label = fmt.Sprintf("How many, of all %d with this stock number", count)
 		}
+	}
+	if telling.IsStone(m.GetMaterial()) { // a part of a parcel must be taken out first
+		f.Fields = slices.DeleteFunc(slices.Clone(f.Fields), func(field site.Field) bool { return field.Name == "pieces" })
 	}
 	return fitToSpool(v, f)
 }

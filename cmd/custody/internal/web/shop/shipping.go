@@ -134,7 +134,8 @@ func (row *shippingRow) read(kind shipping.ShipmentKind, currency string, locale
 	case perCarat && currency != "" && strings.Trim(amount, "0123456789., ") == "":
 		row.request.Price, err = money.Parse(amount + " " + currency + "/ct")
 	default:
-		if row.request.Price, err = money.ParseLike(row.Rate, row.Price); err != nil {
+		mayBePerCarat := row.Price.Is(money.PerCarat) && money.IsBare(row.Rate)
+		if row.request.Price, err = money.ParseLike(row.Rate, row.Price); err != nil && !mayBePerCarat {
 			row.request.Price, err = money.Parse(site.WithOwnCurrency(locale, row.Rate))
 		}
 	}

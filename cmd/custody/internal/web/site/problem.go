@@ -107,7 +107,9 @@ func refusalProblem(reader words.Reader, refused *client.Refused) Problem {
 		p.Pending = true
 	}
 	// A reason's own sentence adds nothing to the text, and may be worded for the command line.
-	if _, sentence := refused.Reason.Explain(); slices.Contains(ledger.Reasons, refused.Reason) && refused.Message != sentence {
+	_, sentence := refused.Reason.Explain()
+	repeatsText := refused.Message == sentence || refused.Reason == ledger.PartySuspended && refused.Field == "party"
+	if slices.Contains(ledger.Reasons, refused.Reason) && !repeatsText {
 		p.Detail = words.InTradeUnits(refused.Message)
 	}
 	if path := SplitList(refused.Field, ".["); len(path) > 1 { // attest.claims[0].level
