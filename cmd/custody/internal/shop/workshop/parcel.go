@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -123,6 +124,7 @@ func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error)
 		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
 	}
 	mass, count, basis := part.GetMicrograms(), part.GetCount(), custodyv1.MassBasis_MASS_BASIS_WEIGHED
+	mayBeCarats := mass == 0 && telling.IsStone(m.Material) && uint64(count)*parse.MicrogramsPerCarat < m.Micrograms
 	switch estimated := m.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED; {
 	case m.Count <= 1 && m.Form != custodyv1.Form_FORM_BULK && m.Material != custodyv1.Material_MATERIAL_METAL:
 		return invalid("is one thing; nothing can be taken out of it")
@@ -130,7 +132,7 @@ func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error)
 		return invalid("is not counted: expected a weight, such as 5g or 0.5ct")
 	case m.Count > 1 && count == 0 && !estimated:
 		return invalid("is counted: expected how many, such as 12 or 0.24ct/12")
-	case m.Count > 1 && count >= m.Count && mass == 0 && telling.IsStone(m.Material):
+	case m.Count > 1 && count >= m.Count && mayBeCarats:
 		return invalid("has %d stones: expected fewer than that, or the carats and the number, as in %dct/1", m.Count, count)
 	case m.Count > 1 && count >= m.Count:
 		return invalid("has %d: expected fewer than that", m.Count)
