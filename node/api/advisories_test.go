@@ -55,6 +55,12 @@ func TestAdvisoriesReachEverybodyWhoHasTheGoods(t *testing.T) {
 			t.Errorf("%s: signed list %+v, %v", who, lists[ring].Advisories, err)
 		}
 		notices, err := c.ListAdvisories(t.Context(), m.parties[who].Party())
+		if who == "buyer" { // it learns of the stone that it sold, and not of the ring
+			if err != nil || len(notices) != 1 || notices[0].Item != m.items["stone"] || notices[0].Causes != nil {
+				t.Errorf("%s: notices %+v, %v", who, notices, err)
+			}
+			return
+		}
 		if err != nil || expected != (len(notices) == 1) || expected && (!slices.Equal(notices[0].Advisories, want) || notices[0].Causes != nil) {
 			t.Errorf("%s: notices %+v, %v", who, notices, err)
 		}
