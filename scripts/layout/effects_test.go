@@ -19,7 +19,7 @@ var onlyLooks = regexp.MustCompile(`^(` + strings.Join([]string{
 	`[cC]heck\w*`, `[mM]ay[A-Z]\w*`, `MustBeNew`, `[nN]eed\w*`, `Witnessed`, `agrees`, `exactly`, `withoutLeader`,
 	// Functions that make an error, or return a stored one.
 	`Err`, `Errorf`, `New`, `At`, `NotProvenWith`, `Refusal`, `Usage`, `error`, `err[A-Z]\w*`, `failed`, `failure`,
-	`invalid`, `notRecorded`, `atPieces`, `verdict`,
+	`invalid`, `notRecorded`, `verdict`,
 	// Parsers.
 	`Unmarshal`, `JSON`, `decode`, `normalize\w+`, `parseField`, `find`, `line`,
 }, "|") + `)$`)

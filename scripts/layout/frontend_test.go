@@ -50,7 +50,7 @@ func TestFrontEndsUseNeitherBookNorAppend(t *testing.T) {
 		name := strings.TrimPrefix(path, clientRoot)
 		if strings.HasSuffix(name, ".go") && (below(name, "cli") || below(name, "web")) {
 			if found := reservedIn(t, name, source); found != nil {
-				t.Errorf("%s uses %q; use package shopdata, or outbox.Outbox.Execute", path, found)
+				t.Errorf("%s uses %q; use package shopdata, or package shop/request", path, found)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -33,8 +33,10 @@ type Action struct {
 	Openings string
 	// Prefer decides between items that fit one name.
 	Prefer []stock.State
-	// InLot says that the plan finds the right part of a lot itself. Run then warns of the pieces beside that part.
+	// InLot says that the plan finds the right part of a lot itself, so that Run does not warn of other pieces.
 	InLot bool
+	// Planned, if set, sees the plans before anybody is asked about them.
+	Planned func([]*planning.Plan) error
 	// Recorded, if set, may add to the result before it is printed.
 	Recorded func(*outbox.Result, *Written)
 	// Print, if set, prints a result instead.
@@ -44,6 +46,7 @@ type Action struct {
 	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
 	TakesPart bool
 
+	shown     func(*shipping.ShipmentPlan) Result // see CommitShipment
 	strict    bool
 	requestID string
 	with      []string
@@ -71,46 +74,35 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// Run is Commit with one plan for each named item.
-func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, stock.Target) (*planning.Plan, error)) error {
-	return c.Commit(ctx, a, func(s *shop.Service) (plans []*planning.Plan, err error) {
-		target := c.Target
-		if c.InLot {
-			target = c.TargetInLot
+// Reader completes a request with the goods and parties that the command line names; see request.Perform.
+type Reader func(*shop.Service) (request.Request, error)
+
+// Targets looks up the items that the command line names.
+func (c *Action) Targets(a *App, items []string) (targets []stock.Target, _ error) {
+	find := c.Target
+	if c.InLot {
+		find = c.TargetInLot
+	}
+	for _, item := range items {
+		t, err := find(a, item, c.Prefer...)
+		if err != nil {
+			return nil, err
 		}
-		for _, item := range items {
-			t, err := target(a, item, c.Prefer...)
-			if err != nil {
-				return nil, err
-			}
-			p, err := plan(s, t)
-			if err != nil {
-				return nil, err
-			}
-			if c.InLot {
-				left, err := s.Holdings.One(item, p.Item)
-				if err != nil {
-					return nil, err
-				}
-				a.WarnOfOtherPieces(left)
-			}
-			plans = append(plans, p)
-		}
-		return plans, nil
+		targets = append(targets, t)
+	}
+	return targets, nil
+}
+
+// Run is Commit for a request that lacks only its goods.
+func (c *Action) Run(a *App, r request.Request, items ...string) error {
+	return c.Commit(a, func(*shop.Service) (request.Request, error) {
+		targets, err := c.Targets(a, items)
+		return r.On(targets...), err
 	})
 }
 
-// Planner is a feature's method that plans a request on an item.
-type Planner[Request any] func(context.Context, stock.Target, Request) (*planning.Plan, error)
-
-// ItemlessPlanner is like Planner for a request that names no item of the business.
-type ItemlessPlanner[Request any] func(context.Context, Request) (*planning.Plan, error)
-
-// Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
-// which later commands may need.
-func Perform[Request any](
-	a *App, c *Action, item string, planner func(*shop.Service) Planner[Request], request Request, done string,
-) error {
+// Perform is Run for one item. It prints done, with %s for the item, and the event's id, which later commands may need.
+func (c *Action) Perform(a *App, r request.Request, item, done string) error {
 	c.Print = func(r *outbox.Result) error {
 		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
 		w.Item = r.Item.String()
@@ -119,13 +111,11 @@ func Perform[Request any](
 		}
 		return a.Print(w)
 	}
-	return c.Run(a.Context(), a, []string{item}, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		return planner(s)(a.Context(), t, request)
-	})
+	return c.Run(a, r, item)
 }
 
-// PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
-func PerformPlan[Request any](a *App, c *Action, planner func(*shop.Service) ItemlessPlanner[Request], request Request) error {
+// Record performs a request that is complete, and prints the result with the event's id.
+func (c *Action) Record(a *App, r request.Request) error {
 	c.Print = func(r *outbox.Result) error {
 		w := a.Executed(r, r.Text)
 		if r.Item != (ledger.ItemID{}) {
@@ -133,50 +123,77 @@ func PerformPlan[Request any](a *App, c *Action, planner func(*shop.Service) Ite
 		}
 		return a.Print(w)
 	}
-	return c.Commit(a.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
-		p, err := planner(s)(a.Context(), request)
-		return []*planning.Plan{p}, err
+	return c.Commit(a, func(*shop.Service) (request.Request, error) { return r, nil })
+}
+
+// Commit performs a request and prints the outcome.
+func (c *Action) Commit(a *App, read Reader) error {
+	done, err := c.execute(a, read)
+	return c.show(a, done, err)
+}
+
+func (c *Action) execute(a *App, read Reader) (outbox.Outcome, error) {
+	s, terms, err := c.terms(a)
+	if err != nil {
+		return outbox.Outcome{}, err
+	}
+	return request.Perform(a.Context(), s, terms, func() (request.Request, error) {
+		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
+		return read(s)
 	})
 }
 
-// Commit executes plans and prints the outcome.
-func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([]*planning.Plan, error)) error {
-	s, op, err := c.operation(a)
+// Sell is Commit for a sale.
+func (c *Action) Sell(a *App, sale request.Sale) error {
+	s, terms, err := c.terms(a)
 	if err != nil {
 		return err
 	}
-	op.Plan = func() (*planning.Batch, error) {
-		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
-		return planning.Several(plan(s))
+	sold, err := request.Sell(a.Context(), s, terms, sale, func(name string, prefer ...stock.State) (stock.Target, error) {
+		a.synced = a.synced && !c.TakesPart
+		if sale.Memo != request.OwnGoods {
+			if err := a.syncShipments(); err != nil {
+				return stock.Target{}, err
+			}
+		}
+		return c.TargetInLot(a, name, prefer...)
+	})
+	if sold.Outage != nil || err == nil && tookNoNode(sold.Outcome) {
+		a.AfterOutput = nil
 	}
-	op.Decide = func(b *planning.Batch) error { return c.confirm(a, b) }
-	done, err := s.Execute(ctx, op)
+	return c.show(a, sold.Outcome, err)
+}
+
+// show prints an outcome, and returns the request's error.
+func (c *Action) show(a *App, done outbox.Outcome, err error) error {
+	isOneStep := len(done.Results) == 0 || done.Results[0].Whole != nil
 	switch {
 	case a.DryRun:
 		return a.Show(NewPreview(done), err)
-	case err == nil && done.Duplicate && done.Results == nil: // a sale from memo, repeated after the invoice
-		return printShipped(a, done)
 	case err == nil && done.Posted != nil:
 		return a.PrintPosting(done.Posted)
 	case err == nil && done.Draft != nil:
 		return a.Show(NewDrafted(c.Draft, done.Draft), WriteDraft(c.Draft, done.Draft))
+	case err == nil && isOneStep && c.Print == nil:
+		return printShipped(a, done)
 	}
 	// What was recorded before a failure is printed too.
 	printErr := c.print(a, done.Results)
 	return cmp.Or(err, printErr)
 }
 
-// operation returns the shop, and the options that the command line gives.
-func (c *Action) operation(a *App) (*shop.Service, outbox.Operation, error) {
+// terms returns the shop, and the terms that the command line gives.
+func (c *Action) terms(a *App) (*shop.Service, outbox.Terms, error) {
 	if a.running.Flags().Lookup("dry-run") == nil {
 		panic("cli: " + a.running.CommandPath() + " signs for goods, and lacks DryRunFlag")
 	}
 	s, err := a.OwnShop()
 	if err != nil {
-		return nil, outbox.Operation{}, err
+		return nil, outbox.Terms{}, err
 	}
 	key, err := a.RequestKey(c.requestID)
-	return s, outbox.Operation{
+	return s, outbox.Terms{
+		Decide:       func(b *planning.Batch) error { return c.confirm(a, b) },
 		Key:          key,
 		Strict:       c.strict,
 		LedgerJudges: a.OldScript(),
@@ -192,6 +209,14 @@ func (c *Action) asks(a *App) bool { return a.Interactive() && !c.Yes }
 
 // confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
 func (c *Action) confirm(a *App, b *planning.Batch) error {
+	if c.Planned != nil {
+		if err := c.Planned(b.Plans); err != nil {
+			return err
+		}
+	}
+	if b.Action != nil {
+		return c.confirmStep(a, b)
+	}
 	if b.NeedsDraft() && c.requestID != "" && (c.Draft != "" || a.shop.MayPost()) {
 		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
 	}

@@ -11,68 +11,71 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
-// CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
+// CommitShipment is Commit for a request about a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
-func (c *Action) CommitShipment(
-	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*shop.Service) (*shipping.ShipmentPlan, error),
-) error {
-	done, err := c.ExecuteShipment(a, shown, plan)
-	if err != nil {
-		return err
+func (c *Action) CommitShipment(a *App, shown func(*shipping.ShipmentPlan) Result, read Reader) error {
+	c.shown = shown
+	done, err := c.ExecuteShipment(a, read)
+	if err == nil && tookNoNode(done) {
+		a.AfterOutput = nil
 	}
-	if len(done.Results) == 0 && (done.Planned == nil || len(done.Planned.Plans) == 0) {
-		a.AfterOutput = nil // it takes no node, so it has not failed for want of one
-	}
-	if a.DryRun {
-		return a.Print(NewPreview(done))
-	}
-	return printShipped(a, done)
+	return c.show(a, done, err)
 }
 
 // ExecuteShipment is CommitShipment without the output.
-func (c *Action) ExecuteShipment(
-	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*shop.Service) (*shipping.ShipmentPlan, error),
-) (outbox.Outcome, error) {
-	s, op, err := c.operation(a)
-	if err != nil {
-		return outbox.Outcome{}, err
-	}
-	op.Plan = func() (*planning.Batch, error) {
-		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
-		if _, err := a.CopiedShop(); err != nil {
-			return nil, err
+func (c *Action) ExecuteShipment(a *App, read Reader) (outbox.Outcome, error) {
+	return c.execute(a, func(s *shop.Service) (request.Request, error) {
+		if err := a.syncShipments(); err != nil {
+			return request.Request{}, err
 		}
-		if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
-			return nil, a.AfterOutput
-		}
-		return shipping.OfShipment(plan(s))
-	}
-	op.Decide = func(b *planning.Batch) error { return c.confirmShipment(a, shipping.PlanOf(b), shown) }
-	return s.Execute(a.Context(), op)
+		return read(s)
+	})
 }
 
-func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*shipping.ShipmentPlan) Result) error {
+// syncShipments brings the book up to date, if a node answers.
+func (a *App) syncShipments() error {
+	if _, err := a.CopiedShop(); err != nil {
+		return err
+	}
+	if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
+		return a.AfterOutput
+	}
+	return nil
+}
+
+// tookNoNode reports whether a request changes only the book, and so has not failed for want of a node.
+func tookNoNode(done outbox.Outcome) bool {
+	return len(done.Results) == 0 && (done.Planned == nil || len(done.Planned.Plans) == 0)
+}
+
+// confirmStep is confirm for a batch that is one step for a person, such as a shipment or a fix.
+func (c *Action) confirmStep(a *App, b *planning.Batch) error {
+	shipment, warnings := shipping.PlanOf(b), b.Warnings
+	if shipment == nil { // the question says so
+		warnings = slices.DeleteFunc(slices.Clone(warnings), func(w business.Warning) bool { return w.Code == planning.Irreversible })
+	}
 	if c.asks(a) {
 		if a.DryRun {
 			return nil
 		}
 		var question strings.Builder
-		if shown != nil {
-			shown(p).Text(&question)
+		if c.shown != nil {
+			c.shown(shipment).Text(&question)
 		}
-		for _, w := range p.Warnings {
+		for _, w := range warnings {
 			fmt.Fprintln(&question, warningText(w))
 		}
-		return a.Confirm(question.String() + p.Question)
+		return a.Confirm(question.String() + b.Action.Question)
 	}
-	if at := slices.IndexFunc(p.Warnings, func(w business.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
-		return &ExitError{Code: ExitLocal, Err: p.Warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
+	if at := slices.IndexFunc(warnings, func(w business.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
+		return &ExitError{Code: ExitLocal, Err: warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
 	}
-	for _, w := range p.Warnings {
+	for _, w := range warnings {
 		if w.Code != retail.SaleWaits { // the result says so
 			a.warnOf(w)
 		}
@@ -112,33 +115,4 @@ func (r shipped) Text(w io.Writer) {
 	if last := r.Events[len(r.Events)-1]; last.ShowsProof() {
 		fmt.Fprintf(w, "  final  %s\n", last.Final)
 	}
-}
-
-// RunBatch is Run for one item whose batch has a planning.Action. It asks and prints as for a shipment.
-func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, stock.Target) (*planning.Batch, error)) error {
-	return c.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-		t, err := c.Target(a, item, c.Prefer...)
-		if err != nil {
-			return nil, err
-		}
-		return plan(s, t)
-	})
-}
-
-// CommitBatch is RunBatch for a planner that finds its goods itself.
-func (c *Action) CommitBatch(a *App, plan func(*shop.Service) (*planning.Batch, error)) error {
-	s, op, err := c.operation(a)
-	if err != nil {
-		return err
-	}
-	op.Plan = func() (*planning.Batch, error) { return plan(s) }
-	op.Decide = func(b *planning.Batch) error {
-		warnings := slices.DeleteFunc(slices.Clone(b.Warnings), func(w business.Warning) bool { return w.Code == planning.Irreversible })
-		return c.confirmShipment(a, &shipping.ShipmentPlan{Question: b.Action.Question, Warnings: warnings}, nil)
-	}
-	done, err := s.Execute(a.Context(), op)
-	if err != nil || a.DryRun {
-		return a.Show(NewPreview(done), err)
-	}
-	return printShipped(a, done)
 }

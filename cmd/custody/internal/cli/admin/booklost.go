@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -162,11 +163,8 @@ func chooseLosses(s *shop.Service, ids []string) ([]lostentries.Loss, error) {
 }
 
 func recordAgain(a *cli.App, s *shop.Service, l lostentries.Loss, yes bool, report *lossReport) error {
-	done, err := s.Execute(a.Context(), outbox.Operation{
-		Plan:         func() (*planning.Batch, error) { return planning.One(s.Recovery.PlanAgain(a.Context(), l.Event)) },
-		Decide:       func(b *planning.Batch) error { return confirmAgain(a, b.Plans[0], yes) },
-		LedgerJudges: true,
-	})
+	terms := outbox.Terms{Decide: func(b *planning.Batch) error { return confirmAgain(a, b.Plans[0], yes) }, LedgerJudges: true}
+	done, err := request.Perform(a.Context(), s, terms, func() (request.Request, error) { return request.Of(request.RecordAgain(l.Event)), nil })
 	switch {
 	case errors.Is(err, errSkipped):
 	case err != nil:

@@ -7,8 +7,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,7 +16,7 @@ import (
 
 // Accredit is 'custody accredit'.
 func Accredit(a *cli.App) *cobra.Command {
-	var request oversight.Accreditation
+	var typed oversight.Accreditation
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION`,
@@ -25,17 +25,14 @@ func Accredit(a *cli.App) *cobra.Command {
 It needs rules version 3, and adds to an earlier accreditation. The party and a second
 association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
-			request.Party = party
-			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Accreditation] {
-				return s.Oversight.PlanAccreditation
-			}
-			return cli.PerformPlan(a, &action, planner, request)
+			typed.Party = party
+			return action.Record(a, request.Of(typed))
 		}),
 	}
-	cmd.Flags().StringVar(&request.Name, "name", "", "the `name` on its documents")
-	cli.Parsed(cmd, &request.Kinds, documentKinds, "kinds", "`kinds` of documents as for 'custody attest', with commas between")
+	cmd.Flags().StringVar(&typed.Name, "name", "", "the `name` on its documents")
+	cli.Parsed(cmd, &typed.Kinds, documentKinds, "kinds", "`kinds` of documents as for 'custody attest', with commas between")
 	cli.Require(cmd, "name", "kinds")
-	addSecondFlag(a, cmd, &action, &request.Second)
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	cmd.AddCommand(a.MemberList("Association: list the accreditations in force", &office.MemberQuery{Accredited: true}))
 	cmd.AddCommand(accreditRevokeCommand(a))
 	return cli.Everyday(addYesFlag(a, cmd, &action))
@@ -53,21 +50,18 @@ func documentKinds(text string) (kinds []custodyv1.DocumentKind, err error) {
 }
 
 func accreditRevokeCommand(a *cli.App) *cobra.Command {
-	var request oversight.AccreditationEnd
+	var typed oversight.AccreditationEnd
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "revoke [PARTY] [--for-cause]",
 		Short: "End your own accreditation, or one that your association granted",
 		RunE: func(_ *cobra.Command, args []string) (err error) {
-			if request.Party, err = a.PartyOf(args); err != nil {
+			if typed.Party, err = a.PartyOf(args); err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.AccreditationEnd] {
-				return s.Oversight.PlanAccreditationEnd
-			}
-			return cli.PerformPlan(a, &action, planner, request)
+			return action.Record(a, request.Of(typed))
 		},
 	}
-	cmd.Flags().BoolVar(&request.ForCause, "for-cause", false, "association: its earlier documents are in doubt too")
+	cmd.Flags().BoolVar(&typed.ForCause, "for-cause", false, "association: its earlier documents are in doubt too")
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }

@@ -6,9 +6,9 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -103,9 +103,7 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 // amend is like fileFindings, but first gives the records the supplier's values.
 func (run answerRun) amend(a *cli.App, supplier string, items []ledger.ItemID) error {
 	action := cli.Action{Yes: run.yes}
-	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-		return s.Proposals.PlanAdoptAnswers(a.Context(), supplier, items...)
-	})
+	return action.Run(a, request.Of(request.AdoptAnswers{Supplier: supplier, Items: items}))
 }
 
 // fileFindings files the supplier's answers that contradict the record. Without items, it files all of them.

@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -86,34 +86,24 @@ func gapsToAsk(ctx context.Context, s *shop.Service, supplierName string, all, s
 	return slices.DeleteFunc(gaps, func(g *origin.SupplierGaps) bool { return g.Supplier == "" }), err
 }
 
-func writeInquiry(ctx context.Context, s *shop.Service, g *origin.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
-	q, err := s.Supplier.PlanInquiry(g, to)
-	if err == nil {
-		err = os.MkdirAll(folder, 0o700)
+func writeInquiry(ctx context.Context, s *shop.Service, g *origin.SupplierGaps, to, folder string) (askedSupplier, error) {
+	how, err := request.AskSupplier(ctx, s, g, to)
+	q := how.Inquiry
+	if err != nil || q == nil {
+		return askedSupplier{Supplier: g.Supplier, Items: g.Items, Mailed: true}, err
 	}
-	if err != nil {
-		return asked, err
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return askedSupplier{}, err
 	}
 	base := unusedName(filepath.Join(folder, q.FileName))
-	asked = askedSupplier{Supplier: q.Supplier, Items: q.Items, Draft: base + ".eml", Workbook: base + ".xlsx"}
-	err = keyfile.WriteNew(asked.Draft, q.Draft, 0o600)
-	if err == nil {
-		err = keyfile.WriteNew(asked.Workbook, q.Workbook, 0o600)
-	}
-	if err == nil {
-		err = s.Supplier.KeepInquiries(q)
-	}
-	if err != nil {
+	asked := askedSupplier{Supplier: q.Supplier, Items: q.Items, Draft: base + ".eml", Workbook: base + ".xlsx", HasLeft: how.HasLeft}
+	if err := keyfile.WriteNew(asked.Draft, q.Draft, 0o600); err != nil {
 		return asked, err
 	}
-	switch s.Relay.RouteOf(ctx, g.Gaps, to) {
-	case relay.ByMail:
-		asked.Mailed = true
-		err = s.Relay.Mail(ctx, g.Gaps)
-	case relay.ByWorkbookAfterLeaving:
-		asked.HasLeft = true
+	if err := keyfile.WriteNew(asked.Workbook, q.Workbook, 0o600); err != nil {
+		return asked, err
 	}
-	return asked, err
+	return asked, s.Supplier.KeepInquiries(q)
 }
 
 // unusedName adds a number if needed: an earlier workbook may have answers in it by now.
@@ -138,7 +128,7 @@ type askedSupplier struct {
 	Items    int    `json:"items"`
 	Draft    string `json:"draft"`
 	Workbook string `json:"workbook"`
-	Mailed   bool   `json:"mailed,omitzero"` // to a member, which then needs neither file
+	Mailed   bool   `json:"mailed,omitzero"` // to a member; there are no files then
 	HasLeft  bool   `json:"no_longer_a_member,omitzero"`
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -28,7 +28,7 @@ import (
 
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
-	var request origin.Document
+	var typed origin.Document
 	action := cli.Action{Recorded: func(r *outbox.Result, w *cli.Written) {
 		w.Done = words.Join(" ", w.Done, r.Claims+".", strings.Join(r.Notes, " "))
 		warnIfStolen(a, r.Item)
@@ -53,7 +53,7 @@ and a finding that contradicts the record. One about a set stone is filed on its
 A claim may name its level, as in origin:documented. The default is the highest level
 that this kind of document allows.`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			if _, err := request.ParseClaims(); err != nil {
+			if _, err := typed.ParseClaims(); err != nil {
 				return err
 			}
 			item, err := itemOrBundle(a, args[0])
@@ -61,19 +61,17 @@ that this kind of document allows.`,
 				return err
 			}
 			subject := "item %s"
-			if request.Part != (ledger.ItemID{}) {
-				subject = "part " + request.Part.String() + " of " + subject
+			if typed.Part != (ledger.ItemID{}) {
+				subject = "part " + typed.Part.String() + " of " + subject
 			}
-			if request.Line != 0 {
-				subject = fmt.Sprint("line ", request.Line, " of ", subject)
+			if typed.Line != 0 {
+				subject = fmt.Sprint("line ", typed.Line, " of ", subject)
 			}
-			planner := func(s *shop.Service) cli.Planner[origin.Document] { return s.Documents.PlanDocument }
-			return cli.Perform(a, &action, item, planner, request,
-				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
+			return action.Perform(a, request.Of(typed), item, "The "+words.Of(typed.Kind)+" about "+subject+" is attested:")
 		},
 	}
 	f := cmd.Flags()
-	cli.Choice(cmd, &request.Kind, "kind", "the kind of document")
+	cli.Choice(cmd, &typed.Kind, "kind", "the kind of document")
 	hashAndKeep := func(path string) ([]byte, error) {
 		if cli.IsLargerThan(path, book.FileBytesMax) {
 			if err := agreeToKeepNoCopy(a, path, action.Yes); err != nil {
@@ -81,32 +79,32 @@ that this kind of document allows.`,
 			}
 		} else if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 			if data, err := keyfile.ReadLimited(path, book.FileBytesMax); err == nil {
-				request.File = &book.File{Name: path, Data: data}
+				typed.File = &book.File{Name: path, Data: data}
 			}
 		}
 		return a.HashFile(path)
 	}
-	cli.Parsed(cmd, &request.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy of up to 32 MiB")
-	f.StringSliceVar(&request.Claims, "claims", nil, "what it shows: "+telling.List(words.All[custodyv1.Claim](), "and"))
-	f.BoolVar(&request.Own, "own", false, "you issue it yourself")
-	f.StringVar(&request.Issuer, "issuer", "", "`name` of whoever issued it")
-	f.StringVar(&request.Country, "country", "", "country of the authority that issued it")
-	f.StringVar(&request.Number, "number", "", "its number; a public one is recorded in capitals, without spaces and punctuation")
-	cli.Parsed(cmd, &request.IssuedMs, parse.DayStart, "issued", "`day` of issue")
-	cli.Parsed(cmd, &request.ExpiresMs, parse.DayEnd, "expires", "last `day` on which it is valid")
-	f.StringVar(&request.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA; or 'farmed in JP', 'grown in IN'")
-	f.StringVar(&request.Producer, "producer", "", "claim producer: whom it names")
-	cli.Parsed(cmd, &request.Quantity, typedgoods.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
-	cli.Parsed(cmd, &request.Drawn, typedgoods.Portion, "drawn", "how much of that this item takes")
-	f.Uint32Var(&request.FoundCount, "found", 0, "number of pieces found to be of another nature")
-	cli.Choice(cmd, &request.FoundNature, "found-nature", "the nature of those pieces")
-	f.StringVar(&request.TreatmentText, "treatments", "", "claim treatment: the `treatments` found, such as heated, untreated, H(b), F1 or H+O@2020")
-	f.Uint32Var(&request.Line, "line", 0, "it is only about the line with this `number`, as 'custody show' prints it")
-	cli.Parsed(cmd, &request.Part, a.Item, "part", "it is only about this `item`, which is set in the piece")
-	cli.Choice(cmd, &request.OriginKind, "origin-kind", "claim origin: what it says, if not mined")
-	f.StringVar(&request.Refiner, "refiner", "", "claim origin: `name` of the metal's refiner")
-	cli.Parsed(cmd, &request.RefinerID, typedgoods.RefinerID, "refiner-id", "the refiner's RMI `id`: CID and six digits")
-	f.BoolVar(&request.Publish, "publish", false, "record the issuer and number of a commercial document in clear")
+	cli.Parsed(cmd, &typed.SHA256, hashAndKeep, "file", "the document as a `file`; its SHA-256 is recorded, and your book keeps a copy of up to 32 MiB")
+	f.StringSliceVar(&typed.Claims, "claims", nil, "what it shows: "+telling.List(words.All[custodyv1.Claim](), "and"))
+	f.BoolVar(&typed.Own, "own", false, "you issue it yourself")
+	f.StringVar(&typed.Issuer, "issuer", "", "`name` of whoever issued it")
+	f.StringVar(&typed.Country, "country", "", "country of the authority that issued it")
+	f.StringVar(&typed.Number, "number", "", "its number; a public one is recorded in capitals, without spaces and punctuation")
+	cli.Parsed(cmd, &typed.IssuedMs, parse.DayStart, "issued", "`day` of issue")
+	cli.Parsed(cmd, &typed.ExpiresMs, parse.DayEnd, "expires", "last `day` on which it is valid")
+	f.StringVar(&typed.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA; or 'farmed in JP', 'grown in IN'")
+	f.StringVar(&typed.Producer, "producer", "", "claim producer: whom it names")
+	cli.Parsed(cmd, &typed.Quantity, typedgoods.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
+	cli.Parsed(cmd, &typed.Drawn, typedgoods.Portion, "drawn", "how much of that this item takes")
+	f.Uint32Var(&typed.FoundCount, "found", 0, "number of pieces found to be of another nature")
+	cli.Choice(cmd, &typed.FoundNature, "found-nature", "the nature of those pieces")
+	f.StringVar(&typed.TreatmentText, "treatments", "", "claim treatment: the `treatments` found, such as heated, untreated, H(b), F1 or H+O@2020")
+	f.Uint32Var(&typed.Line, "line", 0, "it is only about the line with this `number`, as 'custody show' prints it")
+	cli.Parsed(cmd, &typed.Part, a.Item, "part", "it is only about this `item`, which is set in the piece")
+	cli.Choice(cmd, &typed.OriginKind, "origin-kind", "claim origin: what it says, if not mined")
+	f.StringVar(&typed.Refiner, "refiner", "", "claim origin: `name` of the metal's refiner")
+	cli.Parsed(cmd, &typed.RefinerID, typedgoods.RefinerID, "refiner-id", "the refiner's RMI `id`: CID and six digits")
+	f.BoolVar(&typed.Publish, "publish", false, "record the issuer and number of a commercial document in clear")
 	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a supplier's name or a contrary finding is recorded")
 	cli.Require(cmd, "kind", "file", "claims")
 	cmd.AddCommand(

@@ -13,10 +13,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -114,10 +114,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			}
 			action.Print = func(*outbox.Result) error { return nil }
 			for _, round := range origin.AnswerRounds(r.Answered) {
-				plan := func(s *shop.Service) ([]*planning.Plan, error) {
-					return s.Documents.PlanAnswers(cmd.Context(), round)
-				}
-				if err := action.Commit(cmd.Context(), a, plan); err != nil {
+				if err := action.Run(a, request.Of(request.CopyAnswers(round))); err != nil {
 					return fmt.Errorf("not all answers are recorded; run this again for the rest: %w", err)
 				}
 			}

@@ -1,16 +1,14 @@
 package trade
 
 import (
-	"context"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -18,7 +16,7 @@ import (
 )
 
 func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutcome) *cobra.Command {
-	request := origin.Review{Outcome: outcome}
+	typed := origin.Review{Outcome: outcome}
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   verb + " ITEM|BUNDLE [--number 1000105]",
@@ -29,23 +27,19 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 		RunE: func(_ *cobra.Command, args []string) (err error) {
 			var target stock.Target
 			if info, statErr := os.Stat(args[0]); statErr == nil && info.Mode().IsRegular() {
-				request.Bundle, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
+				typed.Bundle, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
 			} else {
 				target, err = a.Target(args[0])
 			}
 			if err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, func(s *shop.Service) cli.ItemlessPlanner[origin.Review] {
-				return func(ctx context.Context, r origin.Review) (*planning.Plan, error) {
-					return s.Documents.PlanReview(ctx, target, r)
-				}
-			}, request)
+			return action.Record(a, request.Of(typed, target))
 		},
 	}
-	cmd.Flags().StringVar(&request.Number, "number", "", "the document's `number`, if several were filed")
-	cli.Parsed(cmd, &request.Event, ledger.ParseEventID, "event", "`event` id of the filing, if several have that number")
-	cli.Parsed(cmd, &request.OriginalSHA256, a.HashFile, "file", "your own `file`, to compare with the copy")
+	cmd.Flags().StringVar(&typed.Number, "number", "", "the document's `number`, if several were filed")
+	cli.Parsed(cmd, &typed.Event, ledger.ParseEventID, "event", "`event` id of the filing, if several have that number")
+	cli.Parsed(cmd, &typed.OriginalSHA256, a.HashFile, "file", "your own `file`, to compare with the copy")
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask, not even if the copy names another issuer")
 	return cli.Everyday(action.AddRequestFlags(a, cmd))
 }

@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -11,9 +10,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -98,44 +97,44 @@ func (f *transformFlags) runTask(a *cli.App, cmd *cobra.Command, action *cli.Act
 		result.isTask = true
 		return a.Print(result)
 	}
-	return action.Commit(cmd.Context(), a, func(s *shop.Service) (_ []*planning.Plan, err error) {
+	return action.Commit(a, func(*shop.Service) (_ request.Request, err error) {
 		if err := f.resolve(a, items); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		if f.Label, err = f.label.Read(a); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		p, err := f.planTask(cmd.Context(), s.Workshop, name)
-		return []*planning.Plan{p}, err
+		return f.task(name)
 	})
 }
 
-func (f *transformFlags) planTask(ctx context.Context, w *workshop.Service, name string) (*planning.Plan, error) {
+func (f *transformFlags) task(name string) (request.Request, error) {
 	with := workshop.Supplies{Add: f.Add}
 	for _, item := range f.Items {
 		with.Picks = append(with.Picks, workshop.Pick{Item: item, Take: f.Take[item]})
 	}
 	switch {
 	case name == "assemble":
-		return w.PlanRun(ctx, workshop.Run{Count: f.count, Supplies: with, Country: f.Country, Label: f.Label})
+		return request.Of(workshop.Run{Count: f.count, Supplies: with, Country: f.Country, Label: f.Label}), nil
 	case name == "melt":
-		return w.PlanMelting(ctx, workshop.Melting{Supplies: with, Mass: f.mass, Found: f.lines, Label: f.Label})
+		return request.Of(workshop.Melting{Supplies: with, Mass: f.mass, Found: f.lines, Label: f.Label}), nil
 	case with.Picks[0].Take != nil:
-		return nil, fault.New(fault.Invalid, "take", "expected the goods that go into the piece and how much, such as MEL=1")
+		return request.Request{}, fault.New(fault.Invalid, "take", "expected the goods that go into the piece and how much, such as MEL=1")
 	}
 	piece := stock.Target{Item: f.Items[0]}
 	with.Picks = with.Picks[1:]
 	switch name {
 	case "replace-stone":
-		return w.PlanReplacement(ctx, piece, workshop.Replacement{
+		return request.Of(workshop.Replacement{
 			Stone: f.stone, Count: f.count, Mass: f.mass, Old: workshop.Fate(f.old), Supplies: with,
-		})
+		}, piece), nil
 	case "size":
-		return w.PlanSizing(ctx, piece, workshop.Sizing{Size: f.label.Size, Mass: f.mass, Less: f.less, Metal: f.metal, Supplies: with})
+		return request.Of(workshop.Sizing{Size: f.label.Size, Mass: f.mass, Less: f.less, Metal: f.metal, Supplies: with}, piece), nil
 	case "take-apart":
-		return w.PlanTakingApart(ctx, piece, f.lines)
+		return request.Of(request.TakingApart{Found: f.lines}, piece), nil
 	case "cut-length":
-		return w.PlanCut(ctx, piece, workshop.Cut{Length: f.length, Mass: f.mass, Spool: f.spool, Found: f.lines}, f.Label)
+		cut := workshop.Cut{Length: f.length, Mass: f.mass, Spool: f.spool, Found: f.lines}
+		return request.Of(request.Cutting{Cut: cut, Label: f.Label}, piece), nil
 	}
-	return w.PlanAddition(ctx, piece, with)
+	return request.Of(request.Addition(with), piece), nil
 }

@@ -5,16 +5,16 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Border is 'custody border'.
 func Border(a *cli.App) *cobra.Command {
-	var request registry.Crossing
+	var typed registry.Crossing
 	var shipment, kimberley string
 	var action cli.Action
 	cmd := &cobra.Command{
@@ -30,26 +30,20 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 				return cli.Usage(cmd, "--prev is about one item")
 			case !isSingle:
 				action.Print = func(r *outbox.Result) error { return a.Print(crossed{a.Executed(r, r.Text), r.Products}) }
-				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
+				return action.Commit(a, func(s *shop.Service) (request.Request, error) {
 					goods, err := consignment(a, s, args, shipment)
-					if err != nil {
-						return nil, err
-					}
 					goods.Kimberley = origin.DocumentNumber(kimberley)
-					p, err := s.Reports.PlanBorders(cmd.Context(), goods, request)
-					return []*planning.Plan{p}, err
+					return request.Of(request.Borders{Goods: goods, Crossing: typed}), err
 				})
 			}
-			planner := func(s *shop.Service) cli.Planner[registry.Crossing] { return s.Reports.PlanBorder }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"Item %s crosses from "+request.From+" to "+request.To+".")
+			return action.Perform(a, request.Of(typed), args[0], "Item %s crosses from "+typed.From+" to "+typed.To+".")
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&request.From, "from", "", "country that it leaves")
-	f.StringVar(&request.To, "to", "", "country that it enters")
-	cli.Parsed(cmd, &request.Certificate, cli.EventBytes, "certificate", "`event` id of the attestation of its Kimberley certificate")
-	f.StringVar(&request.HSCode, "hs", "", "customs code of six digits")
+	f.StringVar(&typed.From, "from", "", "country that it leaves")
+	f.StringVar(&typed.To, "to", "", "country that it enters")
+	cli.Parsed(cmd, &typed.Certificate, cli.EventBytes, "certificate", "`event` id of the attestation of its Kimberley certificate")
+	f.StringVar(&typed.HSCode, "hs", "", "customs code of six digits")
 	f.StringVar(&shipment, "shipment", "", "the `number` of a shipment whose goods cross")
 	f.StringVar(&kimberley, "kimberley", "", "the `number` of the Kimberley certificate that is filed on the rough diamonds")
 	cli.Require(cmd, "from", "to")

@@ -4,10 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -18,7 +16,7 @@ func Correct(a *cli.App) *cobra.Command {
 	var fix fixFlags
 	var misread misreadFlags
 	var downgrade registry.Downgrade
-	request := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
+	typed := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	cmd := &cobra.Command{
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
@@ -61,20 +59,18 @@ stay listed until you withdraw the offer, or it is accepted.`,
 			if downgrade != (registry.Downgrade{}) {
 				return correctDown(a, cmd, &action, args, downgrade)
 			}
-			request.WithHolder = action.Draft != ""
-			planner := func(s *shop.Service) cli.Planner[registry.Correction] { return s.Registry.PlanCorrection }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"What was registered of item %s is corrected.")
+			typed.WithHolder = action.Draft != ""
+			return action.Perform(a, request.Of(typed), args[0], "What was registered of item %s is corrected.")
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&request.Is, "is", "", "a `line` of description and outside ids, as for 'custody transform --out'")
-	f.StringVar(&request.ProcessedIn, "processed-in", "", "country where it was processed")
-	f.StringVar(&request.CustomsOrigin, "customs-origin", "", "country of origin in the eyes of customs")
-	f.StringVar(&request.ExportedFrom, "exported-from", "", "country it was exported from")
-	f.StringVar(&request.HSCode, "hs", "", "customs code of six digits")
-	f.StringArrayVar(&request.Origins, "origin", nil, "`N=COUNTRIES` or N=unknown of origin component N, from 1")
-	cli.Choice(cmd, &request.Reason, "reason", "why")
+	f.StringVar(&typed.Is, "is", "", "a `line` of description and outside ids, as for 'custody transform --out'")
+	f.StringVar(&typed.ProcessedIn, "processed-in", "", "country where it was processed")
+	f.StringVar(&typed.CustomsOrigin, "customs-origin", "", "country of origin in the eyes of customs")
+	f.StringVar(&typed.ExportedFrom, "exported-from", "", "country it was exported from")
+	f.StringVar(&typed.HSCode, "hs", "", "customs code of six digits")
+	f.StringArrayVar(&typed.Origins, "origin", nil, "`N=COUNTRIES` or N=unknown of origin component N, from 1")
+	cli.Choice(cmd, &typed.Reason, "reason", "why")
 	cli.Choice(cmd, &downgrade.Nature, "nature", "what goods recorded as natural really are")
 	cli.Parsed(cmd, &downgrade.Treatments, typedgoods.Treatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
 	f.Uint32Var(&downgrade.Line, "line", 0, "with --nature or --treatments: the `number` of a line, as 'custody show' prints it")
@@ -88,13 +84,11 @@ stay listed until you withdraw the offer, or it is accepted.`,
 
 var correctionFlags = []string{"is", "processed-in", "customs-origin", "exported-from", "hs", "origin", "reason", "draft", "with"}
 
-func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, request registry.Downgrade) error {
+func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, typed registry.Downgrade) error {
 	for _, name := range correctionFlags {
 		if cmd.Flags().Changed(name) {
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}
 	}
-	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		return s.Registry.PlanDowngrade(cmd.Context(), t, request)
-	})
+	return action.Run(a, request.Of(typed), items...)
 }

@@ -5,9 +5,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // misreadFlags are those of 'custody correct --misread', which takes any number of items, and of
@@ -40,18 +40,11 @@ func (f *misreadFlags) add(cmd *cobra.Command) {
 }
 
 func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
-	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-		if f.kept {
-			return s.Proposals.PlanKept(a.Context())
-		}
-		request := registry.Misread{Right: f.right}
-		for _, item := range items {
-			t, err := a.Target(item)
-			if err != nil {
-				return nil, err
-			}
-			request.Items = append(request.Items, t.Item)
-		}
-		return s.Registry.PlanMisread(a.Context(), request)
+	if f.kept {
+		return action.Run(a, request.Of(request.KeptCorrections{}))
+	}
+	return action.Commit(a, func(*shop.Service) (request.Request, error) {
+		ids, err := resolveItems(a, items)
+		return request.Of(registry.Misread{Right: f.right, Items: ids}), err
 	})
 }

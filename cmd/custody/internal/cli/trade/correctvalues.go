@@ -12,10 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
@@ -71,27 +70,31 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 	if err := offerMoveUp(a, action, item); err != nil {
 		return err
 	}
-	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
+	return action.Commit(a, func(s *shop.Service) (request.Request, error) {
+		t, err := action.Target(a, item, action.Prefer...)
+		if err != nil {
+			return request.Request{}, err
+		}
 		for {
-			b, err := s.Proposals.PlanFix(a.Context(), t, f.Fix)
+			r, err := request.Of(f.Fix, t).Preview(a.Context(), s)
 			invalid, isFault := errors.AsType[*fault.Error](err)
 			if isFault && invalid.Field == "surplus-origin" && f.hasAskedOrigin {
 				fmt.Fprintf(a.Err, "That is no origin of these goods: %v.\n", invalid.Err)
 				if err := f.askOrigin(a); err != nil {
-					return nil, err
+					return r, err
 				}
 				continue
 			}
 			if isFault && invalid.Field != "" && !slices.Contains(answerFlags, invalid.Field) {
 				err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)
 			}
-			questions := registry.QuestionsOf(b)
+			questions := registry.QuestionsOf(r.Batch)
 			asks := a.Interactive() && !action.Yes && !a.DryRun
 			if err != nil || !asks || questions == (registry.Questions{}) {
-				return b, err
+				return r, err
 			}
 			if err := f.ask(a, questions); err != nil {
-				return nil, err
+				return r, err
 			}
 		}
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -33,13 +34,13 @@ back for the next signer, unless an association says --post.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if isPostedDraft(args[0]) {
 				action.Print = func(r *outbox.Result) error { return a.Print(a.Executed(r, r.Text)) }
-				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
-					return countersignPosted(cmd.Context(), a, s, args[0], action.Yes)
+				return action.Commit(a, func(s *shop.Service) (request.Request, error) {
+					return request.Signing(countersignPosted(cmd.Context(), a, s, args[0], action.Yes))
 				})
 			}
 			action.Print = func(r *outbox.Result) error { return finishDraft(a, s, args[0], r) }
-			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
-				return countersign(a, s, args[0], action.Yes, post)
+			return action.Commit(a, func(s *shop.Service) (request.Request, error) {
+				return request.Signing(countersign(a, s, args[0], action.Yes, post))
 			})
 		}),
 	}

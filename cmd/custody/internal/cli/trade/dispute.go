@@ -5,26 +5,24 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // Dispute is 'custody dispute'.
 func Dispute(a *cli.App) *cobra.Command {
-	var request oversight.Dispute
+	var typed oversight.Dispute
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *shop.Service) cli.Planner[oversight.Dispute] { return s.Oversight.PlanDispute }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"Item %s is disputed; it cannot be sold or altered until a ruling.")
+			return action.Perform(a, request.Of(typed), args[0], "Item %s is disputed; it cannot be sold or altered until a ruling.")
 		},
 	}
-	cli.Choice(cmd, &request.Ground, "ground", "about what")
-	cli.Parsed(cmd, &request.Event, cli.EventBytes, "event", "the `event` that is disputed, if it is one")
-	cli.Parsed(cmd, &request.EvidenceSHA256, a.HashFile, "evidence", "`file` that bears it out; its SHA-256 is recorded")
+	cli.Choice(cmd, &typed.Ground, "ground", "about what")
+	cli.Parsed(cmd, &typed.Event, cli.EventBytes, "event", "the `event` that is disputed, if it is one")
+	cli.Parsed(cmd, &typed.EvidenceSHA256, a.HashFile, "evidence", "`file` that bears it out; its SHA-256 is recorded")
 	cli.Require(cmd, "ground")
 	cmd.AddCommand(caseListCommand(a, "list", office.Disputes, "open dispute", "Association: list the open disputes"))
 	return addYesFlag(a, cmd, &action)

@@ -4,16 +4,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // FillIn is 'custody fill-in'.
 func FillIn(a *cli.App) *cobra.Command {
-	var request registry.Details
+	var typed registry.Details
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   `fill-in ITEM --mass 4.1g --line "1 mass=3.9g"`,
@@ -26,16 +24,14 @@ count=, fineness= and nature=. --bill adds a part to a piece that was registered
 with --bill-incomplete, in the words of 'custody register'.`,
 		Example: `  custody fill-in R-1 --line "1 gold 18k 3.9g" --line "2 count=12 nature=natural"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-				return s.Registry.PlanDetails(cmd.Context(), t, request)
-			})
+			return action.Run(a, request.Of(typed), args...)
 		},
 	}
 	f := cmd.Flags()
-	cli.Parsed(cmd, &request.Mass, typedgoods.Weighed, "mass", "gross weight of the piece, with its unit")
-	f.StringArrayVar(&request.Lines, "line", nil, "a line's number and its `values`; may be repeated")
-	f.StringArrayVar(&request.Added, "bill", nil, "a `line` that describes a further part; may be repeated")
-	f.BoolVar(&request.Complete, "bill-complete", false, "all parts are now listed")
+	cli.Parsed(cmd, &typed.Mass, typedgoods.Weighed, "mass", "gross weight of the piece, with its unit")
+	f.StringArrayVar(&typed.Lines, "line", nil, "a line's number and its `values`; may be repeated")
+	f.StringArrayVar(&typed.Added, "bill", nil, "a `line` that describes a further part; may be repeated")
+	f.BoolVar(&typed.Complete, "bill-complete", false, "all parts are now listed")
 	action.Add(cmd)
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }

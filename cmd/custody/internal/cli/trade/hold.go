@@ -5,35 +5,33 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Hold is 'custody hold'.
 func Hold(a *cli.App) *cobra.Command {
-	var request oversight.Hold
+	var typed oversight.Hold
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION",
 		Short: "Association: stop an item, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *shop.Service) cli.Planner[oversight.Hold] { return s.Oversight.PlanHold }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"Item %s is held.")
+			return action.Perform(a, request.Of(typed), args[0], "Item %s is held.")
 		},
 	}
-	cli.Choice(cmd, &request.Authority, "authority", "who orders it")
-	cli.Parsed(cmd, &request.OrderSHA256, a.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
+	cli.Choice(cmd, &typed.Authority, "authority", "who orders it")
+	cli.Parsed(cmd, &typed.OrderSHA256, a.HashFile, "order", "the order as a `file`; its SHA-256 is recorded")
 	cli.Require(cmd, "authority", "order")
-	addSecondFlag(a, cmd, &action, &request.Second)
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	cmd.AddCommand(caseListCommand(a, "list", office.Holds, "hold", "Association: list the holds in force"))
 	cmd.AddCommand(holdReleaseCommand(a))
 	return addYesFlag(a, cmd, &action)
 }
 
 func holdReleaseCommand(a *cli.App) *cobra.Command {
-	var request oversight.HoldRelease
+	var typed oversight.HoldRelease
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "release ITEM EVENT --second ASSOCIATION",
@@ -43,13 +41,11 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			request.Hold = hold
-			planner := func(s *shop.Service) cli.Planner[oversight.HoldRelease] { return s.Oversight.PlanHoldRelease }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"A hold on item %s is released.")
+			typed.Hold = hold
+			return action.Perform(a, request.Of(typed), args[0], "A hold on item %s is released.")
 		},
 	}
-	addSecondFlag(a, cmd, &action, &request.Second)
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	return addYesFlag(a, cmd, &action)
 }
 

@@ -138,6 +138,11 @@ type listImport struct {
 	asks   bool // a person is there to answer
 	report importReport
 	print  func(cli.Result) error // prints the result of an answer, reply or request, or collects it
+
+	// These follow the signing of a list.
+	bar      cli.Bar
+	rowsDone uint64
+	imported []importedItem
 }
 
 func (i *listImport) run(ctx context.Context, path string, answers dialog.Answers) error {

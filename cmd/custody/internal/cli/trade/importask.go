@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -130,15 +130,34 @@ func questionText(q *dialog.Question) string {
 	return q.Text + " Say " + telling.List(flags, "or") + "."
 }
 
-// decide settles doubts and updates by flags or questions, and has the dealer confirm what is signed.
-func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
-	plan := i.report.Plan
+// Choose implements request.ListReviewer.
+func (i *listImport) Choose() error {
+	ctx := i.app.Context()
+	i.showPreview()
 	if err := i.decideDoubts(ctx); err != nil {
 		return err
 	}
-	if err := i.decideChoices(ctx, s); err != nil {
-		return err
+	if i.asks && i.flags.record == nil {
+		return i.askChoices(ctx)
 	}
+	return i.chooseByFlags()
+}
+
+// Review implements request.ListReviewer.
+func (i *listImport) Review(preview request.ListPreview) (request.Verdict, error) {
+	if err := i.confirmCorrections(preview.Corrections); err != nil {
+		return 0, err
+	}
+	if err := i.confirmRows(i.app.Context(), preview.Thefts); err != nil {
+		return 0, err
+	}
+	i.bar = i.app.NewBar(uint64(i.report.Lines-i.report.BadCount), "import")
+	return request.Sign, nil
+}
+
+// confirmRows asks about the updates of known rows, and then about the new rows.
+func (i *listImport) confirmRows(ctx context.Context, thefts stockimport.NumberCheck) (err error) {
+	plan := i.report.Plan
 	for _, update := range stockimport.Updates {
 		wanted := slices.Contains(i.flags.updates, string(update)) || slices.Contains(i.flags.updates, "all")
 		if question := i.UpdateQuestion(update); question != "" && i.asks && i.flags.updates == nil {
@@ -152,10 +171,6 @@ func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
 	}
 	if plan.ToRegister() > 0 {
 		i.show(i.report.writeAssumptions)
-		thefts := stockimport.NumberCheck{Incomplete: true}
-		if i.asks {
-			thefts = s.Intake.CheckThefts(ctx, i.Import)
-		}
 		warnOfClaims(i.app, i.report.File, thefts.Claims)
 		if thefts.Incomplete {
 			i.show(i.report.writeNotCompared)

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -122,19 +121,8 @@ func (i *listImport) askChoices(ctx context.Context) error {
 	return nil
 }
 
-// decideChoices settles how differences are recorded, and has the corrections confirmed.
-func (i *listImport) decideChoices(ctx context.Context, s *shop.Service) error {
-	err := i.chooseByFlags()
-	if i.asks && i.flags.record == nil {
-		err = i.askChoices(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	planned, err := s.Intake.PlanCorrections(ctx, i.Import)
-	if err != nil {
-		return err
-	}
+// confirmCorrections has the planned corrections and sales confirmed.
+func (i *listImport) confirmCorrections(planned *stockimport.Corrections) error {
 	for _, w := range planned.Warnings {
 		if !w.Routine && !i.asks && !i.flags.yes {
 			return w.Err()

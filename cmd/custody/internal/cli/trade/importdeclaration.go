@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -107,50 +108,24 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 		return err
 	}
 	s.DryRun = s.DryRun || f.check
-	p, err := s.Received.Plan(a.Context(), d, f.bought.Bought)
-	if err != nil {
-		return err
-	}
 	decision, err := f.declarationFlags.decision()
 	if err != nil {
 		return err
 	}
 	decision.Further = f.onDoubt == string(stockimport.Another)
-	if decision.Same != nil || decision.Further || decision.KeepLabels != nil {
-		if err := s.Received.Decide(a.Context(), p, decision); err != nil {
-			return err
+	r := &receivedResult{Checked: s.DryRun, rows: f.rows}
+	typed := request.Declaration{File: d, Bought: f.bought.Bought, Decision: decision}
+	p, err := request.ImportDeclaration(a.Context(), s, typed, func(p *transfer.Purchase) (request.Verdict, error) {
+		r.Purchase = p
+		if i.asks && !s.DryRun && f.onDoubt != string(stockimport.Skip) {
+			if err := askForLines(a, s, p, decision.Further); err != nil {
+				return 0, err
+			}
 		}
-	}
-	if i.asks && !s.DryRun && f.onDoubt != string(stockimport.Skip) {
-		if err := askForLines(a, s, p, decision.Further); err != nil {
-			return err
-		}
-	}
-	if p.Refusal() != nil {
-		if err := s.Received.KeepOpenNews(p); err != nil {
-			return err
-		}
-	}
-	r := &receivedResult{Purchase: p, Checked: s.DryRun, rows: f.rows}
-	i.show(r.writePreview)
-	skip := f.onBadLine == "skip" || f.onDoubt == string(stockimport.Skip) && p.Count(transfer.Refused) == p.Undecided()
-	if err := p.Refusal(); err != nil && p.Unmatched != nil && !(skip && p.HasWork()) {
-		return fmt.Errorf("%w. %s If the other lines are further goods, add --on-doubt new", err, matchAdvice(p.Questions))
-	} else if fault.CodeOf(err) == transfer.MayHaveComeBack && !(skip && p.HasWork()) {
-		return fmt.Errorf("%w. %s", err, matchAdvice(p.Questions))
-	} else if err != nil && !skip && p.HasWork() {
-		return fmt.Errorf("%w. Import the others with --on-bad-line skip", err)
-	}
-	if p.OtherSigner && p.IsReply && !i.asks && !f.yes && !r.Checked {
-		return fault.New(transfer.OtherSigner, "", "the earlier declarations of %s came from another ledger or signer; if this reply is theirs, say --yes", p.Supplier)
-	}
-	if i.asks && !r.Checked && p.HasWork() {
-		if err := a.Confirm(p.Summary() + " Sign that?"); err != nil {
-			return err
-		}
-	}
-	if err := s.Received.Commit(a.Context(), p, skip); err != nil {
-		if p.HasRecorded() {
+		return i.reviewDeclaration(r)
+	})
+	if err != nil {
+		if p != nil && p.HasRecorded() {
 			a.Warn(errors.New(p.Summary() + " " + hintImportAgain))
 		}
 		return err
@@ -158,6 +133,31 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	err = i.print(r)
 	i.show(func(w io.Writer) { writeDue(a.Context(), w, s) })
 	return err
+}
+
+// reviewDeclaration prints the preview, and names the flags that a refused declaration needs.
+func (i *listImport) reviewDeclaration(r *receivedResult) (verdict request.Verdict, _ error) {
+	f, p := i.flags, r.Purchase
+	i.show(r.writePreview)
+	verdict = request.Sign
+	skip := f.onBadLine == "skip" || f.onDoubt == string(stockimport.Skip) && p.Count(transfer.Refused) == p.Undecided()
+	if skip {
+		verdict = request.SignTheRest
+	}
+	if err := p.Refusal(); err != nil && p.Unmatched != nil && !(skip && p.HasWork()) {
+		return 0, fmt.Errorf("%w. %s If the other lines are further goods, add --on-doubt new", err, matchAdvice(p.Questions))
+	} else if fault.CodeOf(err) == transfer.MayHaveComeBack && !(skip && p.HasWork()) {
+		return 0, fmt.Errorf("%w. %s", err, matchAdvice(p.Questions))
+	} else if err != nil && !skip && p.HasWork() {
+		return 0, fmt.Errorf("%w. Import the others with --on-bad-line skip", err)
+	}
+	if p.OtherSigner && p.IsReply && !i.asks && !f.yes && !r.Checked {
+		return 0, fault.New(transfer.OtherSigner, "", "the earlier declarations of %s came from another ledger or signer; if this reply is theirs, say --yes", p.Supplier)
+	}
+	if i.asks && !r.Checked && p.HasWork() {
+		return verdict, i.app.Confirm(p.Summary() + " Sign that?")
+	}
+	return verdict, nil
 }
 
 type receivedResult struct {

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -44,20 +45,19 @@ func (i *listImport) register(ctx context.Context) error {
 	if r.Migrated, err = s.Intake.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
 		return err
 	}
-	options := stockimport.ImportOptions{
+	list := request.List{Import: i.Import, AsksForThefts: i.asks, Options: stockimport.ImportOptions{
 		OpeningsFile: cli.OpeningsFile(i.flags.openings),
 		OnWait:       func() { i.say("Another import is running; waiting for it to end.") },
-	}
+		OnRow:        i.noteRow,
+	}}
 	defer i.Close()
-	if err := s.Intake.PlanImport(ctx, i.Import, options); err != nil {
-		return err
-	}
-	i.showPreview()
-	if err := i.decide(ctx, s); err != nil {
-		return err
-	}
 	ctx, i.flags.bought.Action = planning.NewAction(ctx)
-	return i.outcome(i.send(ctx, s, options))
+	result, err := request.ImportList(ctx, s, list, i)
+	if result == nil {
+		return err
+	}
+	i.bar.Done()
+	return i.outcome(i.finish(ctx, s, result, err))
 }
 
 // notePurchase gives the list's items the purchase of the flags, and proposes standing answers.
@@ -92,20 +92,18 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *shop.Service, options stockimport.ImportOptions) error {
-	r := &i.report
-	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
-	var done uint64
-	var items []importedItem
-	options.OnRow = func(row *readout.Row, item ledger.ItemID) {
-		done++
-		bar.Set(done)
-		if i.flags.items != "" || !i.flags.bought.IsZero() {
-			items = append(items, importedItem{row.Line, strings.Clone(row.Stock), item})
-		}
+// noteRow follows the progress of the import.
+func (i *listImport) noteRow(row *readout.Row, item ledger.ItemID) {
+	i.rowsDone++
+	i.bar.Set(i.rowsDone)
+	if i.flags.items != "" || !i.flags.bought.IsZero() {
+		i.imported = append(i.imported, importedItem{row.Line, strings.Clone(row.Stock), item})
 	}
-	result, err := s.Intake.CommitImport(ctx, i.Import, options)
-	bar.Done()
+}
+
+// finish completes the report of an import that has ended with err, and notes the purchase of the flags.
+func (i *listImport) finish(ctx context.Context, s *shop.Service, result *stockimport.ImportResult, err error) error {
+	r, items := &i.report, i.imported
 	if result.Refused == nil { // it did not start
 		return err
 	}

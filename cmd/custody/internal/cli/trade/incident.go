@@ -5,8 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -26,9 +26,7 @@ func Incident(a *cli.App) *cobra.Command {
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			planner := func(s *shop.Service) cli.Planner[custodyv1.IncidentKind] { return s.Reports.PlanIncident }
-			return cli.Perform(a, &action, args[0], planner, kind,
-				"Item %s is reported "+words.Of(kind)+".")
+			return action.Perform(a, request.Of(kind), args[0], "Item %s is reported "+words.Of(kind)+".")
 		},
 	}
 	action.Add(cmd)

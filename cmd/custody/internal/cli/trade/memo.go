@@ -20,7 +20,7 @@ func Memo(a *cli.App) *cobra.Command {
 		Long: `Send goods on memo to another member. They stay yours, and your inbox shows who has
 them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'.`,
 		Example: `  custody memo AL-101 AL-102 --to "North Gems" --until 5d`,
-		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return send(a, args, flags) },
 	}
 	flags.add(a, cmd)
 	flags.addTerms(cmd, func(text string) (time.Time, error) {
@@ -42,7 +42,7 @@ func Return(a *cli.App) *cobra.Command {
 		Use:   "return ITEM...",
 		Short: "Send memo goods back to their owner",
 		Long:  "Send goods that you have on memo, for service or on loan back to their owner, or with\n--to to the business that you have them from.",
-		RunE:  func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
+		RunE:  func(cmd *cobra.Command, args []string) error { return send(a, args, flags) },
 	}
 	flags.add(a, cmd)
 	return cli.Everyday(cmd)

@@ -8,10 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -74,14 +72,8 @@ func sendToNonMember(a *cli.App, items []string, flags sendFlags, to *shipping.N
 		return err
 	}
 	flags.TakesPart = sale.Part != nil
-	return flags.Run(a.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		switch {
-		case flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-			return s.Retail.PlanSaleToHolder(a.Context(), t, sale)
-		case retail.Reasons[sale.Purpose] == 0:
-			return nil, fault.New(fault.Invalid, "mode",
-				"for a non-member, expected sale, memo, memo-to-sale, service or return; 'custody release' has the others")
-		}
-		return s.Retail.PlanOutgoing(a.Context(), t, sale)
-	})
+	if flags.mode != custodyv1.Mode_MODE_MEMO_TO_SALE && retail.Reasons[sale.Purpose] == 0 {
+		return fault.New(fault.Invalid, "mode", "for a non-member, expected sale, memo, memo-to-sale, service or return; 'custody release' has the others")
+	}
+	return flags.Run(a, request.Of(request.Outgoing(sale)), items...)
 }

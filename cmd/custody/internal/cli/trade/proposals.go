@@ -7,9 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // Proposals is 'custody proposals'.
@@ -26,18 +25,15 @@ Until you adopt a proposal, your papers say that a supplier contradicts the reco
 only takes it out of your inbox. 'custody undo --fix ITEM' takes an adoption back.
 An origin that was unknown is adopted as your supplier's statement, and restates nothing.`,
 		RunE: func(*cobra.Command, []string) error {
-			if adopt+decline+withdraw == "" {
-				return listProposals(a)
+			switch {
+			case adopt != "":
+				return action.Run(a, request.Of(request.AdoptProposal(adopt)))
+			case decline != "":
+				return action.Run(a, request.Of(request.DeclineProposal(decline)))
+			case withdraw != "":
+				return action.Run(a, request.Of(request.WithdrawProposal(withdraw)))
 			}
-			return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-				switch {
-				case adopt != "":
-					return s.Proposals.PlanAdopt(a.Context(), adopt)
-				case decline != "":
-					return s.Proposals.PlanDecline(a.Context(), decline)
-				}
-				return s.Proposals.PlanWithdraw(a.Context(), withdraw)
-			})
+			return listProposals(a)
 		},
 	}
 	f := cmd.Flags()

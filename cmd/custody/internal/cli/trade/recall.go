@@ -10,14 +10,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Recall is 'custody recall'.
 func Recall(a *cli.App) *cobra.Command {
-	var request oversight.Recall
+	var typed oversight.Recall
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "recall [ITEM] --ground origin --second ASSOCIATION",
@@ -26,26 +26,25 @@ func Recall(a *cli.App) *cobra.Command {
 version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 		RunE: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) > 0 {
-				if request.Item, err = a.Item(args[0]); err != nil {
+				if typed.Item, err = a.Item(args[0]); err != nil {
 					return err
 				}
 			}
-			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Recall] { return s.Oversight.PlanRecall }
-			return cli.PerformPlan(a, &action, planner, request)
+			return action.Record(a, request.Of(typed))
 		},
 	}
 	document := func(text string) ([]byte, error) {
 		sum, err := fileOrHash(a)(text)
 		if !strings.EqualFold(text, hex.EncodeToString(sum)) {
-			request.FileName = filepath.Base(text)
+			typed.FileName = filepath.Base(text)
 		}
 		return sum, err
 	}
-	cli.Parsed(cmd, &request.DocumentSHA256, document, "document", "the document as a `file`, or its SHA-256")
-	cmd.Flags().StringVar(&request.Producer, "producer", "", "the producer's `name`, as the records have it")
-	cli.Choice(cmd, &request.Ground, "ground", "why")
+	cli.Parsed(cmd, &typed.DocumentSHA256, document, "document", "the document as a `file`, or its SHA-256")
+	cmd.Flags().StringVar(&typed.Producer, "producer", "", "the producer's `name`, as the records have it")
+	cli.Choice(cmd, &typed.Ground, "ground", "why")
 	cli.Require(cmd, "ground")
-	addSecondFlag(a, cmd, &action, &request.Second)
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	cmd.AddCommand(caseListCommand(a, "list", office.Recalls, "recall", "Association: list the recalls in force"))
 	cmd.AddCommand(dismissCommand(a, "lift", "Association: lift a recall, together with a second association"))
 	return cli.Everyday(addYesFlag(a, cmd, &action))
@@ -67,18 +66,17 @@ func Dismiss(a *cli.App) *cobra.Command {
 }
 
 func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
-	var request oversight.Dismissal
+	var typed oversight.Dismissal
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   verb + " EVENT [--item ITEM] --second ASSOCIATION",
 		Short: short,
 		RunE: cli.On(ledger.ParseEventID, func(_ *cobra.Command, event ledger.EventID, _ []string) error {
-			request.Event = event
-			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Dismissal] { return s.Oversight.PlanDismissal }
-			return cli.PerformPlan(a, &action, planner, request)
+			typed.Event = event
+			return action.Record(a, request.Of(typed))
 		}),
 	}
-	cli.Parsed(cmd, &request.Item, a.Item, "item", "the `item` that the event is about, if any")
-	addSecondFlag(a, cmd, &action, &request.Second)
+	cli.Parsed(cmd, &typed.Item, a.Item, "item", "the `item` that the event is about, if any")
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	return cli.Everyday(addYesFlag(a, cmd, &action))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -68,22 +69,18 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	}
 	flags.Prefer = []stock.State{stock.Waiting}
 	var last *planning.Plan
-	err = flags.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		if flags.disclosure != "" {
-			content, err := keyfile.ReadText(flags.disclosure, shipping.DisclosureBytesMax)
-			if err != nil {
-				return nil, err
-			}
+	flags.Planned = func(plans []*planning.Plan) error {
+		last = plans[len(plans)-1]
+		return nil
+	}
+	err = flags.Commit(a, func(*shop.Service) (request.Request, error) {
+		targets, err := flags.Targets(a, items)
+		if err == nil && flags.disclosure != "" {
+			var content []byte
+			content, err = keyfile.ReadText(flags.disclosure, shipping.DisclosureBytesMax)
 			receipt.Disclosure = append([]byte{}, content...) // not nil for an empty file
 		}
-		if len(receipt.Earlier) == len(items) { // the request is planned again
-			receipt.Earlier = nil
-		}
-		last, err = s.Receiving.PlanReceipt(cmd.Context(), t, receipt)
-		if err == nil {
-			receipt.Earlier = append(receipt.Earlier, last)
-		}
-		return last, err
+		return request.Of(receipt, targets...), err
 	})
 	if fault.CodeOf(err) == shipping.WrongDisclosure {
 		return &cli.ExitError{Code: cli.ExitTampered, Err: err}

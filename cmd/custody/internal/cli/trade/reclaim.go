@@ -4,8 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // Reclaim is 'custody reclaim'.
@@ -20,9 +19,7 @@ func Reclaim(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.Planner[ledger.PartyID] { return s.Reports.PlanReclaim }
-			return cli.Perform(a, &action, args[0], planner, found.ID,
-				"Item %s is reclaimed.")
+			return action.Perform(a, request.Of(request.Reclaim{Association: found.ID}), args[0], "Item %s is reclaimed.")
 		},
 	}
 	cmd.Flags().StringVar(&association, "association", "", "an association that sponsors the holder, or any if those have left: its name or party id")

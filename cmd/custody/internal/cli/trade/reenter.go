@@ -5,9 +5,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
@@ -43,14 +43,19 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 // Run takes the items back.
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
 	action.Prefer = holding.ComingBack
-	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
+	return action.Commit(a, func(s *shop.Service) (request.Request, error) {
+		targets, err := action.Targets(a, items)
+		if err != nil {
+			return request.Request{}, err
+		}
+		in := f.TakingIn
 		for _, name := range f.with {
 			item, err := s.Holdings.ResolveItem(cmd.Context(), name, stock.Out)
 			if err != nil {
-				return nil, err
+				return request.Request{}, err
 			}
-			f.With = append(f.With, item)
+			in.With = append(in.With, item)
 		}
-		return s.Returns.PlanTakeBack(cmd.Context(), t, f.TakingIn)
+		return request.Of(in, targets...), nil
 	})
 }

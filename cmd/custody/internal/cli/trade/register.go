@@ -11,8 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -161,11 +161,11 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}
-	return flags.action.Commit(ctx, a, func(s *shop.Service) ([]*planning.Plan, error) {
-		plan, err := s.Registry.PlanRegistration(ctx, r)
-		if err == nil && a.Discreet && a.Output != "json" {
-			explainDiscretion(a, plan)
+	flags.action.Planned = func(plans []*planning.Plan) error {
+		if a.Discreet && a.Output != "json" {
+			explainDiscretion(a, plans[0])
 		}
-		return []*planning.Plan{plan}, err
-	})
+		return nil
+	}
+	return flags.action.Run(a, request.Of(r))
 }

@@ -4,15 +4,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
 // Repair is 'custody repair'.
 func Repair(a *cli.App) *cobra.Command {
-	var request workshop.Repair
+	var typed workshop.Repair
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "repair ITEM [--hand-back]",
@@ -24,15 +23,13 @@ The piece is neither stock nor a new sale. While you have it, you can record wor
 Pieces that other shops sold cannot be taken in this way.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			action.Prefer = []stock.State{stock.Gone}
-			if request.HandBack {
+			if typed.HandBack {
 				action.Prefer = []stock.State{stock.InRepair}
 			}
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-				return s.Workshop.PlanRepair(cmd.Context(), t, request)
-			})
+			return action.Run(a, request.Of(typed), args...)
 		},
 	}
-	cmd.Flags().BoolVar(&request.HandBack, "hand-back", false, "the customer has it again")
+	cmd.Flags().BoolVar(&typed.HandBack, "hand-back", false, "the customer has it again")
 	action.Add(cmd)
 	return cli.Everyday(action.AddFlags(a, cmd))
 }

@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -63,9 +63,7 @@ A member of your ledger gets no e-mail. Its questions are listed with ids. Answe
 				return cli.Usage(cmd, "give --question and --origin together, and without a customer")
 			case question != "":
 				defer s.Relay.Exchange(cmd.Context())
-				return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-					return s.Relay.PlanAnswer(a.Context(), question, answer)
-				})
+				return action.Run(a, request.Of(request.OwnAnswer{Question: question, Origin: answer}))
 			case a.DryRun || cmd.Flags().Changed("request-id"):
 				return cli.Usage(cmd, "--dry-run and --request-id go only with --question")
 			case name == "" && (dismiss || to != "" || len(chosen) > 0) || dismiss && len(chosen) > 0:

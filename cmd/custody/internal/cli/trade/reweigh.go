@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"context"
 	"errors"
 	"strings"
 
@@ -10,8 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -21,25 +19,23 @@ import (
 
 // Reweigh is 'custody reweigh'.
 func Reweigh(a *cli.App) *cobra.Command {
-	var request workshop.Weighing
+	var typed workshop.Weighing
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(_ *cobra.Command, args []string) error {
 			var planned *planning.Plan
-			planner := func(s *shop.Service) cli.Planner[workshop.Weighing] {
-				return func(ctx context.Context, t stock.Target, w workshop.Weighing) (_ *planning.Plan, err error) {
-					planned, err = s.Workshop.PlanReweigh(ctx, t, w)
-					return planned, err
-				}
+			action.Planned = func(plans []*planning.Plan) error {
+				planned = plans[0]
+				return nil
 			}
-			err := cli.Perform(a, &action, args[0], planner, request, "Item %s is weighed again.")
-			return explainGain(err, planned, request)
+			err := action.Perform(a, request.Of(typed), args[0], "Item %s is weighed again.")
+			return explainGain(err, planned, typed)
 		},
 	}
-	cli.Parsed(cmd, &request.Mass, typedgoods.Weighed, "mass", "what the scales show, with its unit")
-	cmd.Flags().Uint32Var(&request.Count, "pieces", 0, "how many pieces were counted; default: as before")
+	cli.Parsed(cmd, &typed.Mass, typedgoods.Weighed, "mass", "what the scales show, with its unit")
+	cmd.Flags().Uint32Var(&typed.Count, "pieces", 0, "how many pieces were counted; default: as before")
 	cli.Require(cmd, "mass")
 	action.Add(cmd)
 	return action.AddRequestFlags(a, cmd)

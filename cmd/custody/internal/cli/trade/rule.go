@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -15,7 +15,7 @@ import (
 
 // Rule is 'custody rule'.
 func Rule(a *cli.App) *cobra.Command {
-	var request oversight.Ruling
+	var typed oversight.Ruling
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION",
@@ -25,19 +25,17 @@ func Rule(a *cli.App) *cobra.Command {
 laboratory does so alone, or two associations. From rules version 3 on, the
 laboratory must be accredited for grading or origin reports.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if (request.Dispute == nil) == (request.Number == nil) {
+			if (typed.Dispute == nil) == (typed.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
-			planner := func(s *shop.Service) cli.Planner[oversight.Ruling] { return s.Oversight.PlanRuling }
-			return cli.Perform(a, &action, args[0], planner, request,
-				"The ruling on item %s is recorded ("+words.Of(request.Outcome)+").")
+			return action.Perform(a, request.Of(typed), args[0], "The ruling on item %s is recorded ("+words.Of(typed.Outcome)+").")
 		},
 	}
-	cli.Parsed(cmd, &request.Dispute, cli.EventBytes, "dispute", "`event` id of the dispute")
-	cli.Parsed(cmd, &request.Number, outsideID, "outside-id", "such as report=GIA:2141438167")
-	cli.Choice(cmd, &request.Outcome, "outcome", "how it ends")
+	cli.Parsed(cmd, &typed.Dispute, cli.EventBytes, "dispute", "`event` id of the dispute")
+	cli.Parsed(cmd, &typed.Number, outsideID, "outside-id", "such as report=GIA:2141438167")
+	cli.Choice(cmd, &typed.Outcome, "outcome", "how it ends")
 	cli.Require(cmd, "outcome")
-	addSecondFlag(a, cmd, &action, &request.Second)
+	addSecondFlag(a, cmd, &action, &typed.Second)
 	return addYesFlag(a, cmd, &action)
 }
 

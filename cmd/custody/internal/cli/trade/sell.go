@@ -1,17 +1,17 @@
 package trade
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -111,51 +111,30 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 	if f.fromMemo && len(items) != 1 {
 		return cli.Usage(cmd, "--from-memo is about one item; sell the items one by one")
 	}
-	if f.queue && !f.fromMemo {
-		return f.sellOrQueue(a, items[0], func() error { return f.release(a, cmd, items, reason) })
-	}
-	return f.release(a, cmd, items, reason)
-}
-
-func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) error {
+	sale := request.Sale{Sale: f.Sale, Names: items, IsExact: f.HasPrev(), DefaultCount: request.WholeLot, Reason: reason}
 	// Selling memo goods also buys them, so it takes --from-memo or a person who is asked.
-	mayAsk := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes
-	if f.fromMemo || mayAsk && isOnMemo(a, items) {
-		return f.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-			item, err := s.Holdings.ResolveItem(cmd.Context(), items[0], stock.Borrowed)
-			if err != nil {
-				return nil, err
-			}
-			return s.Memos.PlanMemoSale(cmd.Context(), item, f.Sale)
-		})
+	isAsked := a.Interactive() && !f.Yes
+	if f.fromMemo {
+		sale.Memo = request.MemoGoods
+	} else if isAsked && len(items) == 1 && reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+		sale.Memo = request.OwnOrMemoGoods
+	}
+	if f.queue {
+		sale.QueueAfter = retail.ProbeTimeout
 	}
 	f.TakesPart = f.Count > 0 || f.Cut != nil || f.Part != nil
-	return f.Commit(cmd.Context(), a, func(s *shop.Service) (plans []*planning.Plan, _ error) {
-		for _, name := range items {
-			checkout := retail.Checkout{Sale: f.Sale, Reason: reason}
-			checkout.Target, checkout.LookupErr = f.TargetInLot(a, name, f.Prefer...)
-			if !f.HasPrev() { // an event is on one exact item
-				checkout.Number = name
-			}
-			batch, err := s.Retail.PlanCheckout(cmd.Context(), checkout)
-			if err != nil {
-				return nil, err
-			}
-			plans = append(plans, batch.Plans...)
-		}
-		return plans, nil
-	})
+	return f.Sell(a, sale)
 }
 
-func isOnMemo(a *cli.App, items []string) bool {
-	s, err := a.CopiedShop()
-	if err != nil || len(items) != 1 {
-		return false
+// record signs a sale that waits in the book.
+func (f *saleFlags) record(a *cli.App, cmd *cobra.Command, name string) error {
+	for _, flag := range []string{"price", "paid", "part", "spool", "date", "country", "address", "note", "queue", "from-memo"} {
+		if cmd.Flags().Changed(flag) {
+			return cli.Usage(cmd, "--record-waiting records the sale as it was entered; leave out --%s", flag)
+		}
 	}
-	item, err := s.Holdings.ResolveItem(a.Context(), items[0], stock.InStock, stock.Borrowed)
-	if err != nil {
-		return false
-	}
-	memo, _, _ := s.Shipments.MemoOf(item)
-	return memo != nil
+	return f.Commit(a, func(s *shop.Service) (request.Request, error) {
+		item, err := s.Retail.ResolveWaiting(a.Context(), name)
+		return request.Of(request.WaitingSale(cmp.Or(f.Invoice, f.Customer)), stock.Target{Item: item}), err
+	})
 }

@@ -1,15 +1,13 @@
 package trade
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -45,7 +43,7 @@ sell, and gets a new id. Otherwise the whole lot is locked until the answer.
 With --non-member the goods go at once to a business that is not on the ledger. A return
 is then one to their vendor, and --price is its credit.`,
 		Example: `  custody send AL-101 --to "North Gems" --mode sale --price 5252EUR`,
-		RunE:    func(cmd *cobra.Command, args []string) error { return send(cmd.Context(), a, args, flags) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return send(a, args, flags) },
 	}
 	flags.add(a, cmd)
 	flags.addTerms(cmd, a.DueDate)
@@ -86,7 +84,7 @@ func (flags *sendFlags) addTerms(cmd *cobra.Command, until func(string) (time.Ti
 	f.StringVar(&flags.price, "price", "", "amount and currency, such as 4500EUR; only a salted hash goes on the ledger")
 }
 
-func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) error {
+func send(a *cli.App, items []string, flags sendFlags) error {
 	terms := flags.terms
 	terms.Mode = flags.mode
 	if err := terms.Check(); err != nil {
@@ -105,11 +103,16 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	if err := flags.read(a, &terms); err != nil {
 		return err
 	}
-	return flags.Run(ctx, a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) && flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {
-			return nil, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status())
+	return flags.Commit(a, func(s *shop.Service) (request.Request, error) {
+		targets, err := flags.Targets(a, items)
+		if flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {
+			for _, t := range targets {
+				if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) {
+					return request.Request{}, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status())
+				}
+			}
 		}
-		return s.Shipping.PlanOffer(ctx, t, terms)
+		return request.Of(terms, targets...), err
 	})
 }
 

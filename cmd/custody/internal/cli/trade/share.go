@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // Share is 'custody share'.
@@ -26,9 +26,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 			if err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.Planner[[]registry.Stake] { return s.Reports.PlanStakes }
-			return cli.Perform(a, &action, args[0], planner, stakes,
-				"The owners of item %s are changed.")
+			return action.Perform(a, request.Of(stakes), args[0], "The owners of item %s are changed.")
 		},
 	}
 	action.AddDraftFlags(cmd)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -190,12 +191,12 @@ func shipmentWithdraw(a *cli.App) *cobra.Command {
 		Short: "Take back all lines of a shipment that have no answer yet",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, shown, func(s *shop.Service) (request.Request, error) {
 				sh, err := s.Shipments.FindShipment(args[0], (*shipping.Shipment).CanWithdraw)
 				if err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
-				return s.Shipping.PlanShipmentWithdrawal(cmd.Context(), sh.ID)
+				return request.Of(request.ShipmentWithdrawal(sh.ID)), nil
 			})
 		},
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -57,13 +58,13 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 			}
 			// On a terminal every shipment is confirmed, and other sales must not wait for that answer.
 			flags.TakesPart = (len(flags.parts) > 0 || flags.list != "") && (flags.Yes || !a.Interactive())
-			plan := func(s *shop.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
+			read := func(s *shop.Service) (request.Request, error) { return flags.read(a, s, args) }
 			if !a.DryRun {
 				return flags.CommitShipment(a,
-					func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
+					func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, read)
 			}
 			flags.Yes = true // released scripts get the warnings in the output, with exit code 0
-			done, err := flags.ExecuteShipment(a, nil, plan)
+			done, err := flags.ExecuteShipment(a, read)
 			preview := cli.NewPreview(done)
 			if err != nil || preview.Duplicate {
 				return a.Show(preview, err)
@@ -95,11 +96,11 @@ type shipmentPreview struct {
 
 func (r shipmentPreview) Text(w io.Writer) { r.shipmentView.Text(w) }
 
-func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string) (_ *shipping.ShipmentPlan, err error) {
+func (flags *shipmentSendFlags) read(a *cli.App, s *shop.Service, args []string) (_ request.Request, err error) {
 	r := flags.request
 	r.Kind = shipping.ShipmentKind(flags.kind)
 	if r.To, r.NonMember, err = flags.to.resolve(a, !flags.Yes); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	var typed []shipping.TypedLine
 	for _, arg := range args {
@@ -109,11 +110,11 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string)
 	if flags.list != "" {
 		content, err := a.ReadTable(flags.list, flags.encoding, shipping.LineListBytesMax)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		listed, err := shipping.ReadLineList(content, flags.encoding)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", flags.list, err)
+			return request.Request{}, fmt.Errorf("%s: %w", flags.list, err)
 		}
 		typed = append(typed, listed...)
 	}
@@ -121,18 +122,18 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string)
 		typed[i].Price = cmp.Or(typed[i].Price, flags.price)
 	}
 	if r.Lines, err = s.Shipping.ResolveLines(a.Context(), typed); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	if err := flags.addParts(a, s, r.Lines); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	for i, line := range r.Lines {
 		r.Lines[i].SplitOff = flags.split.or(line.SplitOff)
 	}
 	if r.Documents, err = flags.ticks(s, r.Lines); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
-	return s.Shipping.PlanShipment(a.Context(), r)
+	return request.Of(r), nil
 }
 
 func (flags *shipmentSendFlags) addParts(a *cli.App, s *shop.Service, lines []shipping.LineRequest) error {
@@ -264,16 +265,16 @@ func answerShipmentCommand(
 	answer := &shipping.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-		return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
+		return action.CommitShipment(a, shown, func(s *shop.Service) (request.Request, error) {
 			sh, err := s.Shipments.FindShipment(args[0], (*shipping.Shipment).AwaitsAnswer)
 			if err != nil {
-				return nil, err
+				return request.Request{}, err
 			}
 			answer.Shipment = sh.ID
 			if answer.Accept, err = accepted(sh); err != nil {
-				return nil, err
+				return request.Request{}, err
 			}
-			return s.Receiving.PlanAnswer(cmd.Context(), *answer)
+			return request.Of(*answer), nil
 		})
 	}}
 	return action.AddFlags(a, cmd), answer
@@ -298,17 +299,17 @@ A memo to a non-member is settled by you alone, with --keep and --return.`,
 		Example: `  custody shipment settle MEMO-0001 --keep AL-101,AL-107 --return rest
   custody shipment settle MEMO-0001`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, nil, func(s *shop.Service) (request.Request, error) {
 				sh, err := s.Shipments.FindShipment(args[0], func(sh *shipping.Shipment) bool { return !sh.Settled() })
 				if err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
 				r, err := settlementOf(sh, back, kept)
 				if err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
 				r.Number = number
-				return s.Memos.PlanSettlement(cmd.Context(), r)
+				return request.Of(r), nil
 			})
 		},
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -28,17 +29,17 @@ For memo goods, see 'custody shipment settle'.`,
 		Example: "  custody shipment return INV-0001\n  custody shipment return INV-0001 --only S-0002 --part S-0003=0.5ct/25",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, shown, func(s *shop.Service) (request.Request, error) {
 				sh, err := s.Shipments.FindShipment(args[0], func(sh *shipping.Shipment) bool { return len(sh.Returnable()) > 0 })
 				if err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
 				r, err := creditRequest(sh, only, parts)
 				if err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
 				r.Number = number
-				return s.Shipping.PlanCredit(cmd.Context(), r)
+				return request.Of(r), nil
 			})
 		},
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -87,20 +87,17 @@ A line of --out or --add is made of key=value words:
 				result.namesLoss = process == custodyv1.Process_PROCESS_CUT || process == custodyv1.Process_PROCESS_TREAT
 				return a.Print(result)
 			}
-			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
+			return action.Commit(a, func(s *shop.Service) (_ request.Request, err error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
-					return nil, err
+					return request.Request{}, err
 				}
 				if flags.asksName(a) { // only about work that can be signed
-					if _, err := s.Workshop.PlanTransform(cmd.Context(), flags.Transformation); err != nil {
-						return nil, err
+					if _, err := request.Of(flags.Transformation).Preview(cmd.Context(), s); err != nil {
+						return request.Request{}, err
 					}
 				}
-				if flags.Label, err = flags.readLabel(a); err != nil {
-					return nil, err
-				}
-				plan, err := s.Workshop.PlanTransform(cmd.Context(), flags.Transformation)
-				return []*planning.Plan{plan}, err
+				flags.Label, err = flags.readLabel(a)
+				return request.Of(flags.Transformation), err
 			})
 		},
 		ValidArgs: append(words.All[custodyv1.Process](), "replace-stone", "size", "add", "take-apart", "cut-length"),

@@ -4,9 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,12 +17,7 @@ func Void(a *cli.App) *cobra.Command {
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-				if strict {
-					return s.Registry.PlanStrictVoid(cmd.Context(), t, reason)
-				}
-				return s.Registry.PlanVoid(cmd.Context(), t, reason)
-			})
+			return action.Run(a, request.Of(request.Void{Reason: reason, IsStrict: strict}), args...)
 		},
 	}
 	cli.Choice(cmd, &reason, "reason", "why")

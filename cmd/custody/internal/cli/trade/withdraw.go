@@ -6,7 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // Withdraw is 'custody withdraw'.
@@ -17,12 +17,27 @@ func Withdraw(a *cli.App) *cobra.Command {
 		Short: "Take back an item that you sent and that is not received yet",
 		Long:  "Take back an item that you sent and that is not received yet. If the goods had\nleft already, you state that you have them back.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-				return s.Shipping.PlanWithdrawal(cmd.Context(), t)
-			})
+			action.Planned = func(plans []*planning.Plan) error { return warnOfOthers(a, args, plans) }
+			return action.Run(a, request.Of(request.Withdrawal{}), args...)
 		},
 	}
 	action.Add(cmd)
 	action.AddOffer(cmd)
 	return action.AddFlags(a, cmd)
+}
+
+// warnOfOthers warns of the pieces beside the parts that the plans have found for some stock numbers.
+func warnOfOthers(a *cli.App, names []string, plans []*planning.Plan) error {
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	for i, p := range plans {
+		left, err := s.Holdings.One(names[i], p.Item)
+		if err != nil {
+			return err
+		}
+		a.WarnOfOtherPieces(left)
+	}
+	return nil
 }

@@ -18,6 +18,14 @@ type Operation struct {
 	// Plan reads the ledger and the book. It is not called for a repeated request. If another request gets one of the
 	// plan's numbers first, Plan and Decide are called again.
 	Plan func() (*planning.Batch, error)
+	Terms
+
+	retries int                 // how often another request got one of the plan's numbers first
+	mark    planning.NumberMark // from before Plan was called
+}
+
+// Terms are how a caller wants an Operation carried out.
+type Terms struct {
 	// Decide accepts a batch with all its warnings by returning nil. Without it, any warning is an error.
 	Decide func(*planning.Batch) error
 
@@ -35,9 +43,6 @@ type Operation struct {
 	Cosign *Cosigning
 	// OpeningsFile, if set, receives a copy of the private values and their salts.
 	OpeningsFile string
-
-	retries int                 // how often another request got one of the plan's numbers first
-	mark    planning.NumberMark // from before Plan was called
 }
 
 // Cosigning says how a draft reaches its other signers.

@@ -2,32 +2,22 @@ package retail
 
 import (
 	"context"
-	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Checkout is a sale as a front end has read it. The front end looks up the name that the seller gave, and passes on
-// both the name and the result, even if that is an error:
-//
-//	c := retail.Checkout{Sale: sale}
-//	c.Number = name
-//	c.Target, c.LookupErr = lookUp(name)
-//	batch, err := service.PlanCheckout(ctx, c)
-//
-// Number stays empty if the seller has chosen one exact item, such as by its tag.
+// Checkout is a sale of the business's own goods. Number stays empty if the seller has chosen one exact item.
 type Checkout struct {
 	Sale
+	// Target is the item that the seller has named. It is zero if Number fits several deliveries.
 	Target stock.Target
-	// LookupErr says why there is no Target. A stock number that fits several deliveries is sold all the same.
-	LookupErr error
 	// Reason is why the goods leave the ledger. Zero means a sale to a private customer.
 	Reason custodyv1.OutsideReason
-	// Queue lets a sale to a private customer wait in the book, and asks no node. SellOrQueue says when to set it.
+	// Queue lets a sale to a private customer wait in the book, and asks no node. request.Sell says when to set it.
 	Queue bool
 }
 
@@ -36,11 +26,11 @@ type Checkout struct {
 //
 // Goods that are here on memo must be bought from their owner too; see PlanMemoSale in package shipping.
 func (s *Service) PlanCheckout(ctx context.Context, c Checkout) (*planning.Batch, error) {
-	if c.LookupErr != nil && fault.CodeOf(c.LookupErr) != business.SeveralDeliveries {
-		return nil, c.LookupErr
+	if err := s.checkHasGoods(c); err != nil {
+		return nil, err
 	}
 	if c.Queue {
-		return s.planQueuedCheckout(c)
+		return s.planQueuedSale(c.Target.Item, c.Sale)
 	}
 	if c.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_UNSPECIFIED {
 		c.Reason = custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER
@@ -57,10 +47,7 @@ func (s *Service) PlanCheckout(ctx context.Context, c Checkout) (*planning.Batch
 		}
 	}
 
-	// The name has no shelf, so it has to be that of one item.
-	if c.LookupErr != nil {
-		return nil, c.LookupErr
-	}
+	// The name has no shelf, so it is that of one item.
 	left, err := s.core.Holdings.One(c.Number, c.Target.Item)
 	if err != nil {
 		return nil, err
@@ -73,30 +60,14 @@ func (s *Service) PlanCheckout(ctx context.Context, c Checkout) (*planning.Batch
 	return planning.One(p, err)
 }
 
-func (s *Service) planQueuedCheckout(c Checkout) (*planning.Batch, error) {
-	if c.LookupErr != nil { // there is no item to fall back on
-		h, err := s.core.Holdings.Of(c.Number)
-		if err != nil {
-			return nil, err
-		}
-		if h.Shelf() == nil {
-			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock; check the stock number, or enter the new delivery first", c.Number)
-		}
+// checkHasGoods refuses a checkout that has neither an item nor a shelf.
+func (s *Service) checkHasGoods(c Checkout) error {
+	if c.Target.Item != (ledger.ItemID{}) {
+		return nil
 	}
-	return s.planQueuedSale(c.Target.Item, c.Sale)
-}
-
-// SellOrQueue calls sell if a node answers within the timeout. If no node answers, or sell fails before it has sent
-// anything, it calls queue with that error; queue should then execute the Checkout with Queue set.
-// A sale that may have reached a node is never queued, because the goods could be sold twice.
-func (s *Service) SellOrQueue(ctx context.Context, timeout time.Duration, sell func() error, queue func(cause error) error) error {
-	err := s.probe(ctx, timeout)
-	if err == nil {
-		err = sell()
+	h, err := s.core.Holdings.Of(c.Number)
+	if err == nil && h.Shelf() == nil {
+		return fault.New(fault.Invalid, "", "none of %.60q is left in your stock; check the stock number, or enter the new delivery first", c.Number)
 	}
-	isCanceled := ctx.Err() != nil
-	if isCanceled || !neverSent(err) {
-		return err
-	}
-	return queue(err)
+	return err
 }

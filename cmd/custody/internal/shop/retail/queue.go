@@ -56,19 +56,19 @@ func concernMark(c summary.Concern) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(format.Ranked(c))))
 }
 
-// neverSent reports whether a request failed for want of a node, and cannot have been recorded.
-func neverSent(err error) bool {
+// NeverSent reports whether a request failed for want of a node, and cannot have been recorded.
+func NeverSent(err error) bool {
 	return errors.Is(err, client.ErrUnreachable) && !errors.Is(err, client.ErrOutcomeUnknown)
 }
 
-// probe returns client.ErrUnreachable unless a node with a quorum answers in time. A refusal is an answer.
-func (s *Service) probe(ctx context.Context, timeout time.Duration) (err error) {
+// Probe returns client.ErrUnreachable unless a node with a quorum answers in time. A refusal is an answer.
+func (s *Service) Probe(ctx context.Context, timeout time.Duration) (err error) {
 	for range 2 {
 		began := time.Now()
 		limited, cancel := context.WithTimeout(ctx, timeout)
 		_, err = s.core.Client.GetParty(limited, s.book.Party, client.Linearizable)
 		cancel()
-		if !neverSent(err) || ctx.Err() != nil {
+		if !NeverSent(err) || ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if time.Since(began) < timeout+time.Second { // otherwise the login waited for a passphrase

@@ -114,8 +114,14 @@ func OfShipment(p *ShipmentPlan, err error) (*planning.Batch, error) {
 	}}, nil
 }
 
-// PlanOf returns the plan of a batch that OfShipment made.
-func PlanOf(b *planning.Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
+// PlanOf returns the shipment's plan from which OfShipment made a batch, or nil for any other batch.
+func PlanOf(b *planning.Batch) *ShipmentPlan {
+	if b.Action == nil {
+		return nil
+	}
+	p, _ := b.Action.Source.(*ShipmentPlan)
+	return p
+}
 
 func (p *ShipmentPlan) storePayments(t *book.Tx) {
 	for _, payment := range p.paid.Payments {

@@ -29,7 +29,7 @@ func pieces(s *Shop, number string, count uint32, price string) shipping.LineReq
 
 func sellPieces(s *Shop, number string, count uint32) error {
 	ctx, checkout := context.Background(), retail.Checkout{Sale: retail.Sale{Number: number, Count: count}}
-	checkout.Target.Item, checkout.LookupErr = s.Fresh().Holdings.ResolveItem(ctx, number)
+	checkout.Target.Item, _ = s.Fresh().Holdings.ResolveItem(ctx, number) // a number with several deliveries needs no target
 	plan := func() (*planning.Batch, error) { return s.Retail.PlanCheckout(ctx, checkout) }
 	_, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})
 	return err

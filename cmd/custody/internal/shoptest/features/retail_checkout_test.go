@@ -1,13 +1,17 @@
 package features
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -35,21 +39,33 @@ func TestCheckoutChoosesTheGoods(t *testing.T) {
 		want      []ledger.ItemID // that get an event
 		wantCode  fault.Code
 	}{
-		"plain number":       {number: "A-1", found: stone, want: []ledger.ItemID{stone}},
-		"tag":                {found: newer, want: []ledger.ItemID{newer}},
-		"restocked number":   {number: "C-1", found: newer, want: []ledger.ItemID{older}},
-		"two deliveries":     {number: "C-1", count: 2, lookupErr: several, want: []ledger.ItemID{older, newer}},
-		"too many":           {number: "C-1", count: 3, lookupErr: several, wantCode: fault.Invalid},
-		"failed lookup":      {number: "C-1", lookupErr: unknown, wantCode: business.UnknownItem},
-		"empty shelf":        {number: "C-2", lookupErr: several, wantCode: business.SeveralDeliveries},
-		"queued item":        {number: "A-1", found: stone, queue: true},
-		"queued number":      {number: "C-1", lookupErr: several, queue: true},
-		"queued empty shelf": {number: "C-2", lookupErr: several, queue: true, wantCode: fault.Invalid},
+		"plain number":     {number: "A-1", found: stone, want: []ledger.ItemID{stone}},
+		"tag":              {found: newer, want: []ledger.ItemID{newer}},
+		"restocked number": {number: "C-1", found: newer, want: []ledger.ItemID{older}},
+		"two deliveries":   {number: "C-1", count: 2, lookupErr: several, want: []ledger.ItemID{older, newer}},
+		"too many":         {number: "C-1", count: 3, lookupErr: several, wantCode: fault.Invalid},
+		"failed lookup":    {number: "C-1", lookupErr: unknown, wantCode: business.UnknownItem},
+		"empty shelf":      {number: "C-2", lookupErr: several, wantCode: business.SeveralDeliveries},
+		"queued item":      {number: "A-1", found: stone, queue: true},
+		"queued number":    {number: "C-1", queue: true},
 	} {
-		batch, err := s.Retail.PlanCheckout(t.Context(), retail.Checkout{
-			Sale:   retail.Sale{Number: row.number, Count: row.count},
-			Target: stock.Target{Item: row.found}, LookupErr: row.lookupErr, Queue: row.queue,
+		sale := request.Sale{Sale: retail.Sale{Count: row.count}, Names: []string{cmp.Or(row.number, row.found.String())}}
+		if row.queue {
+			row.lookupErr = client.ErrUnreachable
+			sale.QueueAfter = retail.ProbeTimeout
+		}
+		var batch *planning.Batch
+		declined := errors.New("declined")
+		terms := outbox.Terms{Decide: func(b *planning.Batch) error {
+			batch = b
+			return declined
+		}}
+		_, err := request.Sell(t.Context(), s.Fresh().Service, terms, sale, func(string, ...stock.State) (stock.Target, error) {
+			return stock.Target{Item: row.found}, row.lookupErr
 		})
+		if errors.Is(err, declined) {
+			err = nil
+		}
 		if row.wantCode != "" {
 			WantEqual(t, name, fault.CodeOf(err), row.wantCode)
 			continue
@@ -64,12 +80,16 @@ func TestCheckoutChoosesTheGoods(t *testing.T) {
 		waits := slices.ContainsFunc(batch.Warnings, func(w business.Warning) bool { return w.Code == retail.SaleWaits })
 		WantEqual(t, name+" waits", waits, row.queue)
 	}
+	_, err := s.Retail.PlanCheckout(t.Context(), retail.Checkout{Number: "C-2", Queue: true})
+	WantEqual(t, "queued empty shelf", fault.CodeOf(err), fault.Invalid)
 }
 
 func TestOnlyAnUnsentSaleIsQueued(t *testing.T) {
 	t.Parallel()
 	m := NewMarket(t)
 	online := m.Trader("Corner Shop")
+	stone := online.Stone("A-1").Item
+	online.Fresh()
 	for name, row := range map[string]struct {
 		shop                *Shop
 		sellErr             error
@@ -78,27 +98,27 @@ func TestOnlyAnUnsentSaleIsQueued(t *testing.T) {
 	}{
 		"sold":            {shop: online, wantSell: true},
 		"refused":         {shop: online, sellErr: errors.New("made up"), wantSell: true},
-		"no node":         {shop: m.Offline(m.Trader("Other Shop")), wantQueue: true},
+		"no node":         {shop: m.Offline(online), wantQueue: true},
 		"node lost":       {shop: online, sellErr: client.ErrUnreachable, wantSell: true, wantQueue: true},
 		"outcome unknown": {shop: online, sellErr: errors.Join(client.ErrUnreachable, client.ErrOutcomeUnknown), wantSell: true},
 		"canceled":        {shop: online, sellErr: client.ErrUnreachable, cancels: true, wantSell: true},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
-		var sold, queued bool
-		sell := func() error {
+		var sold bool
+		sale := request.Sale{Names: []string{"A-1"}, QueueAfter: retail.ProbeTimeout}
+		declined := errors.New("declined")
+		terms := outbox.Terms{Decide: func(*planning.Batch) error { return declined }}
+		result, err := request.Sell(ctx, row.shop.Service, terms, sale, func(string, ...stock.State) (stock.Target, error) {
 			sold = true
 			if row.cancels {
 				cancel()
 			}
-			return row.sellErr
-		}
-		err := row.shop.Retail.SellOrQueue(ctx, retail.ProbeTimeout, sell, func(error) error {
-			queued = true
-			return nil
+			return stock.Target{Item: stone}, row.sellErr
 		})
+		queued := result.Outage != nil
 		cancel()
 		WantEqual(t, name+": sold", sold, row.wantSell)
 		WantEqual(t, name+": queued", queued, row.wantQueue)
-		WantEqual(t, name+": failed", err != nil, row.sellErr != nil && !row.wantQueue)
+		WantEqual(t, name+": planned", errors.Is(err, declined), row.sellErr == nil || row.wantQueue)
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -39,17 +39,10 @@ type CorrectionRequest struct {
 }
 
 func correct(c *call, in CorrectionRequest) (Result, error) {
-	return c.execute(func() (*planning.Batch, error) {
-		item, err := c.item(in.Item)
-		if err != nil {
-			return nil, err
-		}
-		fix := registry.Fix{
-			Values: in.Values, Lot: in.Lot, Sold: in.Sold,
-			Surplus: registry.SurplusWay(in.Surplus), SurplusOrigin: in.SurplusOrigin, WrongInput: in.WrongInput,
-		}
-		return c.shop.Proposals.PlanFix(c.ctx, stock.Target{Item: item}, fix)
-	})
+	return c.performOn(request.Of(registry.Fix{
+		Values: in.Values, Lot: in.Lot, Sold: in.Sold,
+		Surplus: registry.SurplusWay(in.Surplus), SurplusOrigin: in.SurplusOrigin, WrongInput: in.WrongInput,
+	}), in.Item)
 }
 
 // UndoRequest takes back the last correction of an item, and of the items that were corrected with it.

@@ -10,10 +10,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -176,7 +175,7 @@ func registerItem(c *call, in RegisterRequest) (Result, error) {
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (*planning.Batch, error) { return planning.One(c.shop.Registry.PlanRegistration(c.ctx, r)) })
+	return c.perform(func() (request.Request, error) { return request.Of(r), nil })
 }
 
 // Input is goods that go into a transformation.
@@ -209,9 +208,9 @@ func transform(c *call, in TransformRequest) (Result, error) {
 	if err := t.Check(); err != nil || p.err != nil {
 		return Result{}, cmp.Or(p.err, invalid(fieldOf(err), err))
 	}
-	return c.execute(func() (_ *planning.Batch, err error) {
+	return c.perform(func() (_ request.Request, err error) {
 		if t.Items, err = c.items(mapped(in.Inputs, func(i Input) string { return i.Item })); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		for i, part := range parts {
 			if part != nil {
@@ -219,9 +218,9 @@ func transform(c *call, in TransformRequest) (Result, error) {
 			}
 		}
 		if t.Remove, err = c.items(in.Remove); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		return planning.One(c.shop.Workshop.PlanTransform(c.ctx, t))
+		return request.Of(t), nil
 	})
 }
 
@@ -260,11 +259,5 @@ func fileDocument(c *call, in DocumentRequest) (Result, error) {
 	if _, err := d.ParseClaims(); err != nil || p.err != nil {
 		return Result{}, cmp.Or(p.err, invalid("claims", err))
 	}
-	return c.execute(func() (*planning.Batch, error) {
-		item, err := c.item(in.Item)
-		if err != nil {
-			return nil, err
-		}
-		return planning.One(c.shop.Documents.PlanDocument(c.ctx, stock.Target{Item: item}, d))
-	})
+	return c.performOn(request.Of(d), in.Item)
 }

@@ -66,7 +66,9 @@ type call struct {
 	request finality.Request
 
 	// leftOut has the warnings about the other pieces of the stock numbers that the request has named.
-	leftOut []business.Warning
+	leftOut  []business.Warning
+	decided  *planning.Batch // the plans of a write, unless it is a repeat
+	isQueued bool            // the write is a sale that waits for a node
 }
 
 type callKey struct{}

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -109,39 +110,11 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 		p.Import = new(previewOf(i))
 		return r, p
 	}
-	if !c.shop.DryRun {
-		if err := c.shop.Intake.PlanImport(c.ctx, i, stockimport.ImportOptions{}); err != nil {
-			return r, err
-		}
-	}
-	for _, change := range slices.Concat(i.Plan.Changed, i.Plan.Doubtful) {
-		if change.Doubt != "" {
-			change.Decision = stockimport.Decision(in.OnDoubt)
-		}
-	}
-	for _, m := range i.Plan.Missing() {
-		if slices.Contains(in.Sold, m.Item) {
-			m.Sell()
-		}
-	}
-	if in.Deliveries {
-		i.Plan.ChooseForAll(stockimport.Delivery)
-	}
-	if in.UpdatePrices {
-		i.Plan.Updates = []stockimport.Update{stockimport.Reprice}
-	}
-	planned, err := c.shop.Intake.PlanCorrections(c.ctx, i)
-	if err != nil {
+	review := &listReview{c: c, in: in, list: i}
+	done, err := request.ImportList(c.ctx, c.shop, request.List{Import: i, AsksForThefts: true}, review)
+	if r = review.result; done == nil {
 		return r, err
 	}
-	doubts := append(c.importWarnings(i), planned.Warnings...)
-	r, err = previewOf(i), c.decide(doubts)
-	r.noteUnsold(planned.Unsold)
-	if r.Warnings = c.warnings(doubts); err != nil || c.shop.DryRun {
-		return r, err
-	}
-
-	done, err := c.shop.Intake.CommitImport(c.ctx, i, stockimport.ImportOptions{})
 	r.noteUnsold(done.NotSold)
 	for at := range r.Missing {
 		r.Missing[at].Name = "" // the result is stored, and a name may be a customer's
@@ -162,6 +135,45 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 		r.Warnings = append(r.Warnings, Warning{Code: string(planning.DuplicateNumber)})
 	}
 	return r, err
+}
+
+// listReview answers the questions of an import from its request.
+type listReview struct {
+	c      *call
+	in     ImportRequest
+	list   *stockimport.Import
+	result ImportResult // the preview
+}
+
+// Choose implements request.ListReviewer.
+func (r *listReview) Choose() error {
+	plan := r.list.Plan
+	for _, change := range slices.Concat(plan.Changed, plan.Doubtful) {
+		if change.Doubt != "" {
+			change.Decision = stockimport.Decision(r.in.OnDoubt)
+		}
+	}
+	for _, m := range plan.Missing() {
+		if slices.Contains(r.in.Sold, m.Item) {
+			m.Sell()
+		}
+	}
+	if r.in.Deliveries {
+		plan.ChooseForAll(stockimport.Delivery)
+	}
+	if r.in.UpdatePrices {
+		plan.Updates = []stockimport.Update{stockimport.Reprice}
+	}
+	return nil
+}
+
+// Review implements request.ListReviewer.
+func (r *listReview) Review(preview request.ListPreview) (request.Verdict, error) {
+	doubts := append(importWarnings(r.list, preview.Thefts), preview.Corrections.Warnings...)
+	r.result = previewOf(r.list)
+	r.result.noteUnsold(preview.Corrections.Unsold)
+	r.result.Warnings = r.c.warnings(doubts)
+	return request.Sign, r.c.decide(doubts)
 }
 
 // readList also compares the list with the book, for a dry run.
@@ -191,7 +203,7 @@ func (c *call) readList(a *account.Account, in ImportRequest) (*stockimport.Impo
 	return i, err
 }
 
-func (c *call) importWarnings(i *stockimport.Import) (all []business.Warning) {
+func importWarnings(i *stockimport.Import, thefts stockimport.NumberCheck) (all []business.Warning) {
 	for _, w := range i.List.Preview.Warnings {
 		places := mapped(w.Examples, func(e readout.Example) string { return e.Place.String() })
 		all = append(all, business.Warning{Code: cmp.Or(w.Code, ListRemark), Routine: true, Message: w.Text + words.After("; see ", strings.Join(places, ", "))})
@@ -199,7 +211,7 @@ func (c *call) importWarnings(i *stockimport.Import) (all []business.Warning) {
 	for _, text := range i.Voided {
 		all = append(all, business.Warning{Code: registry.VoidedBefore, Message: text})
 	}
-	for _, claim := range c.shop.Intake.CheckThefts(c.ctx, i).Claims {
+	for _, claim := range thefts.Claims {
 		all = append(all, business.Warning{Code: planning.StolenNumber, Message: fmt.Sprintf("line %d: %s is reported stolen", claim.Line, claim.Number)})
 	}
 	return all

@@ -51,7 +51,7 @@ func (c *call) hasStaleLookup() bool {
 	return err == nil && isStale
 }
 
-// currentItems is like items, for a write that does not go through execute.
+// currentItems is like items, for a write that does not go through perform.
 func (c *call) currentItems(names []string) (ids []ledger.ItemID, err error) {
 	if len(names) == 0 {
 		return nil, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -203,20 +204,8 @@ func readRequest(f book.File) (*origin.Returned, error) {
 	return enclosures[0].Returned, nil
 }
 
-func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r AnswerResult, err error) {
-	p, err := c.shop.Received.Plan(c.ctx, d, origin.Bought{Supplier: in.Supplier, Invoice: in.Invoice})
-	if err != nil {
-		return r, err
-	}
-	decision := transfer.Decision{Further: in.Further, Same: mapped(in.Matches, func(m Match) transfer.Match { return transfer.Match(m) })}
-	if in.Labels != "" {
-		decision.KeepLabels = new(in.Labels == "supplier")
-	}
-	if len(in.Matches) > 0 || in.Further || in.Labels != "" {
-		if err := c.shop.Received.Decide(c.ctx, p, decision); err != nil {
-			return r, err
-		}
-	}
+// declarationDoubts returns what the caller must accept before a declaration is imported.
+func declarationDoubts(p *transfer.Purchase) []business.Warning {
 	var concerns []telling.Concern
 	for _, l := range p.Lines {
 		if l.Outcome == transfer.ToRegister { // A stop or warning on goods that the business has is never held up.
@@ -232,8 +221,26 @@ func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r Answ
 	if p.OtherSigner && p.IsReply {
 		doubts = append(doubts, business.Warning{Code: transfer.OtherSigner, Message: "The supplier's earlier declarations came from another ledger or signer."})
 	}
-	if err = c.decide(doubts); err == nil {
-		err = c.shop.Received.Commit(c.ctx, p, in.SkipBadRows)
+	return doubts
+}
+
+func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r AnswerResult, err error) {
+	typed := request.Declaration{File: d, Bought: origin.Bought{Supplier: in.Supplier, Invoice: in.Invoice}}
+	typed.Decision = transfer.Decision{Further: in.Further, Same: mapped(in.Matches, func(m Match) transfer.Match { return transfer.Match(m) })}
+	if in.Labels != "" {
+		typed.Decision.KeepLabels = new(in.Labels == "supplier")
+	}
+	var doubts []business.Warning
+	isReviewed := false
+	p, err := request.ImportDeclaration(c.ctx, c.shop, typed, func(p *transfer.Purchase) (request.Verdict, error) {
+		doubts, isReviewed = declarationDoubts(p), true
+		if in.SkipBadRows {
+			return request.SignTheRest, c.decide(doubts)
+		}
+		return request.Sign, c.decide(doubts)
+	})
+	if !isReviewed {
+		return r, err
 	}
 	r = AnswerResult{
 		Outcome: Outcome{Warnings: c.warnings(doubts)}, Sold: p.Sold, Unchanged: p.Count(transfer.Known) + p.Count(transfer.Unchanged),
@@ -268,25 +275,19 @@ func askSupplier(c *call, in AskRequest) (r Paper, err error) {
 	if err != nil {
 		return r, err
 	}
-	q, err := c.shop.Supplier.PlanInquiry(gaps, in.Email)
-	if err != nil {
-		return r, err
+	asked, err := request.AskSupplier(c.ctx, c.shop, gaps, in.Email)
+	q := asked.Inquiry
+	if err != nil || q == nil {
+		return Paper{Files: []string{}, Items: gaps.Items, Mailed: !c.shop.DryRun}, err
 	}
 	r, err = c.keepFiles("supplier-requests", true, q.Items, map[string][]byte{"request.eml": q.Draft, "request.xlsx": q.Workbook})
 	if err != nil || c.shop.DryRun {
 		return r, err
 	}
-	if err := c.shop.Supplier.KeepInquiries(q); err != nil {
-		return r, err
-	}
-	switch c.shop.Relay.RouteOf(c.ctx, gaps.Gaps, in.Email) {
-	case relay.ByWorkbookAfterLeaving:
+	if asked.HasLeft {
 		r.Warnings = c.warnings([]business.Warning{{Code: origin.SupplierLeft, Routine: true, Message: origin.LeftText(gaps.Supplier)}})
-	case relay.ByMail:
-		r.Mailed = true
-		err = c.shop.Relay.Mail(c.ctx, gaps.Gaps)
 	}
-	return r, err
+	return r, c.shop.Supplier.KeepInquiries(q)
 }
 
 // Customer is one that has asked for origins, or has yet to hear some news.

@@ -39,7 +39,7 @@ type Paper struct {
 	ID     string   `json:"id,omitempty"`
 	Files  []string `json:"files" doc:"The path of each. A dry run has none."`
 	Items  int      `json:"items" doc:"How many it is about."`
-	Mailed bool     `json:"mailed,omitempty" doc:"A member got it through the ledger's mail, and needs no file."`
+	Mailed bool     `json:"mailed,omitempty" doc:"A member got it through the ledger's mail, so there are no files."`
 }
 
 // shelf is the folder that has a folder for each paper.

@@ -1,9 +1,9 @@
 package api
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 )
 
 // ProposedCorrection is a correction between the business and one seller or buyer.
@@ -41,14 +41,14 @@ type ProposalDecision struct {
 }
 
 func decideProposal(c *call, in ProposalDecision) (Result, error) {
-	return c.execute(func() (*planning.Batch, error) {
+	return c.perform(func() (request.Request, error) {
 		switch in.Decision {
 		case "adopt":
-			return c.shop.Proposals.PlanAdopt(c.ctx, in.Proposal)
+			return request.Of(request.AdoptProposal(in.Proposal)), nil
 		case "decline":
-			return c.shop.Proposals.PlanDecline(c.ctx, in.Proposal)
+			return request.Of(request.DeclineProposal(in.Proposal)), nil
 		}
-		return c.shop.Proposals.PlanWithdraw(c.ctx, in.Proposal)
+		return request.Of(request.WithdrawProposal(in.Proposal)), nil
 	})
 }
 
@@ -60,22 +60,22 @@ type AnswerAdoption struct {
 }
 
 func adoptAnswers(c *call, in AnswerAdoption) (Result, error) {
-	return c.execute(func() (*planning.Batch, error) {
+	return c.perform(func() (request.Request, error) {
 		items, err := c.items(in.Items)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		if err := c.shop.Sync(c.ctx); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		// A person may type a part of a supplier's name, but a program must give the whole name.
 		contrary, err := c.shop.Supplier.PlanFindings(c.ctx, in.Supplier, items...)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		if err := exactly(origin.UnknownSupplier, "supplier", in.Supplier, contrary.Supplier); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		return c.shop.Proposals.PlanAdoptAnswers(c.ctx, in.Supplier, items...)
+		return request.Of(request.AdoptAnswers{Supplier: in.Supplier, Items: items}), nil
 	})
 }

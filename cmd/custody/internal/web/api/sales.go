@@ -6,11 +6,12 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // SaleRequest sells to a private customer. The ledger learns only the country.
@@ -26,6 +27,8 @@ type SaleRequest struct {
 	Invoice  string    `json:"invoice,omitempty" maxLength:"200"`
 	Day      string    `json:"day,omitempty" format:"date" doc:"For the book. Default: today."`
 	Payments []Payment `json:"payments,omitempty" maxItems:"20"`
+	FromMemo bool      `json:"from_memo,omitempty" doc:"The goods are here on memo. Buy them, and let the sale wait in the book for the owner's invoice."`
+	Queue    bool      `json:"queue,omitempty" doc:"If no node answers, let the sale wait in the book. The result then has the warning sale-waits, and no items."`
 }
 
 // Payment is one payment of a sale.
@@ -49,26 +52,38 @@ func sell(c *call, in SaleRequest) (Result, error) {
 	for _, paid := range in.Payments {
 		sale.Payments = append(sale.Payments, parsed(&p, "payments", string(paid.Means)+" "+paid.Amount, retail.ParsePayment))
 	}
-	if !in.All {
-		sale.Count = max(in.Count, 1)
-	} else if in.Count > 0 {
+	if in.All && in.Count > 0 {
 		return Result{}, invalid("count", errors.New("give either count or all"))
 	}
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (*planning.Batch, error) {
-		checkout := retail.Checkout{Sale: sale}
-		checkout.Target.Item, checkout.LookupErr = c.itemInLot(in.Item)
-		if isID := checkout.Target.Item.String() == in.Item; !isID {
-			checkout.Number = "stock:" + in.Item
+	name := "stock:" + in.Item
+	if _, err := ledger.ParseItemID(in.Item); err == nil {
+		name = in.Item
+	}
+	typed := request.Sale{Sale: sale, Names: []string{name}, DefaultCount: 1}
+	if in.All {
+		typed.DefaultCount = request.WholeLot
+	}
+	if in.FromMemo {
+		typed.Memo = request.MemoGoods
+	}
+	if in.Queue {
+		typed.QueueAfter = retail.ProbeTimeout
+	}
+	sold, err := request.Sell(c.ctx, c.shop, c.terms(), typed, func(_ string, prefer ...stock.State) (t stock.Target, err error) {
+		if err := c.catchUp(); err != nil {
+			return t, err
 		}
-		batch, err := c.shop.Retail.PlanCheckout(c.ctx, checkout)
-		if fieldOf(err) == "count" && sale.Count == 1 {
-			return nil, c.explainOnePiece(checkout.Number, err)
-		}
-		return batch, err
+		t.Item, err = c.itemInLot(in.Item, prefer...)
+		return t, err
 	})
+	if isOnePiece := !in.All && in.Count <= 1; isOnePiece && fieldOf(err) == "count" && !in.FromMemo {
+		err = c.explainOnePiece(name, err)
+	}
+	c.isQueued = sold.Outage != nil
+	return c.resultOf(sold.Outcome, err)
 }
 
 // explainOnePiece words the refusal to sell one piece, which is the default count. The caller is pointed to the field
@@ -92,11 +107,5 @@ type ReturnRequest struct {
 }
 
 func takeBack(c *call, in ReturnRequest) (Result, error) {
-	return c.execute(func() (*planning.Batch, error) {
-		item, err := c.item(in.Item, holding.ComingBack...)
-		if err != nil {
-			return nil, err
-		}
-		return planning.One(c.shop.Returns.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{Part: in.Count}))
-	})
+	return c.performOn(request.Of(retail.TakingIn{Part: in.Count}), in.Item, holding.ComingBack...)
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -175,7 +175,7 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (_ *planning.Batch, err error) {
+	return c.perform(func() (_ request.Request, err error) {
 		if in.To != "" {
 			if r.To, err = ledger.ParsePartyID(in.To); err != nil {
 				r.To, err = c.shop.AddressBook.ResolveParty(strings.ReplaceAll(in.To, "=", " ")) // NAME=ID would change the address book
@@ -186,9 +186,9 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 			r.Lines[i].Item, err = c.itemInLot(in.Lines[i].Item, stock.InStock, stock.Borrowed)
 		}
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		return shipping.OfShipment(c.shop.Shipping.PlanShipment(c.ctx, r))
+		return request.Of(r), nil
 	})
 }
 
@@ -198,12 +198,12 @@ type WithdrawalRequest struct {
 }
 
 func withdrawShipment(c *call, _ WithdrawalRequest) (Result, error) {
-	return c.execute(func() (*planning.Batch, error) {
+	return c.perform(func() (request.Request, error) {
 		sh, err := c.shop.Shipments.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).CanWithdraw)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		return shipping.OfShipment(c.shop.Shipping.PlanShipmentWithdrawal(c.ctx, sh.ID))
+		return request.Of(request.ShipmentWithdrawal(sh.ID)), nil
 	})
 }
 
@@ -223,16 +223,16 @@ func answerShipment(c *call, in ShipmentAnswer) (Result, error) {
 	if p.err != nil || (in.Take == "listed") != (len(in.Items) > 0) {
 		return Result{}, cmp.Or(p.err, invalid("items", errors.New("give items with the value listed, and only then")))
 	}
-	r, err := c.execute(func() (*planning.Batch, error) {
+	r, err := c.perform(func() (request.Request, error) {
 		if err := c.shop.SyncCopy(c.ctx); err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		sh, err := c.shop.Shipments.FindShipment(c.http.PathValue("id"), (*shipping.Shipment).AwaitsAnswer)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		answer.Shipment = sh.ID
-		return shipping.OfShipment(c.shop.Receiving.PlanAnswer(c.ctx, answer))
+		return request.Of(answer), nil
 	})
 	if err != nil || r.Shipment == "" {
 		return r, err

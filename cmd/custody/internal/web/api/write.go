@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -116,7 +117,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 		c.shop = c.dryShop
 	}
 	*e = Envelope{}
-	request, _ := json.Marshal(body) // it was JSON
+	typed, _ := json.Marshal(body) // it was JSON
 	select {
 	case c.lane.turn <- struct{}{}:
 		defer func() { <-c.lane.turn }()
@@ -129,7 +130,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	if err != nil {
 		return err
 	}
-	if c.key, err = planning.NewRequestKey(id, c.http.URL.Path, string(request)); err != nil {
+	if c.key, err = planning.NewRequestKey(id, c.http.URL.Path, string(typed)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(c.server.ctx, workTimeout)
@@ -137,7 +138,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	c.ctx = c.request.Attach(ctx)
 	err = c.followLots(run)
 	c.account.KeepPromises(err)
-	if !c.shop.DryRun && !errors.Is(err, client.ErrUnreachable) { // so that the next request sees it
+	if isOffline := c.isQueued || errors.Is(err, client.ErrUnreachable); !c.shop.DryRun && !isOffline { // so that the next request sees it
 		ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 		defer cancel()
 		if c.shop.SyncLedger(ctx) != nil {
@@ -148,29 +149,45 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	return err
 }
 
-// execute records the plans of a request, or returns the result of its first run.
-func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
-	var decided *planning.Batch
-	planAfterSync := func() (*planning.Batch, error) {
-		// A command may have taken a part of a lot while this request waited, and the rest of the lot has a new id.
-		if err := c.shop.SyncLedger(c.ctx); err != nil {
-			return nil, err
+// perform carries out a request, or returns the result of its first run.
+func (c *call) perform(read func() (request.Request, error)) (Result, error) {
+	return c.resultOf(request.Perform(c.ctx, c.shop, c.terms(), func() (request.Request, error) {
+		if err := c.catchUp(); err != nil {
+			return request.Request{}, err
 		}
-		c.leftOut = nil
-		b, err := plan()
-		if err == nil {
-			b.Warn(c.leftOut...)
-		}
-		return b, err
-	}
-	done, err := c.shop.Execute(c.ctx, outbox.Operation{Key: c.key, Plan: planAfterSync, TakesPart: true, Decide: func(b *planning.Batch) error {
-		decided = b
+		return read()
+	}))
+}
+
+// performOn is perform for a request that lacks only its item.
+func (c *call) performOn(r request.Request, name string, prefer ...stock.State) (Result, error) {
+	return c.perform(func() (request.Request, error) {
+		item, err := c.item(name, prefer...)
+		return r.On(stock.Target{Item: item}), err
+	})
+}
+
+// catchUp comes before the names of a request are looked up. A command may have taken a part of a lot while the request
+// waited, and the rest of the lot has a new id.
+func (c *call) catchUp() error {
+	c.leftOut = nil
+	return c.shop.SyncLedger(c.ctx)
+}
+
+func (c *call) terms() outbox.Terms {
+	c.decided = nil
+	return outbox.Terms{Key: c.key, TakesPart: true, Decide: func(b *planning.Batch) error {
+		b.Warn(c.leftOut...)
+		c.decided = b
 		return c.decide(b.Warnings)
-	}})
+	}}
+}
+
+func (c *call) resultOf(done outbox.Outcome, err error) (Result, error) {
 	r := Result{Text: private(c, done.FullText()), Shipment: done.Shipment, Items: []string{}, Entries: []Entry{}}
 	r.Repeated = done.Duplicate
-	if r.Warnings = mapped(done.Warnings, newWarning); decided != nil {
-		r.Warnings = c.warnings(decided.Warnings)
+	if r.Warnings = mapped(done.Warnings, newWarning); c.decided != nil {
+		r.Warnings = c.warnings(c.decided.Warnings)
 	}
 	r.Concerns = mapped(done.Concerns, newConcern)
 	if b := done.Planned; b != nil {

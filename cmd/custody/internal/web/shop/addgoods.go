@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -14,7 +14,7 @@ import (
 )
 
 var addForm = &form{
-	Name: "add", Title: "Add goods", plan: planNewGoods, fit: fitNewGoods,
+	Name: "add", Title: "Add goods", read: readNewGoods, fit: fitNewGoods,
 	Note: "Leave out what you do not know. " + keptForGood +
 		" If you sold it yourself, find it and choose Buy back or take a return instead.",
 }
@@ -23,7 +23,7 @@ var addForm = &form{
 type goodsKind struct {
 	name, title, button string
 	fields              []site.Field
-	plan                planner
+	read                reader
 }
 
 var (
@@ -45,7 +45,7 @@ var goodsKinds = []goodsKind{
 	}, stoneFields(), []site.Field{
 		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
 		acquired, earlierRecord,
-	}), planJewelry},
+	}), readJewelry},
 	{"stone", "Loose stones", "Sign and add", []site.Field{
 		{Name: "carat", Label: "Carat", Example: "0.72", Required: true},
 		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}, Required: true},
@@ -61,13 +61,13 @@ var goodsKinds = []goodsKind{
 		{Name: "report", Label: "Report number"},
 		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
 		cultivatedIn, acquired, earlierRecord,
-	}, planRegistration},
+	}, readRegistration},
 	{"metal", "Metal or scrap", "Sign and add", []site.Field{
 		{Name: "is", Label: "Metal and weight", Example: "gold 14k 20dwt", Required: true, Wide: true},
 		{Name: "origin", Label: "Recycled, or where mined, if known", Example: "recycled", Wide: true},
 		{Name: "name", Label: ownName.Label, Example: "casting grain", Wide: true},
 		acquired,
-	}, planMetal},
+	}, readMetal},
 }
 
 // kindNamed returns the first kind for an unknown name.
@@ -91,9 +91,9 @@ func kindTabs(current string) (tabs []site.Tab) {
 	return tabs
 }
 
-func planNewGoods(t *task, none stock.Target) (*planning.Plan, error) {
+func readNewGoods(t *task, none stock.Target) (request.Request, error) {
 	if t.Values["earlier"] != "" && t.Values["acquired"] != "trade-in" {
-		return nil, fault.New(fault.Invalid, "earlier", "only a trade-in has an earlier certificate; choose trade-in above, or leave this empty")
+		return request.Request{}, fault.New(fault.Invalid, "earlier", "only a trade-in has an earlier certificate; choose trade-in above, or leave this empty")
 	}
-	return kindNamed(t.Values["kind"]).plan(t, none)
+	return kindNamed(t.Values["kind"]).read(t, none)
 }

@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -17,7 +17,7 @@ import (
 const backupInterval = 30 * time.Second
 
 var backupForms = []*form{
-	{Name: "record-again", Title: "Record it again", Button: "Try again", plan: planAgain, Fields: []site.Field{site.LossID}},
+	{Name: "record-again", Title: "Record it again", Button: "Try again", read: readAgain, Fields: []site.Field{site.LossID}},
 	{Name: "dismiss-loss", Title: "It no longer holds", Button: "Take it off the list", run: dismissLoss, Fields: []site.Field{site.LossID},
 		Note: "Nothing is signed. A sale leaves your list of sales, together with its payments."},
 	{Name: "dismiss-missing", Title: "Go on with the book as it is", Button: "End the notice", run: dismissMissing,
@@ -90,9 +90,9 @@ func (v *visit) showBackup() (err error) {
 	return v.Render("backup", "Backup", p)
 }
 
-func planAgain(t *task, _ stock.Target) (*planning.Plan, error) {
+func readAgain(t *task, _ stock.Target) (request.Request, error) {
 	t.ToBackup = true
-	return t.Dealer.Recovery.PlanAgain(t.Ctx, site.Parsed(t, "event", ledger.ParseEventID))
+	return request.Of(request.RecordAgain(site.Parsed(t, "event", ledger.ParseEventID))), nil
 }
 
 func dismissLoss(t *task) error {

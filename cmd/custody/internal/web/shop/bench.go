@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -29,54 +29,44 @@ var (
 )
 
 var benchForms = []*form{
-	{Name: "take", Title: "Take some out", Button: "Continue", plan: planTake, scope: itemSeen,
+	{Name: "take", Title: "Take some out", Button: "Continue", read: readTake, scope: itemSeen,
 		Note: "The rest keeps its number, grades and share of price and cost.",
 		Fields: []site.Field{
 			{Name: "take", Label: "How many, what weight, or both", Example: "12, 5g or 0.24ct/12", Required: true, Wide: true},
 			{Name: "part-stock", Label: "Stock number for what you take out", Wide: true},
 		}},
-	{Name: "to-setter", Title: "Give to a setter", Button: "Continue", plan: planOutwork, scope: itemSeen,
+	{Name: "to-setter", Title: "Give to a setter", Button: "Continue", read: readOutwork, scope: itemSeen,
 		Note: "For a setter or workshop that is no member. It stays yours. Name and day stay in your own book.",
 		Fields: []site.Field{
 			{Name: "to", Label: "Setter or workshop", Required: true, Wide: true}, {Name: "until", Label: "Due back", Type: "date"},
 			{Name: "country", Label: "Country, if it goes abroad"},
 			picker("with", "What goes with it", pickWhole),
 		}},
-	{Name: "come-back", Title: "It is back", Button: "Sign", plan: planTakeBack, scope: anItem,
+	{Name: "come-back", Title: "It is back", Button: "Sign", read: readTakeBack, scope: anItem,
 		Note:   "It comes back into your stock, with its history. If a piece is lighter, you see the loss before you sign.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
-	{Name: "set-outside", Title: "Back in a new piece", Button: "Continue", plan: planSetOutside, scope: anItem,
+	{Name: "set-outside", Title: "Back in a new piece", Button: "Continue", read: readSetOutside, scope: anItem,
 		Note: "For goods that a setter has made into one piece. Each part keeps its origin. If it is lighter than its parts, you see the loss before you sign.",
 		Fields: []site.Field{
 			picker("with", "Your other goods in it", pickOut),
 			{Name: "add", Label: "Metal that the setter added", Example: addedMetal.Example, Wide: true},
 			recognised, weightNow, workedMetal, ownName, number, price, photo,
 		}},
-	{Name: "repair", Title: "Take in for repair", Button: "Sign", plan: planRepair(false), scope: anItem, Note: "It stays your customer's."},
-	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
+	{Name: "repair", Title: "Take in for repair", Button: "Sign", read: readRepair(false), scope: anItem, Note: "It stays your customer's."},
+	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", read: readRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
 }
 
-func planTake(t *task, item stock.Target) (*planning.Plan, error) {
-	part := site.Parsed(t, "take", workshop.ParseTake)
-	if t.Invalid != nil {
-		return nil, t.Invalid
-	}
-	plan, err := t.Dealer.Workshop.PlanTake(t.Ctx, item.Item, part, business.Label{Stock: t.Values["part-stock"]})
-	if err == nil {
-		plan.Warnings = append(plan.Warnings, permanent)
-	}
-	return plan, err
+func readTake(t *task, item stock.Target) (request.Request, error) {
+	t.isPermanent = true
+	return request.Of(request.Take{Part: site.Parsed(t, "take", workshop.ParseTake), Label: business.Label{Stock: t.Values["part-stock"]}}, item), nil
 }
 
-func planOutwork(t *task, item stock.Target) (*planning.Plan, error) {
+func readOutwork(t *task, item stock.Target) (request.Request, error) {
 	to := retail.Sale{
 		Customer: t.Values["to"], Country: site.Parsed(t, "country", typedgoods.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue),
 	}
 	with, err := t.itemsOf("with", stock.InStock)
-	if err != nil {
-		return nil, err
-	}
-	return t.Dealer.Retail.PlanOutwork(t.Ctx, item, with, to)
+	return request.Of(request.Outwork{To: to, With: with}, item), err
 }
 
 // itemsOf resolves the stock numbers in a field.
@@ -91,22 +81,22 @@ func (t *task) itemsOf(field string, prefer stock.State) (items []ledger.ItemID,
 	return items, nil
 }
 
-func planSetOutside(t *task, item stock.Target) (plan *planning.Plan, err error) {
+func readSetOutside(t *task, item stock.Target) (_ request.Request, err error) {
 	in := t.takingIn()
 	in.Label = t.label()
 	in.Add = site.SplitList(t.Values["add"], ";")
 	if in.With, err = t.itemsOf("with", stock.Out); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	if len(in.With)+len(in.Add) == 0 {
-		return nil, fault.New(fault.Missing, "with", "say what else is in the piece")
+		return request.Request{}, fault.New(fault.Missing, "with", "say what else is in the piece")
 	}
-	return t.Dealer.Returns.PlanTakeBack(t.Ctx, item, in)
+	return request.Of(in, item), nil
 }
 
-func planRepair(handBack bool) planner {
-	return func(t *task, item stock.Target) (*planning.Plan, error) {
-		return t.Dealer.Workshop.PlanRepair(t.Ctx, item, workshop.Repair{HandBack: handBack})
+func readRepair(handBack bool) reader {
+	return func(t *task, item stock.Target) (request.Request, error) {
+		return request.Of(workshop.Repair{HandBack: handBack}, item), nil
 	}
 }
 

@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -17,7 +16,7 @@ import (
 )
 
 var stoneWorkForms = []*form{
-	{Name: "cut", Title: "Cut stones", Button: "Continue", plan: planCutting, scope: itemSeen, fit: fitToStones,
+	{Name: "cut", Title: "Cut stones", Button: "Continue", read: readCutting, scope: itemSeen, fit: fitToStones,
 		Note: `Write "4.10 oval" for a stone, "1.02 round, F, VS1" to add color and clarity, "2.50/20 round" for a parcel of 20, ` +
 			`and "6.00 rough" for what is still rough. All other weight is recorded as lost. Each stone keeps the origin and the supplier.`,
 		Fields: []site.Field{
@@ -26,7 +25,7 @@ var stoneWorkForms = []*form{
 			{Name: "stock", Label: "Stock number of the first stone, if you choose it", Wide: true},
 			{Name: "country", Label: "Cut in", Example: "Sri Lanka"},
 		}},
-	{Name: "treat", Title: "Heat or treat", Button: "Continue", plan: planTreatment, scope: itemSeen, fit: fitToStones,
+	{Name: "treat", Title: "Heat or treat", Button: "Continue", read: readTreatment, scope: itemSeen, fit: fitToStones,
 		Note: "Your printouts disclose the treatment from now on, and it cannot be taken off the record.",
 		Fields: []site.Field{
 			ownAmount, {Name: "treatments", Label: "Treatment", Example: "heated", Required: true, Wide: true},
@@ -45,39 +44,27 @@ func fitToStones(v *visit, f *filled) error {
 	return err
 }
 
-func planCutting(t *task, item stock.Target) (*planning.Plan, error) {
-	plan, err := t.planStoneWork(item, workshop.Transformation{
+func readCutting(t *task, item stock.Target) (request.Request, error) {
+	return t.readStoneWork(item, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_CUT, Out: site.Parsed(t, "stones", parseCutStones), Label: t.label(),
 	})
-	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "out" {
-		invalid.Field = "stones"
-	}
-	return plan, err
 }
 
-func planTreatment(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.planStoneWork(item, workshop.Transformation{
+func readTreatment(t *task, item stock.Target) (request.Request, error) {
+	return t.readStoneWork(item, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_TREAT, Treatments: t.Values["treatments"],
 		Mass: site.Parsed(t, "mass", func(text string) (*custodyv1.Mass, error) { return typedgoods.Weighed(inCarats(text)) }),
 	})
 }
 
-// planStoneWork adds the form's goods, amount and country to the work, and plans it.
-func (t *task) planStoneWork(item stock.Target, work workshop.Transformation) (*planning.Plan, error) {
+// readStoneWork adds the form's goods, amount and country to the work.
+func (t *task) readStoneWork(item stock.Target, work workshop.Transformation) (request.Request, error) {
 	work.Items = []ledger.ItemID{item.Item}
 	work.Take = map[ledger.ItemID]*custodyv1.Portion{item.Item: site.Parsed(t, ownAmount.Name, workshop.ParseTake)}
 	work.Country = t.Values["country"]
-	if t.Invalid != nil {
-		return nil, t.Invalid
-	}
-	plan, err := t.Dealer.Workshop.PlanTransform(t.Ctx, work)
-	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "take" {
-		invalid.Field = ownAmount.Name
-	}
-	if err == nil {
-		plan.Warnings = append(plan.Warnings, permanent)
-	}
-	return plan, err
+	t.isPermanent = true
+	t.fieldNames = map[string]string{"take": ownAmount.Name, "out": "stones"}
+	return request.Of(work), nil
 }
 
 // inCarats adds the unit to a bare number.

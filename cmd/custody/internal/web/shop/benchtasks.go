@@ -2,15 +2,14 @@ package shop
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -28,14 +27,14 @@ func picker(name, label, picks string) site.Field {
 }
 
 var benchTaskForms = []*form{
-	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: withSupplies(planAssembly), scope: itemSeen, fit: fitToGoods,
+	{Name: "assemble", Title: "Make a piece", Button: "Continue", read: withSupplies(readAssembly), scope: itemSeen, fit: fitToGoods,
 		Note: "Each part keeps its origin in the piece. For several equal pieces, give the amounts of one and the first stock number. " +
 			"Name, number, price and photo stay in your own book.",
 		Fields: []site.Field{
 			ownAmount, stockParts, addedMetal, {Name: "count", Label: "Equal pieces, if several", Type: "number"},
 			{Name: "country", Label: "Made in", Example: "Belgium"}, ownName, number, price, photo,
 		}},
-	{Name: "replace-stone", Title: "Replace a stone", Button: "Continue", plan: withSupplies(planReplacement), scope: itemSeen, fit: fitToGoods,
+	{Name: "replace-stone", Title: "Replace a stone", Button: "Continue", read: withSupplies(readReplacement), scope: itemSeen, fit: fitToGoods,
 		Note: "To only take a stone out, pick no new one.",
 		Fields: []site.Field{
 			{Name: "stone", Label: "Which stone", Required: true, Wide: true},
@@ -47,7 +46,7 @@ var benchTaskForms = []*form{
 			},
 			picker("parts", "New stone from your stock", pickStones),
 		}},
-	{Name: "size", Title: "Size up or down", Button: "Continue", plan: withSupplies(planSizing), scope: itemSeen, fit: fitToGoods,
+	{Name: "size", Title: "Size up or down", Button: "Continue", read: withSupplies(readSizing), scope: itemSeen, fit: fitToGoods,
 		Note: "To size down, give one of the two weights. To size up, pick the metal, and give its amount or the weight now.",
 		Fields: []site.Field{
 			{Name: "size", Label: "New size", Example: "6.5", Wide: true},
@@ -55,18 +54,18 @@ var benchTaskForms = []*form{
 			{Name: "metal", Label: "Which metal, if it got lighter", Wide: true},
 			picker("parts", "Metal from your stock", pickMetal), addedMetal,
 		}},
-	{Name: "rework", Title: "Add to the piece", Button: "Continue", plan: withSupplies(planAddition), scope: itemSeen, fit: fitToGoods,
+	{Name: "rework", Title: "Add to the piece", Button: "Continue", read: withSupplies(readAddition), scope: itemSeen, fit: fitToGoods,
 		Note:   "For more metal, a finding or a further stone. All that the piece has stays in it.",
 		Fields: []site.Field{stockParts, addedMetal}},
-	{Name: "take-apart", Title: "Take apart", Button: "Continue", plan: planTakingApart, scope: itemSeen, fit: fitToOpenLines,
+	{Name: "take-apart", Title: "Take apart", Button: "Continue", read: readTakingApart, scope: itemSeen, fit: fitToOpenLines,
 		Note: "Its stones and metal become loose goods, each with its origin and a number. Of several equal pieces, one is taken apart."},
-	{Name: "cut-length", Title: "Cut a length", Button: "Continue", plan: planCut, scope: itemSeen, fit: fitToOpenLines,
+	{Name: "cut-length", Title: "Cut a length", Button: "Continue", read: readCut, scope: itemSeen, fit: fitToOpenLines,
 		Note: "For chain or wire. At the first cut, weigh the length or say how long the spool is. The spool keeps its number.",
 		Fields: []site.Field{
 			{Name: "length", Label: "Length", Example: "18in"}, {Name: "mass", Label: "Weight, if weighed", Example: "3.2g"},
 			{Name: "spool", Label: spoolLabel, Example: "50ft", Wide: true}, number, price,
 		}},
-	{Name: "melt", Title: "Melt", Button: "Continue", plan: withSupplies(planMelting), scope: itemSeen, fit: fitToOpenLines,
+	{Name: "melt", Title: "Melt", Button: "Continue", read: withSupplies(readMelting), scope: itemSeen, fit: fitToOpenLines,
 		Note: "Stones come out first, and stay in your stock. Fineness and origin follow from what goes in.",
 		Fields: []site.Field{
 			ownAmount, picker("parts", "Other metal or pieces in the melt", pickScrap), addedMetal,
@@ -154,17 +153,14 @@ func (t *task) foundValues() (lines []string) {
 	return lines
 }
 
-func withSupplies(plan func(*task, stock.Target, workshop.Supplies) (*planning.Plan, error)) planner {
-	return func(t *task, item stock.Target) (*planning.Plan, error) {
+func withSupplies(read func(*task, stock.Target, workshop.Supplies) (request.Request, error)) reader {
+	return func(t *task, item stock.Target) (request.Request, error) {
 		with, err := t.supplies()
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
-		p, err := plan(t, item, with)
-		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "take" {
-			invalid.Field = "parts"
-		}
-		return p, err
+		t.fieldNames = map[string]string{"take": "parts"}
+		return read(t, item, with)
 	}
 }
 
@@ -179,53 +175,54 @@ func (t *task) weighed(field string) *custodyv1.Mass {
 	return site.Parsed(t, field, typedgoods.Weighed)
 }
 
-func planAssembly(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanRun(t.Ctx, workshop.Run{
+func readAssembly(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
+	return request.Of(workshop.Run{
 		Count:    max(site.Parsed(t, "count", workshop.ParseCount), 1),
 		Supplies: t.withOwn(item, with), Country: t.Values["country"], Label: t.label(),
-	})
+	}), nil
 }
 
-func planReplacement(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanReplacement(t.Ctx, item, workshop.Replacement{
+func readReplacement(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
+	return request.Of(workshop.Replacement{
 		Stone: t.Values["stone"], Count: site.Parsed(t, "count", workshop.ParseStones), Mass: t.weighed("mass"),
 		Old: workshop.Fate(t.Values["old"]), Supplies: with,
-	})
+	}, item), nil
 }
 
-func planSizing(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanSizing(t.Ctx, item, workshop.Sizing{
+func readSizing(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
+	return request.Of(workshop.Sizing{
 		Size: t.Values["size"], Mass: t.weighed("mass"), Less: t.weighed("less"), Metal: t.Values["metal"], Supplies: with,
-	})
+	}, item), nil
 }
 
-func planAddition(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanAddition(t.Ctx, item, with)
+func readAddition(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
+	return request.Of(request.Addition(with), item), nil
 }
 
-func planTakingApart(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanTakingApart(t.Ctx, item, t.foundValues())
+func readTakingApart(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(request.TakingApart{Found: t.foundValues()}, item), nil
 }
 
-func planCut(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanCut(t.Ctx, item, workshop.Cut{
+func readCut(t *task, item stock.Target) (request.Request, error) {
+	cut := workshop.Cut{
 		Length: site.Parsed(t, "length", workshop.ParseLength), Spool: site.Parsed(t, "spool", workshop.ParseLength),
 		Mass: t.weighed("mass"), Found: t.foundValues(),
-	}, t.label())
+	}
+	return request.Of(request.Cutting{Cut: cut, Label: t.label()}, item), nil
 }
 
-func planMelting(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanMelting(t.Ctx, workshop.Melting{
+func readMelting(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
+	return request.Of(workshop.Melting{
 		Supplies: t.withOwn(item, with), Mass: t.weighed("mass"), Found: t.foundValues(), Label: t.label(),
-	})
+	}), nil
 }
 
-func planMetal(t *task, _ stock.Target) (*planning.Plan, error) {
+func readMetal(t *task, _ stock.Target) (request.Request, error) {
 	fields := typedgoods.Fields(maps.Clone(t.Values))
 	if origin := site.Parsed(t, "origin", typedgoods.ParseOrigin); origin != nil {
 		kind := words.Of(origin.Kind)
 		if len(origin.Countries) > 0 && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
-			return nil, fault.New(fault.Invalid, "origin", "expected either %s or the mining countries", kind)
+			return request.Request{}, fault.New(fault.Invalid, "origin", "expected either %s or the mining countries", kind)
 		}
 		fields["is"] += " origin=" + cmp.Or(strings.Join(origin.Countries, "/"), kind)
 	}
@@ -237,5 +234,5 @@ func planMetal(t *task, _ stock.Target) (*planning.Plan, error) {
 	if err == nil && r.Goods.Form == custodyv1.Form_FORM_SINGLE {
 		r.Goods.Form = custodyv1.Form_FORM_BULK
 	}
-	return t.planGoods(r, err)
+	return t.readGoods(r, err)
 }

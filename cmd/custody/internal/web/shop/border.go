@@ -3,10 +3,10 @@ package shop
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -18,25 +18,24 @@ var borderFields = []site.Field{
 }
 
 var borderForms = []*form{
-	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen, Note: borderNote,
+	{Name: "border", Title: "Border crossing", Button: "Sign", read: readBorder, scope: itemSeen, Note: borderNote,
 		Fields: append(slices.Clone(borderFields), picker("with", "What goes with it", pickWhole))},
-	{Name: "shipment-border", Title: "Border crossing of a shipment", Button: "Sign", plan: planBorder,
+	{Name: "shipment-border", Title: "Border crossing of a shipment", Button: "Sign", read: readBorder,
 		Note:   "The sender records it until the goods are accepted, and then the receiver. " + borderNote,
 		Fields: append(slices.Clone(borderFields), shipmentID)},
 }
 
-func planBorder(t *task, item stock.Target) (*planning.Plan, error) {
+func readBorder(t *task, item stock.Target) (request.Request, error) {
 	if err := t.Dealer.SyncCopy(t.Ctx); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	goods, err := t.consignment(item)
 	if err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	goods.Kimberley = origin.DocumentNumber(t.Values["kimberley"])
-	return t.Dealer.Reports.PlanBorders(t.Ctx, goods, registry.Crossing{
-		From: t.Values["from"], To: t.Values["to"], HSCode: origin.DocumentNumber(t.Values["hs"]),
-	})
+	crossing := registry.Crossing{From: t.Values["from"], To: t.Values["to"], HSCode: origin.DocumentNumber(t.Values["hs"])}
+	return request.Of(request.Borders{Goods: goods, Crossing: crossing}), nil
 }
 
 func (t *task) consignment(item stock.Target) (goods registry.Consignment, err error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -35,7 +36,7 @@ var correctionForms = []*form{
 	{Name: "misread-item", Title: "Check the origin", Button: "Continue", run: settleMisread, scope: anItem,
 		Note:   "An earlier version may have misread its mining country in your list.",
 		Fields: []site.Field{{Name: "right", Label: "I know that the recorded origin is true", Choices: []string{"false", "true"}, Wide: true}}},
-	{Name: "reweigh", Title: "Weigh again", Button: "Sign", plan: planReweigh, scope: itemSeen,
+	{Name: "reweigh", Title: "Weigh again", Button: "Sign", read: readReweigh, scope: itemSeen,
 		Note:   "For the small differences between scales. Afterwards you can no longer undo registering.",
 		Fields: []site.Field{{Name: "mass", Label: "Weight now", Example: "1.01ct or 4.2g", Required: true}}},
 }
@@ -271,7 +272,7 @@ func fixMistake(t *task) error {
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
-	done, err := t.fix(func() (*planning.Batch, error) { return t.planFix(&fix) })
+	done, err := t.fix(func() (request.Request, error) { return t.completeFix(&fix) })
 	if err != nil {
 		return err
 	}
@@ -282,16 +283,16 @@ func fixMistake(t *task) error {
 }
 
 func settleMisread(t *task) error {
-	request := registry.Misread{Right: t.Values["right"] == "true"}
+	misread := registry.Misread{Right: t.Values["right"] == "true"}
 	if t.form.scope != noItem {
-		request.Items = []ledger.ItemID{t.Line.ID}
+		misread.Items = []ledger.ItemID{t.Line.ID}
 	}
-	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) })
+	_, err := t.fix(ready(misread))
 	return err
 }
 
 func recordKept(t *task) error {
-	_, err := t.fix(func() (*planning.Batch, error) { return t.Dealer.Proposals.PlanKept(t.Ctx) })
+	_, err := t.fix(ready(request.KeptCorrections{}))
 	return err
 }
 
@@ -302,20 +303,15 @@ var leftToDo = []fault.Code{
 }
 
 // fix has the person confirm a batch of corrections, and records it.
-func (t *task) fix(plan func() (*planning.Batch, error)) (outbox.Outcome, error) {
+func (t *task) fix(read func() (request.Request, error)) (outbox.Outcome, error) {
 	var toDo []string
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Attended: true,
-		Key:      t.requestKey(),
-		Plan:     plan,
-		Decide: func(b *planning.Batch) error {
-			for _, w := range b.Warnings {
-				if slices.Contains(leftToDo, w.Code) {
-					toDo = append(toDo, w.Message)
-				}
+	done, err := t.submit(read, func(b *planning.Batch) error {
+		for _, w := range b.Warnings {
+			if slices.Contains(leftToDo, w.Code) {
+				toDo = append(toDo, w.Message)
 			}
-			return t.confirm(b.Action.Question, b.Warnings...)
-		},
+		}
+		return t.confirm(b.Action.Question, b.Warnings...)
 	})
 	if err != nil {
 		return done, err
@@ -325,6 +321,6 @@ func (t *task) fix(plan func() (*planning.Batch, error)) (outbox.Outcome, error)
 	return done, nil
 }
 
-func planReweigh(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Workshop.PlanReweigh(t.Ctx, item, workshop.Weighing{Mass: site.Parsed(t, "mass", typedgoods.Weighed)})
+func readReweigh(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(workshop.Weighing{Mass: site.Parsed(t, "mass", typedgoods.Weighed)}, item), nil
 }

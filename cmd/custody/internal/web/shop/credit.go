@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -16,19 +17,16 @@ import (
 )
 
 func returnForCredit(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
+	read := func() (request.Request, error) {
 		r, err := t.creditRequest()
-		if err != nil {
-			return nil, nil, err
-		}
-		plan, err := t.Dealer.Shipping.PlanCredit(t.Ctx, r)
-		if err != nil {
-			return nil, nil, err
-		}
+		return request.Of(r), err
+	}
+	return t.commitShipment(read, func(plan *shipping.ShipmentPlan) error {
+		question := plan.Question
 		for _, l := range plan.Lines {
-			plan.Question += "\n" + words.Join(", ", l.Label, l.Goods, t.Dealer.Locale().Price(l.Price))
+			question += "\n" + words.Join(", ", l.Label, l.Goods, t.Dealer.Locale().Price(l.Price))
 		}
-		return plan, append(plan.Warnings, business.Warning{Routine: true, Message: "Until they accept it, you can undo this."}), nil
+		return t.confirm(question, append(plan.Warnings, business.Warning{Routine: true, Message: "Until they accept it, you can undo this."})...)
 	})
 }
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -21,16 +21,16 @@ type fixQuestion struct {
 	OriginFor, Origin string
 }
 
-// planFix plans a fix, and asks the person each question that the plan leaves open. The answers stay in fix.
-func (t *task) planFix(fix *registry.Fix) (*planning.Batch, error) {
+// completeFix previews a fix, and asks the person each question that the plan leaves open. The answers stay in fix.
+func (t *task) completeFix(fix *registry.Fix) (request.Request, error) {
 	var surplus *registry.SurplusQuestion // the last one asked
 	for {
-		b, err := t.Dealer.Proposals.PlanFix(t.Ctx, t.target(), *fix)
-		switch open := registry.QuestionsOf(b); {
+		r, err := request.Of(*fix, t.target()).Preview(t.Ctx, t.Dealer)
+		switch open := registry.QuestionsOf(r.Batch); {
 		case err != nil:
 			problem := t.server.Explain(err)
 			if surplus == nil || problem.Field != surplusOriginField {
-				return nil, err
+				return r, err
 			}
 			err = t.askSurplus(surplus, fix, problem.String())
 		case open.Melt != nil:
@@ -39,10 +39,10 @@ func (t *task) planFix(fix *registry.Fix) (*planning.Batch, error) {
 			surplus = open.Surplus
 			err = t.askSurplus(surplus, fix, "")
 		default:
-			return b, nil
+			return r, nil
 		}
 		if err != nil {
-			return nil, err
+			return r, err
 		}
 	}
 }

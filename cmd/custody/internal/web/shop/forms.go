@@ -17,7 +17,7 @@ type form struct {
 
 	hasLink bool // the note goes on to say what a link reveals
 
-	plan planner           // of a form that signs one event
+	read reader            // of a form that signs one event
 	run  func(*task) error // of any other
 	// fit sets the fields and first values of a form that depends on its item. It may be nil.
 	fit func(*visit, *filled) error
@@ -78,33 +78,33 @@ const (
 )
 
 var forms = []*form{
-	{Name: "receive", Title: "Accept the goods", Button: "Sign", plan: planReceipt, scope: itemSeen,
+	{Name: "receive", Title: "Accept the goods", Button: "Sign", read: readReceipt, scope: itemSeen,
 		Note:   "You sign that they have arrived. If they were sent as a sale, you buy them.",
 		Fields: []site.Field{cost, invoice, number}},
-	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
+	{Name: "decline", Title: "Not wanted", Button: "Sign", read: readDecline, scope: itemSeen,
 		Fields: []site.Field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
 	{Name: "sell", Title: "Sell", Button: "Continue", run: sell, scope: itemSeen, fit: fitSale,
 		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book. Your till keeps layaways and refunds.", Fields: saleFields},
-	{Name: "memo", Title: "Send on memo", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
+	{Name: "memo", Title: "Send on memo", Button: "Sign and send", read: readOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
 		fit: fitReceiver, Note: "It stays yours.",
 		Fields: []site.Field{receiver, {Name: "until", Label: "Due back", Type: "date", Required: true}, price, partOfLot}},
-	{Name: "send", Title: "Sell to a dealer", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_SALE), scope: itemSeen,
+	{Name: "send", Title: "Sell to a dealer", Button: "Sign and send", read: readOffer(custodyv1.Mode_MODE_SALE), scope: itemSeen,
 		fit: fitReceiver, Fields: []site.Field{receiver, price, invoice, partOfLot},
 		Note: "A member has bought it once they have signed too, and until then you can undo this. A non-member has bought it at once."},
-	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO_TO_SALE), scope: itemSeen,
+	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", read: readOffer(custodyv1.Mode_MODE_MEMO_TO_SALE), scope: itemSeen,
 		fit: fitMemoSale, Fields: []site.Field{price, invoice}},
-	{Name: "return", Title: "Send back to its owner", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen},
-	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
+	{Name: "return", Title: "Send back to its owner", Button: "Sign and send", read: readOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen},
+	{Name: "withdraw", Title: "Undo sending", Button: "Sign", read: readWithdrawal, scope: itemSeen,
 		Note: "You sign that the goods are with you."},
-	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
-	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, fit: fitTakeBack, scope: anItem,
+	{Name: "void", Title: "Undo registering", Button: "Continue", read: readVoid, scope: itemSeen},
+	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", read: readTakeBack, fit: fitTakeBack, scope: anItem,
 		Note: "It becomes your stock again. Its history shows the sale, and the time with the customer. " +
 			"The sale leaves your totals; your till keeps the refund. " +
 			"For a mistake, choose Change the sale or Void this sale instead.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
-	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
+	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", read: readIncident, scope: anItem,
 		Note: "Whoever checks its record is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
-	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
+	{Name: "found", Title: "Report found", Button: "Sign", read: readIncident, scope: anItem,
 		Note: "You sign that it is no longer lost or stolen. The warning ends.", Fields: incidentFields("recovered")},
 
 	{Name: "import", Title: "Import a file", Button: "Look at it", run: importList,
@@ -116,7 +116,7 @@ var forms = []*form{
 			{Name: "ask-again", Label: "Ask again what you answered for the last such list", Choices: []string{"false", "true"}, Wide: true},
 		}},
 
-	{Name: "document", Title: "Add a document", Button: "Sign", plan: planDocument, scope: anItem,
+	{Name: "document", Title: "Add a document", Button: "Sign", read: readDocument, scope: anItem,
 		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. The file stays in your own book; a laboratory report goes on to your buyer.",
 		Fields: []site.Field{
 			{Name: "kind", Label: "Kind of document", Choices: append([]string{""}, words.All[custodyv1.DocumentKind]()...), Required: true, Wide: true},

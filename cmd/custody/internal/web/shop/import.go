@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -38,19 +39,12 @@ func importList(t *task) error {
 	if err := t.confirmReading(i); err != nil {
 		return err
 	}
-	locks := t.server.Locks.Load()
-	for confirmed := false; !confirmed; {
-		if err := t.planImport(i); err != nil {
-			return err
-		}
-		if confirmed, err = t.reviewImport(i); err != nil {
-			return err
-		}
+	review := &listReview{t: t, list: i, locks: t.server.Locks.Load()}
+	result, err := request.ImportList(t.Ctx, t.Dealer, request.List{Import: i, AsksForThefts: true}, review)
+	if result == nil {
+		return err
 	}
-	if t.server.Locks.Load() != locks { // planning had opened the key
-		t.Account.CloseKey()
-	}
-	return t.commitImport(i)
+	return t.showImport(*result, err)
 }
 
 func (t *task) readList() (*stockimport.Import, error) {
@@ -88,14 +82,23 @@ func (t *task) confirmReading(i *stockimport.Import) error {
 	return nil
 }
 
-// planImport plans the list unless it is refused, and asks about the rows that differ from the stock.
-func (t *task) planImport(i *stockimport.Import) error {
-	if i.Refusal() != nil {
+// listReview asks a person the questions of an import.
+type listReview struct {
+	t     *task
+	list  *stockimport.Import
+	locks uint64 // how often the key was locked before the list was planned
+
+	// agreed is the plan that the person has confirmed together with a last answer, for which the list is planned again.
+	agreed *stockimport.Plan
+}
+
+// Choose implements request.ListReviewer. It asks about the rows that differ from the stock.
+func (r *listReview) Choose() error {
+	t, i := r.t, r.list
+	if r.agreed != nil && i.Plan.Adopt(r.agreed) {
 		return nil
 	}
-	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil {
-		return err
-	}
+	r.agreed = nil
 	if err := t.askDoubts(i.Plan); err != nil {
 		return err
 	}
@@ -121,65 +124,64 @@ func (t *task) askDoubts(plan *stockimport.Plan) (err error) {
 	return nil
 }
 
-// reviewImport shows the preview. Unless that is confirmed, the import must be planned again.
-func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
-	var corrections *stockimport.Corrections
-	if i.Refusal() == nil {
-		if corrections, err = t.Dealer.Intake.PlanCorrections(t.Ctx, i); err != nil {
-			return false, err
-		}
+// Review implements request.ListReviewer.
+func (r *listReview) Review(planned request.ListPreview) (verdict request.Verdict, err error) {
+	verdict = request.Sign
+	if r.agreed == nil {
+		verdict, err = r.ask(planned)
 	}
-	preview := newImportPreview(i, corrections)
-	if preview.ToRegister > 0 {
-		preview.Thefts = t.Dealer.Intake.CheckThefts(t.Ctx, i)
+	if verdict == request.Sign && r.t.server.Locks.Load() != r.locks { // planning had opened the key
+		r.t.Account.CloseKey()
 	}
+	return verdict, err
+}
+
+// ask shows the preview, and applies the person's answer.
+func (r *listReview) ask(planned request.ListPreview) (request.Verdict, error) {
+	t, i := r.t, r.list
+	preview := newImportPreview(i, planned.Corrections)
+	preview.Thefts = planned.Thefts
 	answer, err := t.ask(t.Ctx, prompt{Preview: preview})
 	if n, err := strconv.Atoi(answer.Get("remedy")); err == nil && n >= 0 && n < len(preview.Remedies) {
-		return false, i.Apply(preview.Remedies[n])
+		return request.PlanAgain, i.Apply(preview.Remedies[n])
 	}
 	switch choice := answer.Get("choice"); {
 	case choice == "edit" && preview.MayEdit:
-		return false, t.reviewRows(i)
+		return request.PlanAgain, t.reviewRows(i)
 	case choice == "columns":
 		if err := t.confirmColumns(i); err != nil || !i.NeedsReview() {
-			return false, err
+			return request.PlanAgain, err
 		}
-		return false, t.reviewRows(i)
+		return request.PlanAgain, t.reviewRows(i)
 	case choice == "outdated" && preview.MayChooseOutdated:
-		if err := t.askChoices(i.Plan, choosableOutdated(i.Plan)); err != nil {
-			return false, err
-		}
-		return t.reviewImport(i)
+		return request.ShowAgain, t.askChoices(i.Plan, choosableOutdated(i.Plan))
 	case choice == "skip":
 		i.SkipBadLines = true
-		return false, nil
+		return request.PlanAgain, nil
 	case choice == "yes" && i.Plan != nil:
 		for _, update := range answer["update"] {
 			i.Plan.Updates = append(i.Plan.Updates, stockimport.Update(update))
 		}
 		if preview.Acquisition != nil {
-			return t.planWithAcquisition(i, answer.Get("acquired"))
+			return request.PlanAgain, r.addAcquisition(answer.Get("acquired"))
 		}
-		return true, nil
+		return request.Sign, nil
 	}
-	return false, cmp.Or(err, site.ErrDeclined)
+	return 0, cmp.Or(err, site.ErrDeclined)
 }
 
-// planWithAcquisition adds the answer that came with the signature, and reports whether the plan is still the one shown.
-func (t *task) planWithAcquisition(i *stockimport.Import, how string) (isSame bool, err error) {
-	shown := i.Plan
-	if err := i.Change(dialog.Answers{dialog.KeyAcquired: how}); err != nil || how == "" || i.Refusal() != nil {
-		return false, err
+// addAcquisition adds the answer that came with the signature. If the plan stays the same, it is not shown again.
+func (r *listReview) addAcquisition(how string) error {
+	shown := r.list.Plan
+	err := r.list.Change(dialog.Answers{dialog.KeyAcquired: how})
+	if how != "" && r.list.Refusal() == nil {
+		r.agreed = shown
 	}
-	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil || !i.Plan.Adopt(shown) {
-		return false, err
-	}
-	_, err = t.Dealer.Intake.PlanCorrections(t.Ctx, i)
-	return err == nil, err
+	return err
 }
 
-func (t *task) commitImport(i *stockimport.Import) error {
-	result, err := t.Dealer.Intake.CommitImport(t.Ctx, i, stockimport.ImportOptions{})
+// showImport words the result of an import that has ended with err.
+func (t *task) showImport(result stockimport.ImportResult, err error) error {
 	if err != nil && result.Registered+result.Unconfirmed == 0 && !errors.Is(err, client.ErrOutcomeUnknown) {
 		return err
 	}

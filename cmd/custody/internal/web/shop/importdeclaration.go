@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -18,14 +19,12 @@ func (t *task) takeDeclaration(d *transfer.Declaration, field string) error {
 	if d.Declarant.Name == "" && !d.IsReply() {
 		bought.Supplier = "Unnamed supplier"
 	}
-	p, err := t.Dealer.Received.Plan(t.Ctx, d, bought)
-	if err != nil {
+	review := &declarationReview{t: t}
+	p, err := request.ImportDeclaration(t.Ctx, t.Dealer, request.Declaration{File: d, Bought: bought}, review.ask)
+	if p == nil {
 		return fault.At(field, err)
 	}
-	if err := t.decideOn(p); err != nil {
-		return err
-	}
-	if err := t.Dealer.Received.Commit(t.Ctx, p, true); err != nil {
+	if err != nil {
 		if p.HasRecorded() {
 			t.Notices = append(t.Notices, p.Summary()+" Import the same declaration again, and it goes on with the rest.")
 		}
@@ -40,49 +39,46 @@ func (t *task) takeDeclaration(d *transfer.Declaration, field string) error {
 type declarationReview struct {
 	*transfer.Purchase
 	Mistake string
+
+	t         *task
+	isFurther bool // the person has said that the unmatched lines are further goods
 }
 
-// decideOn asks until the person confirms the lines as they are shown.
-func (t *task) decideOn(p *transfer.Purchase) error {
-	mistake, further := "", false
-	for {
-		if p.Refusal() != nil { // the person may never get as far as signing
-			if err := t.Dealer.Received.KeepOpenNews(p); err != nil {
-				return err
-			}
-		}
-		answer, err := t.ask(t.Ctx, prompt{Received: &declarationReview{p, mistake}})
-		choice := answer.Get("choice")
-		if choice != "yes" && choice != "match" && choice != "further" {
-			return cmp.Or(err, site.ErrDeclined)
-		}
-		before, edited := p.Summary(), false
-		if supplier := words.OneLine(answer.Get("supplier")); supplier != "" {
-			bought := origin.Bought{Supplier: supplier, Invoice: words.OneLine(answer.Get("invoice"))}
-			if err := t.Dealer.Purchases.CheckBought(bought); err != nil {
-				return err
-			}
-			edited = bought.Supplier != p.Supplier || bought.Invoice != p.Invoice
-			p.Supplier, p.Invoice = bought.Supplier, bought.Invoice
-		}
-		decision := transfer.Decision{Same: matchesIn(answer, p), Further: (further || choice == "further") && !edited}
-		if keep := answer.Has("keep-labels"); p.Count(transfer.ToRegister) > 0 && (keep != p.KeepsLabels || edited) {
-			decision.KeepLabels = &keep
-		}
-		confirmed := choice == "yes" && decision.Same == nil
-		if confirmed && !edited && decision.KeepLabels == nil && mistake == "" {
-			return nil
-		}
-		err = t.Dealer.Received.Decide(t.Ctx, p, decision)
-		if fault.CodeOf(err) == fault.Invalid {
-			mistake = site.Sentence(err.Error())
-			continue
-		}
-		if err != nil || confirmed && p.Summary() == before {
-			return err
-		}
-		mistake, further = "", decision.Further
+// ask shows the lines. They are signed once the person confirms them as they are shown.
+func (r *declarationReview) ask(p *transfer.Purchase) (request.Verdict, error) {
+	t := r.t
+	answer, err := t.ask(t.Ctx, prompt{Received: &declarationReview{Purchase: p, Mistake: r.Mistake}})
+	choice := answer.Get("choice")
+	if choice != "yes" && choice != "match" && choice != "further" {
+		return 0, cmp.Or(err, site.ErrDeclined)
 	}
+	before, edited := p.Summary(), false
+	if supplier := words.OneLine(answer.Get("supplier")); supplier != "" {
+		bought := origin.Bought{Supplier: supplier, Invoice: words.OneLine(answer.Get("invoice"))}
+		if err := t.Dealer.Purchases.CheckBought(bought); err != nil {
+			return 0, err
+		}
+		edited = bought.Supplier != p.Supplier || bought.Invoice != p.Invoice
+		p.Supplier, p.Invoice = bought.Supplier, bought.Invoice
+	}
+	decision := transfer.Decision{Same: matchesIn(answer, p), Further: (r.isFurther || choice == "further") && !edited}
+	if keep := answer.Has("keep-labels"); p.Count(transfer.ToRegister) > 0 && (keep != p.KeepsLabels || edited) {
+		decision.KeepLabels = &keep
+	}
+	confirmed := choice == "yes" && decision.Same == nil
+	if isAsShown := !edited && decision.KeepLabels == nil && r.Mistake == ""; confirmed && isAsShown {
+		return request.SignTheRest, nil
+	}
+	err = t.Dealer.Received.Decide(t.Ctx, p, decision)
+	if fault.CodeOf(err) == fault.Invalid {
+		r.Mistake = site.Sentence(err.Error())
+		return request.ShowAgain, nil
+	}
+	if err != nil || confirmed && p.Summary() == before {
+		return request.SignTheRest, err
+	}
+	r.Mistake, r.isFurther = "", decision.Further
+	return request.ShowAgain, nil
 }
 
 // matchesIn returns the lines that the person has ticked or typed for each question.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -76,15 +76,15 @@ func (t *task) stoneLine(suffix string) (string, error) {
 	return line, nil
 }
 
-func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
+func readJewelry(t *task, _ stock.Target) (request.Request, error) {
 	bill := []string{t.Values["metal"]}
 	if _, err := typedgoods.ParseBill("metal", bill); err != nil {
-		return nil, err
+		return request.Request{}, err
 	}
 	for _, suffix := range stoneSuffixes {
 		line, err := t.stoneLine(suffix)
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		if line != "" {
 			bill = append(bill, line)
@@ -93,7 +93,7 @@ func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
 	if gross := site.Parsed(t, "mass", typedgoods.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
 		metal, err := registry.WeighMetal(bill, gross.Micrograms, keyed("mass", t.Values["mass"]))
 		if err != nil {
-			return nil, err
+			return request.Request{}, err
 		}
 		bill[0] = metal
 	}
@@ -101,9 +101,6 @@ func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
 		"is": words.Join(" ", "form=piece", keyed("mass", t.Values["mass"])), "acquired": t.Values["acquired"],
 		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
 	}, bill...)
-	plan, err := t.planGoods(r, err)
-	if err == nil {
-		plan.Warnings = append(plan.Warnings, permanent)
-	}
-	return plan, err
+	t.isPermanent = true
+	return t.readGoods(r, err)
 }

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -34,14 +34,14 @@ var (
 const titleLeaves = "You sign that the goods are no longer yours. The name, the amount and the reason stay in your own book."
 
 var nonMemberForms = []*form{
-	{Name: "to-vendor", Title: "Return to vendor", Button: "Continue", plan: planOutgoing(book.ForReturn), fit: fitVendor, scope: itemSeen,
+	{Name: "to-vendor", Title: "Return to vendor", Button: "Continue", read: readOutgoing(book.ForReturn), fit: fitVendor, scope: itemSeen,
 		Note: "The credit reduces your purchase, and is not counted as a sale. " + titleLeaves,
 		Fields: append([]site.Field{
 			{Name: "to", Label: "Vendor", Required: true, Wide: true}, partOfLot,
 			{Name: "price", Label: "Credit, if not the whole cost", Example: "3000", Money: true, Wide: true},
 			{Name: "invoice", Label: "Return number", Wide: true},
 		}, whereTo...)},
-	{Name: "to-refiner", Title: "Send to a refiner", Button: "Continue", plan: planOutgoing(book.ForScrap), fit: fitScrap, scope: itemSeen,
+	{Name: "to-refiner", Title: "Send to a refiner", Button: "Continue", read: readOutgoing(book.ForScrap), fit: fitScrap, scope: itemSeen,
 		Note: "If the amount is known only after the assay, add it then under Sales. " + titleLeaves,
 		Fields: append([]site.Field{
 			{Name: "to", Label: "Refiner", Required: true, Wide: true}, partOfLot,
@@ -134,8 +134,8 @@ func (t *task) outgoing(purpose book.Purpose) retail.Sale {
 	}
 }
 
-func planOutgoing(purpose book.Purpose) planner {
-	return func(t *task, item stock.Target) (*planning.Plan, error) {
-		return t.Dealer.Retail.PlanOutgoing(t.Ctx, item, t.outgoing(purpose))
+func readOutgoing(purpose book.Purpose) reader {
+	return func(t *task, item stock.Target) (request.Request, error) {
+		return request.Of(request.Outgoing(t.outgoing(purpose)), item), nil
 	}
 }

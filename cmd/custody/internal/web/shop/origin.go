@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -18,12 +19,12 @@ import (
 
 var permanent = business.Warning{Code: planning.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
 
-func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
+func readDocument(t *task, item stock.Target) (request.Request, error) {
 	if len(t.Upload) == 0 {
-		return nil, fault.New(fault.Invalid, "file", "this file is empty; choose another file")
+		return request.Request{}, fault.New(fault.Invalid, "file", "this file is empty; choose another file")
 	}
 	sum := sha256.Sum256(t.Upload)
-	return t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{
+	return request.Of(origin.Document{
 		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
 		Publish: t.Values["publish"] == "true",
@@ -35,5 +36,5 @@ func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 		Quantity:      site.Parsed(t, "quantity", typedgoods.Portion),
 		Drawn:         site.Parsed(t, "drawn", typedgoods.Portion),
 		TreatmentText: strings.TrimSpace(t.Values["treatments"]),
-	})
+	}, item), nil
 }

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -194,9 +194,7 @@ func matchSale(t *task) error {
 }
 
 func giveOrigin(t *task) error {
-	_, err := t.fix(func() (*planning.Batch, error) {
-		return t.Dealer.Relay.PlanAnswer(t.Ctx, t.Values["question"], t.Values["origin"])
-	})
+	_, err := t.fix(ready(request.OwnAnswer{Question: t.Values["question"], Origin: t.Values["origin"]}))
 	if err == nil {
 		t.Dealer.Relay.Exchange(t.Ctx)
 		t.ToSuppliers = true

@@ -1,7 +1,7 @@
 package shop
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -59,48 +60,30 @@ func fitSale(v *visit, f *filled) error {
 
 // sell records a sale, or queues it if no node answers and nothing was sent.
 func sell(t *task) error {
-	timeout := retail.ProbeTimeout
+	item, sale, err := t.soldGoods()
+	if err := cmp.Or(t.Invalid, err); err != nil {
+		return err
+	}
+	typed := request.Sale{
+		Sale: sale, Names: []string{item.Item.String()}, DefaultCount: request.WholeLot, QueueAfter: retail.ProbeTimeout, QueuesWithoutKey: true,
+	}
 	if state := t.server.CopyState(); state.Problem != "" && !state.LoggedOut {
-		timeout /= 2
+		typed.QueueAfter /= 2
 	}
-	return t.Dealer.Retail.SellOrQueue(t.Ctx, timeout, t.sellNow, t.queueSale)
-}
-
-// queueSale uses no request key, which would wait for the outbox while that waits for a node.
-func (t *task) queueSale(cause error) error {
-	t.server.SetProblem(t.server.Explain(cause).String()) // or the result would wait for a sync
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Attended: true,
-		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{Queue: true}) },
-		Decide: func(b *planning.Batch) error {
-			return t.confirm(b.Action.Question, append(t.resubmission(), b.Warnings...)...)
-		},
-	})
-	t.Text = done.Text
-	return err
-}
-
-func planRecording(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Retail.PlanRecording(t.Ctx, item.Item, t.Values["waiting"])
-}
-
-// atPieces renames an error's field: this form's "part" is of the payment.
-func atPieces(err error) error {
-	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "part" {
-		invalid.Field = "pieces"
+	terms := outbox.Terms{Attended: true, Key: t.requestKey(), Decide: func(b *planning.Batch) error {
+		if isOneItem := sale.Number == "" && t.Values[tagField.Name] == ""; isOneItem {
+			if err := t.warnOfOtherPieces(b); err != nil {
+				return err
+			}
+		}
+		return t.confirmForm(b)
+	}}
+	sold, err := request.Sell(t.Ctx, t.Dealer, terms, typed, chosen(item))
+	if sold.Outage != nil {
+		t.server.SetProblem(t.server.Explain(sold.Outage).String()) // or the result would wait for a sync
 	}
-	return err
-}
-
-func (t *task) sellNow() error {
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Attended: true,
-		Key:      t.requestKey(),
-		Plan:     func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },
-		Decide:   t.confirmForm,
-	})
-	t.Text = words.Join(" ", t.Text, done.FullText())
-	for _, result := range done.Results {
+	t.Text = words.Join(" ", t.Text, sold.FullText())
+	for _, result := range sold.Results {
 		if made := result.Made(); made != nil {
 			t.item = made[0]
 		} else { // it may be a part, or of another delivery
@@ -108,8 +91,33 @@ func (t *task) sellNow() error {
 		}
 		t.sold = append(t.sold, t.item)
 	}
+	t.fieldNames = piecesField
+	return t.atOwnField(err)
+}
+
+func sellMemoGoods(t *task) error {
+	sale, err := t.sale()
+	if err := cmp.Or(t.Invalid, err); err != nil {
+		return err
+	}
+	typed := request.Sale{Sale: sale, Names: []string{t.Line.ID.String()}, DefaultCount: request.WholeLot, Memo: request.MemoGoods}
+	terms := outbox.Terms{Attended: true, Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) }}
+	sold, err := request.Sell(t.Ctx, t.Dealer, terms, typed, chosen(t.target()))
+	t.Text = sold.Text
 	return err
 }
+
+// chosen is the request.Finder of a form, which has found its item already.
+func chosen(item stock.Target) request.Finder {
+	return func(string, ...stock.State) (stock.Target, error) { return item, nil }
+}
+
+func readRecording(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(request.WaitingSale(t.Values["waiting"]), item), nil
+}
+
+// piecesField is for the forms whose "part" is of the payment.
+var piecesField = map[string]string{"part": "pieces"}
 
 // soldGoods returns the form's sale, and the delivery that its tag names.
 func (t *task) soldGoods() (item stock.Target, sale retail.Sale, err error) {
@@ -132,22 +140,6 @@ func (t *task) soldGoods() (item stock.Target, sale retail.Sale, err error) {
 		sale.Like = t.Line.ID
 	}
 	return item, sale, nil
-}
-
-// planCheckout adds the form's goods and terms to a checkout, and plans it.
-func (t *task) planCheckout(checkout retail.Checkout) (_ *planning.Batch, err error) {
-	checkout.Target, checkout.Sale, err = t.soldGoods()
-	if t.Invalid != nil {
-		return nil, t.Invalid
-	}
-	if err != nil {
-		return nil, err
-	}
-	batch, err := t.Dealer.Retail.PlanCheckout(t.Ctx, checkout)
-	if err == nil && checkout.Number == "" && t.Values[tagField.Name] == "" {
-		err = t.warnOfOtherPieces(batch)
-	}
-	return batch, atPieces(err)
 }
 
 // tagIn returns a search text if it is the code of a tag, or else "".

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -77,7 +77,7 @@ var shipmentForms = []*form{
 	{Name: "withdraw-shipment", Title: "Undo sending", run: withdrawShipment, fromShipment: true, Fields: []site.Field{shipmentID}},
 	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
 		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
-	{Name: "record-sale", Title: "Record the sale", Button: "Continue", plan: planRecording, scope: anItem,
+	{Name: "record-sale", Title: "Record the sale", Button: "Continue", read: readRecording, scope: anItem,
 		Note:   "For a sale that was made while the ledger could not be reached. It keeps its day and payments. You see any warning before you sign.",
 		Fields: []site.Field{{Name: "waiting", Type: "hidden"}}},
 	{Name: "cancel-sale", Title: "Cancel the sale", Button: "Cancel it", run: cancelMemoSale, scope: anItem,
@@ -231,20 +231,22 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 
 // sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
 func sendShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
+	var shown *shipping.ShipmentPlan
+	read := func() (request.Request, error) {
 		r, err := t.shipmentRequest()
 		if err != nil {
-			return nil, nil, err
+			return request.Request{}, err
 		}
-		shown, err := t.Dealer.Shipping.PlanShipment(t.Ctx, r)
+		preview, err := request.Of(r).Preview(t.Ctx, t.Dealer)
 		if err != nil {
-			return nil, nil, err
+			return preview, err
 		}
+		shown = shipping.PlanOf(preview.Batch)
 		review := *shown
 		review.Warnings = append(t.resubmission(), shown.Warnings...)
 		answer, err := t.ask(t.Ctx, prompt{Shipment: &review})
 		if answer.Get("choice") != "yes" {
-			return nil, nil, cmp.Or(err, site.ErrDeclined)
+			return preview, cmp.Or(err, site.ErrDeclined)
 		}
 		r.Number, r.Documents = shown.Number, map[string]bool{}
 		for _, l := range shown.Lines {
@@ -252,39 +254,30 @@ func sendShipment(t *task) error {
 				r.Documents[f.SHA256] = slices.Contains(answer["document"], f.SHA256)
 			}
 		}
-		plan, err := t.Dealer.Shipping.PlanShipment(t.Ctx, r)
-		if err != nil {
-			return nil, nil, err
-		}
+		return request.Of(r), nil
+	}
+	return t.commitShipment(read, func(plan *shipping.ShipmentPlan) error {
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
 			unseen = append(unseen, business.Warning{
 				Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown. Check them again before you go on.",
 			})
 		}
-		return plan, unseen, nil
+		return t.confirm(plan.Question, unseen...)
 	})
 }
 
-// shipmentPlanner returns a plan, and the warnings that the person has yet to confirm.
-type shipmentPlanner func() (*shipping.ShipmentPlan, []business.Warning, error)
-
-// commitShipment executes what plan returns, and then shows the shipment.
-func (t *task) commitShipment(plan shipmentPlanner) error {
-	var unseen []business.Warning
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Attended: true,
-		Key:      t.requestKey(),
-		Plan: func() (*planning.Batch, error) {
-			p, warnings, err := plan()
-			unseen = warnings
-			return shipping.OfShipment(p, err)
-		},
-		Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, unseen...) },
-	})
+// commitShipment performs a request about a shipment, and then shows the shipment.
+func (t *task) commitShipment(read func() (request.Request, error), confirm func(*shipping.ShipmentPlan) error) error {
+	done, err := t.submit(read, func(b *planning.Batch) error { return confirm(shipping.PlanOf(b)) })
 	t.Text = done.Text
 	t.Shipment = cmp.Or(done.Shipment, t.Values["shipment"])
 	return err
+}
+
+// ready is the reader of a request that is complete.
+func ready[T request.Typed](what T) func() (request.Request, error) {
+	return func() (request.Request, error) { return request.Of(what), nil }
 }
 
 // warningMarks identify warnings in a form, so that those which the person has read are not asked again.
@@ -315,21 +308,17 @@ func (t *task) ticked() (items []ledger.ItemID, err error) {
 	return items, nil
 }
 
-func answerShipment(t *task) error {
-	return t.commitShipment(func() (_ *shipping.ShipmentPlan, _ []business.Warning, err error) {
-		a := shipping.ShipmentAnswer{
-			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "",
-			Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
+func answerShipment(t *task) (err error) {
+	t.Shipment = t.Values["shipment"]
+	a := shipping.ShipmentAnswer{
+		Shipment: t.Shipment, Unpriced: t.Values["unpriced"] != "", Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
+	}
+	if t.Values["do"] == "accept" {
+		if a.Accept, err = t.ticked(); len(a.Accept) == 0 {
+			return cmp.Or[error](err, fault.New(fault.Missing, "", "no line is selected; select what you accept, or decline all"))
 		}
-		if t.Values["do"] == "accept" {
-			if a.Accept, err = t.ticked(); len(a.Accept) == 0 {
-				return nil, nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is selected; select what you accept, or decline all"))
-			}
-		}
-		plan, err := t.Dealer.Receiving.PlanAnswer(t.Ctx, a)
-		if err != nil {
-			return nil, nil, err
-		}
+	}
+	return t.commitShipment(ready(a), func(plan *shipping.ShipmentPlan) error {
 		unseen := unseenWarnings(plan.Warnings, t.Lines("seen"))
 		if len(a.Accept) == 0 {
 			unseen = append(unseen, business.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
@@ -338,46 +327,42 @@ func answerShipment(t *task) error {
 		} else if plan.Credit {
 			unseen = append(unseen, business.Warning{Routine: true, Message: "You take these goods back, and credit their price."})
 		}
-		return plan, unseen, nil
+		return t.confirm(plan.Question, unseen...)
 	})
 }
 
 func settleShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
-		sh, err := t.Dealer.Shipments.Shipment(t.Values["shipment"])
-		ticked, tickedErr := t.ticked()
-		if err := cmp.Or(err, tickedErr); err != nil {
-			return nil, nil, err
-		}
-		r := shipping.Settlement{Shipment: sh.ID, Keep: ticked}
-		switch t.Values["do"] {
-		case "agree":
-			r = sh.Proposed()
-		case "return":
-			r.Keep, r.Return = nil, ticked
-		case "keep-and-return":
-			for _, l := range sh.In(shipping.LineHeld) {
-				if !slices.Contains(ticked, l.Received) {
-					r.Return = append(r.Return, l.Received)
-				}
-			}
-		}
-		r.Number = t.Values["number"]
-		plan, err := t.Dealer.Memos.PlanSettlement(t.Ctx, r)
-		if err != nil {
-			return nil, nil, err
-		}
-		return plan, append(plan.Warnings, permanent), nil
+	return t.commitShipment(t.readSettlement, func(plan *shipping.ShipmentPlan) error {
+		return t.confirm(plan.Question, append(plan.Warnings, permanent)...)
 	})
 }
 
-func withdrawShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
-		plan, err := t.Dealer.Shipping.PlanShipmentWithdrawal(t.Ctx, t.Values["shipment"])
-		if err != nil {
-			return nil, nil, err
+func (t *task) readSettlement() (request.Request, error) {
+	sh, err := t.Dealer.Shipments.Shipment(t.Values["shipment"])
+	ticked, tickedErr := t.ticked()
+	if err := cmp.Or(err, tickedErr); err != nil {
+		return request.Request{}, err
+	}
+	r := shipping.Settlement{Shipment: sh.ID, Keep: ticked}
+	switch t.Values["do"] {
+	case "agree":
+		r = sh.Proposed()
+	case "return":
+		r.Keep, r.Return = nil, ticked
+	case "keep-and-return":
+		for _, l := range sh.In(shipping.LineHeld) {
+			if !slices.Contains(ticked, l.Received) {
+				r.Return = append(r.Return, l.Received)
+			}
 		}
-		return plan, []business.Warning{{Routine: true, Message: "You sign that the goods are with you."}}, nil
+	}
+	r.Number = t.Values["number"]
+	return request.Of(r), nil
+}
+
+func withdrawShipment(t *task) error {
+	return t.commitShipment(ready(request.ShipmentWithdrawal(t.Values["shipment"])), func(plan *shipping.ShipmentPlan) error {
+		return t.confirm(plan.Question, business.Warning{Routine: true, Message: "You sign that the goods are with you."})
 	})
 }
 
@@ -386,22 +371,6 @@ func importShipment(t *task) error {
 	if err == nil {
 		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
 	}
-	return err
-}
-
-func sellMemoGoods(t *task) error {
-	sale, err := t.sale()
-	if err := cmp.Or(t.Invalid, err); err != nil {
-		return err
-	}
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Attended: true,
-		Plan: func() (*planning.Batch, error) {
-			return shipping.OfShipment(t.Dealer.Memos.PlanMemoSale(t.Ctx, t.Line.ID, sale))
-		},
-		Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
-	})
-	t.Text = done.Text
 	return err
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -240,19 +241,19 @@ func writeRequest(t *task) error {
 		gaps = some[0]
 	}
 	t.ToSuppliers = true
-	switch t.Dealer.Relay.RouteOf(t.Ctx, gaps.Gaps, t.Values["to"]) {
-	case relay.ByWorkbookAfterLeaving:
-		t.Notices = append(t.Notices, origin.LeftText(gaps.Supplier))
-	case relay.ByMail:
-		t.Text = gaps.Supplier + " is asked about " + telling.Count(gaps.Items, "item") + " through the ledger's mail. The origins arrive by themselves."
-		return t.Dealer.Relay.Mail(t.Ctx, gaps.Gaps)
-	}
-	request, err := t.Dealer.Supplier.PlanInquiry(gaps, t.Values["to"])
+	asked, err := request.AskSupplier(t.Ctx, t.Dealer, gaps, t.Values["to"])
 	if err != nil {
 		return err
 	}
-	t.Text = "The request to " + request.Supplier + " is about " + telling.Count(request.Items, "item") + ". It is not sent yet."
-	t.offerRequest(request, "")
+	if asked.HasLeft {
+		t.Notices = append(t.Notices, origin.LeftText(gaps.Supplier))
+	}
+	if asked.Inquiry == nil {
+		t.Text = gaps.Supplier + " is asked about " + telling.Count(gaps.Items, "item") + " through the ledger's mail. The origins arrive by themselves."
+		return nil
+	}
+	t.Text = "The request to " + asked.Inquiry.Supplier + " is about " + telling.Count(asked.Inquiry.Items, "item") + ". It is not sent yet."
+	t.offerRequest(asked.Inquiry, "")
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,10 +26,14 @@ import (
 type task struct {
 	*site.Task
 	*work
+
+	// A form's reader may set these.
+	isPermanent bool              // the person confirms the request even if it has no warning
+	fieldNames  map[string]string // the form's own names for the fields in the request's errors
 }
 
 func (w *work) Do(shared *site.Task) {
-	t := &task{shared, w}
+	t := &task{Task: shared, work: w}
 	s := w.server
 	err := s.offer().check(t.Name)
 	if err == nil {
@@ -38,7 +43,7 @@ func (w *work) Do(shared *site.Task) {
 	if (err == nil || t.Problem.Pending) && t.RequestID != "" {
 		s.used.Store(t.RequestID, cmp.Or(t.Text, "It is not confirmed yet."))
 	}
-	if (t.form.plan != nil || t.Name == "sell") && errors.Is(err, client.ErrUnreachable) && !t.Problem.Pending {
+	if (t.form.read != nil || t.Name == "sell") && errors.Is(err, client.ErrUnreachable) && !t.Problem.Pending {
 		t.Problem.Next = "Nothing was recorded. " + t.Problem.Next
 	}
 	s.backUpSoon()
@@ -68,7 +73,7 @@ func (t *task) perform() error {
 }
 
 func (t *task) runForm() error {
-	if t.form.plan != nil {
+	if t.form.read != nil {
 		return t.commit()
 	}
 	return t.form.run(t)
@@ -80,11 +85,25 @@ func (t *task) ask(ctx context.Context, p prompt) (url.Values, error) {
 
 func (t *task) requestKey() planning.RequestKey { return planning.RequestKey{ID: "page-" + t.ID} }
 
-// commit plans the form's request, has its warnings accepted, and signs it once.
+// submit performs a request. Decide asks the person about its plans.
+func (t *task) submit(read func() (request.Request, error), decide func(*planning.Batch) error) (outbox.Outcome, error) {
+	return request.Perform(t.Ctx, t.Dealer, outbox.Terms{Key: t.requestKey(), Attended: true, Decide: decide}, read)
+}
+
+// commit reads the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm, Attended: true})
+	done, err := t.submit(t.readForm, func(b *planning.Batch) error {
+		t.Outgoing = b.Plans[0].Change().Outgoing != nil
+		if t.isPermanent {
+			b.Warn(permanent)
+		}
+		if err := t.warnOfOtherPieces(b); err != nil {
+			return err
+		}
+		return t.confirmForm(b)
+	})
 	if err != nil {
-		return err
+		return t.atOwnField(err)
 	}
 	result := done.Results[0]
 	t.Text = result.Text
@@ -104,14 +123,17 @@ func (t *task) commit() error {
 	return nil
 }
 
-func (t *task) planForm() (*planning.Batch, error) {
-	plan, err := t.form.plan(t, t.target())
-	t.Outgoing = err == nil && plan != nil && plan.Change().Outgoing != nil
-	b, err := planning.One(plan, cmp.Or(t.Invalid, err))
-	if err != nil {
-		return nil, err
+func (t *task) readForm() (request.Request, error) {
+	r, err := t.form.read(t, t.target())
+	return r, cmp.Or(t.Invalid, err)
+}
+
+// atOwnField puts a request's error at the field that the form has for it.
+func (t *task) atOwnField(err error) error {
+	if invalid, ok := errors.AsType[*fault.Error](err); ok && t.Invalid == nil {
+		invalid.Field = cmp.Or(t.fieldNames[invalid.Field], invalid.Field)
 	}
-	return b, t.warnOfOtherPieces(b)
+	return err
 }
 
 // warnOfOtherPieces warns if the form's item is not all of its stock number. The form names the item by its id, but the

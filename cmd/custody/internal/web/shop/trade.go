@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -24,17 +24,17 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// planner fills a request from a form and plans it.
-type planner func(*task, stock.Target) (*planning.Plan, error)
+// reader fills a request from a form.
+type reader func(*task, stock.Target) (request.Request, error)
 
-func planReceipt(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Receiving.PlanReceipt(t.Ctx, item, shipping.Receipt{
+func readReceipt(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(shipping.Receipt{
 		Label: t.label(), Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
-	})
+	}, item), nil
 }
 
-func planDecline(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Receiving.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
+func readDecline(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]), item), nil
 }
 
 func (t *task) sale() (retail.Sale, error) {
@@ -68,43 +68,43 @@ func (t *task) parsePrice(text string) (money.Price, error) {
 	return money.ParseLike(text, t.Line.Price)
 }
 
-func planOffer(mode custodyv1.Mode) planner {
-	return func(t *task, item stock.Target) (*planning.Plan, error) {
+func readOffer(mode custodyv1.Mode) reader {
+	return func(t *task, item stock.Target) (request.Request, error) {
 		to := t.outgoing(book.Purpose(words.Of(mode)))
 		if mode == custodyv1.Mode_MODE_MEMO_TO_SALE && retail.OnOutsideMemo(t.Line) {
-			return t.Dealer.Retail.PlanSaleToHolder(t.Ctx, item, to)
+			return request.Of(request.Outgoing(to), item), nil
 		}
 		if !retail.IsAllOf(to.Part, t.Line) && to.Price.Is(money.Total) && to.Price.Equal(t.Line.Price) {
-			return nil, fault.New(fault.Invalid, "price", "this is your asking price for all of it; enter the price of the part")
+			return request.Request{}, fault.New(fault.Invalid, "price", "this is your asking price for all of it; enter the price of the part")
 		}
 		member, nonMember, err := t.receiver()
 		switch {
 		case err != nil:
-			return nil, err
+			return request.Request{}, err
 		case nonMember != nil && mode != custodyv1.Mode_MODE_MEMO_TO_SALE:
-			return t.Dealer.Retail.PlanOutgoing(t.Ctx, item, to)
+			return request.Of(request.Outgoing(to), item), nil
 		}
-		return t.Dealer.Shipping.PlanOffer(t.Ctx, item, shipping.Sending{
+		return request.Of(shipping.Sending{
 			OfferTerms: client.OfferTerms{Mode: mode, To: member, Until: to.Due, Part: to.Part}, Price: to.Price, Invoice: to.Invoice,
 			SplitOff: true,
-		})
+		}, item), nil
 	}
 }
 
-func planWithdrawal(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Shipping.PlanWithdrawal(t.Ctx, item)
+func readWithdrawal(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(request.Withdrawal{}, item), nil
 }
 
-func planVoid(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Registry.PlanStrictVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
+func readVoid(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(request.Void{Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE, IsStrict: true}, item), nil
 }
 
-func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
+func readTakeBack(t *task, item stock.Target) (request.Request, error) {
 	item.Item = cmp.Or(t.Line.Custody().SetIn, item.Item) // a set stone comes back in its piece
 	in := t.takingIn()
 	in.Part = site.Parsed(t, "pieces", workshop.ParseCount)
-	p, err := t.Dealer.Returns.PlanTakeBack(t.Ctx, item, in)
-	return p, atPieces(err)
+	t.fieldNames = piecesField
+	return request.Of(in, item), nil
 }
 
 // fitTakeBack asks how many pieces come back, if a customer bought several together.
@@ -123,32 +123,29 @@ func (t *task) takingIn() retail.TakingIn {
 	}
 }
 
-func planIncident(t *task, item stock.Target) (*planning.Plan, error) {
-	return t.Dealer.Reports.PlanIncident(t.Ctx, item, site.Parsed(t, "what", registry.ParseIncident))
+func readIncident(t *task, item stock.Target) (request.Request, error) {
+	return request.Of(site.Parsed(t, "what", registry.ParseIncident), item), nil
 }
 
-func planRegistration(t *task, _ stock.Target) (*planning.Plan, error) {
+func readRegistration(t *task, _ stock.Target) (request.Request, error) {
 	fields := typedgoods.Fields(maps.Clone(t.Values))
 	fields["origin"] = cmp.Or(t.cultivatedOrigin(""), fields["origin"])
-	return t.planGoods(registry.ParseRegistration(fields))
+	return t.readGoods(registry.ParseRegistration(fields))
 }
 
-// planGoods adds the form's label and purchase to parsed goods, and plans their registration.
-func (t *task) planGoods(r registry.Registration, err error) (*planning.Plan, error) {
+// readGoods adds the form's label and purchase to parsed goods.
+func (t *task) readGoods(r registry.Registration, err error) (request.Request, error) {
 	r.Label = t.label()
 	r.Purchase = registry.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: site.Parsed(t, "cost", money.Parse)}
 	if file := t.file(invoiceFile.Name); file.Name != "" {
 		if err := book.CheckFile(file); err != nil {
-			return nil, fault.New(fault.Invalid, invoiceFile.Name, "%v", err)
+			return request.Request{}, fault.New(fault.Invalid, invoiceFile.Name, "%v", err)
 		}
 		r.Purchase.File = &file
 	}
 	r.Discreet = t.Account.Discreet
 	r.MayBeDelivery = true
-	if err := cmp.Or(err, t.Invalid); err != nil { // planning uses up one of the day's questions
-		return nil, err
-	}
-	return t.Dealer.Registry.PlanRegistration(t.Ctx, r)
+	return request.Of(r), err
 }
 
 // cultivatedOrigin reads where stones or pearls were farmed or grown. The suffix is one of stoneSuffixes.
