@@ -47,7 +47,15 @@ func fitLetterhead(v *visit, f *filled) error {
 }
 
 func saveLetterhead(t *task) error {
-	change := papers.SettingsChange{InvoiceText: new(t.Values["invoice-text"])}
+	settings, err := t.Dealer.Papers.Settings()
+	if err != nil {
+		return err
+	}
+	var change papers.SettingsChange
+	invoiceText := t.Values["invoice-text"]
+	if invoiceText != settings.InvoiceText {
+		change.InvoiceText = &invoiceText
+	}
 	if t.Dealer.IsSelfKept() {
 		change.Role = new(t.Values["role"])
 	}
@@ -57,7 +65,7 @@ func saveLetterhead(t *task) error {
 	own, err := t.Dealer.Settings.SetLetterhead(book.Business{
 		Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"],
 	})
-	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone, *change.InvoiceText)
+	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone, invoiceText)
 	return err
 }
 

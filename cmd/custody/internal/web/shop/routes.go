@@ -80,6 +80,16 @@ func Screens() []site.Screen {
 	return all
 }
 
+// WritingForms lists the forms that sign or write to the book.
+func WritingForms() (names []string) {
+	for _, f := range allForms() {
+		if f.effect == changes {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
 // tabOf has the tab of the pages that are not its own, by the start of their path.
 var tabOf = map[string]string{"item": "stock", "tags": "stock", "shipment": "shipments", "bought": "suppliers"}
 

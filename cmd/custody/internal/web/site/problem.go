@@ -23,6 +23,7 @@ import (
 
 // Problem is an error as the page shows it.
 type Problem struct {
+	Code       fault.Code // as in the reference; set by Explain
 	Field      string
 	Text, Next string
 	Detail     string // the ledger's own words
@@ -34,6 +35,7 @@ func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
 // Explain words an error as the page does, with names in place of ids.
 func (s *Server) Explain(err error) Problem {
 	p := ProblemOf(s.Page.Reader(), err)
+	p.Code = cmp.Or(fault.CodeOf(err), fault.Failed)
 	p.Text = s.Dealer.Named(p.Text)
 	p.Detail = s.Dealer.Named(p.Detail)
 	return p
