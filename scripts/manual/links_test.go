@@ -121,9 +121,8 @@ func TestManualIsWithinTwoLinksOfTheREADME(t *testing.T) {
 		{"docs/auditor/verify.md", ""},
 		{"cmd/custody/EXTENDING.md", ""},
 	}
-	for page, text := range pages {
-		onlyRedirects := strings.Contains(text, "Released programs print the name of this file.")
-		if strings.HasPrefix(page, "docs/") && !onlyRedirects {
+	for page := range pages {
+		if strings.HasPrefix(page, "docs/") {
 			wanted = append(wanted, target{file: page})
 		}
 	}
