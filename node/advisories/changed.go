@@ -17,16 +17,25 @@ const (
 	cachedMax = 1 << 20
 )
 
-// Changed returns the items that a party has had, and whose summary an entry from since on may have changed without
-// naming them. Entries from before the party had an item do not count. It returns ErrTooWide if there is too much news.
-// The caller checks which items the party may still ask about.
-func (v *View) Changed(party ledger.PartyID, since uint64) (changed []ledger.ItemID, err error) {
+// Offer is an item that is offered to a party, and the index of the offer's entry.
+type Offer struct {
+	Item  ledger.ItemID
+	Index uint64
+}
+
+// Changed returns the items that a party has had or is offered, and whose summary an entry from since on may have changed
+// without naming them. Entries from before the party had an item, or was offered it, do not count. It returns ErrTooWide
+// if there is too much news. The caller checks which items the party may still ask about.
+func (v *View) Changed(party ledger.PartyID, since uint64, offers ...Offer) (changed []ledger.ItemID, err error) {
 	latest, err := v.newsSince(since)
 	if err != nil || len(latest) == 0 {
 		return nil, err
 	}
 	had := map[ledger.ItemID]uint64{}
 	v.mentions(partyTopic(party), func(item ledger.ItemID, index, _ uint64) { had[item] = cmp.Or(had[item], index) })
+	for _, offer := range offers {
+		had[offer.Item] = cmp.Or(had[offer.Item], offer.Index)
+	}
 	traced := 0
 	for start, index := range latest {
 		reached, err := v.reachedBy(start, index)

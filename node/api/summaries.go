@@ -95,7 +95,7 @@ func (s summaryService) charge(ctx context.Context, work time.Duration) {
 	}
 }
 
-// ListChangedSummaries returns the party's goods that late news may have reached.
+// ListChangedSummaries returns the party's goods, and those offered to it, that late news may have reached.
 func (s summaryService) ListChangedSummaries(
 	ctx context.Context, request *custodyv1.ListChangedSummariesRequest,
 ) (*custodyv1.ListChangedSummariesResponse, error) {
@@ -109,11 +109,16 @@ func (s summaryService) ListChangedSummaries(
 	}
 	party, response := ledger.PartyID(request.Party), &custodyv1.ListChangedSummariesResponse{}
 	return answer(response, s.node.with(ctx, nil, func(snapshot *store.Snapshot) error {
-		response.Size = snapshot.Size()
+		if response.Size = snapshot.Size(); request.Since >= response.Size {
+			return nil
+		}
 		var changed []ledger.ItemID
 		err := s.node.config.Advisories.Read(ctx, snapshot, response.Size, func(view *advisories.View) (err error) {
 			defer func(began time.Time) { s.charge(ctx, time.Since(began)) }(time.Now())
-			changed, err = view.Changed(party, request.Since)
+			offers, err := offersTo(snapshot, party)
+			if err == nil {
+				changed, err = view.Changed(party, request.Since, offers...)
+			}
 			return err
 		})
 		if response.All = errors.Is(err, advisories.ErrTooWide) || len(changed) > changedSummariesMax; response.All {
@@ -126,6 +131,26 @@ func (s summaryService) ListChangedSummaries(
 		}
 		return err
 	}))
+}
+
+// offersTo returns the open offers to a party.
+func offersTo(snapshot *store.Snapshot, party ledger.PartyID) (offers []advisories.Offer, err error) {
+	for after := (ledger.ItemID{}); ; {
+		ids, err := snapshot.Items(store.ByOffered, party, after, store.PageMax)
+		if err != nil || len(ids) == 0 {
+			return offers, retryIfFilling(err)
+		}
+		for _, id := range ids {
+			item, _ := snapshot.Item(id)
+			for _, offer := range item.Offers {
+				isToParty := offer.To == party || offer.Agent == party
+				if isToParty && !offer.Lapsed(snapshot.Head().RecordedAt) {
+					offers = append(offers, advisories.Offer{Item: id, Index: offer.Index})
+				}
+			}
+		}
+		after = ids[len(ids)-1]
+	}
 }
 
 // GatherSummaries streams signed summaries without asking whom they are for.

@@ -56,7 +56,8 @@ const newsInterval = 2 * time.Second
 // on a lot. Read the items with [Dealer.GetItem] for their stops, or with [Client.Summaries] for all their concerns.
 //
 // To resume, pass the [Changes.Next] of the last step that you handled. The iteration ends when the caller leaves the
-// loop, or with an error, which wraps the context's cause when ctx ends. One node supplies the changes, without proof.
+// loop, or with an error, which wraps the context's cause when ctx ends. After [ErrUnreachable], a service should
+// resume. One node supplies the changes, without proof.
 func (d *Dealer) WatchChanges(ctx context.Context, from uint64) iter.Seq2[Changes, error] {
 	return func(yield func(Changes, error) bool) {
 		for next := from; ctx.Err() == nil; d.awaitEntry(ctx, next) {

@@ -31,7 +31,11 @@ func (e *Stopped) Error() string { return e.Unwrap().Error() }
 
 // Unwrap returns the refusal.
 func (e *Stopped) Unwrap() error {
-	message := fmt.Sprintf("item %s has a stop (%s); to go on all the same, use AcceptStops", e.Item, strings.Join(codesOf(e.Stops), ", "))
+	advice := "to go on all the same, use AcceptStops"
+	if e.Stops.Has(summary.Stolen, summary.Lost) {
+		advice = "goods that are reported stolen or lost must be reported recovered first"
+	}
+	message := fmt.Sprintf("item %s has a stop (%s); %s", e.Item, strings.Join(codesOf(e.Stops), ", "), advice)
 	return &Refused{Reason: "STOPPED", Message: message, Code: codes.FailedPrecondition, Event: e.Event}
 }
 

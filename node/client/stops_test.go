@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -148,5 +149,33 @@ func TestWatchChangesWakesForRecalls(t *testing.T) {
 			break
 		}
 		index = w.recall(&custodyv1.Recall{Item: byID[:]})
+	}
+}
+
+func TestOffereeHearsOnlyOfNewsDuringItsOffer(t *testing.T) {
+	w, ctx := newRecallWorld(t), t.Context()
+	offered, later, withdrawn := w.stone(madeUpProducer), w.stone(madeUpProducer), w.stone(madeUpProducer)
+	w.stone(madeUpProducer) // which is never offered
+	ended := w.offer(withdrawn)
+	must(w.seller.Record(ctx, w.offer(offered)))
+	must(w.seller.Record(ctx, ended))
+	view := must(w.seller.GetItem(ctx, withdrawn.Item, client.Linearizable)).Item
+	must(w.seller.Record(ctx, must(w.seller.Withdraw(client.RefOf(view), ended.ID()))))
+	index := w.recall(&custodyv1.Recall{Producer: madeUpProducer})
+	must(w.seller.Record(client.AcceptStops(ctx, summary.Recalled), w.offer(later)))
+
+	for since, want := range map[uint64][]ledger.ItemID{1: {offered.Item}, index: {offered.Item}, index + 1: nil} {
+		if got := must(w.buyer.ListChangedSummaries(ctx, w.buyer.Party(), since)); got.All || !slices.Equal(got.Items, want) {
+			t.Errorf("since entry %d, the buyer hears of %v, want %v", since, got, want)
+		}
+	}
+}
+
+func TestStoppedAdvisesOnlyWhatTheLedgerAllows(t *testing.T) {
+	for code, want := range map[summary.Code]bool{summary.Recalled: true, summary.Stolen: false, summary.Lost: false} {
+		err := &client.Stopped{Stops: summary.Concerns{{Code: code}}}
+		if strings.Contains(err.Error(), "AcceptStops") != want {
+			t.Errorf("the stop %s has the message %q", code, err)
+		}
 	}
 }

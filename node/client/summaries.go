@@ -146,8 +146,8 @@ type ChangedSummaries struct {
 
 // ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such as
 // a late report on the lot that they came from. It examines the entries from the index since on. It covers the
-// goods that the party owns or holds, and those that it sold to non-members. [Client.ListChanged] lists the changes
-// by an item's own entries.
+// goods that the party owns or holds, those that it sold to non-members and, unless the node runs release 0.8.0,
+// those that it is offered. [Client.ListChanged] lists the changes by an item's own entries.
 func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID, since uint64) (changed ChangedSummaries, err error) {
 	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
 		request := &custodyv1.ListChangedSummariesRequest{Party: party[:], Since: since}
