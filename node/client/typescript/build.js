@@ -1,5 +1,6 @@
-// Fills the folder generated with what the package takes from the rest of the repository: the .proto files and the
-// check page's verifier. The modules in the folder verifier take the place of the page's modules of the same name.
+// Fills the folder generated with what the package takes from the rest of the repository: the .proto files, their
+// types and the check page's verifier. The modules in the folder verifier replace the page's modules of the same name.
+import { execSync } from "node:child_process";
 import fs from "node:fs";
 
 import protobuf from "protobufjs";
@@ -16,6 +17,10 @@ fs.cpSync("../../../LICENSE", "generated/LICENSE");
 const definitions = JSON.stringify(loadProtos(SERVICES, { keepCase: false }).toJSON());
 fs.writeFileSync("generated/definitions.ts", `export const definitions: string = ${JSON.stringify(definitions)};\n`);
 
+const TYPE_OPTIONS = "--grpcLib=@grpc/grpc-js --longs=Number --enums=String --defaults --importFileExtension=.js --includeComments";
+execSync(`proto-loader-gen-types ${TYPE_OPTIONS} -I generated/proto -O generated ${SERVICES.join(" ")}`, { stdio: "inherit" });
+for (const file of fs.globSync("generated/custody/v1/*.ts")) fs.writeFileSync(file, withExactInputs(fs.readFileSync(file, "utf8")));
+
 fs.cpSync("verifier", "generated/verifier", { recursive: true });
 fs.cpSync(`${PAGE}/summarytypes.d.ts`, "generated/verifier/summarytypes.d.ts");
 fs.writeFileSync("generated/verifier/schema.js", `export const schema = ${JSON.stringify(verifierSchema())};\n`);
@@ -27,6 +32,14 @@ function loadProtos(files, options) {
   const root = new protobuf.Root();
   root.resolvePath = (_, file) => `generated/proto/${file}`;
   return root.loadSync(files, options).resolveAll().root;
+}
+
+/** @param {string} source Generated types. Their inputs are those of protobuf.js, and become those of src/exact.ts. */
+function withExactInputs(source) {
+  return source.replace(/^export interface (?!\w+__Output|\w+Client|\w+Handlers|\w+Definition)\w+ \{$[^]*?^\}/gm, (input) => input
+    .replace(/\?: \(number( \| string \| Long)?\)/g, "?: (number | bigint | string)")
+    .replaceAll("?: (Buffer | Uint8Array | string)", "?: (Uint8Array)")
+    .replace(/^( {2}'\w+'\?: \(.*\)(?:\[\])?);$/gm, "$1 | null;"));
 }
 
 /** @param {string} name A module in generated/verifier. */

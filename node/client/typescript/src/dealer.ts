@@ -11,11 +11,12 @@ import type { ListItemsResponse__Output } from "../generated/custody/v1/ListItem
 import { type Concern, parseBundle, type Summary } from "../generated/verifier/index.js";
 import { answerOf, CALL_MS, type Connection, membersProofOf, METADATA, within } from "./connection.js";
 import { classify, OutcomeUnknown, Refused, Stopped, Temporary, Unreachable, WrongProof } from "./errors.js";
-import { wholeNumber } from "./exact.js";
+import { arrayOf, wholeNumber, wrongValue } from "./exact.js";
 import { eventId, type Id, parseId } from "./ids.js";
 import { checkedItem, type Item, movedItem, stopsAmong } from "./items.js";
 import { decodeText, type Key, openKey } from "./keyfile.js";
 import { Nodes, type Retries } from "./nodes.js";
+import { checkOptions, checkValue } from "./options.js";
 import { encodeSigned, type SignedEvent, Signer } from "./signing.js";
 import { fetchSummaries, summaryFile } from "./summaries.js";
 import { type Receipt, Verifier } from "./verifier.js";
@@ -34,8 +35,19 @@ export type Options = Retries & {
   membersProof?: Buffer;
 };
 
-/** file is what 'custody verify' reads. Nothing is known of the missing items, whose summaries the node left out. */
-export type Summaries = { summaries: Summary[]; missing: Buffer[]; file?: Buffer };
+export type Summaries = {
+  /** One element for each id, in the order given. It is undefined for a missing item. */
+  summaries: (Summary | undefined)[];
+  /** Returns the summary of an item, by any form of its id. */
+  summaryOf: (id: Id) => Summary | undefined;
+  /** The items whose summaries the node left out. Nothing is known of them. */
+  missing: Buffer[];
+  /** What 'custody verify' reads. */
+  file?: Buffer;
+};
+
+/** Verified summaries by their hexadecimal ids. */
+type Found = { found: Map<string, Summary>; file?: Buffer };
 
 /** size is where watch and changed must begin, to miss no later change. */
 export type Items = { items: Item[]; size: number };
@@ -44,6 +56,8 @@ export type SendOptions = {
   /** The codes of the stops that a person has accepted, such as "recalled". */
   accept?: string[];
 };
+
+export const checkSendOptions = (options: SendOptions = {}) => checkOptions(options, { accept: "an array of texts" });
 
 const LISTS = ["owner", "holder", "registrant", "offeredTo", "had"] as const;
 type List = (typeof LISTS)[number];
@@ -66,16 +80,27 @@ export class Dealer extends Signer {
   readonly #finalSizes: number[] = []; // of the newest receipt, by the number of recoveries, which may shorten the ledger
   #itemsByReference = new Map<string, Buffer>(); // as find last listed them
 
-  private constructor(genesisFile: Buffer, key: Key, options: Options) {
+  private constructor(genesisFile: Buffer, key: Key, verifier: Verifier, options: Options) {
     super(genesisFile, key);
-    this.verifier = new Verifier(genesisFile, options.witnesses);
+    this.verifier = verifier;
     this.#nodes = new Nodes(this, this.verifier, options);
   }
 
   /** Opens the key, logs in at a node, and learns today's members. */
   static async open(options: Options): Promise<Dealer> {
+    checkOptions(options, {
+      genesis: "the path of a file",
+      key: "the path of a file",
+      passphraseFile: "the path of a file",
+      witnesses: "an array of texts",
+      membersProof: "bytes",
+      patienceMs: "a number of milliseconds",
+      onRetry: "a function",
+    });
+    checkValue(options.genesis, "genesis", "the path of a file");
     const genesisFile = Buffer.from(decodeText(await readFile(options.genesis)));
-    const dealer = new Dealer(genesisFile, await openKey(options.key, options.passphraseFile), options);
+    const verifier = new Verifier(genesisFile, options.witnesses);
+    const dealer = new Dealer(genesisFile, await openKey(options.key, options.passphraseFile), verifier, options);
     try {
       if (options.membersProof) await dealer.verifier.learn(options.membersProof);
       await dealer.#nodes.read(async () => undefined);
@@ -96,7 +121,11 @@ export class Dealer extends Signer {
    * Sends one event or one whole group until it is final, and verifies the receipts. Sending it again is safe.
    * It throws Stopped instead of sending an offer, an acceptance or a release of goods that have a stop.
    */
-  async send(events: SignedEvent[], { accept = [] }: SendOptions = {}): Promise<Receipt[]> {
+  async send(events: SignedEvent[], options: SendOptions = {}): Promise<Receipt[]> {
+    checkSendOptions(options);
+    for (const [position, signed] of arrayOf(events, "the events").entries()) {
+      if (!Array.isArray(signed?.signatures)) throw wrongValue(`the event at position ${position}`, signed, "a signed event");
+    }
     if (events.length === 0) return [];
     const bytes = events.reduce((sum, event) => sum + encodeSigned(event).length + FRAME_BYTES_MAX, 0);
     if (bytes > REQUEST_BYTES_MAX) {
@@ -104,7 +133,7 @@ export class Dealer extends Signer {
     }
     let isChecked = false; // once the events have gone out, only the ledger can say what became of them
     const receipts = await this.#nodes.write(async (node) => {
-      if (!isChecked) await this.#refuseStopped(node, events, accept);
+      if (!isChecked) await this.#refuseStopped(node, events, options.accept ?? []);
       isChecked = true;
       const proofs = await append(node, events);
       if (proofs.length !== events.length || proofs.includes("")) throw new OutcomeUnknown("the events are not final yet");
@@ -176,26 +205,34 @@ export class Dealer extends Signer {
   }
 
   /**
-   * Yields the index of each entry that concerns the party, from an index on, until the dealer is closed. If news about other
-   * goods changes a summary, as the recall of a producer does, it yields the index of the ledger's last entry.
+   * Yields the index of each entry that concerns the party, from an index on, until the dealer is closed. It outlasts any
+   * outage. If the party's goods, or those offered to it, change through an entry that it is not shown, such as the recall of
+   * a producer, it yields the index of the ledger's last entry.
    */
   async *watch(fromIndex: number): AsyncGenerator<number, void> {
     const { signal } = this.#nodes.closing;
     const from = wholeNumber(fromIndex, "fromIndex");
     const position = { entries: from, news: from };
     while (!signal.aborted) {
-      const index = await this.#nodes.read((node) => nextIndex(node, this.party, position, signal)).catch((error: unknown) => {
+      const index = await this.#nodes.read((node) => nextIndex(node, this.party, position, signal), Infinity).catch((error: unknown) => {
         if (!signal.aborted) throw error;
       });
       if (index !== undefined) yield index;
     }
   }
 
-  /** Resolves to the verified summaries of up to 1,000 items, in the order of their ids. */
+  /** Resolves to the verified summaries of up to 1,000 items. */
   async summaries(ids: Id[]): Promise<Summaries> {
-    const items = distinct(ids.map((id) => parseId("item", id)));
-    if (items.length === 0) return { summaries: [], missing: [] };
-    return this.#nodes.read((node) => this.#summariesAt(node, items));
+    const given = arrayOf(ids, "the ids").map((id) => parseId("item", id));
+    const items = distinct(given);
+    const { found, file } = await this.#nodes.read((node) => this.#summariesAt(node, items));
+    const summaryOf = (id: Id) => found.get(hex(parseId("item", id)));
+    return { summaries: given.map(summaryOf), summaryOf, missing: items.filter((item) => !summaryOf(item)), file };
+  }
+
+  /** Throws if the dealer is closed. */
+  demandOpen() {
+    this.#nodes.demandOpen();
   }
 
   close() {
@@ -248,10 +285,9 @@ export class Dealer extends Signer {
 
   /** Resolves to the concerns of those items that have a summary, by their hexadecimal ids. */
   async #concernsAt(node: Connection, items: Buffer[]): Promise<Map<string, Concern[]>> {
-    if (items.length === 0) return new Map();
     try {
-      const { summaries } = await this.#summariesAt(node, items);
-      return new Map(summaries.map(({ id, concerns }) => [id, concerns]));
+      const { found } = await this.#summariesAt(node, items);
+      return new Map(found.values().map(({ id, concerns }) => [id, concerns]));
     } catch (error) {
       if (!isRefusal(error, "TOO_LARGE")) throw error;
     }
@@ -261,10 +297,11 @@ export class Dealer extends Signer {
     return new Map([...(await this.#concernsAt(node, items.slice(0, half))), ...(await this.#concernsAt(node, items.slice(half)))]);
   }
 
-  async #summariesAt(node: Connection, items: Buffer[]): Promise<Summaries> {
+  async #summariesAt(node: Connection, items: Buffer[]): Promise<Found> {
+    if (items.length === 0) return { found: new Map() };
     const finalSizes = [...this.#finalSizes];
     const { note, statements } = await fetchSummaries(node, items);
-    if (statements.length === 0) return { summaries: [], missing: items };
+    if (statements.length === 0) return { found: new Map() };
     const membersProof = await membersProofOf(node, note);
     const file = summaryFile(membersProof, await this.verifier.learn(membersProof), statements);
     const summaries = await this.verifier.verifySummaries(file);
@@ -274,8 +311,7 @@ export class Dealer extends Signer {
     const finalSize = finalSizes[this.verifier.recoveries] ?? 0;
     if (summaries.some(({ size }) => size < finalSize || !this.verifier.isCurrent(size))) throw new Unreachable(`${node.nodeId} is behind`);
     await this.#nodes.checkFork(node, parseBundle(membersProof).note);
-    const found = new Set(summaries.map(({ id }) => id));
-    return { summaries, missing: items.filter((item) => !found.has(hex(item))), file };
+    return { found: new Map(summaries.map((summary) => [summary.id, summary])), file };
   }
 
   async #verifyReceipts(node: Connection, events: SignedEvent[], proofs: string[]): Promise<Receipt[]> {

@@ -21,8 +21,11 @@ export class Refused extends Error {
 /** The dealer has not sent an offer, an acceptance or a release, because the goods have a stop, such as a recall. */
 export class Stopped extends Refused {
   constructor(readonly item: Buffer, readonly stops: Concern[], position: number) {
-    const codes = JSON.stringify([...new Set(stops.map(({ code }) => code))]);
-    super("STOPPED", `item ${idText("item", item)} has a stop; to go on all the same, pass { accept: ${codes} }`, undefined, position);
+    const codes = [...new Set(stops.map(({ code }) => code))];
+    const advice = codes.includes("stolen") || codes.includes("lost")
+      ? "goods that are reported stolen or lost must be reported recovered first"
+      : `to go on all the same, pass { accept: ${JSON.stringify(codes)} }`;
+    super("STOPPED", `item ${idText("item", item)} has a stop (${codes.join(", ")}); ${advice}`, undefined, position);
   }
 }
 
@@ -53,6 +56,11 @@ export class Fork extends WrongProof {
   constructor(readonly known: Buffer, readonly shown: Buffer) {
     super("wrong proof: the ledger has two final histories, because a checkpoint contradicts one that was verified before");
   }
+}
+
+// A minifier renames classes, but not these keys.
+for (const [name, kind] of Object.entries({ Refused, Stopped, Temporary, OutcomeUnknown, Unreachable, NotWitnessed, WrongProof, Fork })) {
+  kind.prototype.name = name;
 }
 
 // With these reasons a node says that it cannot serve now. A new connection also cures a login that has ended.

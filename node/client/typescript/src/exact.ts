@@ -11,7 +11,8 @@ const LARGEST: Record<string, number> = { uint32: 2 ** 32 - 1, uint64: Number.MA
 export const encodeEvent = (event: Event): Buffer => eventType.serialize(exactValue("Event", event, "event") as Event);
 export const decodeEvent = (bytes: Buffer) => eventType.deserialize(bytes) as Event__Output;
 
-function wrongValue(path: string, value: unknown, expected: string): TypeError {
+export function wrongValue(path: string, value: unknown, expected: string): TypeError {
+  if (types.isPromise(value)) return new TypeError(`${path} is a promise; await it first`);
   return new TypeError(`${path} cannot have the value ${inspect(value, { depth: 0, maxStringLength: 80 })}; expected ${expected}`);
 }
 
@@ -50,9 +51,8 @@ function enumNumber({ values }: EnumSchema, value: unknown, path: string): numbe
 }
 
 function exactMessage({ fields, oneofs = {} }: MessageSchema, value: unknown, path: string): object {
-  if (!isPlainObject(value)) throw wrongValue(path, value, "a plain object");
   const message: Record<string, unknown> = {};
-  for (const [name, given] of Object.entries(value)) {
+  for (const [name, given] of Object.entries(plainObject(value, path))) {
     if (given === undefined) continue;
     if (!Object.hasOwn(fields, name)) throw new TypeError(`${path}.${name} is not a field; expected one of ${Object.keys(fields).join(", ")}`);
     const exact = exactField(fields[name], given, `${path}.${name}`);
@@ -68,18 +68,21 @@ function exactMessage({ fields, oneofs = {} }: MessageSchema, value: unknown, pa
 }
 
 function exactField({ type, rule }: Field, given: unknown, path: string): unknown {
-  if (rule === "repeated") {
-    if (!Array.isArray(given)) throw wrongValue(path, given, "an array");
-    return Array.from(given, (element, position) => exactValue(type, element, `${path}[${position}]`));
-  }
-  // What the package reads has null for an absent message, and may be passed back.
-  const isAbsentMessage = given === null && "fields" in (schemas[type] ?? {});
-  return isAbsentMessage ? undefined : exactValue(type, given, path);
+  if (given === null) return undefined; // as in a database's rows, and in what the package reads
+  if (rule !== "repeated") return exactValue(type, given, path);
+  return arrayOf(given as unknown[], path).map((element, position) => exactValue(type, element, `${path}[${position}]`));
 }
 
-// An instance of a class could have fields that Object.entries does not list.
-function isPlainObject(value: unknown): value is object {
-  if (typeof value !== "object" || value === null) return false;
+/** Returns a copy of an array, with undefined in its holes. */
+export function arrayOf<Element>(value: Element[], path: string): Element[] {
+  if (!Array.isArray(value)) throw wrongValue(path, value, "an array");
+  return [...value];
+}
+
+/** Refuses an instance of a class, which could have fields that Object.entries and spreading leave out. */
+export function plainObject<Value>(value: Value, path: string): Value & object {
+  if (typeof value !== "object" || value === null) throw wrongValue(path, value, "a plain object");
   const prototype = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) throw wrongValue(path, value, "a plain object");
+  return value;
 }

@@ -4,6 +4,8 @@ import { readFile } from "node:fs/promises";
 
 import { armor, Decrypter, type Stanza } from "age-encryption";
 
+import { checkValue } from "./options.js";
+
 /** The fields of a key file. A key that does not act for a party yet has no party. */
 export type Key = { seed: string; public_key: string; party?: string; reference_secret?: string };
 
@@ -12,8 +14,10 @@ const WORK_FACTOR_MAX = 20;
 const ENCODINGS = { efbbbf: "utf-8", fffe: "utf-16le", feff: "utf-16be" }; // by their byte order marks
 
 export async function openKey(path: string, passphrasePath: string): Promise<Key> {
-  const file = JSON.parse(decodeText(await readFile(path)));
-  if (file.format !== "custody-key/v1") throw new Error(`${path} is not a key file of the format custody-key/v1`);
+  checkValue(path, "key", "the path of a file");
+  checkValue(passphrasePath, "passphraseFile", "the path of a file");
+  const file = jsonOf(decodeText(await readFile(path)));
+  if (file?.format !== "custody-key/v1") throw new Error(`${path} is not a key file of the format custody-key/v1`);
   const decrypter = new Decrypter();
   for (const passphrase of await readPassphrases(passphrasePath)) {
     decrypter.addIdentity({ unwrapFileKey: (stanzas) => unwrapFileKey(stanzas, passphrase) });
@@ -22,6 +26,15 @@ export async function openKey(path: string, passphrasePath: string): Promise<Key
     throw new Error(`the passphrase in ${passphrasePath} does not open ${path}`, { cause });
   });
   return { ...file, ...JSON.parse(secret) };
+}
+
+/** Returns undefined for text that is not JSON. The parser's own error would quote the text, which may be a passphrase. */
+export function jsonOf(text: string) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 function markedEncodingOf(file: Buffer): string | undefined {

@@ -30,10 +30,11 @@ export class Nodes {
   constructor(private signer: Signer, private verifier: Verifier, private retries: Retries) {}
 
   /** Tries the nodes in turn until one gives a definite answer. When the patience ends, it throws the last error. */
-  private async call<Answer>(ask: (node: Connection) => Promise<Answer>): Promise<Answer> {
+  private async call<Answer>(ask: (node: Connection) => Promise<Answer>, patienceMs = this.retries.patienceMs ?? 60_000): Promise<Answer> {
+    this.demandOpen();
     let giveUpAt: number | undefined;
     for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
-      if (this.closing.signal.aborted) throw new Unreachable("the dealer is closed");
+      if (this.closing.signal.aborted) throw new Unreachable("the dealer was closed during the call");
       const connecting = (this.current ??= this.logInAtNextNode());
       try {
         const node = await connecting;
@@ -48,7 +49,7 @@ export class Nodes {
           throw error;
         }
         this.drop(connecting);
-        giveUpAt ??= Date.now() + (this.retries.patienceMs ?? 60_000);
+        giveUpAt ??= Date.now() + patienceMs;
         const wait = Math.max(error.retryAfterMs, pause * (0.5 + Math.random() / 2));
         if (Date.now() + wait > giveUpAt || this.closing.signal.aborted) throw error;
         this.retries.onRetry?.(error);
@@ -58,8 +59,8 @@ export class Nodes {
   }
 
   /** Is call for a request that records nothing, and whose outcome therefore cannot be unknown. */
-  read<Answer>(ask: (node: Connection) => Promise<Answer>): Promise<Answer> {
-    return this.call(ask).catch((error: unknown) => {
+  read<Answer>(ask: (node: Connection) => Promise<Answer>, patienceMs?: number): Promise<Answer> {
+    return this.call(ask, patienceMs).catch((error: unknown) => {
       throw error instanceof OutcomeUnknown ? new Unreachable(error.message, error.retryAfterMs) : error;
     });
   }
@@ -106,6 +107,10 @@ export class Nodes {
       return consistencyProofOf(other, from, to).finally(() => other.ledger.close());
     };
     return this.history.add(shownBy(node.nodeId, note), prove);
+  }
+
+  demandOpen() {
+    if (this.closing.signal.aborted) throw new Error("the dealer is closed; open a new one");
   }
 
   close() {

@@ -4,9 +4,10 @@ import fs from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 
 import type { Event } from "../generated/custody/v1/Event.js";
-import type { Dealer, SendOptions } from "./dealer.js";
+import { checkSendOptions, type Dealer, type SendOptions } from "./dealer.js";
 import { Refused } from "./errors.js";
-import { decodeEvent, encodeEvent } from "./exact.js";
+import { arrayOf, decodeEvent, encodeEvent, wrongValue } from "./exact.js";
+import { checkOptions } from "./options.js";
 import { decodeSigned, encodeSigned, type SignedEvent } from "./signing.js";
 import { readReceipts, type Receipt } from "./verifier.js";
 
@@ -21,6 +22,7 @@ export type OutboxOptions = {
 type OrLater<Value> = Value | (() => Value | Promise<Value>);
 
 const GROUP_HEADING = "custody-group/v1\n";
+const NAME_BYTES_MAX = 255 - ".receipt".length; // a file's name has at most 255 bytes
 
 /**
  * A folder with up to two files for each named step of the work. NAME.event has the signed event or group, and is on disk
@@ -31,6 +33,7 @@ export class Outbox {
 
   /** Opens or creates the folder, and finishes the steps that an earlier run has begun. */
   static async open(folder: string, dealer: Dealer, options: OutboxOptions = {}): Promise<Outbox> {
+    checkOptions(options, { onFinal: "a function", onRefused: "a function" });
     const outbox = new Outbox(resolve(folder), dealer, options);
     await fs.mkdir(folder, { mode: 0o700, recursive: true });
     // An earlier run may have been killed before its last file's name was on disk.
@@ -52,13 +55,23 @@ export class Outbox {
 
   /** Records one event, once. If a step of this name is already recorded, it resolves to that step's receipt. */
   async record(name: string, body: OrLater<Event>, options?: SendOptions): Promise<Receipt> {
-    const [receipt] = await this.recordGroup(name, typeof body === "function" ? async () => [await body()] : [body], options);
+    const events = await this.save(name, typeof body === "function" ? async () => [await body()] : [body], options);
+    if (events.length > 1) throw new Error(`the step "${name}" is a group of ${events.length} events; give the new step another name`);
+    const [receipt] = await this.finish(name, events, options);
     return receipt;
   }
 
   /** Is like record, for up to 1,000 events that the ledger records together or not at all. */
   async recordGroup(name: string, bodies: OrLater<Event[]>, options?: SendOptions): Promise<Receipt[]> {
-    if (!name) throw new Error("a step needs a name, such as the number of its invoice");
+    const events = await this.save(name, bodies, options);
+    return events.length === 0 ? [] : this.finish(name, events, options);
+  }
+
+  /** Resolves to a step's events, which it signs and saves if the step is new. A later run sends what is saved, so it checks first. */
+  private async save(name: string, bodies: OrLater<Event[]>, options?: SendOptions): Promise<SignedEvent[]> {
+    checkName(name);
+    checkSendOptions(options);
+    this.dealer.demandOpen();
     const path = this.path(name, ".event");
     if (!(await readIfExists(path))) {
       const signed = this.dealer.signGroup(typeof bodies === "function" ? await bodies() : bodies);
@@ -67,9 +80,9 @@ export class Outbox {
     }
     // The file decides, because another call may have saved a step of this name first.
     const events = await this.load(name);
-    const isOtherStep = typeof bodies !== "function" && gistOf(bodies.map(encodeEvent)) !== gistOf(events.map(({ event }) => event));
+    const isOtherStep = typeof bodies !== "function" && gistOf(arrayOf(bodies, "the events").map(encodeEvent)) !== gistOf(events.map(({ event }) => event));
     if (isOtherStep) throw new Error(`the step "${name}" was signed with other values; give the new step another name`);
-    return this.finish(name, events, options);
+    return events;
   }
 
   private async load(name: string): Promise<SignedEvent[]> {
@@ -102,6 +115,14 @@ export class Outbox {
 
   private path(name: string, extension: string): string {
     return join(this.folder, encodeURIComponent(name) + extension); // a stock number may contain a slash
+  }
+}
+
+function checkName(name: string) {
+  const isText = typeof name === "string" && name !== "" && name.isWellFormed();
+  if (!isText) throw wrongValue("the step's name", name, "text, such as the number of its invoice");
+  if (encodeURIComponent(name).length > NAME_BYTES_MAX) {
+    throw wrongValue("the step's name", name, `at most ${NAME_BYTES_MAX} characters after encodeURIComponent`);
   }
 }
 

@@ -3,7 +3,7 @@ import { createHmac, createPrivateKey, randomBytes, sign } from "node:crypto";
 
 import type { Event } from "../generated/custody/v1/Event.js";
 import { dsse, EVENT_TYPE, sha256 } from "./bytes.js";
-import { encodeEvent } from "./exact.js";
+import { arrayOf, encodeEvent, plainObject } from "./exact.js";
 import { keyId, parseId } from "./ids.js";
 import type { Key } from "./keyfile.js";
 import { messageType } from "./protos.js";
@@ -34,7 +34,7 @@ export class Signer {
 
   /** Each call makes a different event, which can be recorded for a week. Some events need the signatures of other keys. */
   sign(body: Event, ...otherKeys: Key[]): SignedEvent {
-    const isInSeconds = Number(body.occurredAtMs) < SECONDS_MAX;
+    const isInSeconds = Number(plainObject(body, "the event").occurredAtMs ?? Date.now()) < SECONDS_MAX;
     if (isInSeconds) throw new Error(`event.occurredAtMs is ${body.occurredAtMs}, which is in 1970; give milliseconds, not seconds`);
     const keys = [this.#key, ...otherKeys].sort((a, b) => keyId(publicKeyOf(a)).compare(keyId(publicKeyOf(b))));
     const event = encodeEvent({
@@ -51,6 +51,7 @@ export class Signer {
 
   /** Signs up to 1,000 events that the ledger records together or not at all. */
   signGroup(bodies: Event[]): SignedEvent[] {
+    for (const [position, body] of arrayOf(bodies, "the events").entries()) plainObject(body, `the event at position ${position}`);
     if (bodies.length === 1) return [this.sign(bodies[0])];
     const id = randomBytes(16);
     return bodies.map((body, position) => this.sign({ ...body, group: { id, position, count: bodies.length } }));

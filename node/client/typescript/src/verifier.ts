@@ -2,6 +2,8 @@
 import * as page from "../generated/verifier/index.js";
 import { bigEndian, sha256, sized } from "./bytes.js";
 import { NotWitnessed, WrongProof } from "./errors.js";
+import { jsonOf } from "./keyfile.js";
+import { checkValue } from "./options.js";
 import type { SignedEvent } from "./signing.js";
 
 /** A signed event, the index of its entry, and the proof that a final checkpoint of the size covers the entry. */
@@ -22,7 +24,10 @@ export class Verifier {
 
   /** witnesses are the published keys of witnesses, all of which must have signed. */
   constructor(genesisFile: Buffer, witnesses: string[] = []) {
-    const { name, quorum, nodes } = JSON.parse(genesisFile.toString());
+    checkValue(genesisFile, "genesis", "bytes");
+    checkValue(witnesses, "witnesses", "an array of texts");
+    const { name, quorum, nodes } = jsonOf(Buffer.from(genesisFile).toString()) ?? {};
+    if (!Array.isArray(nodes)) throw new Error("the file that is given as genesis is not a ledger's genesis.json");
     this.#trust = { ledger: sha256(genesisFile).toString("hex") };
     this.#members = { policy: { origin: name, quorum, nodes }, since: 0, handovers: [], recoveries: [] };
     if (witnesses.length > 0) this.#witnesses = witnessPolicy(this.#members.policy, witnesses);

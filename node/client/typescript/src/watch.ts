@@ -1,4 +1,4 @@
-// Waits at one node for an entry that concerns a party, or for news that changes the summaries of its goods.
+// Waits at one node for an entry that concerns a party, or for other changes of its goods and of those offered to it.
 import { setTimeout } from "node:timers/promises";
 
 import type { ListChangedResponse__Output } from "../generated/custody/v1/ListChangedResponse.js";
@@ -7,21 +7,21 @@ import type { WatchResponse__Output } from "../generated/custody/v1/WatchRespons
 import { answerOf, CALL_MS, type Connection, METADATA, STREAM_MS, within } from "./connection.js";
 import { Unreachable } from "./errors.js";
 
-const NEWS_INTERVAL_MS = 2_000; // no stream tells of changed summaries, so a watch asks
+const NEWS_INTERVAL_MS = 2_000; // no stream tells of changed summaries or of entries that the party is not shown, so a watch asks
 const QUIET_INTERVALS = 30;
 
 /** The first entries that a watch has not looked at: for entries that concern the party, and for changed summaries. */
 export type Position = { entries: number; news: number };
 
 /**
- * Resolves to the index of the next entry that concerns the party or, if summaries have changed, to that of the ledger's last
- * entry, and moves the position on. After a quiet minute it resolves to undefined, so that a watch's patience begins anew.
+ * Resolves to the index of the next entry that concerns the party or, if goods have changed otherwise, to that of the ledger's last
+ * entry, and moves the position on. After a quiet minute it resolves to undefined, so that the dealer can read the members anew.
  */
 export async function nextIndex(node: Connection, party: Buffer, position: Position, closing: AbortSignal): Promise<number | undefined> {
   const answered = new AbortController();
   const signal = AbortSignal.any([closing, answered.signal]);
   try {
-    const { index, passed } = await Promise.race([nextEntry(node, position.entries, signal), nextNews(node, party, position.news, signal)]);
+    const { index, passed } = await Promise.race([nextEntry(node, position.entries, signal), nextNews(node, party, position, signal)]);
     Object.assign(position, passed);
     return index;
   } finally {
@@ -42,10 +42,11 @@ function nextEntry({ ledger }: Connection, fromIndex: number, signal: AbortSigna
   });
 }
 
-async function nextNews(node: Connection, party: Buffer, since: number, signal: AbortSignal): Promise<Step> {
+async function nextNews(node: Connection, party: Buffer, position: Position, signal: AbortSignal): Promise<Step> {
+  let since = position.news;
   for (let interval = 0; interval < QUIET_INTERVALS; interval++) {
     await setTimeout(NEWS_INTERVAL_MS, undefined, { signal });
-    const { items, all, size } = await changedSummaries(node, party, since);
+    const { items, all, size } = await changesOf(node, party, since, Math.max(since, position.entries));
     if (all || items.length > 0) return { index: size - 1, passed: { news: size } };
     since = size;
   }
@@ -60,10 +61,13 @@ async function changedSummaries({ summaries }: Connection, party: Buffer, since:
   return { ...answer, all: answer.all || wasShortened };
 }
 
-/** Resolves to the party's items whose state or summary may have changed from an index on. With all, any item may have. */
-export async function changesOf(node: Connection, party: Buffer, from: number): Promise<ListChangedSummariesResponse__Output> {
+/**
+ * Resolves to the party's items whose state or summary may have changed from an index on. With all, any item may have.
+ * The items' own entries count only from entriesFrom on.
+ */
+export async function changesOf(node: Connection, party: Buffer, from: number, entriesFrom = from): Promise<ListChangedSummariesResponse__Output> {
   const changes = await changedSummaries(node, party, from);
-  for (let fromIndex = from; fromIndex < changes.size; ) {
+  for (let fromIndex = entriesFrom; fromIndex < changes.size; ) {
     const page = await answerOf<ListChangedResponse__Output>((done) => node.ledger.listChanged({ party, fromIndex }, METADATA, within(CALL_MS), done));
     if (page.nextIndex <= fromIndex) throw new Unreachable(`${node.nodeId} sent a list of changes that does not advance`);
     changes.items = changes.items.concat(page.items);

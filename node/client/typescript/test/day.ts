@@ -55,8 +55,9 @@ await seller.record(acceptance(returned, returned.openOffers[0]));
 // The buyer gets summaries of what it has bought, and none of an item that does not exist.
 const unknown = Buffer.alloc(20, 1);
 const { summaries, missing, file } = await buyer.summaries([...sold.map(({ item }) => item), unknown]);
-assert.deepEqual([summaries.length, missing], [40, [unknown]]);
-for (const { version, matter, parts } of summaries) {
+assert.deepEqual([summaries.pop(), summaries.length, missing], [undefined, 40, [unknown]]);
+for (const summary of summaries) {
+  const { version, matter, parts } = summary!;
   assert.deepEqual([version, matter.mass, parts[0].origin[0].makers], [4, micrograms("0.29"), []]); // only metal has makers
 }
 writeFileSync(summariesPath, file!);

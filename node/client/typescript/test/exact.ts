@@ -46,7 +46,7 @@ function valuesOf(random: (bound: number) => number): unknown[] {
     ...[BigInt(whole), large, -large, 0n],
     ...[`${whole}`, `${whole}.00`, `${whole},5`, ` ${whole}`, `${whole}\n`, `0${whole}`, `-${whole}`, `${large}`, "2e5", "0x10", "", "false"],
     ...["é", "\ud800", "AAAA", "MODE_SALE", "MODE_UNSPECIFIED", "toString"],
-    ...[true, false, null, Symbol("7"), () => whole, [whole], [], {}, { low: whole, high: 0 }, { length: 2 }, Object(whole)],
+    ...[true, false, Symbol("7"), () => whole, [whole], [], {}, { low: whole, high: 0 }, { length: 2 }, Object(whole)],
     ...[new Date(whole), new Map(), Buffer.from(`${whole}`), Uint8Array.of(7), Uint16Array.of(700), { valueOf: () => whole }],
   ];
 }
@@ -77,6 +77,14 @@ await test("each field is signed with exactly the given value, or not at all", (
   t.diagnostic(`${paths.length} fields, of which ${numeric.length} are numeric`);
 });
 
+await test("null leaves any field out", () => {
+  for (const path of leavesOf(EVENT)) {
+    const { name, repeated } = path.at(-1)!;
+    if (repeated) assert.equal(signedValue(path, null), undefined, `${name} takes null as an element`);
+    else assert.deepEqual(signedValue(path, null), signedValue(path, undefined) ?? "a signed event", name);
+  }
+});
+
 await test("no part of an event is dropped", () => {
   class Mass {
     get micrograms() {
@@ -89,6 +97,6 @@ await test("no part of an event is dropped", () => {
 });
 
 await test("carats become exactly that mass, or are refused", () => {
-  assert.deepEqual(["1.01", "0.29", "1.010000", "999999999.999995"].map(micrograms), [202_000, 58_000, 202_000, 199_999_999_999_999]);
-  for (const text of ["1,01", "1e2", "-1", "", "1.01 ", "0.000001", `${0.1 + 0.2}`]) assert.throws(() => micrograms(text), text);
+  assert.deepEqual(["1.01", "0.29", "1.010000000", "999999999.999995"].map(micrograms), [202_000, 58_000, 202_000, 199_999_999_999_999]);
+  for (const text of ["1,01", "1e2", "-1", "", "1.01 ", "0.000001", "1.0100001", `${0.1 + 0.2}`]) assert.throws(() => micrograms(text), text);
 });

@@ -9,6 +9,8 @@ import { test } from "node:test";
 import * as custody from "custodyledger";
 import { acceptance, Dealer, type Event, type Item, madeItem, micrograms, naturalDiamond, Outbox, sale } from "custodyledger";
 
+import { services } from "../src/protos.js";
+
 const { CUSTODY_GENESIS: genesis, CUSTODY_PASSPHRASE_FILE: passphraseFile, DEMO, SELLER_KEY, BUYER_KEY } = process.env as Record<string, string>;
 const open = (key: string) => Dealer.open({ genesis, key, passphraseFile });
 const [seller, buyer, association] = await Promise.all([SELLER_KEY, BUYER_KEY, `${DEMO}/keys/antwerp.key`].map(open));
@@ -28,11 +30,11 @@ async function recall(what: Event["recall"]) {
   await association.send([association.sign(body, second)]);
 }
 
-/** Makes news while the seller watches, and resolves to the one item that has changed. */
-async function changedBy(news: () => Promise<unknown>): Promise<Item> {
-  const { size } = await seller.list("offeredTo");
-  await Promise.all([seller.watch(size).next(), news()]);
-  const { items } = await seller.changed(size);
+/** Makes news while a dealer watches, and resolves to the one item that has changed. */
+async function changedBy(news: () => Promise<unknown>, dealer = seller): Promise<Item> {
+  const { size } = await dealer.list("offeredTo");
+  await Promise.all([dealer.watch(size).next(), news()]);
+  const { items } = await dealer.changed(size);
   assert.equal(items.length, 1);
   return items[0];
 }
@@ -51,6 +53,42 @@ await test("a watch wakes for the recall of a producer or an item, and for a the
   assert.deepEqual([stolen.stolen, stolen.recalled, codesOf(stolen)], [true, false, ["stolen"]]);
 });
 
+await test("a buyer's watch wakes for the theft of goods that it is offered", async () => {
+  const stone = await register();
+  await seller.record(sale(stone, buyer.party));
+  const { item, prev } = await seller.item(stone.item);
+  const stolen = await changedBy(() => seller.record({ incident: { item: { item, prev }, kind: "INCIDENT_KIND_STOLEN" } }), buyer);
+  assert.deepEqual([stolen.item, codesOf(stolen)], [item, ["stolen"]]);
+});
+
+await test("a buyer's watch wakes for the recall of the producer of goods that it is offered", async () => {
+  const producer = newProducer();
+  const [offered] = [await register(producer), await register(producer)];
+  await seller.record(sale(offered, buyer.party));
+  const recalled = await changedBy(() => recall({ producer }), buyer);
+  assert.deepEqual([recalled.item, codesOf(recalled)], [offered.item, ["recalled"]]);
+});
+
+await test("a watch outlasts the dealer's patience", async (t) => {
+  const dealer = await Dealer.open({ genesis, key: SELLER_KEY, passphraseFile, patienceMs: 0 });
+  t.after(() => dealer.close());
+  const { index } = await seller.record(naturalDiamond("1"));
+  const fail = () => assert.fail(new custody.Unreachable("a made-up outage"));
+  const outage = t.mock.method(services.LedgerService.prototype, "watch", fail, { times: 3 });
+  assert.deepEqual([(await dealer.watch(index).next()).value, outage.mock.callCount()], [index, 3]);
+});
+
+await test("summaries come in the order given", async () => {
+  const stones = ["D", "E", "F"].map((colour) => naturalDiamond("1", { description: { colour, cut: null } }));
+  const made = (await seller.send(seller.signGroup(stones))).map((receipt, at) => ({ id: madeItem(receipt).item, colour: "DEF"[at] }));
+  const unknown = { id: Buffer.alloc(20, 1), colour: undefined };
+  const asked = [unknown, ...made.toSorted((a, b) => b.id.compare(a.id)), made[0]];
+  const { summaries, summaryOf, missing } = await seller.summaries(asked.map(({ id }) => id));
+  assert.deepEqual(summaries.map((summary) => summary?.parts[0].description.colour), asked.map(({ colour }) => colour));
+  assert.deepEqual(missing, [unknown.id]);
+  assert.equal(summaryOf(custody.idText("item", made[0].id))?.parts[0].grading.grades.basis, custody.Basis.SELLER);
+});
+
 await test("a buyer's watch wakes for a late finding on the lot that its goods came from", async () => {
   const lot = madeItem(await seller.record(naturalDiamond("10", { count: 10 })));
   await seller.record(sale(lot, buyer.party, { part: { micrograms: micrograms("2"), count: 2 } }));
@@ -63,7 +101,7 @@ await test("a buyer's watch wakes for a late finding on the lot that its goods c
   };
   await Promise.all([buyer.watch(size).next(), seller.record({ attest: finding })]);
   assert.deepEqual((await buyer.changed(size)).items.map(({ item }) => item), [bought.item]);
-  assert.deepEqual((await buyer.summaries([bought.item])).summaries[0].parts[0].origin[0].countries, ["RU"]);
+  assert.deepEqual((await buyer.summaries([bought.item])).summaries[0]?.parts[0].origin[0].countries, ["RU"]);
 });
 
 await test("goods with a stop are not offered, accepted or released, unless the caller accepts the stop", async () => {
@@ -74,6 +112,9 @@ await test("goods with a stop are not offered, accepted or released, unless the 
 
   await assert.rejects(seller.record(sale(kept, buyer.party)), stopped("recalled"));
   await assert.rejects(seller.record(sale(kept, buyer.party), { accept: ["stolen"] }), stopped("recalled"));
+  for (const options of [{ accept: "recalled" }, { accept: "not recalled" }, { accepts: ["recalled"] }, ["recalled"]]) {
+    await assert.rejects(seller.record(sale(kept, buyer.party), options as never), TypeError);
+  }
   await assert.rejects(seller.send(seller.signGroup([sale(clean, buyer.party), sale(kept, buyer.party)])), stopped("recalled", 1));
   await assert.rejects(seller.record({ release: { item: kept, reason: "OUTSIDE_REASON_CONSUMER", country: "US" } }), stopped("recalled"));
   await assert.rejects(seller.record(sale({ ...kept, item: Buffer.alloc(20, 1) }, buyer.party)), stopped("not-checked"));
@@ -99,13 +140,14 @@ await test("an item is found by its stock number, and by every form of its id", 
   const parts = [{ carats: "1", count: 1, reference: seller.stockReference(partNumber) }, { carats: "2", count: 9 }];
   const stone = madeItem(await seller.record(custody.split(amended, parts)));
   assert.equal(await seller.find(number), undefined);
-  const [summary] = (await seller.summaries([stone.item])).summaries;
+  const summary = (await seller.summaries([stone.item])).summaries[0]!;
   for (const id of [summary.id, custody.idText("item", summary.id)]) assert.deepEqual((await seller.item(id)).item, stone.item);
 
   await seller.record(sale(stone, custody.idText("party", buyer.party)));
   const offered = await buyer.item(summary.id);
   await buyer.record(acceptance(offered, offered.openOffers[0]));
-  assert.deepEqual((await seller.find(partNumber))?.item, stone.item);
+  const sold = await seller.find(partNumber);
+  assert.deepEqual([sold?.item, sold?.title?.managingOwner?.party], [stone.item, buyer.party]);
 });
 
 await test("a request that can never succeed fails at once", async () => {
@@ -115,7 +157,19 @@ await test("a request that can never succeed fails at once", async () => {
   await assert.rejects(dealer.item("A-17"), /no item id/);
   await assert.rejects(dealer.list("mine" as never), /no list/);
   await assert.rejects(dealer.watch(undefined as never).next(), /fromIndex/);
+  await assert.rejects(dealer.send([large as never]), /position 0.*a signed event/s);
+
+  // The outbox must not save such a step, which the next run would send.
+  const path = join(folder.path, "wrong");
+  const outbox = await Outbox.open(path, dealer);
+  await assert.rejects(outbox.record("x".repeat(300), naturalDiamond("1")), /the step's name/);
+  await assert.rejects(outbox.record("step", naturalDiamond("1"), { accept: "recalled" as never }), /accept/);
   dealer.close();
+  const isClosed = { name: "Error", message: /is closed/ };
+  await assert.rejects(dealer.list("owner"), isClosed);
+  await assert.rejects(dealer.record(naturalDiamond("1")), isClosed);
+  await assert.rejects(outbox.record("step", naturalDiamond("1")), isClosed);
+  assert.deepEqual(readdirSync(path), []);
 });
 
 await test("an outbox records each step once", async () => {
@@ -127,6 +181,7 @@ await test("an outbox records each step once", async () => {
   const saved = await outbox.recordGroup("A/1", () => assert.fail("a finished step needs no bodies"));
   assert.deepEqual(saved, await Promise.all(saved.map((receipt) => seller.verifier.verifyReceipt(receipt, receipt.proof))));
   await assert.rejects(outbox.recordGroup("A/1", stones.toReversed()), /other values/);
+  await assert.rejects(outbox.record("A/1", () => stones[0]), /a group of 2 events/);
   await assert.rejects((await Outbox.open(path, buyer)).recordGroup("A/1", stones), /another party/);
 
   // A crash before the receipt was saved leaves the step to the next run.

@@ -14,7 +14,7 @@ for await (const step of createInterface({ input: process.stdin })) {
   await seller.record(sale(stone, buyer.party));
   const offered = await buyer.item(stone.item);
   await buyer.record(acceptance(offered, offered.openOffers[0]));
-  assert.deepEqual((await buyer.summaries([stone.item])).summaries.map(({ version }) => version), [4]);
+  assert.deepEqual((await buyer.summaries([stone.item])).summaries.map((summary) => summary?.version), [4]);
   console.log(`${step}: traded with ${buyer.verifier.nodes.length} nodes`);
 }
 seller.close();

@@ -1,7 +1,24 @@
 // The types of index.js, as far as the package uses them.
-import type { Concern, Summary } from "./summarytypes.js";
+import type * as page from "./summarytypes.js";
 
-export type { Concern, Summary };
+// The page's types have only the fields that the page reads. A flag is 1 or absent.
+export type Concern = page.Concern;
+export type Description = {
+  shape?: string; species?: string; colour?: string; clarity?: string; cut?: string; growth?: string; grade?: string; photo_sha256?: string;
+  length_um?: number; width_um?: number; height_um?: number; depth_permyriad?: number; table_permyriad?: number;
+};
+export type Matter = page.Matter & {
+  stage?: string; mass?: number; basis?: string; count?: number; count_basis?: string; equal_pieces?: number; composition: unknown[];
+  treatments: string[]; treated_by?: number; model: unknown; incomplete?: number; metal?: string; fineness?: number;
+};
+export type Part = Omit<page.Part, "numbers"> & {
+  matter: Matter;
+  description: Description;
+  numbers: { kind: string; issuer?: string; number?: string }[];
+  grading: { grades: page.Word; number: page.Word; regraded?: number };
+  kimberley?: number;
+};
+export type Summary = Omit<page.Summary, "matter" | "parts"> & { matter: Matter; parts: Part[] };
 export type Endpoint = { client_address: string; tls_key_sha256: string };
 // Under rules version 1 and in a genesis, a node's endpoint is among its own fields.
 export type Node = { id: string; association: string } & (Endpoint | { endpoint: Endpoint });
