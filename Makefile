@@ -25,10 +25,10 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-shop bench-report bench-tables bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-origins chaos-revisions chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-shop bench-report bench-tables bench-summaries help build released demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops chaos-washing chaos-origins chaos-revisions chaos-privacy mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
-test-long test-race bench-page operations-test chaos-processes chaos-drills mistakes histories: export CUSTODY_LONG_TESTS = 1
+test-long test-race operations-test chaos-processes chaos-drills mistakes histories: export CUSTODY_LONG_TESTS = 1
 
 # Fixed seeds decide these targets. The chaos targets, histories and fuzz draw new ones.
 test test-race: export RAPID_SEED ?= 1
@@ -46,6 +46,12 @@ help: ## print this list
 
 build: ## build the static programs bin/custodyd, bin/custody and bin/custody-audit
 	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody ./cmd/custody-audit
+
+# The programs of the previous release, in bin/released.
+released:
+	rm -rf bin/.released && mkdir -p bin/.released && git archive ec4d47ed | tar -x -C bin/.released
+	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
+	rm -rf bin/.released
 
 .PHONY: release install-test operations-test pilot-test sizing
 
@@ -79,23 +85,15 @@ generate-commands: ## write docs/reference/commands.md from the help of the prog
 screenshots: ## retake the pictures in docs/images from the running product; needs Chromium
 	CUSTODY_LONG_TESTS=1 $(GO) test -count 1 ./scripts/manual -run '^TestGuides$$' -screenshots
 
-bench-page: ## time the shop's page with 20,000 pieces that have photos, and the check page; needs Chromium
-	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -timeout 30m -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
-
-bench-shop: build ## time lists, screening and declaring in a shop on its own with ITEMS pieces; on Linux
-	scripts/largeshop.py bin $(ITEMS)
-
-bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeDeclaration ./cmd/custody
+PIECES ?= 20000
+bench-shop: build released ## time every request, list and page of a usual shop and of one with PIECES pieces, beside the previous release; on Linux
+	TMPDIR=$$(scripts/tmpdir.sh) $(GO) test ./cmd/custody -count 1 -timeout 0 -v -run '^TestShopSpeed$$' \
+		-speed-programs '$(CURDIR)/bin,$(CURDIR)/bin/released' -speed-pieces $(PIECES) $(ARGS)
 
 bench-summaries: ## time the signed summaries of 10,000 rings from 1,000 melted lots, one link, writes meanwhile, and a late answer
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run 'TestSummarySpeed|TestLateNewsSpeed' ./node/localnet
 
-ITEMS ?= 20000
 ENTRIES ?= 1000000
-bench-screen: ## time 'custody screen --stock' with ITEMS items on a ledger of ENTRIES entries
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 60m -run TestLargeScreening ./cmd/custody -screen-items $(ITEMS) -screen-entries $(ENTRIES)
-
 .PHONY: bench-witness
 bench-witness: ## time final writes with and without a witness, and how far the witness's audit lags behind streamed appends; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestWitnessSpeed ./node/localnet
@@ -106,16 +104,10 @@ bench-report: ## compare the time and memory of 'custody-audit report' with thos
 bench-tables: ## the same for 'custody-audit tables'
 	$(GO) test -count 1 -v -timeout 120m -run TestLargeTables ./cmd/custody-audit -report-entries $(ENTRIES) -report-mix $(or $(MIX),plain)
 
-bench-import: ## time 'custody import' with up to 100,000 rows, beside the same rows signed beforehand, and 'list' of 50,000 rings; on Linux
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run 'TestLargeImport|TestLargeList' ./cmd/custody
-
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)
 
-members: build ## take a ledger of the previous release through docs/association/members.md, under load, in network namespaces; needs root and git
-	rm -rf bin/.released && mkdir bin/.released && git archive ec4d47ed | tar -x -C bin/.released
-	cd bin/.released && $(GO) build -trimpath -buildvcs=false -o ../released/ ./cmd/custody ./cmd/custodyd
-	rm -rf bin/.released
+members: build released ## take a ledger of the previous release through docs/association/members.md, under load, in network namespaces; needs root and git
 	$(GO) run ./scripts/lan members bin bin/released docs/association
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.

@@ -28,7 +28,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -61,7 +60,7 @@ func pageLedgerOn(t *testing.T, members int, rulesVersion uint32) *localnet.Net 
 
 func pageLedgerWith(t *testing.T, members int, o localnet.Options) *localnet.Net {
 	o.Dir = t.TempDir()
-	o.Program = programtest.Path(t, "custodyd")
+	o.Program = programPath(t, "custodyd")
 	o.Members = localnet.MadeUp()[:members]
 	n := sure(localnet.Run(t.Context(), o))
 	t.Cleanup(n.Close)

@@ -70,7 +70,7 @@ type effect struct {
 
 func newEqualShop(t *testing.T, by frontEnd, files map[string][]byte, flags ...string) *equalShop {
 	n := pageLedger(t, 1)
-	s := &equalShop{frontEnd: by, flags: flags, net: n, reader: sure(n.NewClient(0))}
+	s := &equalShop{flags: flags, net: n, reader: sure(n.NewClient(0))}
 	s.pageDealer = newPageDealer(t, n, 0, "Corner Shop")
 	s.partner = newPageDealer(t, n, 0, "North Gems")
 	s.types("contact", "add", s.partner.types("card"))
@@ -78,23 +78,44 @@ func newEqualShop(t *testing.T, by frontEnd, files map[string][]byte, flags ...s
 	for name, content := range files {
 		sure(0, os.WriteFile(filepath.Join(s.home, name), content, 0o600))
 	}
+	t.Cleanup(func() { s.reader.Close() })
+	return s.servedBy(t, by)
+}
+
+// servedBy returns the shop with a front end that runs until a test ends.
+func (s equalShop) servedBy(t *testing.T, by frontEnd) *equalShop {
+	s.frontEnd, s.pageDealer, s.partner = by, new(*s.pageDealer), new(*s.partner)
+	s.t, s.partner.t = t, t
 	s.book = sure(sql.Open("sqlite", "file:"+s.types("book", "path")+"?mode=ro&_pragma=busy_timeout(60000)"))
-	t.Cleanup(func() {
-		s.book.Close()
-		s.reader.Close()
-	})
-	flags = append(slices.Clone(flags), "--passphrase-file=passphrase")
+	t.Cleanup(func() { s.book.Close() })
+	flags := append(slices.Clone(s.flags), "--passphrase-file=passphrase")
 	switch by {
 	case byApp:
 		s.open(flags...)
 	case byAPI:
 		s.api = serve(t, func(args ...string) invocation { return s.command(append(args, flags...)...) })
 	}
-	return s
+	return &s
 }
 
 // play prepares a row's goods, and sends its request.
-func (s *equalShop) play(row requestRow) (e effect) {
+func (s *equalShop) play(row requestRow) effect {
+	if err := s.prepare(row); err != nil {
+		s.t.Fatalf("%s: %v", row.name, err)
+	}
+	if row.given != nil {
+		s.observe()
+	}
+	e := s.request(row)()
+	if row.isOffline {
+		e.book = s.bookChanges()
+	} else {
+		e.events, e.book = s.observe()
+	}
+	return e
+}
+
+func (s *equalShop) prepare(row requestRow) error {
 	for _, line := range row.given {
 		who := s.pageDealer
 		if rest, isPartners := strings.CutPrefix(line, "partner "); isPartners {
@@ -104,29 +125,27 @@ func (s *equalShop) play(row requestRow) (e effect) {
 			s.types("inbox") // the book may lack what the line names
 		}
 		if out, err := who.command(append(s.arguments(line), "--passphrase-file=passphrase")...).CombinedOutput(); err != nil {
-			s.t.Fatalf("%s: %s: %s", row.name, line, out)
+			return fmt.Errorf("%s: %s", line, out)
 		}
 	}
-	if row.given != nil {
-		s.observe()
-	}
+	return nil
+}
+
+// request looks up what a row names, and returns the function that sends it.
+func (s *equalShop) request(row requestRow) func() effect {
 	if row.isOffline {
 		sure(0, s.net.Stop(s.t.Context()))
 	}
 	switch {
 	case s.frontEnd == byApp && row.form != "":
-		e = s.submit(s.filledIn(row.form))
+		form := s.filledIn(row.form)
+		return func() effect { return s.submit(form) }
 	case s.frontEnd == byAPI && row.api != "":
-		e = s.call(s.filledIn(row.api))
-	default:
-		e = s.run(s.arguments(row.command))
+		route := s.filledIn(row.api)
+		return func() effect { return s.call(route) }
 	}
-	if row.isOffline {
-		e.book = s.bookChanges()
-	} else {
-		e.events, e.book = s.observe()
-	}
-	return e
+	args := s.arguments(row.command)
+	return func() effect { return s.run(args) }
 }
 
 var (

@@ -27,7 +27,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 var (
@@ -62,7 +61,7 @@ func newSelfKeptShop(t *testing.T, name string, flags ...string) *pageDealer {
 			sure(0, ownnode.Dir(dir).Stop(context.Background()))
 		}
 	})
-	programtest.Path(t, "custodyd") // beside custody
+	programPath(t, "custodyd") // beside custody
 	d.types(append([]string{"start", "--name", name, "--country=US", "--work-factor=4"}, flags...)...)
 	return d
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -133,6 +134,19 @@ func (p *workerPool) do(j job) (result jobResult) {
 	return result
 }
 
+func doInOwnProcess(j job) jobResult {
+	var stdout, stderr bytes.Buffer
+	cmd := exec.Command(j.Program, j.Args...)
+	cmd.Dir, cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = j.Dir, j.Env, bytes.NewReader(j.Stdin), &stdout, &stderr
+	if j.Combined {
+		cmd.Stderr = &stdout
+	}
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		panic(err)
+	}
+	return jobResult{stdout.Bytes(), stderr.Bytes(), cmd.ProcessState.ExitCode()}
+}
+
 func (p *workerPool) stop() {
 	for _, w := range p.idle {
 		_ = errors.Join(w.input.Close(), w.process.Wait())
@@ -142,10 +156,20 @@ func (p *workerPool) stop() {
 // invocation is a run of custody. Run, Output and CombinedOutput use a worker; the other methods start a real process.
 type invocation struct{ *exec.Cmd }
 
+// realPrograms is the folder of the build that a benchmark measures. While it is set, each command line is a real process.
+var realPrograms string
+
+func programPath(t *testing.T, name string) string {
+	if realPrograms != "" {
+		return filepath.Join(realPrograms, name)
+	}
+	return programtest.Path(t, name)
+}
+
 // newInvocation returns a command line with just these variables, and a PATH that has custodyd.
 func newInvocation(t *testing.T, dir string, env []string, args ...string) invocation {
-	cmd := exec.Command(programtest.Path(t, "custody"), args...)
-	cmd.Dir, cmd.Env = dir, slices.Concat([]string{"PATH=" + programtest.Dir(t)}, env)
+	cmd := exec.Command(programPath(t, "custody"), args...)
+	cmd.Dir, cmd.Env = dir, slices.Concat([]string{"PATH=" + filepath.Dir(cmd.Path)}, env)
 	return invocation{cmd}
 }
 
@@ -159,7 +183,11 @@ func (c invocation) run(combined bool) ([]byte, error) {
 	if c.Stdin != nil {
 		j.Stdin = sure(io.ReadAll(c.Stdin))
 	}
-	result := workers.do(j)
+	do := workers.do
+	if realPrograms != "" {
+		do = doInOwnProcess
+	}
+	result := do(j)
 	if c.Stdout != nil {
 		sure(c.Stdout.Write(result.Stdout))
 	}
