@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
@@ -28,8 +28,8 @@ func Listed(part summary.Part) []string { return parsed().Lists(part) }
 
 // Listings returns the countries, refiners and makers of bars that those rules list for some goods. A certificate, an
 // invoice and the check page all warn of them.
-func Listings(goods *summary.Summary) certificate.Listings {
-	all := certificate.ListingsOf(goods, Listed)
+func Listings(goods *summary.Summary) telling.Listings {
+	all := telling.ListingsOf(goods, Listed)
 	for _, part := range goods.Parts {
 		for _, o := range part.Origins {
 			for _, listed := range ListedNames(part, o) {
@@ -38,8 +38,8 @@ func Listings(goods *summary.Summary) certificate.Listings {
 				}
 				name := strings.Join(strings.Fields(listed.Name), " ")
 				text := "the record names " + name + " as the " + string(listed.Role) + " of the " + summary.MaterialOf(part.Matter)
-				if !slices.ContainsFunc(all, func(l certificate.Listing) bool { return l.Text == text }) {
-					all = append(all, certificate.Listing{Countries: []string{}, Name: name, Text: text})
+				if !slices.ContainsFunc(all, func(l telling.Listing) bool { return l.Text == text }) {
+					all = append(all, telling.Listing{Countries: []string{}, Name: name, Text: text})
 				}
 			}
 		}

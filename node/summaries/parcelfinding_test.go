@@ -8,8 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -34,10 +34,11 @@ func (w *lateWorld) confirm(id ledger.ItemID, copied ledger.EventID) {
 	w.Do(w.lab, &custodyv1.AttestReview{Item: id[:], Attestation: copied[:], Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED})
 }
 
-// wantOnCertificate checks whether the certificate of some goods has a text, in its notes or in its JSON.
+// wantOnCertificate checks whether the concerns that a certificate tells of some goods have a text.
 func (w *lateWorld) wantOnCertificate(version uint8, id ledger.ItemID, phrase string, want bool) {
 	w.Helper()
-	paper := text(certificate.OfSummary(certificate.Details{Summary: w.inVersion(version, w.now(id))}, w.Now))
+	told := telling.WithoutParcelFindings(w.inVersion(version, w.now(id)))
+	paper := text(telling.ConcernsIn(told, told.Concerns.Public()))
 	if strings.Contains(paper, phrase) != want {
 		w.Errorf("version %d: want %q on the certificate: %t\n%s", version, phrase, want, paper)
 	}

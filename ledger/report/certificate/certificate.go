@@ -77,8 +77,8 @@ type Certificate struct {
 	Route      summary.Route     `json:"route"`
 	Checked    string            `json:"checked"` // "signatures" or "entries"
 
-	// Listed is set by a caller that knows the import rules; see ListingsOf.
-	Listed Listings `json:"listed_countries,omitempty"`
+	// Listed is set by a caller that knows the import rules; see telling.ListingsOf.
+	Listed telling.Listings `json:"listed_countries,omitempty"`
 	// Calm has those of the caller's own Warnings that only tell of a correction or a repair, and raise no alarm.
 	Calm []string `json:"-"`
 

@@ -54,7 +54,7 @@ func recordedMaterials(s *summary.Summary, notes telling.ShopNotes, words MetalW
 			alone.Concerns[n].Part = 0
 		}
 		m := Material{
-			Name: materialName(part), Treatments: notes.TreatmentsOf(s, part), Letters: strings.Join(part.Treatments(), ", "),
+			Name: telling.CountedName(part), Treatments: notes.TreatmentsOf(s, part), Letters: strings.Join(part.Treatments(), ", "),
 			Origin: tag.OriginRows(alone)[0], part: part, byReports: telling.TreatmentByReports(s, part),
 		}
 		if part.Matter.Material == custodyv1.Material_MATERIAL_METAL && !part.Unlisted {
@@ -89,26 +89,6 @@ func (m Material) prominence() uint64 {
 	return 1 + m.part.Matter.Mass/uint64(max(m.part.Matter.Count, 1))
 }
 
-func materialName(part summary.Part) string {
-	m := part.Matter
-	switch {
-	case part.Unlisted:
-		return telling.PartNameOf(part)
-	case m.Material == custodyv1.Material_MATERIAL_METAL:
-		return telling.AlloyName(m)
-	case !telling.IsStone(m.Material):
-		return cmp.Or(m.Species, "other material")
-	}
-	name := telling.QualifiedNoun(m) + telling.NatureMark(part)
-	if m.Nature == custodyv1.Nature_NATURE_NATURAL {
-		name = "natural " + name
-	}
-	if m.Count > 1 {
-		name = telling.Pieces(m) + " " + name
-	}
-	return name
-}
-
 // IsUnknown reports whether nobody has said where the material comes from.
 func (m Material) IsUnknown() bool {
 	return m.Origin.Basis == provenance.BasisNone && !m.Origin.Disputed
@@ -135,7 +115,7 @@ func (m Material) Place() string {
 	case m.IsUnknown():
 		return "origin unknown"
 	case m.rivalCountries() != nil:
-		return "disputed: may be from " + countriesInWords(m.rivalCountries(), "or")
+		return "disputed: may be from " + telling.CountriesInWords(m.rivalCountries(), "or")
 	case m.Origin.OnlyGrown():
 		return m.Origin.Place + ", country unknown"
 	}
@@ -200,8 +180,4 @@ func (m Material) whoSays() string {
 		return "According to " + o.Who + "."
 	}
 	return "Our own or an earlier seller's statement."
-}
-
-func countriesInWords(codes []string, conjunction string) string {
-	return telling.Names{InWords: true}.Countries(strings.Join(codes, " "), conjunction)
 }

@@ -41,7 +41,7 @@ function listedMaterial(part, isOneOfSeveral) {
   return phrase('the', stoneCount([part]), part.nature === 'natural' && 'natural', qualified(part), part.nature_disputed && '(nature disputed)');
 }
 
-/** @type {(summary: Summary, part: Part) => Listing[]} It follows certificate.ListingsOf. */
+/** @type {(summary: Summary, part: Part) => Listing[]} It follows telling.ListingsOf. */
 function countryListings(summary, part) {
   const split = part.origin.map(origin => ({ origin, ...splitRemoved(summary, part, origin) }));
   /** @type {(lead: string, countries: string[]) => Listing[]} */

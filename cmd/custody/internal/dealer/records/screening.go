@@ -16,10 +16,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -336,7 +336,7 @@ func learnedCountries(p summary.Part) []string {
 // that asCertificate selects by their number, it adds the other countries and the names that a certificate warns of.
 // asCertificate may be nil.
 func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (list summary.Concerns) {
-	onCertificate := sync.OnceValue(func() certificate.Listings { return certificate.ListingsOf(s, policies.Listed) })
+	onCertificate := sync.OnceValue(func() telling.Listings { return telling.ListingsOf(s, policies.Listed) })
 	for i, part := range s.Parts {
 		learned := learnedCountries(part)
 		wantsAll := asCertificate != nil && asCertificate(i+1)
@@ -350,7 +350,7 @@ func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (lis
 		}
 		c := about
 		for _, country := range policies.Listed(part) {
-			hasCountry := func(l certificate.Listing) bool { return slices.Contains(l.Countries, country) }
+			hasCountry := func(l telling.Listing) bool { return slices.Contains(l.Countries, country) }
 			namesIt := func(p summary.Part) bool { return namesCountry(p, country) }
 			isOfOtherPart := !namesIt(part) && slices.ContainsFunc(s.Parts, namesIt) // a piece's lines share its route
 			if slices.Contains(learned, country) || wantsAll && !isOfOtherPart && slices.ContainsFunc(onCertificate(), hasCountry) {

@@ -48,7 +48,7 @@ type printedLine struct {
 	Materials []certificate.Material // nil if no record describes the goods as they were sent
 	Adverse   summary.Concerns
 	OfParcel  []string // see telling.IsParcelFinding
-	Listed    certificate.Listings
+	Listed    telling.Listings
 	Caveats   []string
 	IsStale   bool // no node gave today's record
 	IsAltered bool // parts were or may have been exchanged since

@@ -1,11 +1,12 @@
-package certificate
+package telling
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Listing says that the record of a material names a country or a business that import rules list for it.
@@ -23,22 +24,22 @@ type Listings []Listing
 // A country that was only a typing error, and was put right before any sale, is left out.
 func ListingsOf(s *summary.Summary, listed func(summary.Part) []string) (all Listings) {
 	add := func(lead string, countries []string) {
-		text := lead + countriesInWords(countries, "or")
+		text := lead + CountriesInWords(countries, "or")
 		if len(countries) > 0 && !slices.ContainsFunc(all, func(l Listing) bool { return l.Text == text }) {
 			all = append(all, Listing{Countries: countries, Text: text})
 		}
 	}
 	for index, part := range s.OnePiece().Parts {
 		var asOrigin, onRoute []string
-		var removed telling.RemovedStones
+		var removed RemovedStones
 		origins := make([]summary.Origin, len(part.Origins))
 		for n, origin := range part.Origins {
-			var stones telling.RemovedStones
-			origins[n], stones = telling.SplitRemoved(s, index, origin)
+			var stones RemovedStones
+			origins[n], stones = SplitRemoved(s, index, origin)
 			removed = append(removed, stones...)
 		}
 		for _, country := range listed(part) {
-			removedAt := slices.IndexFunc(removed, func(stone telling.RemovedStone) bool { return slices.Contains(stone.Countries, country) })
+			removedAt := slices.IndexFunc(removed, func(stone RemovedStone) bool { return slices.Contains(stone.Countries, country) })
 			isNamed := func(o summary.Origin) bool {
 				return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
 			}
@@ -52,9 +53,9 @@ func ListingsOf(s *summary.Summary, listed func(summary.Part) []string) (all Lis
 				onRoute = append(onRoute, country)
 			}
 		}
-		material := "the " + telling.QualifiedNoun(part.Matter)
-		if len(s.Parts) > 1 && part.Matter.Count > 1 && telling.IsStone(part.Matter.Material) {
-			material = "the " + materialName(part) // its count tells it from the other stones
+		material := "the " + QualifiedNoun(part.Matter)
+		if len(s.Parts) > 1 && part.Matter.Count > 1 && IsStone(part.Matter.Material) {
+			material = "the " + CountedName(part) // its count tells it from the other stones
 		}
 		leavesDoubt := func(o summary.Origin) bool {
 			return !o.Alloying && (o.Disputed || o.Unknown() || o.Countries != strings.Join(asOrigin, " "))
@@ -85,11 +86,11 @@ func (list Listings) String() string {
 	}
 	var text strings.Builder
 	for _, l := range list {
-		text.WriteString(telling.Capital(l.Text) + ". ")
+		text.WriteString(Capital(l.Text) + ". ")
 	}
 	var listed, names []string
 	if countries := list.Countries(); len(countries) > 0 {
-		listed = append(listed, countriesInWords(countries, "and"))
+		listed = append(listed, CountriesInWords(countries, "and"))
 	}
 	for _, l := range list {
 		if l.Name != "" && !slices.Contains(names, l.Name) {
@@ -99,5 +100,31 @@ func (list Listings) String() string {
 	for _, name := range names {
 		listed = append(listed, name+" (or a name like it)")
 	}
-	return text.String() + "The import rules of the US, the EU or the UK list " + telling.List(listed, "and") + " for such goods."
+	return text.String() + "The import rules of the US, the EU or the UK list " + List(listed, "and") + " for such goods."
+}
+
+// CountedName returns the material of a part, with the number and nature of its stones: "11 natural diamonds".
+func CountedName(part summary.Part) string {
+	m := part.Matter
+	switch {
+	case part.Unlisted:
+		return PartNameOf(part)
+	case m.Material == custodyv1.Material_MATERIAL_METAL:
+		return AlloyName(m)
+	case !IsStone(m.Material):
+		return cmp.Or(m.Species, "other material")
+	}
+	name := QualifiedNoun(m) + NatureMark(part)
+	if m.Nature == custodyv1.Nature_NATURE_NATURAL {
+		name = "natural " + name
+	}
+	if m.Count > 1 {
+		name = Pieces(m) + " " + name
+	}
+	return name
+}
+
+// CountriesInWords names countries by their codes, with a conjunction before the last.
+func CountriesInWords(codes []string, conjunction string) string {
+	return Names{InWords: true}.Countries(strings.Join(codes, " "), conjunction)
 }
