@@ -41,8 +41,8 @@ type SummaryServiceClient interface {
 	// manifest, the caller's party and key, and the caller's relation to each of the goods.
 	GetEndorsement(ctx context.Context, in *GetEndorsementRequest, opts ...grpc.CallOption) (*GetEndorsementResponse, error)
 	// ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such
-	// as a late report on their lot. It covers the goods that the party owns or holds, and those that it sold to
-	// non-members. One node supplies the answer, without proof.
+	// as a late report on their lot. It covers the goods that the party owns, holds or is offered, and those that it
+	// sold to non-members. One node supplies the answer, without proof.
 	ListChangedSummaries(ctx context.Context, in *ListChangedSummariesRequest, opts ...grpc.CallOption) (*ListChangedSummariesResponse, error)
 }
 
@@ -108,8 +108,8 @@ type SummaryServiceServer interface {
 	// manifest, the caller's party and key, and the caller's relation to each of the goods.
 	GetEndorsement(context.Context, *GetEndorsementRequest) (*GetEndorsementResponse, error)
 	// ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such
-	// as a late report on their lot. It covers the goods that the party owns or holds, and those that it sold to
-	// non-members. One node supplies the answer, without proof.
+	// as a late report on their lot. It covers the goods that the party owns, holds or is offered, and those that it
+	// sold to non-members. One node supplies the answer, without proof.
 	ListChangedSummaries(context.Context, *ListChangedSummariesRequest) (*ListChangedSummariesResponse, error)
 	mustEmbedUnimplementedSummaryServiceServer()
 }
