@@ -14,7 +14,7 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
-RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... ./cmd/internal/auditor/... \
+RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./node/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... ./cmd/internal/auditor/... \
 	$(addprefix ./cmd/custody/internal/,cli/trade dealer/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
@@ -204,7 +204,7 @@ fuzz: ## run every fuzz test for FUZZTIME, by default 10s
 	@GO=$(GO) FUZZTIME=$(FUZZTIME) scripts/fuzz.sh
 
 histories: ## compare N random histories (100000) of the trade, N of governance, N across the rules versions and N of revisions with the naive model
-	$(GO) test -count 1 -timeout 6h -run 'Histories$$' -v ./ledger/play -first $(shell date +%s)000000 -mixed $(or $(N),100000) -crossing $(or $(N),100000) -revisions $(or $(N),100000) -histories $(or $(N),100000) $(ARGS)
+	$(GO) test -count 1 -timeout 6h -run 'Histories$$' -v ./ledger/ledgertest/play -first $(shell date +%s)000000 -mixed $(or $(N),100000) -crossing $(or $(N),100000) -revisions $(or $(N),100000) -histories $(or $(N),100000) $(ARGS)
 
 clean: ## remove what was built
 	rm -rf bin

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/advisory"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 const (

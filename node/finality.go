@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/cosign"
@@ -18,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

@@ -21,8 +21,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -33,6 +32,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/login"
 	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // Each node loses a file in another way. The rest of each folder stays, so that the test can still close the stores.

@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 const (

@@ -20,7 +20,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/backup"
@@ -37,6 +36,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/tracing"
 	"github.com/custodyledger/custodyledger/node/version"
 	"github.com/custodyledger/custodyledger/node/web"

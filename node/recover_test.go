@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/offline"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"

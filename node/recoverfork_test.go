@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/offline"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // twoHistories is a fork that no node has noticed. All nodes are stopped.

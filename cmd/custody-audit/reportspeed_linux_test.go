@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/ledger/play"
 )
 
 var (

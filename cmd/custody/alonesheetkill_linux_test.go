@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // killBeforeStep runs a command, and kills it just before its nth step. Every file is written under a temporary name,

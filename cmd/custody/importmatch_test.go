@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // The same question is answered through the web API, by flags and on the page. Each answer corrects the one before.

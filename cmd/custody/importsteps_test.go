@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // importer is a browser, or a person who counts clicks in one.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 var updateLots = flag.Bool("update-lots", false, "rewrite testdata/lots")

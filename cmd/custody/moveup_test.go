@@ -11,9 +11,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // sizedOnRules4 continues the shop on its own that release 0.4.0 began on rules version 4, with a made-up ring R-1 that was sized.

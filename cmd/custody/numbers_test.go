@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // atOnce starts a process for each of count command lines, all at the same moment, and returns the outputs of those

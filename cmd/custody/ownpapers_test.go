@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // A maker on its own states its role and its broker's wording, and sizes and sells a made-up ring.
@@ -41,7 +41,7 @@ func TestOwnTextsOnPapers(t *testing.T) {
 	for name, times := range map[string]int{"own/declaration.html": 2, "form.html": 1} {
 		page := read(name)
 		wantText(t, page, "A &lt;made-up&gt; text.")
-		if strings.Contains(page, "DRAFT") || strings.Count(page, paper.UnknownOriginLead+"0.24 ct") != times {
+		if strings.Contains(page, "DRAFT") || strings.Count(page, tradeform.UnknownOriginLead+"0.24 ct") != times {
 			t.Errorf("%s is a draft, or lacks the weight of unknown origin", name)
 		}
 	}

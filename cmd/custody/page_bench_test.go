@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestBenchWorkOnThePage makes, lends, repairs and corrects made-up goods by forms alone.

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestFixAsksAboutASurplus(t *testing.T) {

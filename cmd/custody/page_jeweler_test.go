@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func wantNoText(t *testing.T, text string, parts ...string) {

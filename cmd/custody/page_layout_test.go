@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

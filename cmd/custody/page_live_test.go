@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // becomes waits until a JavaScript condition holds on the open page.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // TestPageCorrectsMisreadOrigins has made-up goods.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 const (

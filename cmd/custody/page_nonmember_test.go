@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 func TestNonMembersAndOutage(t *testing.T) {

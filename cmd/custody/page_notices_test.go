@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // The typed address must reach the node, which here sends no e-mail and so refuses it.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 func TestOrdersAndOriginsByPageAndCommand(t *testing.T) {

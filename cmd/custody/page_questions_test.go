@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // A member's questions are answered on Today and by command. The goods and names are made up.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // The goods and names are made up.

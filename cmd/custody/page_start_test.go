@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 var confusingWords = regexp.MustCompile(`(?i).{0,40}\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // This file follows a gem dealer's day in the shop app. All goods and names are made up.

@@ -20,9 +20,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -30,6 +28,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/nodekey"
 	"github.com/custodyledger/custodyledger/node/paperkey"
+	"github.com/custodyledger/custodyledger/node/store"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 // The scripts run the programs as people do, against custodyd processes.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 

@@ -23,7 +23,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // temptingWords look like something that the program writes, or that a browser or spreadsheet acts on.

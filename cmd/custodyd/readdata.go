@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // folderPageEntries bounds one answer of read-data.

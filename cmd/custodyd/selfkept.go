@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/alone"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // selfKeptCommand has the steps that custody runs for a shop on its own. Each writes one outcome to standard output.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 const tracedFolder = "CUSTODY_TEST_TRACED_WRITER"

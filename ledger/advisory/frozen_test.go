@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Signed lists and summaries depend on these tables of SPEC.md, section 21.

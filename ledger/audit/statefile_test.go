@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func saved(t testing.TB, s *State) []byte {

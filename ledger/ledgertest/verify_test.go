@@ -15,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/node/store"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/transparency-dev/merkle/rfc6962"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Second opinions: golang.org/x/mod/sumdb/tlog makes and checks the same proofs, transparency-dev/merkle checks them.

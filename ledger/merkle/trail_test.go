@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestTrail: from every start, for every leaf, at every size, the proof is the

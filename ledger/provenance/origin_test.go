@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

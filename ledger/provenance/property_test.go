@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

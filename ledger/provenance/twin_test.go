@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

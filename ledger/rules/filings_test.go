@@ -8,7 +8,7 @@ import (
 
 // A part that was weighed too little has more of a book than of a mass. When what is
 // filed off it is all lost, what the book has beyond it is lost, too: there is no output
-// that could take it. Found by seed 11309 of the histories of ledger/play.
+// that could take it. Found by seed 11309 of the histories of ledger/ledgertest/play.
 func TestAllFilingsLost(t *testing.T) {
 	w := newWorld(t)
 	a := w.dealer()

@@ -10,7 +10,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const policies = "../../deploy/policies"
+const policies = "builtin"
 
 func shipped(t *testing.T, name string) *Screener {
 	t.Helper()

@@ -10,7 +10,7 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestCoefficientsDependOnEverything: whatever of a batch changes, the seed of its coefficients does.

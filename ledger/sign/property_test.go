@@ -9,7 +9,7 @@ import (
 	"filippo.io/edwards25519"
 	"pgregory.net/rapid"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // damaged draws a signature that holds and, more often than not, damages it in a way that one of the clauses is for.

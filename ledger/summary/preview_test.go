@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 

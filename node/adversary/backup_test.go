@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // backup is a copy of members' data folders, taken while they stood still.

@@ -6,7 +6,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 )
 
 // The tests wait for nodes more than they work, so that more of them than cores run side by side.

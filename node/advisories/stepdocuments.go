@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

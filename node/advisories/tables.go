@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // tables reads the records of the entries below a size. It keeps the first error, and finds nothing after it.

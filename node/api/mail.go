@@ -12,9 +12,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

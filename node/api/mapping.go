@@ -11,10 +11,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // refusal is the fault of an event that the rules refuse, or whose form they

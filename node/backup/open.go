@@ -6,8 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // HasManifest reports whether a folder has a manifest, readable or not.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // Source is a ledger on disk, open for reading, as an auditor reads it. It implements

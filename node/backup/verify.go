@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // ErrDamaged: what a backup holds is not the ledger that its nodes agreed on.

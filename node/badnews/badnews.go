@@ -11,11 +11,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

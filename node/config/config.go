@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/internal/email"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // diskReserveBytesDefault has room for what a node still writes after it has stopped

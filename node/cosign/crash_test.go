@@ -10,8 +10,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/node/store"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 // stored is a testNode over a real store on a disk that can lose power.

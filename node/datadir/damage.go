@@ -9,8 +9,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // KnownDamage returns the damage that an earlier run has noted, or nil if the folder is certainly not marked.

@@ -12,12 +12,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // Format is the value of "format" in ServerFile.

@@ -9,9 +9,9 @@ import (
 	"syscall"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // OpenLedger opens the store of a data folder. For damaged files, the error wraps store.ErrCorrupt.

@@ -8,11 +8,11 @@ import (
 	"syscall"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/follower"
 	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // WithNextStep makes sure that an error which ends a node names the command to run next.

@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/strict"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // SignedFile lies in the identity folder, so that it outlives a restore of the data folder.

@@ -7,9 +7,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // A node without a reserve ends when its disk is full; the others carry on, whether it

@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // awaitAlarmAbout waits until one of the nodes has an alarm of a kind that mentions a text.

@@ -67,8 +67,8 @@ var incidentMistakes = []struct {
 		{File: "node/api/notice.go", Old: "retry: retrySoon, status: status}", New: "retry: retrySoon}"},
 	}, trueHealth},
 	{"a failed index is retried forever", []mistaketest.Edit{
-		{File: "ledger/store/derived.go", Old: "FS: bufferedFS{disk}", New: "FS: bufferedFS{fs}"},
-		{File: "ledger/store/derived.go", Old: `failure.giveUp(fmt.Errorf("the index: %w", err))`, New: `logger.Error("index failed", "error", err)`},
+		{File: "node/store/derived.go", Old: "FS: bufferedFS{disk}", New: "FS: bufferedFS{fs}"},
+		{File: "node/store/derived.go", Old: `failure.giveUp(fmt.Errorf("the index: %w", err))`, New: `logger.Error("index failed", "error", err)`},
 	}, repairWorks},
 	{"finality is in order without a leader", []mistaketest.Edit{
 		{File: "cmd/internal/health/health.go", Old: "return Halted", New: "return FinalityWorks"},

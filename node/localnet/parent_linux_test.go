@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 

@@ -23,10 +23,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/internal/email/emailtest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 const pilotHost = "guild-a.example.org"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 

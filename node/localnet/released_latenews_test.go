@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 

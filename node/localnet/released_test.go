@@ -16,15 +16,15 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // What a released version wrote opens for ever, and says the same as then.

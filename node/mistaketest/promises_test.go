@@ -74,7 +74,7 @@ var promises = []promise{
 		Edit{"consensus/damage.go", "if !bytes.Equal(entry.Extensions, entryChecksum(entry)) {", "if bytes.Equal(entry.Extensions, nil) {"}},
 	{"a lost log file is noticed", "consensus/raftlog.TestJournalDamage", LogFilesUnchecked},
 	{"damage that nobody reads is found", "node/localnet.TestDamagedLedger",
-		Edit{"ledger/store/scrub.go", "reader.ValidateBlockChecksums(), ", ""}},
+		Edit{"node/store/scrub.go", "reader.ValidateBlockChecksums(), ", ""}},
 	{"a new disk gets all private values", "node/peer.TestRunWithAllOpenings", OpeningsUncounted},
 
 	// Networks and processes.
@@ -95,7 +95,7 @@ var promises = []promise{
 	{"a clone on another machine does not start", "consensus.TestCloneOnAnotherMachineIsRefused",
 		Edit{"consensus/clone.go", `if address == "" {`, "if true {"}},
 	{"a node can be downgraded", "node/localnet.TestUpgradeAndDowngrade",
-		Edit{"ledger/store/heads.go", "signedHeadVersion = 2", "signedHeadVersion = 3"}},
+		Edit{"node/store/heads.go", "signedHeadVersion = 2", "signedHeadVersion = 3"}},
 
 	// Floods and bad input.
 	{"bulk work is held to its share", "node/share.TestAFloodIsHeldToItsShareOnlyWhileOthersWrite",

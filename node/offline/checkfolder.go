@@ -6,13 +6,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/replica"
 	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // CheckFolder finds what node.Start would refuse the data folder for, and changes nothing. While the node runs,

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/datadir"
@@ -21,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/joining"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // EraseRequest names whose personal data goes: a party, or else an invitation.

@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // OpenData opens for reading a stopped node's data folder, a backup, or the ledger folder of either.

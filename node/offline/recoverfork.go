@@ -9,11 +9,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // prepareAfterFork is PrepareRecovery for one of two histories. It keeps only entries that a quorum has signed.

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/datadir"
@@ -19,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/internal/nodefile"
 	"github.com/custodyledger/custodyledger/node/internal/reach"
 	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // Comeback describes the new data folder of a node that lost its own.

@@ -14,9 +14,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/store"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 // A final note in the middle of what is applied at once is judged on exactly

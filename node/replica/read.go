@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

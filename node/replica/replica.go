@@ -30,8 +30,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 // CommandAheadMax is how far ahead of this node's clock the time in a command

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 var (

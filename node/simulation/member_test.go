@@ -11,8 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 // member is one node across its lives: its disks, its clock and its operator.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // scenario runs a script on three nodes under load. All checks of the search apply too.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
 
 // From firstRestoreSeed on, every tenth seed puts one node's disks back to older images.

@@ -9,12 +9,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/advisories"
@@ -133,7 +133,7 @@ func hides(first, late *summary.Summary) bool {
 		return true
 	}
 	for i, part := range late.Parts {
-		if len(policies.Listed(part)) > len(policies.Listed(first.Parts[i])) {
+		if len(builtin.Listed(part)) > len(builtin.Listed(first.Parts[i])) {
 			return true
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/web/check"
 )
 
 const (

@@ -19,8 +19,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 const (

@@ -24,11 +24,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/store"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 	"github.com/custodyledger/custodyledger/node/web"
 )
 

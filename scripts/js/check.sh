@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 
 untyped=(bytes checkpoint custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
 files=()
-for file in ledger/report/check/js/*.js; do
+for file in node/web/check/js/*.js; do
 	[[ " ${untyped[*]} " == *" $(basename "$file" .js) "* ]] || files+=("$file")
 done
 
@@ -16,7 +16,7 @@ $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
 
 # tsc follows imports, so it also reports the untyped modules. Only their type errors are ignored: after a syntax
 # error (TS1xxx, TS8xxx), tsc checks no types at all. Indented lines continue an error.
-ignored="^ledger/report/check/js/($(IFS='|' && echo "${untyped[*]}"))[.]js[(][0-9,]+[)]: error TS(2|7|18)[0-9][0-9][0-9]:"
+ignored="^node/web/check/js/($(IFS='|' && echo "${untyped[*]}"))[.]js[(][0-9,]+[)]: error TS(2|7|18)[0-9][0-9][0-9]:"
 status=0
 output=$($tools/tsc --checkJs --allowJs --noEmit --strict --pretty false --target es2022 --module es2022 --lib es2022 --typeRoots none \
 	"${files[@]}" 2>&1) || status=$?

@@ -25,7 +25,7 @@ var auditorPackages = []string{
 	"node/client", "node/contract", "node/delegation", "node/login", "node/sigqueue",
 
 	// Files and wording.
-	"ledger/durable", "ledger/report/volume", "ledger/selfkept", "ledger/telling", "node/filepin", "node/keyfile", "node/version",
+	"ledger/durable", "cmd/internal/auditor/volume", "ledger/selfkept", "ledger/telling", "node/filepin", "node/keyfile", "node/version",
 
 	// The program.
 	"cmd/custody-audit", "cmd/internal/auditor", "cmd/internal/auditor/anchor", "cmd/internal/auditor/auditalarm",

@@ -27,9 +27,9 @@ func TestChecker(t *testing.T) {
 		{"ledger/entry.go", "./proto/custody/v1 ./ledger/sign ./ledger/merkle ./ledger/checkpoint", ""},
 		{"ledger/rules/rules.go", "./ledger ./proto/custody/v1", ""},
 		{"ledger/audit/audit.go", "./ledger/rules ./ledger", ""},
-		{"consensus/apply.go", "./ledger/store ./ledger/audit", ""},
+		{"consensus/apply.go", "./node/store ./ledger/audit", ""},
 		{"node/client/dial.go", "./consensus", ""},
-		{"node/api/api.go", "./node/client ./consensus ./ledger/store", ""},
+		{"node/api/api.go", "./node/client ./consensus ./node/store", ""},
 		{"node/node.go", "./node/api ./node/web", ""},
 		{"cmd/custodyd/main.go", "./node ./node/api ./ledger", ""},
 		{"cmd/custodyd/demo.go", "./cmd/custodyd/narrate", ""},
@@ -39,9 +39,9 @@ func TestChecker(t *testing.T) {
 
 		{"ledger/sign/key.go", "./ledger/merkle", "not in a row above ledger/sign"},
 		{"ledger/entry.go", "./ledger/rules", "not in a row above ledger"},
-		{"ledger/rules/rules.go", "./ledger/store", "not in a row above ledger/rules"},
-		{"ledger/store/store.go", "./ledger/audit", "not in a row above ledger/store"},
-		{"ledger/audit/audit.go", "./ledger/store", "must not lean on the store"},
+		{"ledger/rules/rules.go", "./node/store", "not in a row above ledger/rules"},
+		{"node/store/store.go", "./ledger/audit", "not in a row above node/store"},
+		{"ledger/audit/audit.go", "./node/store", "must not lean on the store"},
 		{"consensus/apply.go", "./node/client", "not in a row above consensus"},
 		{"consensus/stream/layer.go", "./node", "not in a row above consensus"},
 		{"node/client/dial.go", "./node/api", "not in a row above node/client"},
@@ -64,19 +64,19 @@ func TestChecker(t *testing.T) {
 		{"proto/other/v1/x.go", "", "proto/other/v1: has no row"},
 		{"node/util/x.go", "", "named after what it is for"},
 
-		{"ledger/store/store_test.go", "./ledger/audit", ""},
+		{"node/store/store_test.go", "./ledger/audit", ""},
 		{"node/client/client_test.go", "./node", ""},
-		{"ledger/rules/rules_test.go", "./ledger/store/storetest", ""},
-		{"ledger/store/storetest/fs.go", "./ledger/store ./ledger/audit testing", ""},
+		{"ledger/rules/rules_test.go", "./node/store/storetest", ""},
+		{"node/store/storetest/fs.go", "./node/store ./ledger/audit testing", ""},
 		{"consensus/consensustest/cluster.go", "./consensus github.com/anishathalye/porcupine", ""},
-		{"ledger/store/store_test.go", "./consensus", "not in a row above ledger/store"},
+		{"node/store/store_test.go", "./consensus", "not in a row above node/store"},
 		{"consensus/apply_test.go", "./node/nodetest", "not in a row above consensus"},
-		{"ledger/store/storetest/fs.go", "./consensus", "not in a row above ledger/store"},
-		{"node/node.go", "./ledger/store/storetest", "is for tests"},
+		{"node/store/storetest/fs.go", "./consensus", "not in a row above node/store"},
+		{"node/node.go", "./node/store/storetest", "is for tests"},
 
-		{"ledger/store/store.go", "github.com/cockroachdb/pebble/v2 github.com/cockroachdb/pebble/v2/vfs", ""},
-		{"ledger/store/storetest/fs.go", "github.com/cockroachdb/pebble/v2/vfs", ""},
-		{"consensus/apply_test.go", "github.com/cockroachdb/pebble/v2/vfs", "only ledger/store may"},
+		{"node/store/store.go", "github.com/cockroachdb/pebble/v2 github.com/cockroachdb/pebble/v2/vfs", ""},
+		{"node/store/storetest/fs.go", "github.com/cockroachdb/pebble/v2/vfs", ""},
+		{"consensus/apply_test.go", "github.com/cockroachdb/pebble/v2/vfs", "only node/store may"},
 		{"consensus/raft.go", "github.com/hashicorp/raft github.com/hashicorp/raft-boltdb/v2 go.etcd.io/bbolt", ""},
 		{"consensus/metrics.go", "github.com/armon/go-metrics github.com/armon/go-metrics/prometheus", ""},
 		{"node/node.go", "github.com/hashicorp/raft", "only consensus may"},
@@ -105,7 +105,7 @@ func TestChecker(t *testing.T) {
 		{"ledger/merkle/tree.go", "os/exec", "ledger/merkle is pure"},
 		{"ledger/rules/inner/x.go", "net/http", "ledger/rules is pure"},
 		{"ledger/rules/rules_test.go", "time os math/rand", ""},
-		{"ledger/store/store.go", "time os", ""},
+		{"node/store/store.go", "time os", ""},
 	} {
 		dir, name := tt.file[:strings.LastIndex(tt.file, "/")], tt.file[strings.LastIndex(tt.file, "/")+1:]
 		bad := check([]file{{dir: dir, name: name, imports: ours(strings.Fields(tt.imports))}})
@@ -140,7 +140,7 @@ func TestCheckerKeepsTheClockOut(t *testing.T) {
 	for _, f := range []file{
 		limits,
 		{dir: "ledger", name: "limits_test.go", timeNames: []string{"Now"}},
-		{dir: "ledger/store", name: "store.go", timeNames: []string{"Now"}},
+		{dir: "node/store", name: "store.go", timeNames: []string{"Now"}},
 	} {
 		if bad := check([]file{f}); len(bad) > 0 {
 			t.Errorf("%s: %q, want no complaint", f, bad)

@@ -19,19 +19,19 @@ var rows = []string{
 	"ledger/selfkept",
 	"ledger/vocabulary",
 	"ledger/rules",
-	"ledger/play",
+	"ledger/ledgertest/play",
 	"ledger/bundle",
 	"ledger/advisory",
 	"ledger/provenance",
 	"ledger/summary",
 	"ledger/telling",
-	"ledger/report",
+	"cmd/custody/internal/paper/report",
 	"ledger/screen",
-	"deploy/policies",
-	"ledger/report/check",
-	"ledger/epcis",
+	"ledger/screen/builtin",
+	"node/web/check",
+	"cmd/custody/internal/paper/epcis",
 	"ledger/evidence",
-	"ledger/store",
+	"node/store",
 	"ledger/audit",
 	"consensus",
 	"node/sigqueue",
@@ -69,7 +69,7 @@ const nodeFilesMax = 30
 
 // apart lists pairs that rows would allow but that are forbidden.
 var apart = []struct{ importer, imported, why string }{
-	{"ledger/audit", "ledger/store", "an audit must not lean on the store it judges"},
+	{"ledger/audit", "node/store", "an audit must not lean on the store it judges"},
 	{"ledger/vocabulary", "ledger/sign", "the words of the trade know no keys"},
 	{"ledger/vocabulary", "ledger/merkle", "the words of the trade know no trees"},
 	{"ledger/vocabulary", "ledger/checkpoint", "the words of the trade know no trees"},
@@ -84,7 +84,7 @@ type fence struct {
 }
 
 var fences = []fence{
-	{library: "github.com/cockroachdb/pebble", within: "ledger/store"},
+	{library: "github.com/cockroachdb/pebble", within: "node/store"},
 
 	{library: "github.com/hashicorp/raft", within: "consensus"},
 	{library: "github.com/hashicorp/raft-boltdb", within: "consensus"},
@@ -115,7 +115,7 @@ var fences = []fence{
 // outside their tests they import none of impure, nor anything below it except harmless.
 var pure = []string{
 	"ledger", "ledger/vocabulary", "ledger/rules", "ledger/sign", "ledger/merkle", "ledger/checkpoint", "ledger/bundle",
-	"ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/telling", "ledger/report", "ledger/screen", "ledger/epcis", "ledger/evidence",
+	"ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/telling", "cmd/custody/internal/paper/report", "ledger/screen", "cmd/custody/internal/paper/epcis", "ledger/evidence",
 }
 
 var impure = []string{"os", "net", "math/rand", "crypto/rand", "syscall", "log", "io/ioutil", "golang.org/x/sys"}

@@ -3,7 +3,7 @@ package manual
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // picturedList is made up. Its origins raise a question, and the name in its last row raises a doubt.

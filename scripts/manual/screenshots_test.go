@@ -15,7 +15,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 var saveScreenshots = flag.Bool("screenshots", false, "rewrite the pictures in docs/images")

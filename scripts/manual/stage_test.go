@@ -52,7 +52,7 @@ func newStage(t *testing.T) *stage {
 	s := &stage{t: t, net: net, dir: t.TempDir(), values: map[string]string{"NODE": net.Nodes()[0].ClientAddress}}
 
 	must(t, os.CopyFS(s.dir, os.DirFS(root+"/docs/examples")))
-	must(t, os.CopyFS(s.dir, os.DirFS(root+"/deploy/policies")))
+	must(t, os.CopyFS(s.dir, os.DirFS(root+"/ledger/screen/builtin")))
 	must(t, os.WriteFile(s.path("passphrase"), []byte(passphrase), 0o600))
 	must(t, os.WriteFile(s.path("genesis.json"), net.Genesis(), 0o600))
 	for _, name := range []string{"grading.pdf", "g7.pdf", "answer.pdf", "origin.pdf", "forged.pdf"} {

@@ -78,7 +78,7 @@ func (b *build) listLibraries() error {
 // manualFiles matches the manual and everything that it links to.
 var manualFiles = []string{
 	"LICENSE", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/*.md", "docs/*/*",
-	"deploy/*.*", "deploy/policies/*.yaml", "deploy/policies/*.csv",
+	"deploy/*.*", "ledger/screen/builtin/*.yaml", "ledger/screen/builtin/*.csv",
 	"deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml",
 	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
 	"cmd/custody/internal/*/*.md", "cmd/custody/internal/*/*/*.md", "cmd/internal/*/*.md",

@@ -1,4 +1,4 @@
-# Made up for the demo; no legal advice. Copy and change one of deploy/policies.
+# Made up for the demo; no legal advice. Copy and change one of ledger/screen/builtin.
 format: custody-screen/1
 name: "The demo's list of countries"
 about: >

@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/tables/tablestest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
 // TestCheckPage drops the demo's bundles on the check page after its nodes have stopped, in a

@@ -18,11 +18,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/health"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/datadir"
 	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 const (

@@ -23,13 +23,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/login"
 	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -5,7 +5,7 @@ import fs from "node:fs";
 
 import protobuf from "protobufjs";
 
-const PAGE = "../../../ledger/report/check/js";
+const PAGE = "../../web/check/js";
 const SERVICES = ["custody/v1/ledger.proto", "custody/v1/audit.proto", "custody/v1/summaries.proto", "details.proto"];
 
 fs.rmSync("generated", { recursive: true, force: true });

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/node/web/check"
 )
 
 const probeTimeout = 10 * time.Second

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/crypto/acme"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/node/web/check"
 )
 
 // Server answers on the public port.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // previousRelease is the commit of release 0.8.0, from which a rolling upgrade must work.

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/releasedtest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 )
 
 func TestReleasedInvitationsOpen(t *testing.T) {

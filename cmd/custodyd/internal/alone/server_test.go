@@ -20,9 +20,9 @@ import (
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 func must[T any](value T, err error) T {

@@ -11,12 +11,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/ledger/play"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/volume"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

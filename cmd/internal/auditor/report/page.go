@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
-	"github.com/custodyledger/custodyledger/ledger/report/volume"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 

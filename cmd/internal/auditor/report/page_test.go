@@ -10,12 +10,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/fork"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/report/volume"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

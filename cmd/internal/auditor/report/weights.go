@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/report/volume"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 

@@ -16,12 +16,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/signatures"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -87,7 +87,7 @@ type attention struct {
 
 // listedAttention returns a certificate's warning of the countries and names that import rules list, if the goods have any.
 func listedAttention(item string, goods *summary.Summary) []attention {
-	listings := policies.Listings(goods)
+	listings := builtin.Listings(goods)
 	if len(listings) == 0 {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

@@ -9,10 +9,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -37,7 +37,7 @@ text that your customs broker asks for. An empty text ("") removes either.`,
 				texts.Role = &role
 			}
 			if cmd.Flags().Changed("wording") {
-				texts.Wordings = map[paper.Kind]string{paper.Kind(form): wording}
+				texts.Wordings = map[tradeform.Kind]string{tradeform.Kind(form): wording}
 			}
 			if err := s.Papers.ChangeSettings(texts); err != nil {
 				return err
@@ -74,7 +74,7 @@ func (l letterhead) Text(w io.Writer) {
 	if l.InvoiceText != "" {
 		fmt.Fprintf(w, "\nAt the foot of invoices and memos:\n%s\n", l.InvoiceText)
 	}
-	for _, kind := range paper.Kinds {
+	for _, kind := range tradeform.Kinds {
 		if text := l.Wordings[kind]; text != "" {
 			fmt.Fprintf(w, "\nYour wording of %s:\n%s\n", kind, text)
 		}

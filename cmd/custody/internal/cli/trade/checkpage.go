@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/node/web/check"
 )
 
 // CheckPage is 'custody check-page'.

@@ -15,12 +15,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -194,7 +194,7 @@ func (d declared) Text(w io.Writer) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
 	}
 	fmt.Fprintf(w, "\n%s\n", words.Join(" ", d.Changed(), d.RestsOn()))
-	if how := paper.HowToFile(string(d.Declarant.For)); how != "" && len(d.Statements) > 0 {
+	if how := tradeform.HowToFile(string(d.Declarant.For)); how != "" && len(d.Statements) > 0 {
 		fmt.Fprintf(w, "\nThe statement is at the end of the document. %s\n", how)
 	}
 	fmt.Fprintf(w, "\nWrote %s to %s. Read it before you sign.\n", telling.List(d.Files, "and"), d.Folder)

@@ -10,9 +10,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -42,7 +42,7 @@ the official text. 'custody business --form FORM --wording TEXT' puts in your br
 The goods are an item, fetched and verified, or all items of a bundle.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 || !slices.Contains(paper.Kinds, paper.Kind(args[0])) {
+			if len(args) == 0 || !slices.Contains(tradeform.Kinds, tradeform.Kind(args[0])) {
 				return cli.Usage(cmd, "name a form: transfer, warranty, us-loose or us-jewelry; "+
 					"or us-grandfathered, eu-origin, uk-origin, uk-grown, certificate or labels")
 			}
@@ -53,7 +53,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			if err != nil {
 				return err
 			}
-			form.Kind = paper.Kind(args[0])
+			form.Kind = tradeform.Kind(args[0])
 			form.Date = a.Now()
 			goods, err := cli.ReadItem(a, cmd, args[1:], bundlePath)
 			if len(goods.Confidential) > 0 {
@@ -92,7 +92,7 @@ func receiver(a *cli.App, to string) (d papers.FormRequest, err error) {
 
 // formResult has private concerns only if a page was written. Otherwise it may itself go to the buyer.
 type formResult struct {
-	*paper.Document
+	*tradeform.Document
 	Private []papers.Unprinted `json:"private_concerns,omitempty"`
 }
 

@@ -14,10 +14,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -186,7 +186,7 @@ func (p *Screening) JudgeName(name string) (screen.Verdict, error) {
 	if err != nil {
 		return screen.Clear, err
 	}
-	if names := []string{name}; policies.Mentions(nil, names) || own.Mentions(nil, names) {
+	if names := []string{name}; builtin.Mentions(nil, names) || own.Mentions(nil, names) {
 		return screen.Flagged, nil
 	}
 	lists, err := p.lists()
@@ -336,7 +336,7 @@ func learnedCountries(p summary.Part) []string {
 // that asCertificate selects by their number, it adds the other countries and the names that a certificate warns of.
 // asCertificate may be nil.
 func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (list summary.Concerns) {
-	onCertificate := sync.OnceValue(func() telling.Listings { return telling.ListingsOf(s, policies.Listed) })
+	onCertificate := sync.OnceValue(func() telling.Listings { return telling.ListingsOf(s, builtin.Listed) })
 	for i, part := range s.Parts {
 		learned := learnedCountries(part)
 		wantsAll := asCertificate != nil && asCertificate(i+1)
@@ -349,7 +349,7 @@ func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (lis
 			about.Material = summary.MaterialOf(part.Matter)
 		}
 		c := about
-		for _, country := range policies.Listed(part) {
+		for _, country := range builtin.Listed(part) {
 			hasCountry := func(l telling.Listing) bool { return slices.Contains(l.Countries, country) }
 			namesIt := func(p summary.Part) bool { return namesCountry(p, country) }
 			isOfOtherPart := !namesIt(part) && slices.ContainsFunc(s.Parts, namesIt) // a piece's lines share its route
@@ -378,8 +378,8 @@ func namesCountry(part summary.Part, country string) bool {
 func listedMakers(part summary.Part, c summary.Concern) (list summary.Concerns) {
 	c.Ground = summary.ListedName
 	for _, o := range part.Origins {
-		for _, listed := range policies.ListedNames(part, o) {
-			if listed.Role == policies.Refiner || listed.Role == policies.Maker {
+		for _, listed := range builtin.ListedNames(part, o) {
+			if listed.Role == builtin.Refiner || listed.Role == builtin.Maker {
 				c.Detail = words.OneLine(listed.Name)
 				list = append(list, c)
 			}

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -63,5 +63,5 @@ func isAboutSanctions(c summary.Concern) bool {
 		Matter:  rules.Matter{Material: custodyv1.Material_MATERIAL_METAL, Metal: custodyv1.Metal_METAL_GOLD},
 		Origins: []summary.Origin{{Source: rules.Source{Metal: custodyv1.Metal_METAL_GOLD, Countries: countries}}},
 	}
-	return len(policies.Listed(diamond))+len(policies.Listed(gold)) > 0
+	return len(builtin.Listed(diamond))+len(builtin.Listed(gold)) > 0
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -53,7 +53,7 @@ func (s *Service) rulesOfCountry() (string, error) {
 		}
 		country = own.Country
 	}
-	return policies.Of(country), nil
+	return builtin.Of(country), nil
 }
 
 // watches has a *Watch without its service for each watchlist.Rules.

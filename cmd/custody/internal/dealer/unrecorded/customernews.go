@@ -12,9 +12,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -35,7 +35,7 @@ func gistOf(parts []summary.Part, concerns summary.Concerns, withLate bool) gist
 			origins = append(origins, fmt.Sprint(o.Kind, o.Countries, o.Producer, o.Refiner))
 		}
 		if late := p.LateCountries(); withLate && len(late) > 0 {
-			adverse = append(adverse, slices.DeleteFunc(policies.Listed(p), func(c string) bool {
+			adverse = append(adverse, slices.DeleteFunc(builtin.Listed(p), func(c string) bool {
 				return !slices.Contains(late, c)
 			})...)
 		}

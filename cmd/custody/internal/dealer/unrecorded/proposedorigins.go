@@ -7,9 +7,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -78,7 +78,7 @@ func (t *proposalTracer) weighGap(r *Reached) error {
 	}
 
 	said.Metal = provenance.MainMetal(part.Matter)
-	listed := policies.Listed(summary.Part{Matter: part.Matter, Origins: []summary.Origin{{Source: said}}})
+	listed := builtin.Listed(summary.Part{Matter: part.Matter, Origins: []summary.Origin{{Source: said}}})
 	r.IsHarmless = r.FillsGap && len(listed) == 0
 	for _, name := range []string{said.Producer, said.Refiner} {
 		verdict, err := t.screening.JudgeName(name)

@@ -8,9 +8,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -99,7 +99,7 @@ func newsOfRepairPart(goods *summary.Summary) (news summary.Concerns) {
 	}
 	var countries []string
 	for _, part := range goods.Parts {
-		countries = append(countries, policies.Listed(part)...)
+		countries = append(countries, builtin.Listed(part)...)
 	}
 	for _, c := range goods.Concerns {
 		switch {

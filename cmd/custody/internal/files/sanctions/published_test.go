@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // published reads a folder with OFAC's files of 2021, and aliases of 2022 or later.

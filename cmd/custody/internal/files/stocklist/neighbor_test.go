@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // All lists in this file are made up.

@@ -12,8 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -35,7 +35,7 @@ type Rules struct {
 }
 
 // BuiltInRules returns the names of the rule files that need no Text.
-func BuiltInRules() []string { return policies.Names() }
+func BuiltInRules() []string { return builtin.Names() }
 
 // Parse reads the rule file. Callers must not modify the result.
 func (r Rules) Parse() (*screen.Policy, error) {
@@ -43,7 +43,7 @@ func (r Rules) Parse() (*screen.Policy, error) {
 		if r.Name == NoRules {
 			return screen.NoRules(), nil
 		}
-		if policy := policies.Policy(r.Name); policy != nil {
+		if policy := builtin.Policy(r.Name); policy != nil {
 			return policy, nil
 		}
 		return nil, fault.New(UnknownRules, "rules", "%.200q is neither a rule file with content nor one of the built-in rules: %s",

@@ -20,9 +20,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -226,7 +226,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		return
 	}
 	addsOwners := m.lacksOwners(st.origin) || slices.ContainsFunc(st.origin.Beside, func(country string) bool {
-		return !slices.Contains(policies.Listed(*m.part), country)
+		return !slices.Contains(builtin.Listed(*m.part), country)
 	})
 	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN && !addsOwners { // the question was where
 		st.origin = inquiry.Origin{Producer: st.origin.Producer}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -69,7 +69,7 @@ func listedAmong(countries []string, p summary.Part) []string {
 		return nil
 	}
 	named := summary.Origin{Source: rules.Source{Metal: provenance.MainMetal(p.Matter), Countries: strings.Join(countries, " ")}}
-	return policies.Listed(summary.Part{Matter: p.Matter, Origins: []summary.Origin{named}})
+	return builtin.Listed(summary.Part{Matter: p.Matter, Origins: []summary.Origin{named}})
 }
 
 // ListedText says which of the countries of a part the built-in rules list; "" if none.

@@ -8,15 +8,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -83,7 +83,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	c.Notice = s.notice()
 	c.Care = append(c.Care, format.AlloyCaveats(d.Summary)...)
-	c.Listed = policies.Listings(d.Summary)
+	c.Listed = builtin.Listings(d.Summary)
 	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
 	if gems != nil {
 		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's statement.")

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -150,7 +150,7 @@ func (d *Declared) addCauses(code fault.Code, causes declaration.Causes, unsettl
 			a.Code = RecordCorrected
 		case c.Code == declaration.TariffMisfit:
 			a.Code = RecordDiffers
-		case point == paper.RouteOnceRussian, (point == paper.OnceRussian || point == paper.OtherPartRussian) && !concerns(russian):
+		case point == tradeform.RouteOnceRussian, (point == tradeform.OnceRussian || point == tradeform.OtherPartRussian) && !concerns(russian):
 			a.remedy = EarlierCountry
 		}
 		d.Advice = append(d.Advice, a)
@@ -260,9 +260,9 @@ func (d *Declared) adviseOnStatements() {
 		var unsupported []string
 		for _, c := range s.Warnings.Notes() {
 			switch summary.Code(c.Code) {
-			case paper.OriginUnknown, paper.OriginStated, paper.GrowthUnknown, paper.NoLocation:
+			case tradeform.OriginUnknown, tradeform.OriginStated, tradeform.GrowthUnknown, tradeform.NoLocation:
 				unsupported = append(unsupported, c.Items...)
-			case paper.LicenseNeeded:
+			case tradeform.LicenseNeeded:
 				d.addNote(RuleUndecided, c.Text, c.Items...)
 			}
 		}

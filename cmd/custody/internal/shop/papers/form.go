@@ -5,20 +5,20 @@ import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // FormFiller fills forms of the trade for some goods. A Printout is one.
 type FormFiller interface {
-	Form(FormRequest) (*paper.Document, error)
+	Form(FormRequest) (*tradeform.Document, error)
 }
 
 // FormFiller fetches and verifies an item: its signed summary, and its entries where the business may read those.
@@ -32,9 +32,9 @@ func (s *Service) FormFiller(ctx context.Context, item ledger.ItemID) (FormFille
 
 // summaryFormFiller fills forms without the entries.
 type summaryFormFiller struct {
-	record    paper.Record
-	details   paper.Details
-	wordings  map[paper.Kind]string
+	record    tradeform.Record
+	details   tradeform.Details
+	wordings  map[tradeform.Kind]string
 	locale    format.Locale
 	countryOf func(ledger.PartyID) string
 }
@@ -64,13 +64,13 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
-	goods := paper.Goods{ID: item, Summary: known.Summary}
+	goods := tradeform.Goods{ID: item, Summary: known.Summary}
 	own, businessErr := b.Business()
 	label, labelErr := b.PrivateOf(item)
 	sales, salesErr := b.TradesOf(item, book.CustomerSales)
 	f := &summaryFormFiller{
-		record: paper.Record{Ledger: c.Genesis().Name, Entries: ledgerSize, Goods: []paper.Goods{goods}},
-		details: paper.Details{
+		record: tradeform.Record{Ledger: c.Genesis().Name, Entries: ledgerSize, Goods: []tradeform.Goods{goods}},
+		details: tradeform.Details{
 			Parties: s.partiesOf(now.Item), Self: b.Party, Names: names, StockNumbers: map[ledger.ItemID]string{item: label.Stock},
 			Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
 		},
@@ -91,15 +91,15 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 }
 
 // partiesOf returns the ends of the open offer, or else the business and whoever has the goods from it.
-func (s *Service) partiesOf(view *custodyv1.ItemView) paper.Parties {
+func (s *Service) partiesOf(view *custodyv1.ItemView) tradeform.Parties {
 	holder, _ := client.PartyOf(view.GetCustody())
-	p := paper.Parties{From: s.book.Party}
+	p := tradeform.Parties{From: s.book.Party}
 	if holder != p.From {
 		p.To = holder
 	}
 	for _, offer := range view.GetOpenOffers() {
 		if s.core.IsMe(offer.To) && holder != s.book.Party {
-			return paper.Parties{From: holder, To: s.book.Party}
+			return tradeform.Parties{From: holder, To: s.book.Party}
 		}
 		if !s.core.IsMe(offer.To) {
 			p.To = wire.PartyID(offer.To)
@@ -108,7 +108,7 @@ func (s *Service) partiesOf(view *custodyv1.ItemView) paper.Parties {
 	return p
 }
 
-func (f *summaryFormFiller) Form(r FormRequest) (*paper.Document, error) {
+func (f *summaryFormFiller) Form(r FormRequest) (*tradeform.Document, error) {
 	d, record := f.details, f.record
 	d.Date = f.locale.Day(r.Date)
 	d.Wording = f.wordings[r.Kind]

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -37,7 +37,7 @@ type Printout struct {
 	repairs      []string      // since the sale, as sentences
 	self         ledger.PartyID
 	letterhead   look.Letterhead
-	wordings     map[paper.Kind]string
+	wordings     map[tradeform.Kind]string
 	locale       format.Locale
 	pieces       map[ledger.ItemID]string // the shop's names for them
 	stockNumbers map[ledger.ItemID]string
@@ -227,7 +227,7 @@ func (p *Printout) WriteReport(w io.Writer, title string, attach bool) error {
 
 // FormRequest asks for a form of the trade.
 type FormRequest struct {
-	Kind paper.Kind
+	Kind tradeform.Kind
 	Date time.Time
 	// The receiver is a member or a customer. Without either it is whoever the goods went to.
 	To       ledger.PartyID
@@ -236,11 +236,11 @@ type FormRequest struct {
 }
 
 // Form fills in a form.
-func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
+func (p *Printout) Form(r FormRequest) (*tradeform.Document, error) {
 	if p.Unfit != nil {
 		return nil, p.Unfit
 	}
-	d := paper.Details{
+	d := tradeform.Details{
 		Self: p.self, Letterhead: p.letterhead, StockNumbers: p.stockNumbers, Names: p.Names,
 		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords, Summaries: p.summaries,
 	}
@@ -249,5 +249,5 @@ func (p *Printout) Form(r FormRequest) (*paper.Document, error) {
 	if r.To == (ledger.PartyID{}) {
 		d.Customer = cmp.Or(words.OneLine(r.Customer), p.sale.Name)
 	}
-	return paper.Fill(r.Kind, p.record.Graph, p.record.Graph.Subjects, d)
+	return tradeform.Fill(r.Kind, p.record.Graph, p.record.Graph.Subjects, d)
 }

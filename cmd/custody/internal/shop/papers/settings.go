@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -19,14 +19,14 @@ type Settings struct {
 	// Role is what a business on its own calls itself, in place of the role that it started with.
 	Role string `json:"stated_role,omitempty"`
 	// Wordings replace the statements of forms.
-	Wordings map[paper.Kind]string `json:"wordings,omitempty"`
+	Wordings map[tradeform.Kind]string `json:"wordings,omitempty"`
 }
 
 // SettingsChange changes the Settings that it has. An empty text removes a setting.
 // Errors are at the fields invoice-text, role, form and wording.
 type SettingsChange struct {
 	InvoiceText, Role *string
-	Wordings          map[paper.Kind]string
+	Wordings          map[tradeform.Kind]string
 }
 
 // Settings returns the present settings.
@@ -43,8 +43,8 @@ func (s *Service) Settings() (settings Settings, err error) {
 	if err != nil {
 		return Settings{}, err
 	}
-	settings.Wordings = map[paper.Kind]string{}
-	for _, kind := range paper.Kinds {
+	settings.Wordings = map[tradeform.Kind]string{}
+	for _, kind := range tradeform.Kinds {
 		if text := notes[string(kind)]; text != "" {
 			settings.Wordings[kind] = text
 		}
@@ -56,8 +56,8 @@ func (s *Service) Settings() (settings Settings, err error) {
 func (s *Service) ChangeSettings(change SettingsChange) error {
 	var notes []book.Note
 	for kind, text := range change.Wordings {
-		if !slices.Contains(paper.Kinds, kind) {
-			return fault.New(fault.Invalid, "form", "there is no form %.40q; expected one of %v", kind, paper.Kinds)
+		if !slices.Contains(tradeform.Kinds, kind) {
+			return fault.New(fault.Invalid, "form", "there is no form %.40q; expected one of %v", kind, tradeform.Kinds)
 		}
 		if err := words.CheckField("wording", text); err != nil {
 			return fault.At("wording", err)
@@ -102,7 +102,7 @@ func (s *Service) addSettings(own *declaration.Declarant) error {
 		return err
 	}
 	own.Role = settings.Role
-	for _, kind := range paper.Kinds {
+	for _, kind := range tradeform.Kinds {
 		mayApply := kind.Destination() != "" && (own.For == "" || kind.Destination() == string(own.For))
 		if text := settings.Wordings[kind]; text != "" && mayApply {
 			own.Wordings = append(own.Wordings, declaration.Wording{Kind: string(kind), Text: validText(text)})

@@ -12,14 +12,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 )
 
 var (
@@ -173,7 +173,7 @@ func (s *Service) describeLine(ctx context.Context, line *printedLine, deliverie
 		}
 	}
 	goods, _ := told.gems.Summary(told.Summary)
-	line.Listed = policies.Listings(goods)
+	line.Listed = builtin.Listings(goods)
 	if line.wasTreated {
 		line.TreatmentsToday = telling.Treatments(goods)
 	}

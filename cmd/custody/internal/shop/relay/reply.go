@@ -21,9 +21,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -271,7 +271,7 @@ func replyOn(l *line, declared map[ledger.ItemID]*declaration.Item) (row inquiry
 		goods = goods.WithAnswers(item.Answers())
 		for _, p := range partsOf(goods, l.Material) {
 			concerns = append(concerns, telling.Sentences(telling.ConcernsOf(goods).Adverse())...)
-			listed = append(listed, policies.Listed(p)...)
+			listed = append(listed, builtin.Listed(p)...)
 			for _, o := range p.Origins {
 				if unsure = unsure || o.Disputed; !o.Alloying {
 					sources = append(sources, o.Source)

@@ -7,8 +7,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -58,7 +58,7 @@ func (l *Line) seenSubject() string { return fmt.Sprintf("%.16x", sha256.Sum256(
 func gistOf(goods *summary.Summary) string {
 	var said []string
 	for _, p := range goods.Parts {
-		said = append(said, policies.Listed(p)...)
+		said = append(said, builtin.Listed(p)...)
 		for _, o := range p.Origins {
 			said = append(said, fmt.Sprint(o.Kind, " ", o.Countries, " ", o.Producer))
 		}

@@ -10,9 +10,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -128,7 +128,7 @@ func (by Filer) restatePart(s *summary.Summary, index int) (_ part, losesFlag bo
 	if lost != screen.Clear {
 		c := summary.Concern{
 			Code: summary.OtherWarning, Rank: summary.Warning,
-			Found: summary.Finding{Countries: policies.Listed(before.Part)}, Detail: by.lostCause(before, after, lost),
+			Found: summary.Finding{Countries: builtin.Listed(before.Part)}, Detail: by.lostCause(before, after, lost),
 		}
 		if lost == screen.Flagged {
 			c.Code, c.Rank = summary.OtherStop, summary.Stop

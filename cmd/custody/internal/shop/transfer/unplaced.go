@@ -11,9 +11,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,7 +27,7 @@ const unplacedMax = 5
 
 // hasBadNews reports whether goods have a stop, a warning, or a country that the built-in or the business's rules list.
 func (r *planner) hasBadNews(goods *summary.Summary) bool {
-	namesListedCountry := func(p summary.Part) bool { return len(policies.Listed(p)) > 0 }
+	namesListedCountry := func(p summary.Part) bool { return len(builtin.Listed(p)) > 0 }
 	return len(goods.Concerns.Public().Adverse().Filter(records.IsChecked)) > 0 || slices.ContainsFunc(goods.Parts, namesListedCountry) ||
 		r.screener.Summary(ledger.ItemID{}, goods, r.filer.Now, 0).Verdict == screen.Flagged
 }
@@ -39,7 +39,7 @@ func badNewsOf(goods *summary.Summary) string {
 		news = words.AppendOnce(news, telling.Label(c))
 	}
 	for _, p := range goods.Parts {
-		for _, country := range policies.Listed(p) {
+		for _, country := range builtin.Listed(p) {
 			news = words.AppendOnce(news, "its record names "+telling.Country(country))
 		}
 	}

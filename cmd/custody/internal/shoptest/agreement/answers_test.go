@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/ledger/report"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -288,7 +288,7 @@ func readBareBundle(h *history) saying {
 func readCustomsForm(h *history) saying {
 	a := h.readPage("paper", "us-jewelry", h.id(), "--html")
 	a.warnings = nil
-	for _, point := range decode[*paper.Document](h.owner.json("paper", "us-jewelry", h.id())).Filed() {
+	for _, point := range decode[*tradeform.Document](h.owner.json("paper", "us-jewelry", h.id())).Filed() {
 		if !point.OfForm() {
 			a.warnings = append(a.warnings, name(point.Concern))
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // bookCorrection corrects an 8 g ring of 18K gold that was sized down to 7.8 g. The rules allow no amendment by then.

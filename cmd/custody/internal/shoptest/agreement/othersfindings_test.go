@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

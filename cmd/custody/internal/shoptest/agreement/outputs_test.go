@@ -15,17 +15,17 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -331,7 +331,7 @@ func proofs(t *testing.T, b *company, all []*goods) {
 		}
 		for _, form := range []string{"us-loose", "us-jewelry", "eu-origin"} {
 			filed := map[string][]string{}
-			points := decode[paper.Document](b.json("paper", form, "--bundle", file))
+			points := decode[tradeform.Document](b.json("paper", form, "--bundle", file))
 			for _, p := range points.Filed() {
 				filed[p.Item] = append(filed[p.Item], name(p.Concern))
 			}
@@ -353,7 +353,7 @@ func forms(t *testing.T, b *company, all []*goods) {
 	each(t, all, func(g *goods, id string) {
 		form := []string{"us-loose", "us-jewelry", "eu-origin"}[len(g.news)%3]
 		var filed []string
-		for _, p := range decode[*paper.Document](b.json("paper", form, id)).Filed() {
+		for _, p := range decode[*tradeform.Document](b.json("paper", form, id)).Filed() {
 			filed = append(filed, name(p.Concern))
 		}
 		checkFiled(t, form, g, filed)
@@ -510,7 +510,7 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 			tellsOfIt := strings.Contains(page, `class="concern `) || strings.Contains(page, "Corrected in the record")
 			var isListed bool // a certificate warns of a listed country
 			b.withShop(func(s *shop.Service) {
-				isListed = len(policies.Listings(must(s.FreshSummary(t.Context(), nil, g.item)).Summary)) > 0
+				isListed = len(builtin.Listings(must(s.FreshSummary(t.Context(), nil, g.item)).Summary)) > 0
 			})
 			if bad := len(g.adverse()) > 0 && !g.private || isListed; bad != tellsOfIt {
 				t.Errorf("check page verdict: %s: has an alert: %t", g, !bad)

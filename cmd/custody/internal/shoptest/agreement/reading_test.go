@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -286,5 +286,5 @@ var weightOfOneStone = regexp.MustCompile(`(?i)(diamond|\bweight):? ?(2\.34|1\.1
 // isOfForm reports whether a concern, or a line of text, is a fact against a statement.
 func isOfForm(concern string) bool {
 	_, code, _ := strings.Cut(concern, " ")
-	return paper.Point{Concern: summary.Concern{Code: summary.Code(code)}}.OfForm() || strings.Contains(concern, "Russia")
+	return tradeform.Point{Concern: summary.Concern{Code: summary.Code(code)}}.OfForm() || strings.Contains(concern, "Russia")
 }

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	checkpage "github.com/custodyledger/custodyledger/ledger/report/check"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	checkpage "github.com/custodyledger/custodyledger/node/web/check"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

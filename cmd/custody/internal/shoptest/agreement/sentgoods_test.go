@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Both copies of a memo, and an invoice to a non-member, tell of a later fix exactly while that fix stands.

@@ -14,15 +14,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 )
 
 const madeUpMiner = "Quillfeather Mining"
 
 func (b *bench) isFlagged(item ledger.ItemID) bool {
-	with := Must(b.Fresh().Screening.Screener(screening.ScreenOptions{Policy: policies.Policy("us")}))
+	with := Must(b.Fresh().Screening.Screener(screening.ScreenOptions{Policy: builtin.Policy("us")}))
 	return Must(b.Screening.ScreenItem(b.t.Context(), with, item, false)).Verdict == screen.Flagged
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -18,8 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -52,7 +52,7 @@ func TestInvoiceAndFormsCarryTheMark(t *testing.T) {
 	more.Surplus = registry.SurplusOnRecord
 	Must(fix(b.Shop, parcel, more))
 
-	for _, kind := range []paper.Kind{paper.Transfer, paper.Warranty, paper.USLoose, paper.EUOrigin, paper.UKOrigin} {
+	for _, kind := range []tradeform.Kind{tradeform.Transfer, tradeform.Warranty, tradeform.USLoose, tradeform.EUOrigin, tradeform.UKOrigin} {
 		form := Must(Must(b.Fresh().Papers.FormFiller(ctx, parcel.Item)).Form(papers.FormRequest{Kind: kind, Date: b.Now()}))
 		var text, page strings.Builder
 		form.Text(&text)

@@ -8,13 +8,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -39,7 +39,7 @@ func TestEUNoteGoesBySingleStones(t *testing.T) {
 	s := m.Open(m.Dealer())
 	warnings := func(item stock.Target) int {
 		all := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{item.Item}})).Statements
-		at := slices.IndexFunc(all, func(s *declaration.Statement) bool { return s.Kind == string(paper.EUOrigin) })
+		at := slices.IndexFunc(all, func(s *declaration.Statement) bool { return s.Kind == string(tradeform.EUOrigin) })
 		return len(all[at].Warnings)
 	}
 	large := warnings(s.Stone("A-1"))

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestPaymentsAreBookedOnceOrListed(t *testing.T) {

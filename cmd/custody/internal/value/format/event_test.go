@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

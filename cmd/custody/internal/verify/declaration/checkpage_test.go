@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/web/check"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )

@@ -14,10 +14,10 @@
 package declaration
 
 import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -35,7 +35,7 @@ type Declaration struct {
 	Lines      []*Line      `json:"lines,omitempty"` // only with a destination
 	Statements []*Statement `json:"statements"`
 	// NoStatement says why a declaration for customs has no Statements.
-	NoStatement []paper.Exemption `json:"no_statement,omitempty"`
+	NoStatement []tradeform.Exemption `json:"no_statement,omitempty"`
 	// LacksKimberley has the labels of the rough diamonds, if a shipment for customs names no certificate.
 	LacksKimberley []string `json:"lacks_kimberley,omitempty"`
 	Items          []*Item  `json:"items"`
@@ -136,7 +136,7 @@ type Item struct {
 	exportedFrom      string // the declarant's word
 	againstStatements []Cause
 	statements        []itemStatement
-	exemptions        []paper.Exemption // if it has no statements
+	exemptions        []tradeform.Exemption // if it has no statements
 	needsKimberley    bool
 }
 
@@ -208,7 +208,7 @@ type Particulars struct {
 
 	natureMark     string // these two are of its part in a signed summary
 	kimberley      bool
-	route          paper.PartRoute
+	route          tradeform.PartRoute
 	unit           custodyv1.Material // decides between carats and grams
 	originDisputed bool               // Disputed also covers its nature
 	late           bool               // see summary.Origin.Late
@@ -328,15 +328,15 @@ type Supplier struct {
 
 // Statement is a form of package paper for all goods that it applies to.
 type Statement struct {
-	Kind     string        `json:"kind"`
-	Title    string        `json:"title"`
-	Text     string        `json:"text"`
-	Source   string        `json:"wording_source,omitempty"` // of an official Text
-	Items    []string      `json:"items"`
-	Mass     Mass          `json:"mass"`     // of their diamonds that are natural or may be
-	Warnings Causes        `json:"warnings"` // its notes are advice to the signer, and are not filed
-	Filled   []paper.Field `json:"filled,omitempty"`
-	Blanks   []string      `json:"blanks"` // to fill in by hand
+	Kind     string            `json:"kind"`
+	Title    string            `json:"title"`
+	Text     string            `json:"text"`
+	Source   string            `json:"wording_source,omitempty"` // of an official Text
+	Items    []string          `json:"items"`
+	Mass     Mass              `json:"mass"`     // of their diamonds that are natural or may be
+	Warnings Causes            `json:"warnings"` // its notes are advice to the signer, and are not filed
+	Filled   []tradeform.Field `json:"filled,omitempty"`
+	Blanks   []string          `json:"blanks"` // to fill in by hand
 
 	// OwnWording means that Text is the declarant's.
 	OwnWording bool `json:"own_wording,omitempty"`

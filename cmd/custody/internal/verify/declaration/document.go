@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 )
 
 var (

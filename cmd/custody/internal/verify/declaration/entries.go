@@ -3,8 +3,8 @@ package declaration
 import (
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 

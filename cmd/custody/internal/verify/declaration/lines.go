@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -234,5 +234,5 @@ func (l *Line) TariffWaivesStatement(to Destination) bool {
 	}
 	uncoded := *l.first.summary()
 	uncoded.HSCode = ""
-	return len(paper.KindsFor(string(to), &uncoded, "")) > 0
+	return len(tradeform.KindsFor(string(to), &uncoded, "")) > 0
 }

@@ -3,7 +3,7 @@ package declaration
 import (
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/deploy/policies"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -11,7 +11,7 @@ import (
 // listedNames returns a line for each mine, producer, refiner and maker of an origin that the built-in rules list for
 // its material.
 func listedNames(part summary.Part, o summary.Origin) (list []Cause) {
-	for _, listed := range policies.ListedNames(part, o) {
+	for _, listed := range builtin.ListedNames(part, o) {
 		var by []string
 		for _, of := range listed.By {
 			by = append(by, "the "+of)

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/report"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -17,7 +17,7 @@ import (
 
 // addMaterials adds a line for each origin of each part.
 func (item *Item) addMaterials(s *summary.Summary) {
-	routes := paper.RoutesOf(s)
+	routes := tradeform.RoutesOf(s)
 	for n, part := range s.Parts {
 		blank := newMaterial(s, n)
 		blank.Of = item.ID

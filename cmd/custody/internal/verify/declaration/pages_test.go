@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

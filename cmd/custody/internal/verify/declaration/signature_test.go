@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 )
 
 func TestBundleThatEndsBeforeItsSummary(t *testing.T) {

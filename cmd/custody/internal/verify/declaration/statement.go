@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -23,18 +23,18 @@ type itemStatement struct {
 const documentsField = "Documents on record"
 
 // everyKind returns the statements of a declaration without a destination.
-func everyKind(known *summary.Summary) []paper.Kind {
+func everyKind(known *summary.Summary) []tradeform.Kind {
 	switch {
-	case diamondsOf(known, paper.EUOrigin) == Mass{}:
+	case diamondsOf(known, tradeform.EUOrigin) == Mass{}:
 		return nil
 	case known.Matter.Form == custodyv1.Form_FORM_PIECE || isSet(known):
-		return []paper.Kind{paper.USJewelry, paper.EUOrigin}
+		return []tradeform.Kind{tradeform.USJewelry, tradeform.EUOrigin}
 	}
-	return []paper.Kind{paper.USLoose, paper.EUOrigin}
+	return []tradeform.Kind{tradeform.USLoose, tradeform.EUOrigin}
 }
 
 // diamondsOf returns the mass of the diamonds that a statement is about.
-func diamondsOf(known *summary.Summary, kind paper.Kind) (diamonds Mass) {
+func diamondsOf(known *summary.Summary, kind tradeform.Kind) (diamonds Mass) {
 	for _, part := range known.Parts {
 		if kind.Lists(part.Matter) {
 			diamonds.add(massOf(part.Matter.Mass, part.Matter.Material), part.Matter.Material)
@@ -44,21 +44,21 @@ func diamondsOf(known *summary.Summary, kind paper.Kind) (diamonds Mass) {
 }
 
 func (item *Item) addStatements(known *summary.Summary, to Destination) error {
-	var kinds []paper.Kind
+	var kinds []tradeform.Kind
 	if to == "" {
 		kinds = everyKind(known)
 	} else {
-		kinds = paper.KindsFor(string(to), known, item.Own.HSCode)
+		kinds = tradeform.KindsFor(string(to), known, item.Own.HSCode)
 	}
 	if item.exemptions = nil; to.IsCustoms() && len(kinds) == 0 {
-		item.exemptions = paper.Exemptions(string(to), known, item.Own.HSCode)
+		item.exemptions = tradeform.Exemptions(string(to), known, item.Own.HSCode)
 	}
-	item.needsKimberley = paper.NeedsKimberley(known)
+	item.needsKimberley = tradeform.NeedsKimberley(known)
 	item.statements = nil
 	item.againstStatements = nil
-	record := paper.Record{Goods: []paper.Goods{{ID: item.id, Summary: known}}}
+	record := tradeform.Record{Goods: []tradeform.Goods{{ID: item.id, Summary: known}}}
 	for _, kind := range kinds {
-		d, err := record.Fill(kind, paper.Details{InWords: true})
+		d, err := record.Fill(kind, tradeform.Details{InWords: true})
 		if err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func (item *Item) addStatements(known *summary.Summary, to Destination) error {
 // statements joins the items' forms. A form that lists no goods is left out.
 func statements(items []*Item) []*Statement {
 	all := []*Statement{}
-	for _, kind := range paper.Kinds {
+	for _, kind := range tradeform.Kinds {
 		joined := &Statement{}
 		points := map[*Item][]Cause{}
 		for _, item := range items {
@@ -124,7 +124,7 @@ func (d *Declaration) reword(wordings []Wording) {
 		if at < 0 {
 			continue
 		}
-		s.Title = paper.Kind(s.Kind).Title()
+		s.Title = tradeform.Kind(s.Kind).Title()
 		s.Text = words.Paragraphs(words.CutText(wordings[at].Text))
 		s.Source = ""
 		s.OwnWording = true
@@ -139,7 +139,7 @@ func (d *Declaration) HowToFile() string {
 	if len(d.Statements) == 0 {
 		return ""
 	}
-	return paper.HowToFile(string(d.Declarant.For))
+	return tradeform.HowToFile(string(d.Declarant.For))
 }
 
 // addCustomsGaps sets NoStatement and LacksKimberley.
@@ -154,7 +154,7 @@ func (d *Declaration) addCustomsGaps() {
 	}
 	slices.Sort(d.NoStatement)
 	if d.NoStatement = slices.Compact(d.NoStatement); len(d.Statements)+len(d.NoStatement) == 0 {
-		d.NoStatement = []paper.Exemption{paper.ExemptNoDiamond}
+		d.NoStatement = []tradeform.Exemption{tradeform.ExemptNoDiamond}
 	}
 }
 
@@ -195,7 +195,7 @@ func (d *Declaration) fillStatements() {
 			case value == "":
 				s.Blanks = append(s.Blanks, label)
 			default:
-				s.Filled = append(s.Filled, paper.Field{Label: label, Value: value})
+				s.Filled = append(s.Filled, tradeform.Field{Label: label, Value: value})
 			}
 		}
 	}

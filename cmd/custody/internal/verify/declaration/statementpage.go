@@ -3,7 +3,7 @@ package declaration
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -59,7 +59,7 @@ func unknownRows(s *Statement, covered []*Item) []*lineRow[Cause] {
 	if s.UnknownOrigin.Micrograms == 0 {
 		amount = telling.Count(s.UnknownOrigin.Unweighed, "unweighed part")
 	}
-	gap := []Cause{{Text: paper.UnknownOriginLead + amount + "."}}
+	gap := []Cause{{Text: tradeform.UnknownOriginLead + amount + "."}}
 	return lineRows(covered, func(item *Item) []Cause {
 		if own, _ := item.statement(s.Kind); own.form.UnknownOrigin == (Mass{}) {
 			return nil
@@ -72,7 +72,7 @@ func unknownRows(s *Statement, covered []*Item) []*lineRow[Cause] {
 func (p statementPage) WordingNote() string {
 	switch {
 	case p.OwnWording:
-		return paper.OwnWordingNote
+		return tradeform.OwnWordingNote
 	case p.Source != "":
 		return "Wording: " + p.Source + "."
 	}

@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 const vectorFolder = "../../../../../ledger/testdata/vectors/declarations"
@@ -140,7 +140,7 @@ func TestRewordedBuild(t *testing.T) {
 	t.Parallel()
 	sentence := regexp.MustCompile(`^".*[a-z]{2} [a-z]{2}`)
 	dir, replace := t.TempDir(), map[string]string{}
-	for _, pkg := range []string{".", "../../../../../ledger/telling", "../../../../../ledger/report/paper"} {
+	for _, pkg := range []string{".", "../../../../../ledger/telling", "../../paper/tradeform"} {
 		for _, path := range must(filepath.Glob(filepath.Join(must(filepath.Abs(pkg)), "*.go"))) {
 			if strings.HasSuffix(path, "_test.go") || pkg == "." && filepath.Base(path) == "codes.go" {
 				continue

@@ -3,10 +3,10 @@ package shop
 import (
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -141,9 +141,9 @@ var forms = []*form{
 		Note: "A link cannot be taken back.", hasLink: true,
 		Fields: []site.Field{{Name: "until", Label: "Last day", Type: "date", Required: true}}},
 	{Name: "report", Title: "Report", Button: "Make it", run: printReport, scope: anItem, paper: true, effect: reads},
-	tradeForm(paper.Transfer, "Transfer document"),
-	tradeForm(paper.Warranty, "Warranty"),
-	tradeForm(paper.USGrandfathered, "US statement, grandfathered"),
+	tradeForm(tradeform.Transfer, "Transfer document"),
+	tradeForm(tradeform.Warranty, "Warranty"),
+	tradeForm(tradeform.USGrandfathered, "US statement, grandfathered"),
 
 	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, complete: hideAskingPrice, scope: anItem, Note: ownBook,
 		Fields: []site.Field{ownName, number, {Name: "price", Label: "Price on the tag", Example: "4500", Money: true}, photo, note}},
@@ -171,7 +171,7 @@ var forms = []*form{
 	{Name: "lock", Title: "Lock the key", Button: "Lock it", run: (*task).LockKey, Note: "The next signature will need your passphrase."},
 }
 
-func tradeForm(kind paper.Kind, title string) *form {
+func tradeForm(kind tradeform.Kind, title string) *form {
 	return &form{Name: string(kind), Title: title, Button: "Make it", run: printTradeForm, scope: anItem, paper: true, effect: reads}
 }
 

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 )
 
 var letterheadForms = []*form{
@@ -70,7 +70,7 @@ func saveLetterhead(t *task) error {
 }
 
 func wordingFields() (fields []site.Field) {
-	for _, kind := range paper.Kinds {
+	for _, kind := range tradeform.Kinds {
 		fields = append(fields, site.Field{Name: string(kind), Label: kind.Title(), Type: "paragraphs", Wide: true})
 	}
 	return fields
@@ -89,8 +89,8 @@ func fitWordings(v *visit, f *filled) error {
 }
 
 func saveWordings(t *task) error {
-	wordings := map[paper.Kind]string{}
-	for _, kind := range paper.Kinds {
+	wordings := map[tradeform.Kind]string{}
+	for _, kind := range tradeform.Kinds {
 		wordings[kind] = t.Values[string(kind)]
 	}
 	if err := t.Dealer.Papers.ChangeSettings(papers.SettingsChange{Wordings: wordings}); err != nil {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -5,14 +5,14 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
-	"github.com/custodyledger/custodyledger/ledger/report/paper"
 )
 
 func (t *task) print(write func(io.Writer) error) error {
@@ -126,7 +126,7 @@ func printTradeForm(t *task) error {
 	if err != nil {
 		return err
 	}
-	document, err := p.Form(papers.FormRequest{Kind: paper.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
+	document, err := p.Form(papers.FormRequest{Kind: tradeform.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
 	if err != nil {
 		return err
 	}

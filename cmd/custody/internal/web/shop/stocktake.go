@@ -7,7 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 )
 
 const (

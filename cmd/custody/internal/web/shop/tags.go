@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 )
 
 // tagsPage shows tags, with the choice of what to print them on.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling/look"
 )
 
 // LookAgain is the button of a form that has nothing to fill in.

@@ -15,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -268,7 +268,7 @@ func (r originReader) warnOfSetAside(chosen *table.Column, rivals []*table.Colum
 	recorded := countriesIn(chosen)
 	for _, c := range rivals {
 		for _, country := range countriesIn(c) {
-			if !slices.Contains(recorded, country) && policies.Mentions([]string{country}, nil) {
+			if !slices.Contains(recorded, country) && builtin.Mentions([]string{country}, nil) {
 				r.Warn(fmt.Sprintf("%s names %s, which import rules list; you chose %s, so that country is not recorded and not screened",
 					words.OneLine(c.Name()), telling.Country(country), words.OneLine(chosen.Name())), r.Cite(chosen))
 			}

@@ -1,0 +1,76 @@
+package builtin
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+)
+
+var parsed = sync.OnceValue(func() *screen.Policy {
+	all := &screen.Policy{}
+	for _, name := range []string{"us", "eu", "uk"} {
+		all.Rules = append(all.Rules, Policy(name).Rules...)
+	}
+	return all
+})
+
+// Listed returns the countries of a part that the rules of the US, the EU or the UK name for its material.
+func Listed(part summary.Part) []string { return parsed().Lists(part) }
+
+// Listings returns the countries, refiners and makers of bars that those rules list for some goods. A certificate, an
+// invoice and the check page all warn of them.
+func Listings(goods *summary.Summary) telling.Listings {
+	all := telling.ListingsOf(goods, Listed)
+	for _, part := range goods.Parts {
+		for _, o := range part.Origins {
+			for _, listed := range ListedNames(part, o) {
+				if listed.Role != Refiner && listed.Role != Maker {
+					continue
+				}
+				name := strings.Join(strings.Fields(listed.Name), " ")
+				text := "the record names " + name + " as the " + string(listed.Role) + " of the " + summary.MaterialOf(part.Matter)
+				if !slices.ContainsFunc(all, func(l telling.Listing) bool { return l.Text == text }) {
+					all = append(all, telling.Listing{Countries: []string{}, Name: name, Text: text})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// ScriptTable returns what the check page's script needs to compute Listings. Its form may change.
+func ScriptTable() json.RawMessage {
+	var rules []map[string][]string
+	for _, r := range parsed().Rules {
+		rule := map[string][]string{
+			"materials": scriptNames(r.Materials), "metals": scriptNames(r.Metals), "species": r.Species, "only_from": r.OnlyFrom,
+			"mined_in": r.MinedIn, "party_countries": r.PartyCountries, "exported_from": r.ExportedFrom,
+			"processed_in": r.ProcessedIn, "customs_origin": r.CustomsOrigin, "mines": r.Mines, "producers": r.Producers,
+		}
+		for field, list := range rule {
+			rule[field] = append([]string{}, list...) // the script expects no null
+		}
+		// Many rules differ only in their days and sizes, which a listing ignores.
+		if !slices.ContainsFunc(rules, func(other map[string][]string) bool { return reflect.DeepEqual(other, rule) }) {
+			rules = append(rules, rule)
+		}
+	}
+	table, _ := json.Marshal(map[string]any{"rules": rules, "names": screen.NameTable()}) // of strings and numbers
+	return table
+}
+
+func scriptNames[E protoreflect.Enum](values []E) (names []string) {
+	for _, value := range values {
+		names = append(names, strings.ReplaceAll(vocabulary.Value(value), "-", "_"))
+	}
+	return names
+}
