@@ -12,7 +12,7 @@ TEST_PACKAGES ?= ./...
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
-TEST_FIRST ?= ./node/localnet ./node
+TEST_FIRST ?= ./node/nodetest/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./node/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... ./cmd/internal/auditor/... \
 	$(addprefix ./cmd/custody/internal/,cli/trade dealer/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
@@ -63,13 +63,13 @@ install-test: ## try archive, package, upgrade and image in a fresh Debian witho
 
 operations-test: ## try runbook, alerts, dashboard, cache, manifests, litewitness and the example clients with the real tools; needs root
 	$(GO) test -count 1 -timeout 20m -v ./scripts/release -operations
-	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|ServiceSurvivesCrashes|PackageFollowsChanges|CacheInFrontOfAFollower|Litewitness)$$' -operations
+	$(GO) test -count 1 -timeout 20m -v ./node/nodetest/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|ServiceSurvivesCrashes|PackageFollowsChanges|CacheInFrontOfAFollower|Litewitness)$$' -operations
 
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
-	$(GO) test -count 1 -timeout 20m -v ./node/localnet -run '^TestPilot' -pilot
+	$(GO) test -count 1 -timeout 20m -v ./node/nodetest/localnet -run '^TestPilot' -pilot
 
 sizing: ## measure the resource use in docs/reference/performance.md, about 4 minutes; ONLY=Writes, Reads, Distance or Release for one table
-	$(GO) test -count 1 -timeout 30m -v ./node/localnet -run '^TestSizing$(ONLY)' -sizing
+	$(GO) test -count 1 -timeout 30m -v ./node/nodetest/localnet -run '^TestSizing$(ONLY)' -sizing
 
 demo: build ## run the whole story on three nodes, in the folder demo; ARGS=--exit stops at its end
 	bin/custodyd demo $(if $(findstring --dir,$(ARGS)),,--dir demo --replace) $(ARGS)
@@ -91,12 +91,12 @@ bench-shop: build released ## time every request, list and page of a usual shop 
 		-speed-programs '$(CURDIR)/bin,$(CURDIR)/bin/released' -speed-pieces $(PIECES) $(ARGS)
 
 bench-summaries: ## time the signed summaries of 10,000 rings from 1,000 melted lots, one link, writes meanwhile, and a late answer
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run 'TestSummarySpeed|TestLateNewsSpeed' ./node/localnet
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run 'TestSummarySpeed|TestLateNewsSpeed' ./node/nodetest/localnet
 
 ENTRIES ?= 1000000
 .PHONY: bench-witness
 bench-witness: ## time final writes with and without a witness, and how far the witness's audit lags behind streamed appends; on Linux
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestWitnessSpeed ./node/localnet
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestWitnessSpeed ./node/nodetest/localnet
 
 bench-report: ## compare the time and memory of 'custody-audit report' with those of an audit of ENTRIES entries; MIX=trade for all kinds of events; on Linux
 	$(GO) test -count 1 -v -timeout 120m -run TestLargeReport ./cmd/custody-audit -report-entries $(ENTRIES) -report-mix $(or $(MIX),plain)
@@ -125,7 +125,7 @@ test-concurrency: ## run the quick tests of test-race, and test-simulation
 	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS=
 
 test-simulation: ## run eight more fixed seeds of the simulation
-	$(GO) test ./node/simulation -vet off -count 1 -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds $(if $(CUSTODY_QUICK_SEARCHES),2,8)
+	$(GO) test ./node/nodetest/simulation -vet off -count 1 -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds $(if $(CUSTODY_QUICK_SEARCHES),2,8)
 
 test-race: ## run the tests of RACE_PACKAGES with the race detector
 	@GO=$(GO) scripts/race.sh test -vet off -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
@@ -141,14 +141,14 @@ chaos: ## search for faults for DURATION (10m): a quarter each in simulation, wi
 	@quarter=$$(scripts/quarter.sh '$(DURATION)') && $(MAKE) --no-print-directory -k -j 1 chaos-simulation chaos-processes chaos-drills chaos-shops DURATION=$$quarter
 
 chaos-simulation: ## search for faults of the core in virtual time, for DURATION
-	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestSearch$$' -search $(DURATION) $(ARGS)
+	$(GO) test ./node/nodetest/simulation -count 1 -timeout 0 -v -run '^TestSearch$$' -search $(DURATION) $(ARGS)
 
 chaos-processes: ## inject faults into real nodes for DURATION, on Linux; ARGS='-faults kill-leader' times failovers alone
-	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestChaos$$' -chaos $(DURATION) $(ARGS)
+	$(GO) test ./node/nodetest/localnet -count 1 -timeout 0 -v -run '^TestChaos$$' -chaos $(DURATION) $(ARGS)
 
 .PHONY: chaos-drills
 chaos-drills: ## play incidents and their repair on real nodes for DURATION, on Linux; needs root and git; ARGS='-seed 5' starts at that seed
-	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestDrills$$' -drills $(DURATION) $(ARGS)
+	$(GO) test ./node/nodetest/localnet -count 1 -timeout 0 -v -run '^TestDrills$$' -drills $(DURATION) $(ARGS)
 
 chaos-shops: ## search for faults on the dealer's side for DURATION; ARGS='-seed 5' repeats one life
 	$(GO) test ./cmd/custody/internal/shoptest/shoplives -count 1 -timeout 0 -v -run '^TestShopLives$$' -search $(DURATION) $(ARGS)
@@ -160,11 +160,11 @@ chaos-washing: ## search for ways to wash bad news out of goods, for DURATION; A
 	$(GO) test ./cmd/custody/internal/shoptest/washing -count 1 -timeout 0 -v -run '^TestNothingWashes$$' -search $(DURATION) $(ARGS)
 
 chaos-revisions: ## search for amendments and rules of summaries that end bad news or widen a document, for DURATION; ARGS='-seed 5' starts at that seed
-	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^Test(RevisionsWashNothing|DroppedNumbersWashNothing|Version4DiffersOnlyByItsRules)$$' -parallel 3 -search $(DURATION) $(ARGS)
+	$(GO) test ./node/index/summaries -count 1 -timeout 0 -v -run '^Test(RevisionsWashNothing|DroppedNumbersWashNothing|Version4DiffersOnlyByItsRules)$$' -parallel 3 -search $(DURATION) $(ARGS)
 
 .PHONY: chaos-growth
 chaos-growth: ## search for restatements that grow an origin without the mark, for DURATION; ARGS='-seed 5' starts at that seed
-	$(GO) test ./node/summaries -count 1 -timeout 0 -v -run '^TestNo(Documented)?OriginGrows$$' -parallel 2 -search $(DURATION) $(ARGS)
+	$(GO) test ./node/index/summaries -count 1 -timeout 0 -v -run '^TestNo(Documented)?OriginGrows$$' -parallel 2 -search $(DURATION) $(ARGS)
 
 .PHONY: chaos-lists
 chaos-lists: ## search for confirmed cells of stock lists that get lost, for DURATION; ARGS='-seed 5' starts at that seed
@@ -181,10 +181,10 @@ chaos-properties: ## run the packages that have property tests with new seeds; a
 	$(GO) test -vet off -count 1 -timeout 0 $$(grep -rl --include '*_test.go' 'rapid\.Check' ./cmd ./ledger ./node | sed 's,/[^/]*$$,,' | sort -u) $(ARGS)
 
 mistakes: ## show that the searches, and the tests of the promises, find mistakes that are put in on purpose
-	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
-	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestMistakes' -mistakes
+	$(GO) test ./node/nodetest/simulation -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
+	$(GO) test ./node/nodetest/localnet -count 1 -timeout 0 -v -run '^TestMistakes' -mistakes
 	$(GO) test ./cmd/custody/internal/shoptest/shoplives -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
-	$(GO) test ./node/mistaketest -count 1 -timeout 0 -v -mistakes
+	$(GO) test ./node/nodetest/mistaketest -count 1 -timeout 0 -v -mistakes
 
 check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibility, import order, dependencies
 	@GO=$(GO) TOOLS=$(TOOLS) scripts/check.sh

@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/host/backup"
 )
 
 const (

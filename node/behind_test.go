@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/host/identity"
 )
 
 // TestNodeLeftBehindTheRaftLogCatchesUp takes about a minute and a half, for

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/contract/login"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/host/config"
 )
 
 func TestDiskMarks(t *testing.T) {

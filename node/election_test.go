@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
 )
 
 // As in the simulation, but over TLS: the node that was away must first learn the newcomer's key.

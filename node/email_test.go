@@ -12,10 +12,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/internal/email/emailtest"
-	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/contract/login"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
+	"github.com/custodyledger/custodyledger/node/office/email/emailtest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

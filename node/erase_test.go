@@ -16,14 +16,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/backup"
-	"github.com/custodyledger/custodyledger/node/config"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/internal/nodefile"
-	"github.com/custodyledger/custodyledger/node/joining"
-	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/backup"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/nodefile"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
+	"github.com/custodyledger/custodyledger/node/office/joining"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

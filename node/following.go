@@ -7,11 +7,11 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/follower"
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/internal/reach"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/reach"
+	"github.com/custodyledger/custodyledger/node/replica/follower"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

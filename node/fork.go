@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/node/cosign"
-	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
 )
 
 // ForkNoticeDefault is the default of Options.ForkNotice. Peers compare final checkpoints every five seconds.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/internal/nodefile"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/nodefile"
 	"github.com/custodyledger/custodyledger/node/store"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/office/mailbox"
 	"github.com/custodyledger/custodyledger/node/store"
 )
 

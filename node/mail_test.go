@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/login"
-	"github.com/custodyledger/custodyledger/node/mailbox"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/contract/login"
+	"github.com/custodyledger/custodyledger/node/host/backup"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/office/mailbox"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -25,10 +25,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/offline"
-	"github.com/custodyledger/custodyledger/node/peer"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/replica/peer"
 	"github.com/custodyledger/custodyledger/node/web"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

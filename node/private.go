@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/custodyledger/custodyledger/node/backup"
+	"github.com/custodyledger/custodyledger/node/host/backup"
 )
 
 // privateMemTableBytes is enough for the writes of one business.

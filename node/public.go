@@ -9,9 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/internal/public"
+	"github.com/custodyledger/custodyledger/node/host/identity"
 	"github.com/custodyledger/custodyledger/node/web"
+	"github.com/custodyledger/custodyledger/node/web/public"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

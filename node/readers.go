@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/host/config"
 )
 
 // readersLookedAtEvery is how soon a changed file counts.

@@ -23,9 +23,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/cosign"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/localnet/trade"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -3,9 +3,9 @@ package node
 import (
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/internal/memberlog"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/office/memberlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 )
 
 // openRecords opens the record of reads and the members' activity. Neither can keep a node from starting.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/internal/nodefile"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/nodefile"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
 // mountEmptyDisk puts a new file system in the place of a stopped node's data.

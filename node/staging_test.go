@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
 func TestStartCompletesAnInterruptedInstall(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/backup"
-	"github.com/custodyledger/custodyledger/node/datadir"
+	"github.com/custodyledger/custodyledger/node/host/backup"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	"github.com/custodyledger/custodyledger/node/store"
-	"github.com/custodyledger/custodyledger/node/version"
 )
 
 func TestVersionNamesTheFormatsOfANode(t *testing.T) {

@@ -29,5 +29,5 @@ fi
 # Without inlining and debug data the build takes half the time.
 windows() { GOGC=600 GOOS=windows GOARCH=amd64 "$go" "$1" -gcflags='all=-l -dwarf=false' -ldflags='-s -w' "${@:2}"; }
 windows build -o "$work/" ./cmd/custody ./cmd/custodyd ./cmd/custody/testdata/explorer
-windows test -count 1 -vet off -exec wine -run '^Test(Rename|Portable|Pinned)' ./ledger/durable ./node/filepin ./node/keyfile ./consensus/raftlog
+windows test -count 1 -vet off -exec wine -run '^Test(Rename|Portable|Pinned)' ./ledger/durable ./ledger/durable/filepin ./node/keyfile ./consensus/raftlog
 "$go" test -count 1 -v -run '^TestWindows(Day|Page|Alone)$' ./cmd/custody -windows "$work/custody.exe"

@@ -15,9 +15,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract/login"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/login"
-	"github.com/custodyledger/custodyledger/node/version"
 )
 
 // keyVariable names the file of --key where the command line does not.

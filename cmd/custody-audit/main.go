@@ -18,7 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/cmd/internal/logqueue"
 	"github.com/custodyledger/custodyledger/cmd/internal/usage"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/version"
 )
 
 func main() {

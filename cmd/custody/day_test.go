@@ -20,8 +20,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // desktop is a computer of its own on which a person types into a terminal.

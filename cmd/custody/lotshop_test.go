@@ -12,7 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 // This file has the business on which the tests of divided lots run. They use only commands, routes and forms.

@@ -16,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 // notScreens are the routes that answer with a file, a part of a page or a redirect.

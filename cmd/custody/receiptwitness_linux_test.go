@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // A dealer who demands a witness is warned of exactly the goods that it accepted while the witness did not sign, and of

@@ -30,7 +30,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -20,8 +20,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // agentUser is a computer that has only the public half of a key. A real ssh-agent has the rest.

@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 // changeBook writes to the dealer's book as another program would.

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // Starting the program costs more than most commands do, so tests give their command lines to workers: copies of the test

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
 func answering(answers ...string) asker {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/node/backup"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/backup"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
 func backupCommand() *cobra.Command {

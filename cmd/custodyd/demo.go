@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custodyd/demo"
+	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/demo"
 )
 
 func demoCommand() *cobra.Command {

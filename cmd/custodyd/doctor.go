@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custodyd/doctor"
+	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/doctor"
 )
 
 func doctorCommand() *cobra.Command {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/offline"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
 const followerDaysMax = 3650

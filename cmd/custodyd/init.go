@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/host/paperkey"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/offline"
-	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 func initCommand() *cobra.Command {

@@ -14,9 +14,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/pilot"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/paperkey"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 type pilotFlags struct {

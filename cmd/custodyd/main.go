@@ -16,10 +16,10 @@ import (
 	"github.com/spf13/cobra"
 	_ "golang.org/x/crypto/x509roots/fallback"
 
-	"github.com/custodyledger/custodyledger/cmd/custodyd/bench"
+	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/bench"
 	"github.com/custodyledger/custodyledger/cmd/internal/usage"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/version"
 )
 
 func main() { os.Exit(run(os.Args[1:])) }

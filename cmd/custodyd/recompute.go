@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/summaries"
+	"github.com/custodyledger/custodyledger/node/index/summaries"
 )
 
 // recomputeCommand is what 'custody audit --summaries' starts; see contract.RecomputeInput.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/logqueue"
 	"github.com/custodyledger/custodyledger/node"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/version"
 )
 
 func runCommand() *cobra.Command {

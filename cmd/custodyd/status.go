@@ -17,11 +17,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/witnessed"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/identity"
-	"github.com/custodyledger/custodyledger/node/offline"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

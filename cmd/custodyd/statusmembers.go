@@ -3,7 +3,7 @@ package main
 import (
 	"path/filepath"
 
-	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/host/config"
 )
 
 // configName is the name that the package and the manuals give a node's configuration.

@@ -12,10 +12,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/api/share"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/index/advisories"
 	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

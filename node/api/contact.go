@@ -12,8 +12,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/contract/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/api/access"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
 

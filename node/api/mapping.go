@@ -11,9 +11,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/advisories"
+	"github.com/custodyledger/custodyledger/node/api/share"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/index/advisories"
 	"github.com/custodyledger/custodyledger/node/store"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/internal/email"
+	"github.com/custodyledger/custodyledger/node/office/email"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

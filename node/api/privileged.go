@@ -10,8 +10,8 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

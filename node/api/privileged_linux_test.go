@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

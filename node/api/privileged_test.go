@@ -18,8 +18,8 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/internal/memberlog"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/memberlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/custodyledger/custodyledger/node/api/tracing"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store"
-	"github.com/custodyledger/custodyledger/node/tracing"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

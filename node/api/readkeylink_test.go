@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/api/access"
 )
 
 func TestReadKeyMakesNoLinks(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/api/access"
 )
 
 // sessionsCheckedEvery is how often open streams are held against the callers' rights.

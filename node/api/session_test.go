@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/grpc/peer"
 
-	"github.com/custodyledger/custodyledger/node/access"
-	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/contract/login"
 )
 
 // A member who shows a login to a node with open reads is a reader there. Holding its stream

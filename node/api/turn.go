@@ -10,9 +10,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/share"
+	"github.com/custodyledger/custodyledger/node/api/share"
+	"github.com/custodyledger/custodyledger/node/api/tracing"
 	"github.com/custodyledger/custodyledger/node/store"
-	"github.com/custodyledger/custodyledger/node/tracing"
 )
 
 // addressOf gives the address that a caller is counted under: of IPv6 the network, since

@@ -70,7 +70,7 @@ type Config struct {
 	// them. Until an entry is final, the client then relies on the leader, which may be a competitor's node. The
 	// leader also sees where the writes come from.
 	ToLeader bool
-	// Login returns the TLS certificate that identifies the caller. Package node/login makes it, and [NewDealer]
+	// Login returns the TLS certificate that identifies the caller. Package node/contract/login makes it, and [NewDealer]
 	// sets this field. The client shows the certificate to the node from which it reads, and to another node only
 	// if the first cannot serve the call. Calls that anybody may make, such as writes, show no certificate.
 	//

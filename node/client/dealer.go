@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	logincert "github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	logincert "github.com/custodyledger/custodyledger/node/login"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/sigqueue"
+	"github.com/custodyledger/custodyledger/node/contract/sigqueue"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

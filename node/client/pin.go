@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/custodyledger/custodyledger/node/delegation"
+	"github.com/custodyledger/custodyledger/node/contract/delegation"
 )
 
 // pin is the SHA-256 of a TLS key's SubjectPublicKeyInfo.

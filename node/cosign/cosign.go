@@ -34,7 +34,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract"
-	"github.com/custodyledger/custodyledger/node/sigqueue"
+	"github.com/custodyledger/custodyledger/node/contract/sigqueue"
 	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/replica/roster"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/roster"
+	"github.com/custodyledger/custodyledger/node/replica/roster"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

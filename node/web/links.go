@@ -14,7 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/api/access"
 	"github.com/custodyledger/custodyledger/node/web/check"
 )
 

@@ -19,7 +19,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	"github.com/custodyledger/custodyledger/node/store"
 )
 

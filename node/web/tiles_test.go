@@ -26,7 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 	"github.com/custodyledger/custodyledger/node/web"

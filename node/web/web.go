@@ -33,7 +33,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/internal/readlog"
+	"github.com/custodyledger/custodyledger/node/office/readlog"
 )
 
 const (

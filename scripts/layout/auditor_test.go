@@ -22,10 +22,10 @@ var auditorPackages = []string{
 
 	// The client of the nodes, with what it needs for summaries and advisories.
 	"proto/custody/summary/v1", "ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/summary/signed",
-	"node/client", "node/contract", "node/delegation", "node/login", "node/sigqueue",
+	"node/client", "node/contract", "node/contract/delegation", "node/contract/login", "node/contract/sigqueue",
 
 	// Files and wording.
-	"ledger/durable", "cmd/internal/auditor/volume", "ledger/selfkept", "ledger/telling", "node/filepin", "node/keyfile", "node/version",
+	"ledger/durable", "cmd/internal/auditor/volume", "ledger/selfkept", "ledger/telling", "ledger/durable/filepin", "node/keyfile", "node/host/version",
 
 	// The program.
 	"cmd/custody-audit", "cmd/internal/auditor", "cmd/internal/auditor/anchor", "cmd/internal/auditor/auditalarm",

@@ -1,4 +1,4 @@
-// This module pins the witness that TestLitewitness in node/localnet runs. SQLite and the x/ modules have the
+// This module pins the witness that TestLitewitness in node/nodetest/localnet runs. SQLite and the x/ modules have the
 // versions of the main module, so that the build finds them in the build cache.
 module github.com/custodyledger/custodyledger/scripts/litewitness
 

@@ -14,8 +14,8 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	"github.com/custodyledger/custodyledger/node/localnet/transcripttest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/transcripttest"
 )
 
 var update = flag.Bool("update", false, "rewrite the output that the guides show")

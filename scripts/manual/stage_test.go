@@ -15,9 +15,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/localnet"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	"github.com/custodyledger/custodyledger/node/localnet/transcripttest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/transcripttest"
 )
 
 const passphrase = "a made-up passphrase"

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/localnet/transcripttest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/transcripttest"
 )
 
 var (

@@ -105,7 +105,7 @@ func (b *build) collectLicences() error {
 		return err
 	}
 	var text []byte
-	for line := range strings.Lines(string(listed) + "ggplot2 cmd/custodyd/demo/stock") {
+	for line := range strings.Lines(string(listed) + "ggplot2 cmd/custodyd/internal/demo/stock") {
 		name, dir, _ := strings.Cut(strings.TrimSpace(line), " ")
 		notices, err := readFiles(dir, 0, "[Ll][Ii][Cc][Ee][Nn]*", "COPYING*", "NOTICE*")
 		if err != nil {

@@ -23,7 +23,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
 
-	nodeversion "github.com/custodyledger/custodyledger/node/version"
+	nodeversion "github.com/custodyledger/custodyledger/node/host/version"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/custodyledger/custodyledger/node/config"
+	"github.com/custodyledger/custodyledger/node/host/config"
 )
 
 var operations = flag.Bool("operations", false, "check against published schemas, which are downloaded with their makers' Go modules")

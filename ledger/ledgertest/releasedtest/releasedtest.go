@@ -34,7 +34,7 @@ func Versions(t testing.TB) []string {
 	return commits
 }
 
-// The archives of a version. Both have the nodes as node/localnet lays them out:
+// The archives of a version. Both have the nodes as node/nodetest/localnet lays them out:
 // genesis.json, and for each node a folder with identity, data and custodyd.yaml.
 const (
 	// Ledger has three nodes that ended well, and every other kind of file.

@@ -33,7 +33,7 @@ type fileVector struct {
 	File, Payload hexBytes
 }
 
-// readVectors returns what TestVectors in node/summaries writes.
+// readVectors returns what TestVectors in node/index/summaries writes.
 func readVectors(t testing.TB) (bundle.Trust, []fileVector) {
 	var v struct {
 		Genesis hexBytes

@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
-	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/office/mailbox"
 )
 
 // MailDir returns the folder of a node's mailbox. Dealers are members of association 0, so their mail is at node 0.

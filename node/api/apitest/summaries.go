@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/index/summaries"
 	"github.com/custodyledger/custodyledger/node/store"
-	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

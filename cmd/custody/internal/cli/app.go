@@ -22,7 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/version"
 )
 
 // App is one run of the program: where it reads and writes, and the global

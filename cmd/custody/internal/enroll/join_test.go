@@ -12,7 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/joining"
+	"github.com/custodyledger/custodyledger/node/office/joining"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/paperkey"
+	"github.com/custodyledger/custodyledger/node/host/paperkey"
 )
 
 // ErrMistyped means that the check digits of a paper key do not match.

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -12,13 +12,13 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/backup"
-	"github.com/custodyledger/custodyledger/node/config"
-	"github.com/custodyledger/custodyledger/node/datadir"
-	"github.com/custodyledger/custodyledger/node/identity"
+	"github.com/custodyledger/custodyledger/node/host/backup"
+	"github.com/custodyledger/custodyledger/node/host/config"
+	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
+	"github.com/custodyledger/custodyledger/node/host/paperkey"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/offline"
-	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 func configOf(d ownnode.Dir) config.Config {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/durable/filepin"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/filepin"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 

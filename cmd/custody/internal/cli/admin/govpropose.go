@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/nodekey"
+	"github.com/custodyledger/custodyledger/node/host/nodekey"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/host/nodekey"
+	"github.com/custodyledger/custodyledger/node/host/paperkey"
 	"github.com/custodyledger/custodyledger/node/keyfile"
-	"github.com/custodyledger/custodyledger/node/nodekey"
-	"github.com/custodyledger/custodyledger/node/paperkey"
 )
 
 var keyOnSheet = lazyregexp.New(`recovery key\s+(\S+)`)

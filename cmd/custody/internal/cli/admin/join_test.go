@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/joining"
+	"github.com/custodyledger/custodyledger/node/office/joining"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

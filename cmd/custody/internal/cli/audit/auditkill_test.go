@@ -17,7 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // TestKilledWatchKeepsWhatItPrinted kills the real program at random moments while the ledger grows, and sometimes

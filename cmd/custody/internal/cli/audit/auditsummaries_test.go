@@ -14,8 +14,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	"github.com/custodyledger/custodyledger/node/summaries"
+	"github.com/custodyledger/custodyledger/node/index/summaries"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

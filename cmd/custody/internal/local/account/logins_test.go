@@ -10,7 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/login"
+	"github.com/custodyledger/custodyledger/node/contract/login"
 )
 
 func TestLogins(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"modernc.org/sqlite"
 
-	"github.com/custodyledger/custodyledger/node/filepin"
+	"github.com/custodyledger/custodyledger/ledger/durable/filepin"
 )
 
 // statementsMax bounds the idle statements of a connection. The book has fewer distinct queries.

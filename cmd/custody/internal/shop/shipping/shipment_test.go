@@ -33,7 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/mailbox"
+	"github.com/custodyledger/custodyledger/node/office/mailbox"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

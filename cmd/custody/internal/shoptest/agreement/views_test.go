@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/tables/tablestest"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // openViews writes the auditor's tables. It also holds all their views against the summaries of all goods of the ledger.

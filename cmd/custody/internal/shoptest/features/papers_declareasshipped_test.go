@@ -36,7 +36,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 	"github.com/custodyledger/custodyledger/node/web/check"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

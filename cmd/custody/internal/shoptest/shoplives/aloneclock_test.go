@@ -12,8 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
-	"github.com/custodyledger/custodyledger/node/mistaketest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/mistaketest"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/node/mistaketest"
+	"github.com/custodyledger/custodyledger/node/nodetest/mistaketest"
 )
 
 var withMistakes = flag.Bool("mistakes", false, "take out one fix after another, and expect the fixed seeds to fail")

@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration/released"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/version"
+	"github.com/custodyledger/custodyledger/node/host/version"
 
 	"github.com/klauspost/compress/flate"
 )

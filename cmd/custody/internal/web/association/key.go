@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/nodekey"
+	"github.com/custodyledger/custodyledger/node/host/nodekey"
 )
 
 var errLockTheAgent = errors.New("your key is in an SSH agent, which this page cannot lock; lock the agent, or take out the card")

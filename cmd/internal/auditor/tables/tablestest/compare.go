@@ -18,7 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
-	"github.com/custodyledger/custodyledger/node/summaries"
+	"github.com/custodyledger/custodyledger/node/index/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
