@@ -15,7 +15,7 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 TEST_FIRST ?= ./node/nodetest/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./node/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... ./cmd/internal/auditor/... \
-	$(addprefix ./cmd/custody/internal/,cli/trade dealer/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
+	$(addprefix ./cmd/custody/internal/,cli/trade core/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
 # How long the chaos targets search for faults.

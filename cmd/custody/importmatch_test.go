@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )

@@ -18,8 +18,8 @@ var clientGroups = []string{"shoptest", "cli", "web", "office", "enroll", "shop"
 
 // coreParts are the packages of the group dealer. A part imports only earlier ones.
 var coreParts = []string{
-	"dealer/business", "dealer/records", "dealer/lineage", "dealer/unrecorded", "dealer/syncing", "dealer/stock",
-	"dealer/holding", "dealer/planning", "dealer/outbox", "dealer",
+	"core/business", "core/records", "core/lineage", "core/unrecorded", "core/syncing", "core/stock",
+	"core/holding", "core/planning", "core/outbox", "dealer",
 }
 
 // flowsBackward reports whether an import inside the core goes against the direction of its data.
@@ -27,7 +27,7 @@ func flowsBackward(importer, imported string) bool {
 	if groupOf(importer) != "dealer" || groupOf(imported) != "dealer" {
 		return false
 	}
-	listSyncs := importer == "dealer/stock" && imported == "dealer/syncing" // only the book is between them
+	listSyncs := importer == "core/stock" && imported == "core/syncing" // only the book is between them
 	return listSyncs || slices.Index(coreParts, imported) > slices.Index(coreParts, importer)
 }
 
@@ -81,9 +81,9 @@ func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
 		{"value/parse", "a.go", "files/sheet", 1},
 		{"shop/retail", "a.go", "shop/workshop", 0},
 		{"shop/retail", "a.go", "dealer", 0},
-		{"dealer/syncing", "a.go", "dealer/outbox", 1},
-		{"dealer/stock", "a.go", "dealer/syncing", 1},
-		{"dealer/outbox", "a.go", "dealer/planning", 0},
+		{"core/syncing", "a.go", "core/outbox", 1},
+		{"core/stock", "a.go", "core/syncing", 1},
+		{"core/outbox", "a.go", "core/planning", 0},
 	} {
 		f := file{dir: clientRoot + c.dir, name: c.name, imports: []string{module + "/" + clientRoot + c.imported}}
 		if bad := check([]file{f}); len(bad) != c.want {

@@ -24,10 +24,10 @@ var numberNotes = map[string][]string{
 // numberNoteUsers are the only files outside package holding that use such notes, with the kinds that each may use.
 var numberNoteUsers = map[string][]string{
 	// A change writes what a plan has decided, once the plan is recorded.
-	"dealer/planning/change.go": {"delivery", "sold by number", "rest"},
+	"core/planning/change.go": {"delivery", "sold by number", "rest"},
 	// These two lie below package holding: one lets deliveries share a number, and one follows a tag to the rest of its lot.
-	"dealer/business/label.go": {"delivery"},
-	"dealer/stock/scan.go":     {"rest"},
+	"core/business/label.go": {"delivery"},
+	"core/stock/scan.go":     {"rest"},
 	// An import groups the whole stock by product, from a book alone, and stores its deliveries without a plan.
 	"shop/stockimport/lot.go":      {"delivery"},
 	"shop/stockimport/importer.go": {"delivery"},
@@ -65,7 +65,7 @@ func TestOnlyHoldingKnowsTheNotesOnStockNumbers(t *testing.T) {
 			for name := range p.info.Defs {
 				delete(unknown, name.Name)
 			}
-		case module + "/" + clientRoot + "dealer/holding":
+		case module + "/" + clientRoot + "core/holding":
 		default:
 			for _, place := range client.usesOfNumberNotes(p) {
 				t.Errorf("%s uses a note on stock numbers; ask package holding what the number means", place)

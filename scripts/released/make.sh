@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a small ledger with the programs of a released version and packs every
-# kind of file that they write, for ledger/releasedtest:
+# kind of file that they write, for ledger/ledgertest/releasedtest:
 #
 #	scripts/released/make.sh PROGRAMS COMMIT FOLDER
 #

@@ -77,7 +77,7 @@ var incidentMistakes = []struct {
 		{File: "node/reads.go", Old: "if b.node.joining.Load() {", New: "if false {"},
 	}, fairVerdict},
 	{"a demand for a witness gives no warning", []mistaketest.Edit{
-		{File: "cmd/custody/internal/dealer/syncing/witnessed.go", Old: "if s.Demand == nil || s.IsSelfKept() {", New: "if true {"},
+		{File: "cmd/custody/internal/core/syncing/witnessed.go", Old: "if s.Demand == nil || s.IsSelfKept() {", New: "if true {"},
 	}, witnessedSuccess},
 	{"a false answer counts as an outage", []mistaketest.Edit{
 		{File: "cmd/internal/auditor/verdict.go", Old: "case answersFalsely:", New: "case answersFalsely && false:"},

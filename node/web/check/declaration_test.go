@@ -122,7 +122,7 @@ func testDeclarations(t *testing.T, b *browsertest.Browser) {
 	b.Shows(all)
 
 	for name, text := range map[string]string{"recalled": "Stop: recalled", "wording": "The record names Russia"} {
-		dir := "../../../cmd/custody/internal/verify/declaration/testdata/c7ac53a6/" + name
+		dir := "../../../cmd/custody/internal/paper/declaration/testdata/c7ac53a6/" + name
 		b.Show(Offline(ledger.GenesisID(must(os.ReadFile(dir + "/genesis.json")))))
 		b.Choose("Proof file", "proof.zip", must(os.ReadFile(dir+"/proof.zip")))
 		b.Shows("Unsigned declaration", "earlier format", text)

@@ -1,8 +1,8 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -46,6 +46,6 @@ var backupAdvice = advice{
 	book.Replaced: "'custody profile use $profile' has commands act for it. To go back to the replaced records instead, " +
 		"run 'custody profile use NAME --instead' with their name.",
 
-	dealer.SalesMissing: "Enter each with 'custody sales --edit ITEM --to NAME --price AMOUNT'. " +
+	core.SalesMissing: "Enter each with 'custody sales --edit ITEM --to NAME --price AMOUNT'. " +
 		"If nothing else is wrong, 'custody book status --dismiss' takes this out of the inbox.",
 }

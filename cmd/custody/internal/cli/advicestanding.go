@@ -3,17 +3,17 @@ package cli
 import (
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/syncing"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/feed"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 var standingAdvice = advice{
-	dealer.KeysToBeReplaced:   "If that is wrong, run 'custody party object' now.",
+	core.KeysToBeReplaced:     "If that is wrong, run 'custody party object' now.",
 	registry.CorrectionsKept:  "'custody correct --kept' does that; with --dry-run it only lists them.",
 	unrecorded.OriginsMisread: "'custody correct --misread' corrects them; with --dry-run it only lists them.",
 	business.EntriesLost:      "'custody book lost --record' records them again.",
@@ -28,10 +28,10 @@ var standingAdvice = advice{
 	feed.LedgerWentBack: "Run 'custody inbox' to see whether entries of yours are lost, and tell your association. Then start 'custody watch' again.",
 	business.SoldBefore + "/lost": "Nothing was signed. 'custody book lost --record' records the sale again. " +
 		"To give the sale up with its payments, find its ID with 'custody book lost', and run 'custody book lost --dismiss ID'.",
-	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
-	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
-	business.TextReworded:  "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
-	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
+	core.BookIncomplete:   "To go on with the book as it is, run 'custody book status --dismiss'.",
+	core.BackupOverdue:    "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	business.TextReworded: "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
+	core.SponsorshipEnds:  "; 'custody gov show' lists them.",
 }
 
 // Advised returns each warning with its next step.

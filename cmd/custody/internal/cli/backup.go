@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -62,7 +62,7 @@ type lateWarning struct {
 func (a *App) warnOfBackup(warnings []business.Warning, outcome error) {
 	warnings = slices.DeleteFunc(warnings, func(w business.Warning) bool {
 		reported := w.Code == fault.CodeOf(outcome) || w.Code == backup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
-		return reported || w.Code == backup.None || w.Code == backup.Stale || w.Code == dealer.SalesMissing
+		return reported || w.Code == backup.None || w.Code == backup.Stale || w.Code == core.SalesMissing
 	})
 	if a.Output != "json" {
 		for _, sentence := range Advised(warnings) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -105,7 +105,7 @@ func newPartyResult(members client.Members, response *custodyv1.GetPartyResponse
 	r := &partyResult{
 		Party: format.Party(v.Party), Association: v.Association, Name: v.Name, Country: v.Country, Role: words.Of(v.Role),
 		Suspended: v.Suspended, Admitted: v.AdmittedIndex, ReadAt: format.NewReadAt(response.ReadAt, response.ReadAt.GetSize()-1),
-		Standing: Advised(dealer.Standing(v, members)), Accreditation: newAccreditationResult(v.Accreditation, members),
+		Standing: Advised(core.Standing(v, members)), Accreditation: newAccreditationResult(v.Accreditation, members),
 	}
 	for _, m := range v.Memberships {
 		id := format.Party(m.Association)

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/bundle"

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 )
 
 func TestPackedFolderIsNotCalledWorthless(t *testing.T) {

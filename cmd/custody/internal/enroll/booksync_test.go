@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -19,7 +19,7 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 	code := must(InviteComputer(first, ComputerInviteRequest{Name: "Counter", May: "counter", File: path}))
 	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
 	must(AdmitComputer(ctx, first, answer))
-	office, counter := shoptest.NewShop(must(dealer.Open(first))), shoptest.NewShop(must(dealer.Open(second)))
+	office, counter := shoptest.NewShop(must(core.Open(first))), shoptest.NewShop(must(core.Open(second)))
 	defer office.Book.Close()
 	defer counter.Book.Close()
 	oldKey := must(second.OpenKey()).Private

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -21,7 +21,7 @@ import (
 // backUpNote syncs a new note on a computer.
 func (g *guild) backUpNote(a *account.Account, subject string) *shoptest.Shop {
 	must(a.OpenKey())
-	s := shoptest.NewShop(must(dealer.Open(a)))
+	s := shoptest.NewShop(must(core.Open(a)))
 	g.t.Cleanup(func() { s.Book.Close() })
 	noError(g.t, markNote.Set(s.Book, subject, "555-0100"))
 	noError(g.t, s.SyncBook(g.t.Context()))
@@ -104,7 +104,7 @@ func TestIncompleteBookIsReportedUntilSettled(t *testing.T) {
 			s := g.backUpNote(fresh, "second")
 			warns := func() bool {
 				noError(t, s.SyncBook(t.Context()))
-				return slices.ContainsFunc(must(s.Warnings(t.Context())), func(w business.Warning) bool { return w.Code == dealer.BookIncomplete })
+				return slices.ContainsFunc(must(s.Warnings(t.Context())), func(w business.Warning) bool { return w.Code == core.BookIncomplete })
 			}
 			if !warns() {
 				t.Fatal("no warning after the recovery")

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -44,7 +44,7 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 			}
 			say(len(l.EnteredAgain) > 0, enteredAgainNote, someNames(l.EnteredAgain))
 		}
-		for _, w := range dealer.MissingSalesWarnings(r.MissingSales) {
+		for _, w := range core.MissingSalesWarnings(r.MissingSales) {
 			notes = append(notes, w.Message)
 		}
 		say(r.BackupProblem != "", "Your records could not be compared with the other copies: %s.", strings.TrimSuffix(r.BackupProblem, "."))

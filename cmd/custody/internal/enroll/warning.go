@@ -3,7 +3,7 @@ package enroll
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"

@@ -5,7 +5,7 @@ package shop
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -30,7 +30,7 @@ type Service struct {
 	front
 	Features
 
-	core *dealer.Core
+	core *core.Core
 }
 
 // Features has a service for each kind of work.
@@ -64,9 +64,9 @@ type Features struct {
 	Undo         *undo.Service
 }
 
-// Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
+// Open returns the service of an account's party, as core.Open describes it. The caller closes it.
 func Open(a *account.Account) (*Service, error) {
-	core, err := dealer.Open(a)
+	core, err := core.Open(a)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func Open(a *account.Account) (*Service, error) {
 }
 
 // New adds the features to a core that has none yet.
-func New(core *dealer.Core) *Service {
+func New(core *core.Core) *Service {
 	s := &Service{core: core}
 	s.Workshop = workshop.New(core)
 	s.Trades = retail.NewTrades(core)
@@ -104,15 +104,20 @@ func New(core *dealer.Core) *Service {
 	s.Relay = relay.New(core, s.Supplier, s.Shipments, s.ShipmentMail, s.Papers, s.Proposals)
 	s.ShipmentMail.TakeOther = s.takeLetter
 	s.Undo = undo.New(core, s.Registry, s.Trades, s.Returns, s.Workshop)
-	core.Connect(dealer.Hooks{
+	core.Connect(s.hooks())
+	s.front = frontOf(core)
+	return s
+}
+
+// hooks are the ways back from the core to the features.
+func (s *Service) hooks() core.Hooks {
+	return core.Hooks{
 		SyncCopy:       s.SyncCopy,
 		WaitingSales:   s.Trades.SalesInBrief,
 		CorrectOffered: s.Shipments.CorrectOffered,
 		StoreEnclosure: shipping.StoreManifest,
 		AfterCommit:    s.afterCommit,
-	})
-	s.front = frontOf(core)
-	return s
+	}
 }
 
 // Close closes the book. Every change is on disk already.

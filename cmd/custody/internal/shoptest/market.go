@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -63,7 +63,7 @@ func (m Market) Open(author *client.Author) *Shop {
 	}, m.Server)
 	b := newBook(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()})
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Core{Business: business.New(b, business.Config{
+	return NewShop(&core.Core{Business: business.New(b, business.Config{
 		Client: c, Now: m.Now,
 		Signer: func() (business.Signer, error) {
 			return business.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
@@ -93,7 +93,7 @@ func (m Market) RestartEmpty(s *Shop) *Shop { return m.Open(Must(s.Signer()).Aut
 func (m Market) Restart(s *Shop) *Shop {
 	b := Must(book.Open(s.Book.Path, s.Book.Owner))
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Core{Business: business.New(b, business.Config{
+	return NewShop(&core.Core{Business: business.New(b, business.Config{
 		Client: s.Client, Now: s.Now,
 		Signer: s.Signer, Secret: s.Secret, Mail: s.Mail,
 	})})

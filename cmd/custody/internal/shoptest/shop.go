@@ -5,11 +5,11 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -22,7 +22,7 @@ import (
 )
 
 // Core names the embedded field of a Shop.
-type Core = dealer.Core
+type Core = core.Core
 
 // Shop is a business with its core laid open, and with shortcuts, most of which panic on an error.
 type Shop struct {
@@ -32,7 +32,7 @@ type Shop struct {
 }
 
 // NewShop adds the features to a core.
-func NewShop(core *dealer.Core) *Shop {
+func NewShop(core *core.Core) *Shop {
 	s := shop.New(core)
 	return &Shop{core, s.Features, s}
 }

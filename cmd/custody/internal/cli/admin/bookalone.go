@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -47,7 +47,7 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 		return nil, err
 	}
 	status := s.OwnBackup.Status()
-	for _, sentence := range cli.Advised(append(dealer.DriveWarnings(status), dealer.DeletionWarnings(status.Deleted)...)) {
+	for _, sentence := range cli.Advised(append(core.DriveWarnings(status), core.DeletionWarnings(status.Deleted)...)) {
 		a.Warn(errors.New(sentence))
 	}
 	return &bookResult{Done: status.File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
@@ -80,7 +80,7 @@ func (s ownBackupStatus) Text(w io.Writer) {
 			fmt.Fprintf(w, "The folder has %s, back to %s.\n", telling.Count(len(s.Older), "other backup"), since)
 		}
 	}
-	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.labels)...)) {
+	for _, line := range cli.Advised(append(core.BackupWarnings(s.Status), core.MissingSalesWarnings(s.labels)...)) {
 		fmt.Fprintln(w, line)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -49,7 +49,7 @@ func (s bookStatus) Text(w io.Writer) {
 		fmt.Fprintln(w, "Which computers may open and change the backup is reported by one node without proof. Leave out --node to have a second confirm it.")
 	}
 	if s.Missing > 0 {
-		fmt.Fprintln(w, cli.Advised([]business.Warning{dealer.IncompleteWarning(s.Missing)})[0])
+		fmt.Fprintln(w, cli.Advised([]business.Warning{core.IncompleteWarning(s.Missing)})[0])
 	}
 	if s.RecoverAgain {
 		fmt.Fprintln(w, "Your book is not back from its backup yet. Run 'custody recover' again when your association's node answers.")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger"

@@ -10,14 +10,14 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-const releasedDeclarations = "../../verify/declaration/testdata/c7ac53a6/"
+const releasedDeclarations = "../../paper/declaration/testdata/c7ac53a6/"
 
 func verifyDeclared(t *testing.T, code int, args ...string) string {
 	t.Helper()

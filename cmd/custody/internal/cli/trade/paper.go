@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/tradeform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 )
 
 // All rows here are made up. Each has one diamond.

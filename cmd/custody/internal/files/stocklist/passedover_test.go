@@ -8,8 +8,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 )
 
 func hasNaturalStone(row *readout.Row) bool {

@@ -3,14 +3,14 @@
 package lostentries
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
 // Service repairs lost entries.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *shipping.Shipments
 	shipping  *shipping.Service
@@ -18,6 +18,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, shipments *shipping.Shipments, shipping *shipping.Service, receiving *shipping.Receiving) *Service {
+func New(core *core.Core, shipments *shipping.Shipments, shipping *shipping.Service, receiving *shipping.Receiving) *Service {
 	return &Service{core: core, book: core.Book, shipments: shipments, shipping: shipping, receiving: receiving}
 }

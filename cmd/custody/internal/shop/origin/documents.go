@@ -1,17 +1,17 @@
 package origin
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
 // Documents plans events about documents.
 type Documents struct {
-	core *dealer.Core
+	core *core.Core
 	book *book.Book
 }
 
 // NewDocuments returns the service of a business.
-func NewDocuments(core *dealer.Core) *Documents {
+func NewDocuments(core *core.Core) *Documents {
 	return &Documents{core: core, book: core.Book}
 }

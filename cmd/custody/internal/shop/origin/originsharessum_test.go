@@ -3,7 +3,7 @@ package origin
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 

@@ -2,19 +2,19 @@
 package oversight
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Service plans disputes, rulings, holds, recalls, accreditations and suspensions.
 type Service struct {
-	core   *dealer.Core
+	core   *core.Core
 	book   *book.Book
 	trades *retail.Trades
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, trades *retail.Trades) *Service {
+func New(core *core.Core, trades *retail.Trades) *Service {
 	return &Service{core: core, book: core.Book, trades: trades}
 }

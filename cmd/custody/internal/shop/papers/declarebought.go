@@ -5,11 +5,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -119,7 +119,7 @@ func (f *purchaseFinder) isSupplier(t book.Trade, lot *custodyv1.ItemView) bool 
 	return t.Name != "" && registeredFromSupplier(f.core, lot)
 }
 
-func registeredFromSupplier(core *dealer.Core, lot *custodyv1.ItemView) bool {
+func registeredFromSupplier(core *core.Core, lot *custodyv1.ItemView) bool {
 	return lot.GetRegistration() != nil && core.IsMe(lot.RegisteredBy) &&
 		lot.Registration.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN
 }

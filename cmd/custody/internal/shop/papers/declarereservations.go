@@ -1,6 +1,6 @@
 package papers
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 
 // reservations returns what the book says against the records of goods, for a declaration.
 func (s *Service) reservations(goods *selection) (declaration.Reservations, error) {

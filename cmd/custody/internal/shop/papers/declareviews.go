@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,7 +15,7 @@ import (
 
 // views caches the state of items, from the book or else from a node. It is safe for concurrent use.
 type views struct {
-	core  *dealer.Core
+	core  *core.Core
 	known sync.Map // of *custodyv1.ItemView, by item
 }
 

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -63,7 +63,7 @@ type seenInput struct {
 	by   report.Entry
 }
 
-func readSeen(ctx context.Context, core *dealer.Core, id ledger.ItemID) (*seenItem, error) {
+func readSeen(ctx context.Context, core *core.Core, id ledger.ItemID) (*seenItem, error) {
 	record, err := core.Records.FreshSummary(ctx, nil, id)
 	if err != nil {
 		return nil, err
@@ -114,7 +114,7 @@ func (seen *seenItem) addInput(item ledger.ItemID, by report.Entry) {
 }
 
 // holdingOf returns who has goods, or the outermost piece that they are set in.
-func holdingOf(ctx context.Context, core *dealer.Core, view *custodyv1.ItemView) (report.Holding, error) {
+func holdingOf(ctx context.Context, core *core.Core, view *custodyv1.ItemView) (report.Holding, error) {
 	h := report.Holding{Within: wire.ItemID(view.Within)}
 	if len(view.Within) > 0 {
 		piece, err := core.Records.OutermostPiece(ctx, view)

@@ -2,7 +2,7 @@
 package papers
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -11,7 +11,7 @@ import (
 
 // Service makes papers.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	supplier  *origin.Suppliers
 	shipments *shipping.Shipments
@@ -19,6 +19,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, screening *screening.Service) *Service {
+func New(core *core.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, screening *screening.Service) *Service {
 	return &Service{core: core, book: core.Book, supplier: supplier, shipments: shipments, screening: screening}
 }

@@ -3,7 +3,7 @@ package proposals
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 )
 
 // PlanKept is registry.Service.PlanKept that also proposes each correction to the buyers of the parts that were sold out

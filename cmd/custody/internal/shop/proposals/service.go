@@ -11,10 +11,10 @@ package proposals
 import (
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -36,7 +36,7 @@ const labelsMax = 4
 
 // Service makes, passes on and decides proposals.
 type Service struct {
-	core     *dealer.Core
+	core     *core.Core
 	book     *book.Book
 	registry *registry.Service
 	mail     *shipping.Mail
@@ -46,7 +46,7 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, registry *registry.Service, mail *shipping.Mail, supplier *origin.Suppliers) *Service {
+func New(core *core.Core, registry *registry.Service, mail *shipping.Mail, supplier *origin.Suppliers) *Service {
 	return &Service{core: core, book: core.Book, registry: registry, mail: mail, supplier: supplier}
 }
 

@@ -1,7 +1,7 @@
 package registry
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 )
 
 // Questions are what a person should decide before a fix is signed. A batch with open questions is complete all the

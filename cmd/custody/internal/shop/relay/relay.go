@@ -9,7 +9,7 @@ package relay
 import (
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -23,7 +23,7 @@ const UnknownCustomer fault.Code = "unknown-customer"
 
 // Service deals with customers' requests.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	supplier  *origin.Suppliers
 	shipments *shipping.Shipments
@@ -36,7 +36,7 @@ type Service struct {
 
 // New returns the service of a business.
 func New(
-	core *dealer.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, mail *shipping.Mail, papers *papers.Service,
+	core *core.Core, supplier *origin.Suppliers, shipments *shipping.Shipments, mail *shipping.Mail, papers *papers.Service,
 	proposals *proposals.Service,
 ) *Service {
 	return &Service{

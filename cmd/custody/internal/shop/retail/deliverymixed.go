@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/holding"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/holding"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,7 +22,7 @@ const Mixed fault.Code = "deliveries-mixed"
 
 // WarnIfMixed warns of goods that go out under one delivery's record, if sales by stock number may have left pieces of
 // a different delivery in their place. It asks no node.
-func WarnIfMixed(core *dealer.Core, x *holding.Deliveries, p *planning.Plan, lot *stock.Item) error {
+func WarnIfMixed(core *core.Core, x *holding.Deliveries, p *planning.Plan, lot *stock.Item) error {
 	if !x.IsRestocked(lot.ID) {
 		return nil
 	}

@@ -3,7 +3,7 @@ package retail
 import (
 	"cmp"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"

@@ -3,7 +3,7 @@ package retail
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 )
 
 // A sale that a lost sale blocks must not be promised to be signed when the ledger is back.

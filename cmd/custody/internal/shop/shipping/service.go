@@ -4,7 +4,7 @@ package shipping
 import (
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -16,19 +16,19 @@ import (
 
 // Shipments reads shipments, with their lines, numbers, manifests and papers. It signs and sends nothing.
 type Shipments struct {
-	core   *dealer.Core
+	core   *core.Core
 	book   *book.Book
 	trades *retail.Trades
 }
 
 // NewShipments returns the Shipments of a business.
-func NewShipments(core *dealer.Core, trades *retail.Trades) *Shipments {
+func NewShipments(core *core.Core, trades *retail.Trades) *Shipments {
 	return &Shipments{core: core, book: core.Book, trades: trades}
 }
 
 // Mail posts the letters of shipments, takes in those of partners, and copies their values into the book.
 type Mail struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *Shipments
 
@@ -41,13 +41,13 @@ type Mail struct {
 }
 
 // NewMail returns the Mail of a business.
-func NewMail(core *dealer.Core, shipments *Shipments) *Mail {
+func NewMail(core *core.Core, shipments *Shipments) *Mail {
 	return &Mail{core: core, book: core.Book, shipments: shipments}
 }
 
 // Service sends goods: it plans offers, shipments, returns for credit and withdrawals.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *Shipments
 	workshop  *workshop.Service
@@ -55,13 +55,13 @@ type Service struct {
 }
 
 // New returns the Service of a business.
-func New(core *dealer.Core, shipments *Shipments, workshop *workshop.Service, retail *retail.Service) *Service {
+func New(core *core.Core, shipments *Shipments, workshop *workshop.Service, retail *retail.Service) *Service {
 	return &Service{core: core, book: core.Book, shipments: shipments, workshop: workshop, retail: retail}
 }
 
 // Receiving accepts and declines goods, and records the sales that waited for their title.
 type Receiving struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *Shipments
 	mail      *Mail
@@ -71,13 +71,13 @@ type Receiving struct {
 }
 
 // NewReceiving returns the Receiving of a business.
-func NewReceiving(core *dealer.Core, shipments *Shipments, mail *Mail, workshop *workshop.Service, trades *retail.Trades, screening *screening.Service) *Receiving {
+func NewReceiving(core *core.Core, shipments *Shipments, mail *Mail, workshop *workshop.Service, trades *retail.Trades, screening *screening.Service) *Receiving {
 	return &Receiving{core: core, book: core.Book, shipments: shipments, mail: mail, workshop: workshop, trades: trades, screening: screening}
 }
 
 // Memos settles memos from either side, and sells goods that are here on memo.
 type Memos struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *Shipments
 	mail      *Mail
@@ -88,13 +88,13 @@ type Memos struct {
 }
 
 // NewMemos returns the Memos of a business.
-func NewMemos(core *dealer.Core, shipments *Shipments, mail *Mail, sending *Service, receiving *Receiving, retail *retail.Service, trades *retail.Trades) *Memos {
+func NewMemos(core *core.Core, shipments *Shipments, mail *Mail, sending *Service, receiving *Receiving, retail *retail.Service, trades *retail.Trades) *Memos {
 	return &Memos{core: core, book: core.Book, shipments: shipments, mail: mail, sending: sending, receiving: receiving, retail: retail, trades: trades}
 }
 
 // Syncer brings shipments up to date after a sync of the ledger, or after a letter came as a file.
 type Syncer struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	shipments *Shipments
 	mail      *Mail
@@ -103,6 +103,6 @@ type Syncer struct {
 }
 
 // NewSyncer returns the Syncer of a business.
-func NewSyncer(core *dealer.Core, shipments *Shipments, mail *Mail, memos *Memos, workshop *workshop.Service) *Syncer {
+func NewSyncer(core *core.Core, shipments *Shipments, mail *Mail, memos *Memos, workshop *workshop.Service) *Syncer {
 	return &Syncer{core: core, book: core.Book, shipments: shipments, mail: mail, memos: memos, workshop: workshop}
 }

@@ -3,7 +3,7 @@
 package stockimport
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -13,7 +13,7 @@ import (
 
 // Service imports stock lists.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	registry  *registry.Service
 	proposals *proposals.Service
@@ -22,6 +22,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core, fixes *registry.Service, proposals *proposals.Service, received *transfer.Service, sales *retail.Service) *Service {
+func New(core *core.Core, fixes *registry.Service, proposals *proposals.Service, received *transfer.Service, sales *retail.Service) *Service {
 	return &Service{core: core, book: core.Book, registry: fixes, proposals: proposals, received: received, retail: sales}
 }

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till/orderfile"
 )
 
 // stillSold returns the recorded sales of a line's order that have not come back.

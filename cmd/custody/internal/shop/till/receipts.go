@@ -3,7 +3,7 @@ package till
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till/orderfile"
 )
 
 // Two tills may use one receipt number on one day. Before the lines of a SKU are matched, each thing that the book has

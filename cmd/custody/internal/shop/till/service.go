@@ -2,14 +2,14 @@
 package till
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Service imports orders.
 type Service struct {
-	core     *dealer.Core
+	core     *core.Core
 	book     *book.Book
 	retail   *retail.Service
 	trades   *retail.Trades
@@ -19,7 +19,7 @@ type Service struct {
 
 // New returns the service of a business.
 func New(
-	core *dealer.Core, retail *retail.Service, trades *retail.Trades, payments *retail.Payments, returns *retail.Returns,
+	core *core.Core, retail *retail.Service, trades *retail.Trades, payments *retail.Payments, returns *retail.Returns,
 ) *Service {
 	return &Service{core: core, book: core.Book, retail: retail, trades: trades, payments: payments, returns: returns}
 }

@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -39,7 +39,7 @@ const expiryMargin = 24 * time.Hour
 
 // Move is the plan of carrying stock over, and after Commit its result.
 type Move struct {
-	from, to *dealer.Core
+	from, to *core.Core
 	profile  string // of to
 
 	size     uint64 // of the old ledger
@@ -68,7 +68,7 @@ type unit struct {
 }
 
 // PlanMove compares two profiles of a business, and signs nothing. profile is the name of the new one.
-func PlanMove(ctx context.Context, from, to *dealer.Core, profile string) (*Move, error) {
+func PlanMove(ctx context.Context, from, to *core.Core, profile string) (*Move, error) {
 	m := &Move{from: from, to: to, profile: profile, rows: map[ledger.ItemID]*book.Row{}, numbered: map[string]bool{"": true}}
 	if err := m.load(ctx); err != nil {
 		return nil, err
@@ -135,7 +135,7 @@ func (m *Move) checkTarget() error {
 	return err
 }
 
-func checkSettled(s *dealer.Core) error {
+func checkSettled(s *core.Core) error {
 	pending, err := s.Outbox.PendingRequests()
 	if len(pending) > 0 {
 		return fault.New(planning.ItemPending, "", "an earlier request is not confirmed yet (%s); wait until your inbox no longer lists it, and try again", pending[0].Title)

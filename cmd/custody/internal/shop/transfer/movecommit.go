@@ -6,10 +6,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -40,7 +40,7 @@ func (m *Move) Commit(ctx context.Context) error {
 	if _, err := m.to.Signer(); err != nil { // before the locks: it may wait for a person
 		return err
 	}
-	for _, s := range []*dealer.Core{m.from, m.to} {
+	for _, s := range []*core.Core{m.from, m.to} {
 		unlock, err := s.Book.LockImports(ctx, func() {})
 		if err != nil {
 			return err

@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
@@ -28,7 +28,7 @@ func TestMoveKeepsNoteIfOldBookCannotBeRead(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	m := &Move{from: &dealer.Core{Business: &business.Business{Book: from}}, to: &dealer.Core{Business: &business.Business{Book: to}}}
+	m := &Move{from: &core.Core{Business: &business.Business{Book: from}}, to: &core.Core{Business: &business.Business{Book: to}}}
 	if err := m.move(t.Context()); err == nil {
 		t.Fatal("the move read a closed book")
 	}

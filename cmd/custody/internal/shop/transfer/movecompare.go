@@ -7,10 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -39,7 +39,7 @@ func factsOf(s *summary.Summary) carriedFacts {
 	return f
 }
 
-func readFacts(ctx context.Context, s *dealer.Core, goods []book.Copy) (map[ledger.ItemID]carriedFacts, error) {
+func readFacts(ctx context.Context, s *core.Core, goods []book.Copy) (map[ledger.ItemID]carriedFacts, error) {
 	all := map[ledger.ItemID]carriedFacts{}
 	_, err := s.Records.ReadSummaries(ctx, records.SummaryQuery{Goods: goods, Found: func(r *proof.Summarized) error {
 		all[r.Item] = factsOf(r.Summary)

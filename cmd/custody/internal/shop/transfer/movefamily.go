@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,7 +25,7 @@ type family struct {
 }
 
 // readFamilies returns the families of the goods that a business owns, oldest first.
-func readFamilies(ctx context.Context, s *dealer.Core, rows map[ledger.ItemID]*book.Row) (all []*family, _ error) {
+func readFamilies(ctx context.Context, s *core.Core, rows map[ledger.ItemID]*book.Row) (all []*family, _ error) {
 	deliveries, err := s.Holdings.Products()
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func readFamilies(ctx context.Context, s *dealer.Core, rows map[ledger.ItemID]*b
 	return all, nil
 }
 
-func isOwned(s *dealer.Core, row *book.Row) bool {
+func isOwned(s *core.Core, row *book.Row) bool {
 	return row != nil && row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && s.Owns(row.View)
 }
 

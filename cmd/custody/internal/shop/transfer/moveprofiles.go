@@ -5,7 +5,7 @@ import (
 	"context"
 	"os"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -62,7 +62,7 @@ func accountOf(a *account.Account, p *account.Profile) *account.Account {
 }
 
 // Waiting returns the names of the self-kept profiles whose stock a member has yet to carry over. It starts no node.
-func Waiting(a *account.Account, to *dealer.Core) (names []string) {
+func Waiting(a *account.Account, to *core.Core) (names []string) {
 	if a.Profile == nil || a.Discreet || to.IsSelfKept() {
 		return nil
 	}
@@ -86,7 +86,7 @@ func Waiting(a *account.Account, to *dealer.Core) (names []string) {
 
 // Run plans the move from a source's service, has it approved, and commits it. Commands then act for the new profile.
 // The report is valid if the error is nil or has the code Differs.
-func Run(ctx context.Context, a *account.Account, from, to *dealer.Core, approve func(Report) error) (Report, error) {
+func Run(ctx context.Context, a *account.Account, from, to *core.Core, approve func(Report) error) (Report, error) {
 	if a.Profile == nil {
 		return Report{}, fault.New(CannotCarry, "", "stock moves only to a business that has joined on this computer")
 	}

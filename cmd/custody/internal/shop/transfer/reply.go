@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"path"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 )
 
 // Limits of a reply.

@@ -1,7 +1,7 @@
 package transfer
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -35,13 +35,13 @@ const (
 
 // Service imports declarations.
 type Service struct {
-	core      *dealer.Core
+	core      *core.Core
 	book      *book.Book
 	supplier  *origin.Suppliers
 	purchases *origin.Purchases
 }
 
 // New returns the feature for a core.
-func New(core *dealer.Core, supplier *origin.Suppliers, purchases *origin.Purchases) *Service {
+func New(core *core.Core, supplier *origin.Suppliers, purchases *origin.Purchases) *Service {
 	return &Service{core: core, book: core.Book, supplier: supplier, purchases: purchases}
 }

@@ -2,7 +2,7 @@
 package undo
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -12,7 +12,7 @@ import (
 
 // Service lists recent actions, and plans and records their reversal.
 type Service struct {
-	core     *dealer.Core
+	core     *core.Core
 	book     *book.Book
 	registry *registry.Service
 	trades   *retail.Trades
@@ -22,7 +22,7 @@ type Service struct {
 
 // New returns the service of a business.
 func New(
-	core *dealer.Core, registry *registry.Service, trades *retail.Trades, returns *retail.Returns, workshop *workshop.Service,
+	core *core.Core, registry *registry.Service, trades *retail.Trades, returns *retail.Returns, workshop *workshop.Service,
 ) *Service {
 	return &Service{core: core, book: core.Book, registry: registry, trades: trades, returns: returns, workshop: workshop}
 }

@@ -2,17 +2,17 @@
 package workshop
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
 // Service plans work on goods.
 type Service struct {
-	core *dealer.Core
+	core *core.Core
 	book *book.Book
 }
 
 // New returns the service of a business.
-func New(core *dealer.Core) *Service {
+func New(core *core.Core) *Service {
 	return &Service{core: core, book: core.Book}
 }

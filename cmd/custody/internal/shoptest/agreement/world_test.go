@@ -20,7 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"

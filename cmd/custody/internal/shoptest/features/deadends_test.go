@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -56,7 +56,7 @@ func TestAskerIsToldThatItsSupplierHasLeft(t *testing.T) {
 	WantEqual(t, "route", wholesaler.Relay.RouteOf(t.Context(), gaps, ""), relay.ByWorkbookAfterLeaving)
 	WantEqual(t, "warnings", warnings(), 1)
 	_, err := importer.planPhoneAnswer(Castings, "Canada")
-	WantEqual(t, "the importer's own answer", fault.CodeOf(err), dealer.Suspended)
+	WantEqual(t, "the importer's own answer", fault.CodeOf(err), core.Suspended)
 
 	later := wholesaler.Now().Add(time.Second)
 	wholesaler.Now = func() time.Time { return later }

@@ -3,8 +3,8 @@ package features
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"

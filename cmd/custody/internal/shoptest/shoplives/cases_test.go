@@ -3,7 +3,7 @@ package shoplives
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 

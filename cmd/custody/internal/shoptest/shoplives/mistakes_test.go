@@ -22,13 +22,13 @@ var mistakes = []struct {
 		{File: "cmd/custody/internal/shop/retail/waitingsale.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = offer; _ = rand.Read"},
 	}},
 	{"a book misses a loss without a record", "members", `reported as lost: false|differ:`, []mistaketest.Edit{{
-		File: "cmd/custody/internal/dealer/syncing/lossfind.go",
+		File: "cmd/custody/internal/core/syncing/lossfind.go",
 		Old:  "changed := !intact || len(lost) > 0 || synced > next.Size", New: "changed := len(lost) < 0",
 	}}},
 	{"goods from a large lot have no proof", "members", `cannot declare|leaves out`, []mistaketest.Edit{
 		{File: "node/api/sight.go", Old: "c.kind != access.Member || len(items) < 2", New: "true"},
 		{
-			File: "cmd/custody/internal/verify/proof/bundle.go",
+			File: "cmd/custody/internal/local/proof/bundle.go",
 			Old:  "if refusesItem(err) { // The wider", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
 		},
 	}},

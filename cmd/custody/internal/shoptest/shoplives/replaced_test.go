@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -26,7 +26,7 @@ func (s *loneShop) restoreUnderServer() {
 	a := newAccount(s.home)
 	defer a.Close()
 	noError(a.ChooseProfile())
-	server := shoptest.NewShop(must(dealer.Open(a)))
+	server := shoptest.NewShop(must(core.Open(a)))
 	defer server.Close()
 	plan := s.planStone(server)
 	session := must(a.SessionWith(server.Client)) // as a long import keeps the open key

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -167,7 +167,7 @@ func (c *computer) open() *computer {
 	noError(c.account.ChooseProfile())
 	c.key = must(c.account.OpenKey()).Private.Public().ID()
 	c.ctx, c.cancel = context.WithCancel(c.t.Context())
-	c.Shop = shoptest.NewShop(must(dealer.Open(c.account)))
+	c.Shop = shoptest.NewShop(must(core.Open(c.account)))
 	return c
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/proposal"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/proposals"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"

@@ -3,7 +3,7 @@ package api
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/matching"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/matching"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -50,7 +50,7 @@ func setBackupFolder(t *task) error {
 	}
 	status := keeper.Status()
 	t.Text = "Your records are backed up in " + status.File + ". That file is kept up to date."
-	for _, warning := range dealer.DriveWarnings(status) {
+	for _, warning := range core.DriveWarnings(status) {
 		t.Text += " " + warning.Message
 	}
 	return nil

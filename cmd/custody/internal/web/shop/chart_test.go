@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 )
 
 func TestTodayLeadsWithDisputesAndTheLargestGaps(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"crypto/sha256"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"

@@ -1,15 +1,16 @@
 package site
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/sshagent"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -18,7 +19,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -61,7 +61,7 @@ var NextSteps = map[fault.Code]string{
 	retail.AllPiecesGo:       "To sell fewer, go back and say how many.",
 	planning.PaymentMismatch: "Check the amount.",
 	planning.StolenNumber:    checkTheStone,
-	dealer.KeysToBeReplaced:  "If that is wrong, you must object before that day. Call your association now.",
+	core.KeysToBeReplaced:    "If that is wrong, you must object before that day. Call your association now.",
 
 	planning.ItemPending:    "It is sent again by itself. Try again when Today no longer lists it.",
 	planning.ItemChanged:    "Send the form again if you still want this.",
@@ -104,10 +104,10 @@ var NextSteps = map[fault.Code]string{
 		"Without that sheet, no restore helps: the computer that has the records can still read them, and Start on my own begins new ones under another name.",
 	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
-	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
+	core.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
 
 	business.TextReworded:   "Correct it where you entered it.",
-	dealer.BookIncomplete:   "To go on with the book as it is, choose Backup under Settings.",
+	core.BookIncomplete:     "To go on with the book as it is, choose Backup under Settings.",
 	syncing.KeyRevived:      "Choose Backup under Settings now, and record the removal again.",
 	syncing.KeyLost:         "Choose Backup under Settings to record it again.",
 	syncing.AdmissionLost:   "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",

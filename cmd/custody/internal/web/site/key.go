@@ -3,7 +3,7 @@ package site
 import (
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 

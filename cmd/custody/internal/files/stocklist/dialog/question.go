@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/cells"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/draft"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
 

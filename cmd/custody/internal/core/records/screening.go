@@ -1,0 +1,389 @@
+package records
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// listedNamesSetting caches the last comparison of partners with sanctions lists: a hash of its inputs, followed by a
+// hash of each listed name.
+const listedNamesSetting book.Setting = "listed names"
+
+// Screening is a snapshot of the business's screening rules and sanctions lists, and of the partners on the lists.
+type Screening struct {
+	Key       string                     // changes whenever the result of summary.Of or of Flag may change
+	Screens   bool                       // the business has a rule or a list
+	Suppliers map[ledger.ItemID][]string // the names of listed suppliers, by the item bought from them
+
+	service  *Reader
+	version  string // identifies the state of the book, and the day
+	hasRules bool
+	asOf     uint64
+	me       rules.Party
+	members  map[ledger.PartyID]string // the listed parties in the address book
+	lists    func() (*screen.Watchlist, error)
+	screener func() (*screen.Screener, error)
+}
+
+// UnscreenedKey is the key of a setup without rules and lists.
+func UnscreenedKey() string { return business.Digest(business.ProgramID()) }
+
+// Screening returns the current screening setup. The result is shared until the book or the day changes, so callers
+// must not modify it.
+func (s *Reader) Screening() (*Screening, error) {
+	serial, err := s.Book.Serial()
+	if err != nil {
+		return nil, err
+	}
+	me, err := business.ReadOwnRecord(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	version := fmt.Sprint(serial, me.Country, s.Now().UTC().Format(time.DateOnly))
+	if last := s.setup.Load(); last != nil && last.version == version {
+		return last, nil
+	}
+	setup, err := s.readScreening(version, me)
+	if err != nil {
+		return nil, err
+	}
+	s.setup.Store(setup)
+	return setup, nil
+}
+
+// readScreening builds the screening setup from the book.
+func (s *Reader) readScreening(version string, me rules.Party) (*Screening, error) {
+	chosen, err := s.Watchlists.Rules()
+	if err != nil {
+		return nil, err
+	}
+	lists, err := book.SanctionsList.Version(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	decisions, err := book.MatchDecision.Version(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	policy, err := chosen.Parse()
+	if err != nil { // invalid rules must not stop a sync; screening and receiving report them
+		policy = screen.NoRules()
+	}
+	setup := &Screening{service: s, version: version, me: me, hasRules: len(policy.Rules) > 0}
+	setup.Screens = setup.hasRules || lists != ""
+	if lists != "" {
+		if err := setup.findListed(lists + decisions); err != nil {
+			return nil, err
+		}
+	}
+
+	// The key includes which rules are in force, so that goods are screened again when a rule starts or ends.
+	setup.Key = UnscreenedKey()
+	if setup.Screens {
+		var inForce []bool
+		now := uint64(s.Now().UnixMilli())
+		for _, rule := range policy.Rules {
+			inForce = append(inForce, rule.From <= now, rule.Until <= now)
+		}
+		setup.Key = business.Digest(business.ProgramID(), chosen, inForce, lists, decisions, setup.members, me.Country)
+	}
+	setup.lists = sync.OnceValues(func() (*screen.Watchlist, error) { return s.Watchlists.Watchlist() })
+	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
+		watchlist, err := setup.lists()
+		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
+	})
+	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
+	return setup, nil
+}
+
+// findListed sets p.members and p.Suppliers to the partners that are on a sanctions list.
+func (p *Screening) findListed(edition string) error {
+	s := p.service
+	suppliers, err := s.Book.SupplierNames()
+	if err != nil {
+		return err
+	}
+	if p.members, err = s.ReadNames(); err != nil {
+		return err
+	}
+	delete(p.members, s.Book.Party)
+	names := slices.AppendSeq(suppliers, maps.Values(p.members))
+	slices.Sort(names)
+	listed, err := s.listedNames(edition, slices.Compact(names))
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(p.members, func(_ ledger.PartyID, name string) bool { return !listed[name] })
+	if len(listed) == 0 {
+		return nil
+	}
+	purchases, err := s.Book.Trades(book.Purchases)
+	if err != nil {
+		return err
+	}
+	p.Suppliers = map[ledger.ItemID][]string{}
+	for _, t := range purchases {
+		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
+			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], words.OneLine(name))
+		}
+	}
+	return nil
+}
+
+// listedNames returns the set of the sorted names that are on a sanctions list. Indexing the lists is slow, so the
+// book caches the result for each edition of the lists and of the decisions on matches.
+func (s *Reader) listedNames(edition string, names []string) (map[string]bool, error) {
+	key := business.Digest(business.ProgramID(), edition, names)
+	result, _ := s.Book.Setting(listedNamesSetting)
+	if !strings.HasPrefix(result, key) {
+		watchlist, err := s.Watchlists.Watchlist()
+		if err != nil {
+			return nil, err
+		}
+		result = key
+		isFlagged := func(m screen.Match) bool { return m.Verdict == screen.Flagged }
+		for _, name := range names {
+			if slices.ContainsFunc(watchlist.Check(words.OneLine(name)), isFlagged) {
+				result += " " + business.Digest(name)
+			}
+		}
+		business.Remember(s.Book, listedNamesSetting, result)
+	}
+	listed := map[string]bool{}
+	for _, name := range names {
+		if strings.Contains(result, business.Digest(name)) {
+			listed[name] = true
+		}
+	}
+	return listed, nil
+}
+
+// JudgeName returns Flagged for a producer or refiner that the built-in rules or the business's own rules mention.
+// For any other name, it returns the worst verdict of the sanctions lists.
+func (p *Screening) JudgeName(name string) (screen.Verdict, error) {
+	if name == "" {
+		return screen.Clear, nil
+	}
+	own, err := p.screener()
+	if err != nil {
+		return screen.Clear, err
+	}
+	if names := []string{name}; builtin.Mentions(nil, names) || own.Mentions(nil, names) {
+		return screen.Flagged, nil
+	}
+	lists, err := p.lists()
+	if err != nil {
+		return screen.Clear, err
+	}
+	verdict := screen.Clear
+	for _, match := range lists.Check(name) {
+		verdict = max(verdict, match.Verdict)
+	}
+	return verdict, nil
+}
+
+// NeedsEntries reports whether screening an item needs its entries, because a rule asks for more than its summary has.
+func (p *Screening) NeedsEntries(r *proof.Summarized) bool {
+	if !p.Screens {
+		return false
+	}
+	with, err := p.screener() // Flag reports the error
+	return err == nil && r.Screen(with, p.asOf).NeedsEntries()
+}
+
+// PartiesOf returns the members that own, hold or have lent goods, as far as a view shows them.
+func PartiesOf(v *custodyv1.ItemView) []ledger.PartyID {
+	parties := []ledger.PartyID{wire.PartyID(v.GetCustody().GetParty())}
+	for _, share := range v.GetTitle().GetShares() {
+		parties = append(parties, wire.PartyID(share.GetOwner().GetParty()))
+	}
+	for _, term := range v.GetTerms() {
+		parties = append(parties, wire.PartyID(term.From))
+	}
+	return slices.Compact(slices.DeleteFunc(parties, func(p ledger.PartyID) bool { return p == ledger.PartyID{} }))
+}
+
+// Flag returns the warnings that screening puts on an item. Every business is warned of the countries that late news or
+// answers name and the built-in rules list. Chosen rules and lists only add to that.
+func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
+	if !p.Screens {
+		return listedCountries(r.Summary, nil), nil
+	}
+	with, err := p.screener()
+	if err != nil {
+		return nil, err
+	}
+
+	// 1. Collect the rules and lists that flag a part, and those that cannot clear what was stated for a part.
+	var flagged, undetermined []string
+	hasCause := map[int]bool{} // by the number of the part, from 1
+	components := r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components
+	flagsOfPart := map[int][]string{}
+	for _, c := range components {
+		flags, _ := causesOf(c)
+		flagsOfPart[c.Part] = append(flagsOfPart[c.Part], flags...)
+	}
+	for _, c := range components {
+		flags, doubts := causesOf(c)
+		// What flags the gold of a bar says nothing new by leaving the rest of its alloy undetermined.
+		doubts = slices.DeleteFunc(doubts, func(cause string) bool {
+			return slices.Contains(flagsOfPart[c.Part], strings.TrimSuffix(cause, onceStated))
+		})
+		for _, cause := range flags {
+			flagged = words.AppendOnce(flagged, cause)
+		}
+		for _, cause := range doubts {
+			undetermined = words.AppendOnce(undetermined, cause)
+		}
+		hasCause[c.Part] = hasCause[c.Part] || len(flags)+len(doubts) > 0
+	}
+
+	// 2. Where the chosen rules have nothing against a part, warn of all that its certificate tells a customer.
+	list := listedCountries(r.Summary, func(part int) bool { return p.hasRules && !hasCause[part] })
+	if flagged != nil {
+		list = append(list, summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(flagged, ", ")})
+	}
+	if undetermined != nil {
+		list = append(list, summary.Concern{
+			Code: summary.ScreeningFlagged, Ground: summary.Undetermined, Detail: strings.Join(undetermined, ", "),
+		})
+	}
+	return summary.List(list...), nil
+}
+
+const onceStated = " by an earlier statement"
+
+// causesOf names the rules and lists that flag a component. If none does, it names those that leave the component
+// undetermined because of a listed country or name. A mere gap in the record is no cause.
+func causesOf(c screen.ComponentResult) (flagged, undetermined []string) {
+	for _, reason := range c.Reasons {
+		cause := reason.Rule
+		if reason.Match != nil {
+			cause = "the list " + reason.Match.List
+		}
+		if cause == "" {
+			continue
+		}
+		if reason.Loose && reason.Match == nil {
+			cause += " while loose"
+		}
+		switch {
+		case reason.Verdict == screen.Flagged:
+			flagged = append(flagged, cause)
+		case reason.OnceStated:
+			undetermined = append(undetermined, cause+onceStated)
+		case reason.Stated:
+			undetermined = append(undetermined, cause)
+		}
+	}
+	if flagged != nil {
+		return flagged, nil
+	}
+	return nil, undetermined
+}
+
+// FlagView is like Flag, but screens the views of an item and its parts instead of a verified summary.
+func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
+	for open := []*Record{f}; len(open) > 0 && p.Screens; open = append(open[1:], open[0].Parts...) {
+		item, err := p.service.GraphOfView(open[0].Copy, p.me)
+		if err != nil {
+			return nil, err
+		}
+		flags, err := p.Flag(&proof.Summarized{Item: item.ID, Summary: summary.Of(item), Entries: item}, nil)
+		if err != nil {
+			return nil, err
+		}
+		list = list.With(flags...)
+	}
+	return list, nil
+}
+
+// learnedCountries returns the countries that late news or suppliers' answers have added to a part. It omits disputed
+// origins, which have their own warning.
+func learnedCountries(p summary.Part) []string {
+	countries := p.LateCountries()
+	isAnswer := func(d summary.Document) bool {
+		return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+	}
+	for _, o := range p.Origins {
+		isLearned := o.Recorded != nil || o.Unknown() && slices.ContainsFunc(p.Documents, isAnswer)
+		if isLearned && !o.Disputed {
+			countries = slices.Concat(countries, strings.Fields(o.Countries), o.AlsoNamed().Countries)
+		}
+	}
+	return countries
+}
+
+// listedCountries returns a concern for each part with a learned country that the built-in rules list. For the parts
+// that asCertificate selects by their number, it adds the other countries and the names that a certificate warns of.
+// asCertificate may be nil.
+func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (list summary.Concerns) {
+	onCertificate := sync.OnceValue(func() telling.Listings { return telling.ListingsOf(s, builtin.Listed) })
+	for i, part := range s.Parts {
+		learned := learnedCountries(part)
+		wantsAll := asCertificate != nil && asCertificate(i+1)
+		if len(learned) == 0 && !wantsAll {
+			continue
+		}
+		about := summary.Concern{Code: summary.CountryListed}
+		if len(s.Parts) > 1 {
+			about.Part = i + 1
+			about.Material = summary.MaterialOf(part.Matter)
+		}
+		c := about
+		for _, country := range builtin.Listed(part) {
+			hasCountry := func(l telling.Listing) bool { return slices.Contains(l.Countries, country) }
+			namesIt := func(p summary.Part) bool { return namesCountry(p, country) }
+			isOfOtherPart := !namesIt(part) && slices.ContainsFunc(s.Parts, namesIt) // a piece's lines share its route
+			if slices.Contains(learned, country) || wantsAll && !isOfOtherPart && slices.ContainsFunc(onCertificate(), hasCountry) {
+				c.Found.Countries = append(c.Found.Countries, country)
+			}
+		}
+		if c.Found.Countries != nil {
+			list = append(list, c)
+		}
+		if wantsAll {
+			list = append(list, listedMakers(part, about)...)
+		}
+	}
+	return summary.List(list...)
+}
+
+// namesCountry reports whether a part has a country as an origin, or on its own route.
+func namesCountry(part summary.Part, country string) bool {
+	return slices.Contains(part.Route.Countries(), country) || slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
+		return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
+	})
+}
+
+// listedMakers returns a copy of a concern for each refiner and maker of a bar that the built-in rules list for a part.
+func listedMakers(part summary.Part, c summary.Concern) (list summary.Concerns) {
+	c.Ground = summary.ListedName
+	for _, o := range part.Origins {
+		for _, listed := range builtin.ListedNames(part, o) {
+			if listed.Role == builtin.Refiner || listed.Role == builtin.Maker {
+				c.Detail = words.OneLine(listed.Name)
+				list = append(list, c)
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,180 @@
+package unrecorded
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// RepairParts ties the goods that went from stock into customers' pieces to those pieces. The ledger lists such a part
+// on the piece without its record, so only the book can carry the part's stops and warnings over.
+type RepairParts struct {
+	ByPart  map[ledger.ItemID]book.RepairPart
+	InPiece map[ledger.ItemID][]ledger.ItemID // the parts that a piece still has
+}
+
+// RepairParts is like ReadRepairParts, but caches the result until the book changes. The result is shared.
+func (s *Finder) RepairParts() (RepairParts, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return RepairParts{}, err
+	}
+	return now.repairParts()
+}
+
+// ReadRepairParts reads from the book which goods went into customers' pieces during repairs.
+func (s *Finder) ReadRepairParts() (RepairParts, error) {
+	all, err := s.Book.RepairParts()
+	if err != nil {
+		return RepairParts{}, err
+	}
+	r := RepairParts{ByPart: map[ledger.ItemID]book.RepairPart{}, InPiece: map[ledger.ItemID][]ledger.ItemID{}}
+	for _, p := range all {
+		r.ByPart[p.Part] = p
+		if !p.Removed {
+			r.InPiece[p.Piece] = append(r.InPiece[p.Piece], p.Part)
+		}
+	}
+	return r, nil
+}
+
+// RepairedWith returns the customer's piece that an item went into during a repair.
+func (s *Finder) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found bool, err error) {
+	repairs, err := s.RepairParts()
+	p, found := repairs.ByPart[item]
+	return p.Piece, found, err
+}
+
+// repairMaterial names a part that a repair has set. The name differs from that of the piece's own parts, so that a
+// concern of the new stone does not dispute the stones that the piece was sold with.
+func repairMaterial(m rules.Matter) string { return summary.MaterialOf(m) + addedInRepair }
+
+const addedInRepair = " added in a repair"
+
+// IsOfRepairPart reports whether a piece has a concern from a part that a repair has set in it.
+func IsOfRepairPart(c summary.Concern) bool { return strings.HasSuffix(c.Material, addedInRepair) }
+
+// findUnrecorded returns the contrary answers, and the concerns that pieces get from the parts set in repairs.
+func (p *snapshot) findUnrecorded() (map[ledger.ItemID]summary.Concerns, error) {
+	answers, err := p.answers()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := p.repairParts()
+	if err != nil || len(repairs.InPiece) == 0 {
+		return answers, err
+	}
+	parts, err := p.service.records.Summaries(slices.Concat(slices.Collect(maps.Values(repairs.InPiece))...)...)
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, answers)
+	for item, goods := range parts {
+		if news := newsOfRepairPart(goods.Summary); len(news) > 0 {
+			piece := repairs.ByPart[item].Piece
+			all[piece] = summary.List(slices.Concat(all[piece], news)...)
+		}
+	}
+	return all, nil
+}
+
+// newsOfRepairPart returns the concerns summary.RepairPartUnrecorded that a part gives to the piece that it was set in.
+func newsOfRepairPart(goods *summary.Summary) (news summary.Concerns) {
+	if len(goods.Parts) == 0 {
+		return nil
+	}
+	add := func(ground string, found summary.Finding) {
+		news = append(news, summary.Concern{
+			Code: summary.RepairPartUnrecorded, Material: repairMaterial(goods.Parts[0].Matter), Ground: ground, Found: found,
+		})
+	}
+	var countries []string
+	for _, part := range goods.Parts {
+		countries = append(countries, builtin.Listed(part)...)
+	}
+	for _, c := range goods.Concerns {
+		switch {
+		case !c.Unsettled() || !records.IsChecked(c) || c.Private():
+		case c.Found.Nature != "":
+			add(summary.OtherNature, summary.Finding{Nature: c.Found.Nature})
+		case c.Found.Kind == labGrown:
+			add(summary.OtherNature, summary.Finding{Nature: labGrown})
+		case len(c.Found.Countries) > 0:
+			countries = append(countries, c.Found.Countries...)
+		default:
+			add("", summary.Finding{})
+		}
+	}
+	if len(countries) > 0 {
+		slices.Sort(countries)
+		add(summary.OtherOrigin, summary.Finding{Countries: slices.Compact(countries)})
+	}
+	return news
+}
+
+// RepairConcerns returns the stops and warnings of the parts that repairs have set in a piece, as of the last sync.
+func (s *Finder) RepairConcerns(
+	piece ledger.ItemID, repairs RepairParts, noted map[ledger.ItemID]summary.Concerns,
+) (concerns summary.Concerns, _ error) {
+	parts := repairs.InPiece[piece]
+	if len(parts) == 0 {
+		return nil, nil
+	}
+	rows, err := s.Book.Rows(book.WithID(parts...).At(book.Gone))
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		material := proof.MatterOf(row.ID, row.View.GetMatter())
+		material.Species = row.View.GetMatter().GetSpecies()
+		for _, c := range s.records.ConcernsOf(row).With(noted[row.ID]...) {
+			// A corrected weight or karat is about the part's own record, and gives no figure of the piece.
+			if !c.Unsettled() || !records.IsChecked(c) || c.Corrects() {
+				continue
+			}
+			c.Part = 0
+			c.Material = repairMaterial(material)
+			concerns = concerns.With(c)
+		}
+	}
+	return concerns, nil
+}
+
+// ConcernsBeyondRecord returns, by item, all that speaks against goods and that their own record lacks: the
+// NotedConcerns, and the concerns of the parts that repairs have set. It asks no node.
+func (s *Finder) ConcernsBeyondRecord() (map[ledger.ItemID]summary.Concerns, error) {
+	noted, err := s.NotedConcerns()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := s.RepairParts()
+	if err != nil || len(repairs.InPiece) == 0 {
+		return noted, err
+	}
+	unrecorded, err := s.ContraryAnswers()
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, noted)
+	for piece := range repairs.InPiece {
+		concerns, err := s.RepairConcerns(piece, repairs, noted)
+		if err != nil {
+			return nil, err
+		}
+		concerns = concerns.With(unrecorded[piece]...)
+		if len(concerns) > 0 {
+			all[piece] = all[piece].With(concerns...)
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,136 @@
+package unrecorded
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// snapshot has what the book says against the records, at one state of the book. Each function computes its result
+// at the first call, and callers share that result.
+type snapshot struct {
+	service        *Finder
+	setup          *records.Screening                          // a different pointer means that the book has changed
+	objections     map[records.PartPlace]summary.Concerns      // see readObjections
+	listedNames    map[records.PartPlace][]book.ContraryAnswer // see readListedNames
+	received       []receivedWarning
+	stolenNumbers  map[ledger.ItemID][]string // see readStolenNumbers
+	unmatched      func() (map[ledger.ItemID]Suspects, error)
+	hasProposals   bool
+	ownAnswers     func() (map[ledger.ItemID]summary.Concerns, error)
+	answers        func() (map[ledger.ItemID]summary.Concerns, error)
+	unrecorded     func() (map[ledger.ItemID]summary.Concerns, error)
+	corrections    func() (corrections, error)
+	proposals      func() ([]*Traced, error)
+	repairParts    func() (RepairParts, error)
+	receivedByItem func() (map[ledger.ItemID][]tracedWarning, error)
+	noted          func() (map[ledger.ItemID]summary.Concerns, error)
+}
+
+// snapshot returns the snapshot of the book as it is now.
+func (s *Finder) snapshot() (*snapshot, error) {
+	setup, err := s.records.Screening()
+	if err != nil {
+		return nil, err
+	}
+	if last := s.last.Load(); last != nil && last.setup == setup {
+		return last, nil
+	}
+	now := &snapshot{service: s, setup: setup}
+	if now.objections, err = readObjections(s.Book); err != nil {
+		return nil, err
+	}
+	if err := now.readListedNames(); err != nil {
+		return nil, err
+	}
+	if now.received, err = readReceivedWarnings(s.Book); err != nil {
+		return nil, err
+	}
+	if now.stolenNumbers, err = readStolenNumbers(s.Book); err != nil {
+		return nil, err
+	}
+	if now.hasProposals, err = s.HasProposals(); err != nil {
+		return nil, err
+	}
+	now.receivedByItem = sync.OnceValues(now.traceReceivedWarnings)
+	now.unmatched = sync.OnceValues(s.traceUnmatchedNews)
+	now.proposals = sync.OnceValues(s.traceProposals)
+	now.repairParts = sync.OnceValues(s.ReadRepairParts)
+	now.corrections = sync.OnceValues(s.findCorrections)
+	now.noted = sync.OnceValues(now.findNoted)
+	now.ownAnswers = sync.OnceValues(now.findOwnAnswers)
+	now.answers = sync.OnceValues(now.findAnswersAndProposals)
+	now.unrecorded = sync.OnceValues(now.findUnrecorded)
+	s.last.Store(now)
+	return now, nil
+}
+
+// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers, proposals, corrections,
+// former stolen numbers or warnings that came with offers.
+func (s *Finder) MayHaveConcerns() (bool, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return false, err
+	}
+	corrected, err := now.corrections()
+	if err != nil {
+		return false, err
+	}
+	return now.setup.Screens || now.hasProposals || len(now.objections)+len(now.received)+len(now.stolenNumbers)+len(corrected.concerns) > 0, nil
+}
+
+// NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
+// of rules or lists it first screens the goods that need no record. It asks no node, and the result is shared.
+func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return nil, err
+	}
+	under, err := s.Book.Setting(book.SummarizedUnder)
+	if err != nil {
+		return nil, err
+	}
+	if under != now.setup.Key {
+		if _, err := s.records.SummarizeOffline(now.setup); err != nil && !book.IsFull(err) {
+			return nil, err
+		}
+	}
+	return now.noted()
+}
+
+// findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
+func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
+	corrected, err := p.corrections()
+	if err != nil || len(p.setup.Suppliers)+len(p.objections)+len(p.received)+len(p.stolenNumbers) == 0 && !p.hasProposals {
+		return corrected.concerns, err
+	}
+	answers, err := p.answers()
+	if err != nil {
+		return nil, err
+	}
+	heirs, err := p.service.lineage.HeirsOf(slices.Collect(maps.Keys(p.setup.Suppliers)))
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, corrected.concerns)
+	for item, list := range answers {
+		all[item] = summary.List(slices.Concat(all[item], list)...)
+	}
+	for source, names := range p.setup.Suppliers {
+		for _, item := range heirs[source] {
+			for _, name := range names {
+				all[item] = all[item].With(summary.Concern{Code: summary.SupplierListed, Detail: name})
+			}
+		}
+	}
+	if err := p.addStolenNumbers(all); err != nil {
+		return nil, err
+	}
+	return all, p.addReceived(all, summary.SupplierListed)
+}
