@@ -12,18 +12,18 @@ import (
 
 type testItem struct {
 	Item
-	fate chan testFate
+	outcome chan testOutcome
 }
 
-type testFate struct {
+type testOutcome struct {
 	result   any
 	position int
 	err      error
 }
 
 func newItem(data string) testItem {
-	fate := make(chan testFate, 1)
-	deliver := func(result any, position int, err error) { fate <- testFate{result, position, err} }
+	fate := make(chan testOutcome, 1)
+	deliver := func(result any, position int, err error) { fate <- testOutcome{result, position, err} }
 	return testItem{Item{Data: []byte(data + ";"), Deliver: deliver}, fate}
 }
 
@@ -97,11 +97,11 @@ func TestBatcherAdapts(t *testing.T) {
 		}
 		line.answer("r1", nil)
 		for i, item := range items {
-			want := testFate{result: "r1", position: i - 1}
+			want := testOutcome{result: "r1", position: i - 1}
 			if i == 0 {
-				want = testFate{result: "r0"}
+				want = testOutcome{result: "r0"}
 			}
-			if got := <-item.fate; got != want {
+			if got := <-item.outcome; got != want {
 				t.Errorf("item %d: %v", i, got)
 			}
 		}
@@ -204,12 +204,12 @@ func TestBatcherLimitsAndErrors(t *testing.T) {
 		line.refuse = &NotLeaderError{Leader: "b"}
 		line.mu.Unlock()
 		line.answer(nil, ErrOutcomeUnknown)
-		if f := <-fits.fate; !errors.Is(f.err, ErrOutcomeUnknown) {
+		if f := <-fits.outcome; !errors.Is(f.err, ErrOutcomeUnknown) {
 			t.Errorf("lost on its way: %v", f.err)
 		}
 		for _, i := range queued {
 			var notLeader *NotLeaderError
-			if f := <-i.fate; !errors.As(f.err, &notLeader) {
+			if f := <-i.outcome; !errors.As(f.err, &notLeader) {
 				t.Errorf("refused at once: %v", f.err)
 			}
 		}
@@ -218,7 +218,7 @@ func TestBatcherLimitsAndErrors(t *testing.T) {
 		line.mu.Unlock()
 		poison := newItem("poison")
 		b.Submit(poison)
-		if f := <-poison.fate; f.err == nil || f.err.Error() != "poison" {
+		if f := <-poison.outcome; f.err == nil || f.err.Error() != "poison" {
 			t.Errorf("not built: %v", f.err)
 		}
 		flying, waiting := newItem("flying"), newItem("waiting")
@@ -227,10 +227,10 @@ func TestBatcherLimitsAndErrors(t *testing.T) {
 		b.Submit(waiting)
 		synctest.Wait()
 		b.Close()
-		if f := <-flying.fate; !errors.Is(f.err, ErrOutcomeUnknown) || !errors.Is(f.err, context.Canceled) {
+		if f := <-flying.outcome; !errors.Is(f.err, ErrOutcomeUnknown) || !errors.Is(f.err, context.Canceled) {
 			t.Errorf("on its way at the end: %v", f.err)
 		}
-		if f := <-waiting.fate; !errors.Is(f.err, ErrStopped) {
+		if f := <-waiting.outcome; !errors.Is(f.err, ErrStopped) {
 			t.Errorf("queued at the end: %v", f.err)
 		}
 		if err := b.Submit(newItem("late")); !errors.Is(err, ErrStopped) {
@@ -257,7 +257,7 @@ func TestBatcherOverCluster(t *testing.T) {
 			}
 		}
 		for i, item := range items {
-			f := <-item.fate
+			f := <-item.outcome
 			if f.err != nil {
 				t.Fatal(f.err)
 			}

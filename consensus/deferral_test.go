@@ -129,7 +129,7 @@ func TestDeferral(t *testing.T) {
 	whileDeferring(t, "Close answers what is deferred", func(d deferring) {
 		item := d.submit(true, "1")
 		d.Close()
-		if fate := <-item.fate; !errors.Is(fate.err, ErrStopped) {
+		if fate := <-item.outcome; !errors.Is(fate.err, ErrStopped) {
 			d.t.Error(fate.err)
 		}
 	})

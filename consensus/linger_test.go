@@ -97,7 +97,7 @@ func TestLinger(t *testing.T) {
 	afterCommand(t, "Close answers what waits", crowd, crowd, func(d deferring) {
 		item := d.submit(false, "a")
 		d.Close()
-		if fate := <-item.fate; !errors.Is(fate.err, ErrStopped) {
+		if fate := <-item.outcome; !errors.Is(fate.err, ErrStopped) {
 			d.t.Error(fate.err)
 		}
 	})

@@ -70,19 +70,19 @@ func (n *Network) Heal() {
 	clear(n.busyUntil)
 }
 
-// fate is what a link does with one message.
-type fate struct {
+// delivery is what a link does with one message.
+type delivery struct {
 	cut, lost   bool
 	delay       time.Duration
 	repeatAfter time.Duration // 0: never
 }
 
-func (n *Network) fate(from, to *Endpoint, bytes int) fate {
+func (n *Network) nextDelivery(from, to *Endpoint, bytes int) delivery {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	key := [2]string{from.id.Node, to.id.Node}
 	link := n.links[key]
-	f := fate{
+	f := delivery{
 		cut: link.Cut || !from.knows(to) || !to.knows(from), lost: n.random.IntN(100) < link.LossPercent,
 		delay: latency + link.Delay + time.Duration(n.random.Int64N(int64(latency+link.Jitter))),
 	}
@@ -133,7 +133,7 @@ func (e *Endpoint) Paused() time.Duration {
 // Send returns nil when a message of that size has arrived at another process.
 func (e *Endpoint) Send(ctx context.Context, to *Endpoint, bytes int) error {
 	for Sleep(ctx, e.Paused()) && e.alive.Err() == nil {
-		fate := e.network.fate(e, to, bytes)
+		fate := e.network.nextDelivery(e, to, bytes)
 		if fate.cut {
 			Sleep(ctx, retransmitPause)
 			continue

@@ -112,7 +112,7 @@ func (t transport) deliver(ctx context.Context, to *Endpoint, request any, data 
 	if err := t.Send(ctx, to, size); err != nil {
 		return raft.RPCResponse{Error: err}
 	}
-	if after := t.network.fate(t.Endpoint, to, 0).repeatAfter; after > 0 {
+	if after := t.network.nextDelivery(t.Endpoint, to, 0).repeatAfter; after > 0 {
 		time.AfterFunc(after, func() { to.serve(to.open, request, data) })
 	}
 	return to.serve(ctx, request, data)

@@ -175,7 +175,7 @@ type Attestation struct {
 	Refiled bool
 
 	late        bool                      // see Late
-	fate        frozen[advisory.Advisory] // see LateNews.Fate
+	discredits  frozen[advisory.Advisory] // see LateNews.Discredits
 	alsoLate    bool                      // it has a late form, other than for the additions of a melt
 	byOwner     bool
 	onLiveGoods bool // its item had not ended at its entry

@@ -17,9 +17,9 @@ type LateNews interface {
 	OfLot(head ledger.ItemID) []LotNews
 	// Silenced returns the entry from which a party's late documents on an item's lot do not count, or ledger.NoLink.
 	Silenced(item ledger.ItemID, party ledger.PartyID) uint64
-	// Fate returns the advisories by which the document at an entry is withdrawn, denied or of a revoked issuer,
+	// Discredits returns the advisories by which the document at an entry is withdrawn, denied or of a revoked issuer,
 	// whoever filed it.
-	Fate(index uint64) []advisory.Advisory
+	Discredits(index uint64) []advisory.Advisory
 	// Predecessors returns the earlier records that an item replaces or names.
 	Predecessors(item ledger.ItemID) []Predecessor
 }
@@ -167,7 +167,7 @@ func (i *Item) takeLateDocuments(news LateNews) {
 			return !span.Custody.Is(party) && !slices.ContainsFunc(span.Title, func(s rules.Share) bool { return s.Owner.Is(party) })
 		})
 		for _, a := range documents {
-			a.fate = freeze(news.Fate(a.Index))
+			a.discredits = freeze(news.Discredits(a.Index))
 			a.followBack(max(lastIn(had, a.Index), i.lastRevisedBy(party, a.Index))) // a seller may restate after the sale
 		}
 	}

@@ -36,7 +36,7 @@ func (f lateFiling) about(v *version, goods rules.Matter) *Attestation {
 	a.late = true
 	a.byOwner = true
 	a.Unconfirmed = false
-	for _, news := range a.fate.all() {
+	for _, news := range a.discredits.all() {
 		a.heed(news)
 	}
 	if a.Basis == BasisIssuer { // late news raises no level
@@ -274,7 +274,7 @@ func (c Component) Late() (late Late) {
 		if a.Contradicts() && a.objects() {
 			late.Warnings = append(late.Warnings, Warning{Code: WarningContrary, Event: a.Event, Document: a})
 		}
-		for _, news := range a.fate.all() {
+		for _, news := range a.discredits.all() {
 			late.Warnings = append(late.Warnings, Warning{Code: codeOf(news), Event: a.Event, Document: a, Advisory: &news})
 		}
 	}

@@ -41,7 +41,7 @@ func otherStones(first summary.Part, rest []summary.Part) string {
 	if count == "" || slices.ContainsFunc(rest, differs) {
 		return vague
 	}
-	return phrase(count, "more", QualifiedNoun(m))
+	return joinWords(count, "more", QualifiedNoun(m))
 }
 
 // partLabel calls a part by its noun or, if one of the others has the same material, by count and weight too.

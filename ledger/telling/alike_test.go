@@ -26,7 +26,7 @@ func TestPartsOfOneMaterial(t *testing.T) {
 		s := &summary.Summary{Parts: []summary.Part{diamonds(20, each, "BW"), diamonds(1, each, "CA")}}
 		s.Matter.Form = custodyv1.Form_FORM_PIECE
 		s.Parts[1].FoundTreatments = []string{"D"}
-		got := phrase(NameOf(s, ""), OriginOf(s), Treatments(s))
+		got := joinWords(NameOf(s, ""), OriginOf(s), Treatments(s))
 		for _, words := range want {
 			if !strings.Contains(got, words) {
 				t.Errorf("%q lacks %q", got, words)

@@ -33,12 +33,12 @@ func Amended(changes summary.Changes) (list []string) {
 		name := cmp.Or(fieldWords[c.Field], strings.ReplaceAll(string(c.Field), "-", " "))
 		switch metal := newMaterial(changes[:i], c.Of); {
 		case c.Field == summary.FieldFineness && metal == "metal": // the summary calls base metal pure
-			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now no precious metal"))
+			list = append(list, joinWords(c.Of, name, "was", changedValue(c, c.Was)+", now no precious metal"))
 		case c.Field == summary.FieldFineness && metal != "" && c.Now != "":
 			now := changedValue(summary.Change{Of: metal, Field: c.Field}, c.Now)
-			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now", now, metal))
+			list = append(list, joinWords(c.Of, name, "was", changedValue(c, c.Was)+", now", now, metal))
 		case c.Field != summary.FieldMaterial:
-			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now", changedValue(c, c.Now)))
+			list = append(list, joinWords(c.Of, name, "was", changedValue(c, c.Was)+", now", changedValue(c, c.Now)))
 		case c.Was == "":
 			list = append(list, c.Now+" added to the parts")
 		case c.Now == "":
@@ -96,7 +96,7 @@ func changedValue(c summary.Change, value string) string {
 		names := Names{harvested: strings.Contains(c.Of, "pearl")}
 		return each(" and ", func(kind string) string {
 			if kind := enumOf[custodyv1.OriginKind](kind); !provenance.Cultivated(kind) {
-				return names.kind(kind)
+				return names.originKindName(kind)
 			}
 			return strings.ReplaceAll(kind, "-", " ") + " a named country"
 		})
@@ -124,9 +124,9 @@ func Correction(concern summary.Concern) string {
 	for _, c := range concern.Changes {
 		switch {
 		case c.Field == summary.FieldFineness && c.Now == "":
-			clauses = append(clauses, fmt.Sprintf("the fineness of the %s is not known (recorded: %s)", c.Of, stamp(c, c.Was)))
+			clauses = append(clauses, fmt.Sprintf("the fineness of the %s is not known (recorded: %s)", c.Of, finenessText(c, c.Was)))
 		case c.Field == summary.FieldFineness:
-			clauses = append(clauses, fmt.Sprintf("the %s is %s (recorded: %s)", c.Of, stamp(c, c.Now), stamp(c, c.Was)))
+			clauses = append(clauses, fmt.Sprintf("the %s is %s (recorded: %s)", c.Of, finenessText(c, c.Now), finenessText(c, c.Was)))
 		case c.Field == summary.FieldWeight && c.Now == "":
 			clauses = append(clauses, fmt.Sprintf("no %s was added (recorded: %s)", c.Of, scaleWeight(c.Was)))
 		case c.Field == summary.FieldWeight:
@@ -142,8 +142,8 @@ func Correction(concern summary.Concern) string {
 	return strings.Join(clauses, "; ")
 }
 
-// stamp words a fineness, that of gold in karats if it has such a mark.
-func stamp(c summary.Change, value string) string {
+// finenessText words a fineness, that of gold in karats if it has such a mark.
+func finenessText(c summary.Change, value string) string {
 	if n, _ := strconv.ParseUint(value, 10, 64); c.Of == "gold" && Karats[n/10] > 0 {
 		return fmt.Sprint(Karats[n/10], "K")
 	}

@@ -40,13 +40,13 @@ func IsCalm(s *summary.Summary, c summary.Concern) bool {
 	case summary.DocumentWithdrawn:
 		return c.Ground == "mistake" && slices.Contains(calmDocuments, c.Document)
 	case summary.Upgraded:
-		return isCalmUpgrade(s, c)
+		return isHarmlessUpgrade(s, c)
 	}
 	return false
 }
 
-func isCalmUpgrade(s *summary.Summary, c summary.Concern) bool {
-	repeats := concernsBeside(s, c).Filter(func(other summary.Concern) bool {
+func isHarmlessUpgrade(s *summary.Summary, c summary.Concern) bool {
+	repeats := concernsOfSamePart(s, c).Filter(func(other summary.Concern) bool {
 		return other.Code == summary.Upgraded && (other.Part == 0 || other.Part == c.Part)
 	})
 	mayHideAnother := len(repeats) >= repeatsMax
@@ -74,8 +74,8 @@ func isCalmUpgrade(s *summary.Summary, c summary.Concern) bool {
 	return true
 }
 
-// concernsBeside returns the concerns of the part that c is about, or all concerns if c is about the whole item.
-func concernsBeside(s *summary.Summary, c summary.Concern) summary.Concerns {
+// concernsOfSamePart returns the concerns of the part that c is about, or all concerns if c is about the whole item.
+func concernsOfSamePart(s *summary.Summary, c summary.Concern) summary.Concerns {
 	if c.Part == 0 {
 		return s.Concerns
 	}
@@ -84,7 +84,7 @@ func concernsBeside(s *summary.Summary, c summary.Concern) summary.Concerns {
 
 // notesOfFix returns the notes of the fixes that may have raised the warning of an upgrade.
 func notesOfFix(s *summary.Summary, upgrade summary.Concern) summary.Concerns {
-	return concernsBeside(s, upgrade).Filter(func(note summary.Concern) bool {
+	return concernsOfSamePart(s, upgrade).Filter(func(note summary.Concern) bool {
 		isMissing := func(change summary.Change) bool { return !slices.Contains(note.Changes, change) }
 		return isAmendment(note) && note.Detail == upgrade.Detail && note.At == upgrade.At && !slices.ContainsFunc(upgrade.Changes, isMissing)
 	})
@@ -99,7 +99,7 @@ func holdsForFixes(s *summary.Summary, upgrade summary.Concern, holds func(summa
 // isSmallGain compares with the lowest weight shown, so that many small raises count together.
 func isSmallGain(s *summary.Summary, c summary.Concern, gain summary.Change) bool {
 	lowest := numberOf(gain.Was)
-	for _, other := range concernsBeside(s, c) {
+	for _, other := range concernsOfSamePart(s, c) {
 		for _, change := range other.Changes {
 			if change.Field == summary.FieldWeight && change.Of == gain.Of && change.Was != "" {
 				lowest = min(lowest, numberOf(change.Was))

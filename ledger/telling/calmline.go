@@ -15,7 +15,7 @@ import (
 func CalmLine(s *summary.Summary, c summary.Concern, home string) string {
 	var ofMaterial string
 	if c.Material != "" {
-		ofMaterial = " of the " + qualifiedIn(s, c.Part, c.Material)
+		ofMaterial = " of the " + withNaturesOfPart(s, c.Part, c.Material)
 	}
 	dated, clause := c, ""
 	switch c.Code {
@@ -84,7 +84,7 @@ func downgradeIn(s *summary.Summary, c summary.Concern) (note summary.Concern, c
 	if c.Code != summary.Downgraded {
 		return note, change, false
 	}
-	for _, note := range concernsBeside(s, c).Filter(isAmendment) {
+	for _, note := range concernsOfSamePart(s, c).Filter(isAmendment) {
 		for _, change := range note.Changes {
 			isAdded := func(code string) bool {
 				return slices.Contains(strings.Fields(change.Now), code) && !slices.Contains(strings.Fields(change.Was), code)
@@ -102,9 +102,9 @@ func downgradeIn(s *summary.Summary, c summary.Concern) (note summary.Concern, c
 // correctedValue words a new material, weight or fineness: "the gold is 18K, not 14K".
 func correctedValue(s *summary.Summary, change summary.Change) string {
 	if change.Field == summary.FieldMaterial {
-		return "the stone is " + qualifiedIn(s, 0, change.Now) + ", not " + change.Was
+		return "the stone is " + withNaturesOfPart(s, 0, change.Now) + ", not " + change.Was
 	}
-	subject := "the " + cmp.Or(qualifiedIn(s, 0, change.Of), "piece")
+	subject := "the " + cmp.Or(withNaturesOfPart(s, 0, change.Of), "piece")
 	if change.Field == summary.FieldWeight {
 		now, was := correctedWeights(change)
 		return subject + " weighs " + now + ", not " + was

@@ -63,4 +63,4 @@ func (n Names) opinionClauses(opinion, countries string) []string {
 }
 
 // Owner words an owner of a summary, which has only its role and country: a retailer in Belgium.
-func Owner(o summary.Owner) string { return owners([]summary.Owner{o})[0] }
+func Owner(o summary.Owner) string { return ownerNames([]summary.Owner{o})[0] }

@@ -93,9 +93,9 @@ func Clause(c summary.Concern) string {
 	}
 	switch {
 	case c.Past && c.Via == summary.ViaRecorder:
-		text = wording{text: latePastText}.clause(c)
+		text = concernTemplate{text: latePastText}.clause(c)
 	case c.Past:
-		text = wording{text: pastText}.clause(c)
+		text = concernTemplate{text: pastText}.clause(c)
 	}
 	if format, ok := viaFormats[c.Via]; ok {
 		text = fmt.Sprintf(format, text)
@@ -142,16 +142,16 @@ var scopeFormats = map[summary.Scope]string{
 	summary.Unconfirmed: "unconfirmed, from a business that did not have the goods at the time: %s. It does not count, and papers leave it out, but a later owner sees this note too",
 }
 
-// wording has the words of one code. In its texts, a name in braces stands for a value of the concern; a text in
+// concernTemplate has the words of one code. In its texts, a name in braces stands for a value of the concern; a text in
 // square brackets is left out if its value is empty.
-type wording struct {
+type concernTemplate struct {
 	label, text string
 	// cases replace text for a Ground or, after a colon, a Detail. The case "bare" is for a concern with neither.
 	cases map[string]string
 }
 
 // wordings is the one table of words for concerns.
-var wordings = map[summary.Code]wording{
+var wordings = map[summary.Code]concernTemplate{
 	summary.Stolen: {label: "stolen", text: "reported stolen"},
 	summary.Lost:   {label: "lost", text: "reported lost"},
 	summary.Held:   {label: "on hold", text: "held for an authority[ ({ground})]: it does not move"},
@@ -253,7 +253,7 @@ var wordings = map[summary.Code]wording{
 
 var placeholder = regexp.MustCompile(`\[([^{]*)\{(\w+)\}([^\]]*)\]|\{(\w+)\}`)
 
-func (w wording) clause(c summary.Concern) string {
+func (w concernTemplate) clause(c summary.Concern) string {
 	text := cmp.Or(w.cases[c.Ground], w.cases[":"+c.Detail], w.text)
 	if c.Ground == "" && c.Detail == "" {
 		text = cmp.Or(w.cases["bare"], text)
@@ -276,7 +276,7 @@ func valueOf(c summary.Concern, name string) string {
 	case name == "document":
 		return vocabulary.WithArticle(cmp.Or(Declared(enumOf[custodyv1.DocumentKind](c.Document)), "document"))
 	case name == "issuers":
-		return accredited(c.Issuers)
+		return accreditedIssuersText(c.Issuers)
 	case name == "found":
 		return Finding(c.Found)
 	case name == "label":
@@ -317,14 +317,14 @@ func enumOf[E interface {
 func Finding(f summary.Finding) string {
 	return joinClauses([]string{
 		Declared(enumOf[custodyv1.Nature](f.Nature)),
-		Names{InWords: true}.Countries(phrase(f.Countries...), "or"),
+		Names{InWords: true}.Countries(joinWords(f.Countries...), "or"),
 		Declared(enumOf[custodyv1.OriginKind](f.Kind)),
 		Names{}.Source(rules.Source{Producer: f.Producer, Refiner: f.Refiner}),
 		TreatmentWords(f.Treatments),
 	})
 }
 
-func accredited(issuers []summary.Issuer) string {
+func accreditedIssuersText(issuers []summary.Issuer) string {
 	var names []string
 	for _, issuer := range issuers {
 		names = addOnce(names, issuer.Name+", accredited by "+List(issuer.Associations, "and"))

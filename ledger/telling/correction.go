@@ -12,20 +12,20 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// field is one value that a correction can change.
-type field struct{ name, value string }
+// correctableValue is one value that a correction can change.
+type correctableValue struct{ name, value string }
 
-func gradeFields(d *custodyv1.Description) []field {
-	return []field{{"color", d.GetColour()}, {"clarity", d.GetClarity()}, {"cut", d.GetCut()}, {"grade", Grade(d)}}
+func gradeFields(d *custodyv1.Description) []correctableValue {
+	return []correctableValue{{"color", d.GetColour()}, {"clarity", d.GetClarity()}, {"cut", d.GetCut()}, {"grade", Grade(d)}}
 }
 
-func (n Names) correctable(d provenance.Described, origin []rules.Component) []field {
+func (n Names) correctableValues(d provenance.Described, origin []rules.Component) []correctableValue {
 	var origins, numbers []string
 	for _, c := range origin {
 		origins = addOnce(origins, n.Origin(provenance.Component{Component: c}))
 	}
 	for _, id := range d.OutsideIDs {
-		numbers = addOnce(numbers, phrase(id.Issuer, id.Number))
+		numbers = addOnce(numbers, joinWords(id.Issuer, id.Number))
 	}
 	percent := func(permyriad uint32) string {
 		if permyriad == 0 {
@@ -33,7 +33,7 @@ func (n Names) correctable(d provenance.Described, origin []rules.Component) []f
 		}
 		return fmt.Sprintf("%d.%02d %%", permyriad/100, permyriad%100)
 	}
-	return slices.Concat([]field{{"origin", List(origins, "and")}}, gradeFields(d.Description), []field{
+	return slices.Concat([]correctableValue{{"origin", List(origins, "and")}}, gradeFields(d.Description), []correctableValue{
 		{"shape", d.Description.GetShape()}, {"size", Size(d.Description, " × ", Millimetres)},
 		{"depth", percent(d.Description.GetDepthPermyriad())}, {"table", percent(d.Description.GetTablePermyriad())},
 		{"number", List(numbers, "and")}, {"country of processing", n.Countries(d.ProcessedIn, "")},
@@ -41,7 +41,7 @@ func (n Names) correctable(d provenance.Described, origin []rules.Component) []f
 	})
 }
 
-func changes(before, after []field) (list []string) {
+func changedValuesText(before, after []correctableValue) (list []string) {
 	for i, old := range before {
 		if old.value != after[i].value {
 			list = append(list, fmt.Sprintf("%s was %s, now %s", old.name, cmp.Or(old.value, "not given"), cmp.Or(after[i].value, "not given")))
@@ -55,7 +55,7 @@ func (n Names) Changes(c provenance.Correction) string {
 	if c.Event != nil && len(c.Event.Named) > 0 {
 		n = n.For(c.Event.Named[0].Matter.Material)
 	}
-	return strings.Join(changes(n.correctable(c.Before, c.OriginBefore), n.correctable(c.After, c.OriginAfter)), "; ")
+	return strings.Join(changedValuesText(n.correctableValues(c.Before, c.OriginBefore), n.correctableValues(c.After, c.OriginAfter)), "; ")
 }
 
 // Corrections has one sentence for each correction of an item or of what it was made of. It leaves out
@@ -81,7 +81,7 @@ func (n Names) CorrectionsOf(s *summary.Summary) (list []string) {
 	for _, c := range s.Corrections {
 		what := "Corrected"
 		if c.Of != "" {
-			what = "Corrected for the " + qualifiedIn(s, 0, c.Of) + " that went into it,"
+			what = "Corrected for the " + withNaturesOfPart(s, 0, c.Of) + " that went into it,"
 		}
 		list = addOnce(list, what+" on "+n.Date(c.At)+": "+strings.Join(Amended(qualifiedChanges(s, 0, c.Changes)), "; ")+".")
 	}

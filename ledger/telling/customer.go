@@ -144,9 +144,9 @@ func Noun(m rules.Matter) string {
 	case m.Material == custodyv1.Material_MATERIAL_GEM:
 		return m.Species
 	case IsStone(m.Material) && m.Count > 1:
-		return phrase(m.Species, vocabulary.Word(m.Material)+"s")
+		return joinWords(m.Species, vocabulary.Word(m.Material)+"s")
 	}
-	return phrase(m.Species, vocabulary.Word(m.Material))
+	return joinWords(m.Species, vocabulary.Word(m.Material))
 }
 
 // AlloyName names a metal as a hallmark does: 18K gold, platinum 950.
@@ -175,8 +175,8 @@ func finenessOf(m rules.Matter) uint64 {
 // The ledger has no species for moissanite, cubic zirconia and some others, so a reader learns only their nature.
 const otherSpecies, otherGem = "other", "stone"
 
-// species returns the word for the species of goods, or "".
-func species(m rules.Matter) string {
+// speciesName returns the word for the species of goods, or "".
+func speciesName(m rules.Matter) string {
 	if m.Material == custodyv1.Material_MATERIAL_GEM && m.Species == otherSpecies {
 		return otherGem
 	}
@@ -256,5 +256,5 @@ func Number(id rules.OutsideID) string {
 	if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT {
 		id.Issuer = cmp.Or(id.Issuer, "report")
 	}
-	return phrase(id.Issuer, id.Number)
+	return joinWords(id.Issuer, id.Number)
 }

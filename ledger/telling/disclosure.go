@@ -16,7 +16,7 @@ func Route(r summary.Route) string {
 	var list []string
 	add := func(lead string, countries []string) {
 		if len(countries) > 0 {
-			list = append(list, lead+" "+Names{InWords: true}.Countries(phrase(countries...), "and"))
+			list = append(list, lead+" "+Names{InWords: true}.Countries(joinWords(countries...), "and"))
 		}
 	}
 	add("processed in", r.ProcessedIn)
@@ -68,20 +68,20 @@ func Chain(c summary.Chain) string {
 		steps = append(steps, EarlierOwners(c.Earlier))
 	}
 	if len(c.Pooled) > 0 {
-		steps = append(steps, "before it was mixed: "+List(owners(c.Pooled), "and"))
+		steps = append(steps, "before it was mixed: "+List(ownerNames(c.Pooled), "and"))
 	}
-	return strings.Join(append(steps, owners(c.Owners)...), " → ")
+	return strings.Join(append(steps, ownerNames(c.Owners)...), " → ")
 }
 
 // EarlierOwners words the owners before the first record: a miner in Botswana, then a cutter (according to a supplier).
 func EarlierOwners(e summary.Earlier) string {
 	if e.Unordered {
-		return List(owners(e.Owners), "and") + " (according to a supplier; order not known)"
+		return List(ownerNames(e.Owners), "and") + " (according to a supplier; order not known)"
 	}
-	return strings.Join(owners(e.Owners), ", then ") + " (according to a supplier)"
+	return strings.Join(ownerNames(e.Owners), ", then ") + " (according to a supplier)"
 }
 
-func owners(list []summary.Owner) (names []string) {
+func ownerNames(list []summary.Owner) (names []string) {
 	for _, o := range list {
 		name := vocabulary.WithArticle(cmp.Or(o.Role, "owner"))
 		if o.Country != "" {

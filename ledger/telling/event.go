@@ -65,9 +65,9 @@ func Event(e *provenance.Event) string {
 func Version3Event(body any) string {
 	switch body := body.(type) {
 	case *custodyv1.Specify:
-		return "filled in: " + specified(body)
+		return "filled in: " + specifyText(body)
 	case *custodyv1.Downgrade:
-		return "downgraded: " + downgraded(body)
+		return "downgraded: " + downgradeText(body)
 	case *custodyv1.Repair:
 		if body.HandBack {
 			return "handed back to its owner after a repair"
@@ -90,7 +90,7 @@ func Version3Event(body any) string {
 	return ""
 }
 
-func specified(body *custodyv1.Specify) string {
+func specifyText(body *custodyv1.Specify) string {
 	var what []string
 	if body.Mass != nil {
 		what = append(what, "total weight")
@@ -107,7 +107,7 @@ func specified(body *custodyv1.Specify) string {
 	return List(what, "and")
 }
 
-func downgraded(body *custodyv1.Downgrade) string {
+func downgradeText(body *custodyv1.Downgrade) string {
 	var what []string
 	if body.Nature != 0 {
 		what = append(what, vocabulary.Word(body.Nature)+", not natural")

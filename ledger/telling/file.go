@@ -10,7 +10,7 @@ func DocumentTitle(a *provenance.Attestation) string {
 	if vocabulary.IsCommercial(a.Attest.Kind) {
 		return vocabulary.Word(a.Attest.Kind)
 	}
-	return phrase(vocabulary.Word(a.Attest.Kind), a.Attest.Number)
+	return joinWords(vocabulary.Word(a.Attest.Kind), a.Attest.Number)
 }
 
 // Standing says whether a document counts, and whose word it is.

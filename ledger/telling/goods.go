@@ -74,7 +74,7 @@ func Goods(m rules.Matter) string {
 	case isUnlisted(m):
 		return unlistedName
 	case m.Form != custodyv1.Form_FORM_PIECE:
-		return phrase(form(m), Declared(m.Stage), Declared(m.Nature), noun(m), unknownNature(m))
+		return joinWords(formName(m), Declared(m.Stage), Declared(m.Nature), materialNoun(m), unknownNature(m))
 	case m.Count > 1:
 		return fmt.Sprintf("%d equal pieces", m.Count)
 	}
@@ -91,11 +91,11 @@ func Material(m rules.Matter, metals ...custodyv1.Metal) string {
 	for _, metal := range metals {
 		names = append(names, Declared(metal))
 	}
-	name := cmp.Or(phrase(names...), Declared(m.Metal), species(m), vocabulary.Word(m.Material))
-	if q := qualifier(m); q != "" {
-		return phrase(Declared(m.Stage), q, name)
+	name := cmp.Or(joinWords(names...), Declared(m.Metal), speciesName(m), vocabulary.Word(m.Material))
+	if q := natureQualifier(m); q != "" {
+		return joinWords(Declared(m.Stage), q, name)
 	}
-	return phrase(Declared(m.Nature), Declared(m.Stage), name, unknownNature(m))
+	return joinWords(Declared(m.Nature), Declared(m.Stage), name, unknownNature(m))
 }
 
 // Substance names a metal, or else a material.
@@ -114,7 +114,7 @@ func Pieces(m rules.Matter) string {
 	return ""
 }
 
-func form(m rules.Matter) string {
+func formName(m rules.Matter) string {
 	switch {
 	case m.Form == custodyv1.Form_FORM_COUNTED_PARCEL:
 		return "parcel of " + Pieces(m)
@@ -128,7 +128,7 @@ func form(m rules.Matter) string {
 	return ""
 }
 
-func noun(m rules.Matter) string {
+func materialNoun(m rules.Matter) string {
 	plural := ""
 	if m.Form == custodyv1.Form_FORM_COUNTED_PARCEL {
 		plural = "s"
@@ -137,17 +137,17 @@ func noun(m rules.Matter) string {
 	case custodyv1.Material_MATERIAL_DIAMOND:
 		return "diamond" + plural
 	case custodyv1.Material_MATERIAL_GEM:
-		return species(m)
+		return speciesName(m)
 	case custodyv1.Material_MATERIAL_METAL:
-		return alloy(m)
+		return alloyComposition(m)
 	case custodyv1.Material_MATERIAL_PEARL:
-		return phrase(m.Species, "pearl"+plural)
+		return joinWords(m.Species, "pearl"+plural)
 	}
 	return vocabulary.Word(m.Material)
 }
 
-// alloy names the metals of an alloy, in thousandths where there is more than one.
-func alloy(m rules.Matter) string {
+// alloyComposition names the metals of an alloy, in thousandths where there is more than one.
+func alloyComposition(m rules.Matter) string {
 	if m.Metal != 0 {
 		return AlloyName(m)
 	}

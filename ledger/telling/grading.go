@@ -26,7 +26,7 @@ func gradedPart(stone provenance.Part) summary.Part {
 // GradingOf says whose word the grades and report number of a stone are; "" if it has neither.
 func GradingOf(stone summary.Part) string {
 	d, g := stone.Description, stone.Grading
-	graded := phrase(d.GetColour(), d.GetClarity(), d.GetCut(), Grade(d)) != ""
+	graded := joinWords(d.GetColour(), d.GetClarity(), d.GetCut(), Grade(d)) != ""
 	numbered := len(NumbersOf(stone.Numbers)) > 0
 	switch {
 	case g.Regraded:

@@ -14,20 +14,22 @@ import (
 // MayBeCoating is MayBePlatingOf for every precious metal. Silver and the platinum metals count only beside a cheaper
 // metal, because solid platinum often has no recorded fineness, and nobody plates gold with silver.
 func MayBeCoating(s *summary.Summary, part summary.Part) bool {
-	if !isBare(part.Matter) {
+	if !isRecordedPlating(part.Matter) {
 		return false
 	}
 	if part.Matter.Metal == custodyv1.Metal_METAL_GOLD {
 		return MayBePlatingOf(s, part)
 	}
-	return slices.ContainsFunc(MetalsOf(s), func(other summary.Part) bool { return worth(other.Matter) < worth(part.Matter) })
+	return slices.ContainsFunc(MetalsOf(s), func(other summary.Part) bool { return metalRank(other.Matter) < metalRank(part.Matter) })
 }
 
-// isBare reports whether matter is precious metal without a weight and a fineness, which is how a plating is recorded.
-func isBare(m rules.Matter) bool { return isPrecious(m.Metal) && m.Fineness == 0 && m.Mass == 0 }
+// isRecordedPlating reports whether matter is precious metal without a weight and a fineness, which is how a plating is recorded.
+func isRecordedPlating(m rules.Matter) bool {
+	return isPrecious(m.Metal) && m.Fineness == 0 && m.Mass == 0
+}
 
-// worth ranks base metal below silver, and silver below the other precious metals.
-func worth(m rules.Matter) int {
+// metalRank ranks base metal below silver, and silver below the other precious metals.
+func metalRank(m rules.Matter) int {
 	switch metal := mainMetal(m).Metal; {
 	case !isPrecious(metal):
 		return 0
@@ -39,7 +41,7 @@ func worth(m rules.Matter) int {
 
 // IsPlating reports whether the notes say that a part is only a plating.
 func (n ShopNotes) IsPlating(s *summary.Summary, part summary.Part) bool {
-	return isBare(part.Matter) && n.isPlatedWith(part.Matter.Metal) || n.Gold != "" && MayBePlatingOf(s, part)
+	return isRecordedPlating(part.Matter) && n.isPlatedWith(part.Matter.Metal) || n.Gold != "" && MayBePlatingOf(s, part)
 }
 
 // CoatingName names a part that is or may be a plating. It returns "" for any other part.
@@ -48,7 +50,7 @@ func (n ShopNotes) CoatingName(s *summary.Summary, part summary.Part) string {
 	case n.IsPlating(s, part):
 		return n.PlatingName(part.Matter.Metal)
 	case MayBeCoating(s, part):
-		return phrase(vocabulary.Word(part.Matter.Metal), wordPossiblyPlating)
+		return joinWords(vocabulary.Word(part.Matter.Metal), wordPossiblyPlating)
 	}
 	return ""
 }
@@ -145,7 +147,7 @@ func (n ShopNotes) MetalsInOrder(s *summary.Summary) []summary.Part {
 		if isHeaviestKnown {
 			return cmp.Compare(masses[AlloyName(b.Matter)], masses[AlloyName(a.Matter)])
 		}
-		return cmp.Compare(worth(a.Matter), worth(b.Matter))
+		return cmp.Compare(metalRank(a.Matter), metalRank(b.Matter))
 	})
 	return append(solid, coatings...)
 }

@@ -31,7 +31,7 @@ func (n Names) For(material custodyv1.Material) Names {
 	return n
 }
 
-func (n Names) kind(kind custodyv1.OriginKind) string {
+func (n Names) originKindName(kind custodyv1.OriginKind) string {
 	if n.harvested && (kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
 		return "harvested"
 	}

@@ -10,19 +10,19 @@ import (
 )
 
 // StonesOf lists the stones and pearls of an item, the largest first.
-func StonesOf(s *summary.Summary) []summary.Part { return stones(s.Parts, summaryMatter) }
+func StonesOf(s *summary.Summary) []summary.Part { return stonesInOrder(s.Parts, summaryMatter) }
 
 // MetalsOf lists the metal parts of an item, the heaviest first, and last what may be gold plating.
-func MetalsOf(s *summary.Summary) []summary.Part { return metals(s.Parts, summaryMatter) }
+func MetalsOf(s *summary.Summary) []summary.Part { return metalsInOrder(s.Parts, summaryMatter) }
 
 func summaryMatter(p summary.Part) rules.Matter { return p.Matter }
 
-func stones[P any](all []P, matter func(P) rules.Matter) []P {
-	return ranked(all, matter, func(m rules.Matter) (uint64, bool) { return m.Mass / uint64(max(m.Count, 1)), IsStone(m.Material) })
+func stonesInOrder[P any](all []P, matter func(P) rules.Matter) []P {
+	return partsByRank(all, matter, func(m rules.Matter) (uint64, bool) { return m.Mass / uint64(max(m.Count, 1)), IsStone(m.Material) })
 }
 
-func metals[P any](all []P, matter func(P) rules.Matter) []P {
-	return ranked(all, matter, func(m rules.Matter) (uint64, bool) {
+func metalsInOrder[P any](all []P, matter func(P) rules.Matter) []P {
+	return partsByRank(all, matter, func(m rules.Matter) (uint64, bool) {
 		isMetal := m.Material == custodyv1.Material_MATERIAL_METAL
 		if isBareGold(m) {
 			return 0, isMetal
@@ -31,8 +31,8 @@ func metals[P any](all []P, matter func(P) rules.Matter) []P {
 	})
 }
 
-// ranked returns the parts that have a rank, the highest first. Parts are large, so it sorts their indexes.
-func ranked[P any](all []P, matter func(P) rules.Matter, rank func(rules.Matter) (uint64, bool)) []P {
+// partsByRank returns the parts that have a rank, the highest first. Parts are large, so it sorts their indexes.
+func partsByRank[P any](all []P, matter func(P) rules.Matter, rank func(rules.Matter) (uint64, bool)) []P {
 	type place struct {
 		index int
 		rank  uint64

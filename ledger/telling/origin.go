@@ -35,16 +35,16 @@ func originSentence(groups []originGroup) string {
 				recorded = "some is " + recorded
 			}
 			clauses = append(clauses, "the origin of "+subject+" is disputed: "+List(findings, "and")+
-				", but the record says "+recorded+" ("+whoClause(known)+")"+g.asides(found...))
+				", but the record says "+recorded+" ("+whoClause(known)+")"+g.bracketedDetails(found...))
 		case len(known) == 0:
-			unknown = append(unknown, subject+g.asides())
+			unknown = append(unknown, subject+g.bracketedDetails())
 		case len(known) < len(g.origins):
-			clauses = append(clauses, phrase("some of", subject, g.verb(), g.originClause(known))+g.asides())
+			clauses = append(clauses, joinWords("some of", subject, g.verb(), g.originClause(known))+g.bracketedDetails())
 			unknown = append(unknown, "the rest of "+subject)
 		case g.onlyRepeatsNature():
-			clauses = append(clauses, phrase(subject, g.verb(), "grown in a laboratory (country not recorded),", whoClause(known)))
+			clauses = append(clauses, joinWords(subject, g.verb(), "grown in a laboratory (country not recorded),", whoClause(known)))
 		default:
-			clauses = append(clauses, phrase(subject, g.verb(), g.originClause(known))+g.asides())
+			clauses = append(clauses, joinWords(subject, g.verb(), g.originClause(known))+g.bracketedDetails())
 		}
 	}
 	if len(unknown) > 0 {
@@ -58,7 +58,7 @@ func (g originGroup) onlyRepeatsNature() bool {
 	saysMore := func(o summary.Origin) bool {
 		return o.Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || o.Countries != "" || o.Disputed
 	}
-	return g.isGrown() && !slices.ContainsFunc(g.origins, saysMore) && g.asides() == ""
+	return g.isGrown() && !slices.ContainsFunc(g.origins, saysMore) && g.bracketedDetails() == ""
 }
 
 func (g originGroup) isGrown() bool {
@@ -102,7 +102,7 @@ func (g originGroup) contraryFindings() (clauses, found []string) {
 		case c.Document == "":
 			clauses = addOnce(clauses, "a document that is not shown here"+says)
 		case len(c.Issuers) > 0:
-			clauses = addOnce(clauses, valueOf(c, "document")+says+" (confirmed by "+accredited(c.Issuers)+")")
+			clauses = addOnce(clauses, valueOf(c, "document")+says+" (confirmed by "+accreditedIssuersText(c.Issuers)+")")
 		default:
 			clauses = addOnce(clauses, valueOf(c, "document")+says+" (not checked with its issuer)")
 		}
@@ -125,7 +125,7 @@ func placeClause(origins []summary.Origin, namedGrown bool) string {
 	countries := map[custodyv1.OriginKind][]string{}
 	for _, o := range origins {
 		if o.Countries == "" {
-			ways = addOnce(ways, names.kind(o.Kind))
+			ways = addOnce(ways, names.originKindName(o.Kind))
 			continue
 		}
 		if !provenance.Cultivated(o.Kind) {
@@ -134,7 +134,7 @@ func placeClause(origins []summary.Origin, namedGrown bool) string {
 		countries[o.Kind] = addOnce(countries[o.Kind], strings.Fields(o.Countries)...)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(countries)) {
-		ways = append(ways, names.Source(rules.Source{Kind: kind, Countries: phrase(countries[kind]...)}))
+		ways = append(ways, names.Source(rules.Source{Kind: kind, Countries: joinWords(countries[kind]...)}))
 	}
 	if len(ways) > 1 {
 		return "partly " + strings.Join(ways, " and partly ")
@@ -176,9 +176,9 @@ func weakestWord(origins []summary.Origin) (weakest summary.Word) {
 	return weakest
 }
 
-// asides returns, in brackets, the refiners and makers, the date of a reported origin, and countries that were stated before,
+// bracketedDetails returns, in brackets, the refiners and makers, the date of a reported origin, and countries that were stated before,
 // other than those that the sentence has said.
-func (g originGroup) asides(said ...string) string {
+func (g originGroup) bracketedDetails(said ...string) string {
 	if notes := append(originNotes(g.origins, said...), g.removed.Clauses()...); len(notes) > 0 {
 		return " (" + joinCommas(notes) + ")"
 	}
@@ -208,7 +208,7 @@ func originNotes(origins []summary.Origin, said ...string) []string {
 		notes = append(notes, reported)
 	}
 	if earlier = slices.DeleteFunc(earlier, func(code string) bool { return slices.Contains(said, code) }); len(earlier) > 0 {
-		notes = append(notes, "the record also names "+Names{InWords: true}.Countries(phrase(earlier...), "and"))
+		notes = append(notes, "the record also names "+Names{InWords: true}.Countries(joinWords(earlier...), "and"))
 	}
 	return notes
 }

@@ -20,14 +20,14 @@ type originGroup struct {
 	removed  RemovedStones // their countries are not among those of origins
 }
 
-// toldParts returns the indexes of the parts whose origin a customer reads, in the order of reading.
-func toldParts(s *summary.Summary) []int {
+// partsInReadingOrder returns the indexes of the parts whose origin a customer reads, in the order of reading.
+func partsInReadingOrder(s *summary.Summary) []int {
 	all := make([]int, len(s.Parts))
 	for i := range all {
 		all[i] = i
 	}
 	matter := func(i int) rules.Matter { return s.Parts[i].Matter }
-	told := append(stones(all, matter), metals(all, matter)...)
+	told := append(stonesInOrder(all, matter), metalsInOrder(all, matter)...)
 	onlyOther := len(told) == 0
 	for i, part := range s.Parts {
 		if part.Unlisted || onlyOther {
@@ -44,7 +44,7 @@ func originGroups(s *summary.Summary, notes ShopNotes) []originGroup {
 
 // renamedGroups is originGroups with other names for some parts. rename returns "" for all other parts.
 func renamedGroups(s *summary.Summary, rename func(summary.Part) string) (groups []originGroup) {
-	for _, i := range toldParts(s) {
+	for _, i := range partsInReadingOrder(s) {
 		part := s.Parts[i]
 		var origins []summary.Origin
 		var removed RemovedStones
@@ -84,26 +84,26 @@ func nameGroups(groups []originGroup) {
 		differs := func(other originGroup) bool { return !sameMaterial(g.parts[0], other.parts[0]) }
 		groups[i].name = g.noun()
 		if alike := slices.DeleteFunc(slices.Clone(groups), differs); len(alike) > 1 {
-			groups[i].name = g.fullName(slices.ContainsFunc(alike, originGroup.plural))
+			groups[i].name = g.fullName(slices.ContainsFunc(alike, originGroup.isPlural))
 		}
 	}
 }
 
-func (g originGroup) plural() bool {
+func (g originGroup) isPlural() bool {
 	m := g.parts[0].Matter
 	return g.parts[0].Unlisted || IsStone(m.Material) && (m.Count > 1 || len(g.parts) > 1)
 }
 
 func (g originGroup) noun() string {
 	m := g.parts[0].Matter
-	if g.plural() {
+	if g.isPlural() {
 		m.Count = max(m.Count, 2)
 	}
 	return QualifiedNoun(m)
 }
 
 func (g originGroup) verb() string {
-	if g.plural() {
+	if g.isPlural() {
 		return "were"
 	}
 	return "was"
@@ -129,7 +129,7 @@ func (g originGroup) fullName(amongMany bool) string {
 	}
 	amount, inAll := weight, ""
 	switch count := stoneCount(g.parts...); {
-	case g.plural() && count != "":
+	case g.isPlural() && count != "":
 		amount = count
 		if weighed {
 			inAll = "(" + weight + " in all)"
@@ -140,5 +140,5 @@ func (g originGroup) fullName(amongMany bool) string {
 	case !weighed && count == "1" && amongMany:
 		amount = "single"
 	}
-	return phrase(amount, nature, g.noun(), inAll, number) + NatureMark(g.parts...)
+	return joinWords(amount, nature, g.noun(), inAll, number) + NatureMark(g.parts...)
 }

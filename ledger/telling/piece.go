@@ -47,10 +47,10 @@ func (n ShopNotes) PieceOf(s *summary.Summary, own, home string) Piece {
 // QualifiedNoun is Noun as every paper must have it (16 CFR part 23): a stone is natural unless the words beside its
 // name say otherwise, as in "imitation diamond" or "ruby of unknown nature".
 func QualifiedNoun(m rules.Matter) string {
-	return phrase(qualifier(m), Noun(m), unknownNature(m))
+	return joinWords(natureQualifier(m), Noun(m), unknownNature(m))
 }
 
-func qualifier(m rules.Matter) string {
+func natureQualifier(m rules.Matter) string {
 	if m.Nature == custodyv1.Nature_NATURE_NATURAL {
 		return ""
 	}
@@ -81,18 +81,18 @@ func Qualified(s *summary.Summary, concerns summary.Concerns) summary.Concerns {
 	}
 	concerns = slices.Clone(concerns)
 	for i, c := range concerns {
-		concerns[i].Material = qualifiedIn(s, c.Part, c.Material)
+		concerns[i].Material = withNaturesOfPart(s, c.Part, c.Material)
 		concerns[i].Changes = qualifiedChanges(s, c.Part, c.Changes)
 	}
 	return concerns
 }
 
-// qualifiedIn adds to a summary.MaterialOf the natures that it has in a part, counted from 1, or for 0 in any part.
-func qualifiedIn(s *summary.Summary, part int, material string) string {
+// withNaturesOfPart adds to a summary.MaterialOf the natures that it has in a part, counted from 1, or for 0 in any part.
+func withNaturesOfPart(s *summary.Summary, part int, material string) string {
 	var names []string
 	for n, p := range s.Parts {
 		if m := p.Matter; (part == 0 || part == n+1) && summary.MaterialOf(m) == material {
-			names = addOnce(names, phrase(qualifier(m), material, unknownNature(m)))
+			names = addOnce(names, joinWords(natureQualifier(m), material, unknownNature(m)))
 		}
 	}
 	return cmp.Or(List(names, "or"), material)
@@ -102,7 +102,7 @@ func qualifiedChanges(s *summary.Summary, part int, changes summary.Changes) sum
 	changes = slices.Clone(changes)
 	for i, c := range changes {
 		if c.Field != summary.FieldNature { // that clause has both natures
-			changes[i].Of = qualifiedIn(s, part, c.Of)
+			changes[i].Of = withNaturesOfPart(s, part, c.Of)
 		}
 	}
 	return changes

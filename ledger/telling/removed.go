@@ -21,7 +21,7 @@ func (r RemovedStone) Subject() string {
 
 // Clause words the stone: "a topaz removed from the record had been listed as from Brazil".
 func (r RemovedStone) Clause() string {
-	return r.Subject() + " had been listed as from " + Names{InWords: true}.Countries(phrase(r.Countries...), "or")
+	return r.Subject() + " had been listed as from " + Names{InWords: true}.Countries(joinWords(r.Countries...), "or")
 }
 
 // RemovedStones is a list of removed stones.

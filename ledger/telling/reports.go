@@ -48,14 +48,14 @@ func opinionsOf(s *summary.Summary, part summary.Part) (sentences []string) {
 		sentences = append(sentences, "“Not treated” is a seller's statement.")
 	}
 	for _, r := range part.Reports {
-		sentences = append(sentences, opinion(r, part))
+		sentences = append(sentences, opinionSentence(r, part))
 	}
 	if part.ReportsOmitted > 0 {
 		sentences = append(sentences, fmt.Sprintf("Further reports that are not listed here, and may disagree: %d.", part.ReportsOmitted))
 	}
 	if issuers := unlistedIssuers(s, part); len(issuers) > 0 {
 		text := "Reports on file: " + List(issuers, "and") + ". Their findings are not available here."
-		if others := alsoStated(part); len(others) > 0 { // they may also come from invoices and corrections, so no laboratory is named
+		if others := otherStatedOrigins(part); len(others) > 0 { // they may also come from invoices and corrections, so no laboratory is named
 			text += " Also stated as its origin: " + strings.Join(others, "; ") + "."
 		}
 		sentences = append(sentences, text)
@@ -65,16 +65,16 @@ func opinionsOf(s *summary.Summary, part summary.Part) (sentences []string) {
 
 func issuerName(d summary.Document) string { return cmp.Or(d.Issuer, "an unnamed laboratory") }
 
-func opinion(r summary.Report, part summary.Part) string {
+func opinionSentence(r summary.Report, part summary.Part) string {
 	var findings []string
 	if len(r.Countries) > 0 {
-		findings = append(findings, "from "+Names{InWords: true}.Countries(phrase(r.Countries...), "or"))
+		findings = append(findings, "from "+Names{InWords: true}.Countries(joinWords(r.Countries...), "or"))
 	}
 	if len(r.Treatments) > 0 {
 		findings = append(findings, reportedTreatments(r, part))
 	}
 	d := r.Document
-	title := phrase(DocumentNameOf(summary.Document{Kind: d.Kind}), numberClause(r.Number))
+	title := joinWords(DocumentNameOf(summary.Document{Kind: d.Kind}), numberClause(r.Number))
 	text := fmt.Sprintf("Opinion of %s, in %s: %s.", issuerName(d), title, strings.Join(findings, "; "))
 	isSigned := d.Basis == provenance.BasisIssuer
 	switch {
@@ -135,8 +135,8 @@ func isOriginReport(d summary.Document) bool {
 	return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 }
 
-// alsoStated returns the other origins of a part in words, without those that only a slip stated.
-func alsoStated(part summary.Part) (places []string) {
+// otherStatedOrigins returns the other origins of a part in words, without those that only a slip stated.
+func otherStatedOrigins(part summary.Part) (places []string) {
 	for _, o := range part.Origins {
 		for _, other := range o.Alternatives {
 			isSlip := slices.ContainsFunc(strings.Fields(other.Countries), func(c string) bool { return slices.Contains(o.Slips.Countries, c) })

@@ -48,7 +48,7 @@ func (n ShopNotes) PlatedWith(metal custodyv1.Metal) string {
 	if metal == custodyv1.Metal_METAL_GOLD {
 		return n.withKarat(string(cmp.Or(n.Gold, Plated)))
 	}
-	return phrase(vocabulary.Word(metal), wordPlated)
+	return joinWords(vocabulary.Word(metal), wordPlated)
 }
 
 // PlatingName words a plating as a material: "rhodium plating", "gold-filled layer".
@@ -56,7 +56,7 @@ func (n ShopNotes) PlatingName(metal custodyv1.Metal) string {
 	if metal == custodyv1.Metal_METAL_GOLD {
 		return n.withKarat(cmp.Or(n.Gold, Plated).Noun())
 	}
-	return phrase(vocabulary.Word(metal), wordPlating)
+	return joinWords(vocabulary.Word(metal), wordPlating)
 }
 
 // withKarat puts the karat before the words for a surface of gold (16 CFR 23.3).

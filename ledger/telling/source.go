@@ -15,7 +15,7 @@ import (
 // Place words the kind and countries of an origin: mined in Peru, harvested in Japan, recycled.
 func (n Names) Place(o summary.Origin) string {
 	n.harvested = o.Harvested
-	kind := n.kind(o.Kind)
+	kind := n.originKindName(o.Kind)
 	switch {
 	case o.Countries == "":
 		return kind

@@ -75,7 +75,7 @@ func (t Tag) PartName(part summary.Part) string {
 		weight = "(" + WeightUnknown + ")"
 	}
 	if m.Material == custodyv1.Material_MATERIAL_METAL {
-		return phrase(AlloyName(m), weight)
+		return joinWords(AlloyName(m), weight)
 	}
 	var count string
 	if m.Count > 1 {
@@ -90,5 +90,5 @@ func (t Tag) PartName(part summary.Part) string {
 	case cut == "other":
 		cut = ""
 	}
-	return phrase(count, cut, QualifiedNoun(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
+	return joinWords(count, cut, QualifiedNoun(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
 }

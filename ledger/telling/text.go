@@ -20,13 +20,13 @@ import (
 )
 
 // Date writes unix milliseconds as a day in UTC, for tables: 2026-12-19.
-func Date(ms uint64) string { return format(ms, "2006-01-02") }
+func Date(ms uint64) string { return formatTime(ms, "2006-01-02") }
 
 // Day is Date for a sentence: 19 December 2026.
 func Day(ms uint64) string { return DayIn("", ms) }
 
 // DayIn is Day as a country writes it: December 19, 2026 in the United States.
-func DayIn(country string, ms uint64) string { return format(ms, DayLayout(country)) }
+func DayIn(country string, ms uint64) string { return formatTime(ms, DayLayout(country)) }
 
 // DayLayout returns the layout of DayIn for [time.Time.Format].
 func DayLayout(country string) string {
@@ -42,9 +42,11 @@ func InUnitedStates(country string) bool {
 }
 
 // Moment writes unix milliseconds to the second, in UTC.
-func Moment(ms uint64) string { return format(ms, "2006-01-02 15:04:05 UTC") }
+func Moment(ms uint64) string { return formatTime(ms, "2006-01-02 15:04:05 UTC") }
 
-func format(ms uint64, layout string) string { return time.UnixMilli(int64(ms)).UTC().Format(layout) }
+func formatTime(ms uint64, layout string) string {
+	return time.UnixMilli(int64(ms)).UTC().Format(layout)
+}
 
 // List joins words as a sentence does: a, b and c.
 func List(words []string, conjunction string) string {
@@ -72,8 +74,8 @@ func Country(code string) string {
 	return cmp.Or(display.English.Regions().Name(region), code)
 }
 
-// phrase joins the words that are not empty.
-func phrase(words ...string) string {
+// joinWords joins the words that are not empty.
+func joinWords(words ...string) string {
 	text := make([]byte, 0, 128)
 	for _, word := range words {
 		for field := range strings.FieldsSeq(word) {

@@ -65,7 +65,7 @@ func SayerOf(w summary.Word, seller string) string {
 			named = addOnce(named, cmp.Or(d.Issuer, "the party"))
 		}
 	}
-	issuers := accredited(w.Issuers)
+	issuers := accreditedIssuersText(w.Issuers)
 	if w.MoreIssuers > 0 {
 		issuers += ", and other accredited issuers"
 	}

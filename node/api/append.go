@@ -183,7 +183,7 @@ func (s *ledgerService) verify(ctx context.Context, w *accepted) (ledger.Submiss
 	}
 	job, err := s.verifiers.calls.verify(ctx, w.events)
 	if err != nil {
-		f, _ := worldly(err, false)
+		f, _ := infrastructureFault(err, false)
 		return nil, f
 	}
 	return s.submission(ctx, w, job)
@@ -246,7 +246,7 @@ func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission
 	defer func() { s.guard.calls.observeWrite(outcome.Receipts, f) }()
 	switch {
 	case err != nil:
-		f, logged := worldly(err, true)
+		f, logged := infrastructureFault(err, true)
 		if logged {
 			s.config.Logger.Error("write failed with a server error", "reason", string(f.reason), "error", err)
 		}
@@ -254,7 +254,7 @@ func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission
 	case outcome.Rejection != nil:
 		said, err := s.discreet(ctx, submission, outcome)
 		if err != nil {
-			f, _ := worldly(err, false)
+			f, _ := infrastructureFault(err, false)
 			return nil, f
 		}
 		return nil, refusal(said.Rejection, said.At)

@@ -129,7 +129,7 @@ func (b *batchStream) begin(request *custodyv1.AppendStreamRequest, bytes int) {
 		b.service.workers.run(func() { end(b.record(slot, w, job)) })
 	}
 	if err := b.service.verifiers.streams.put(b.ctx, job); err != nil {
-		job.fault, _ = worldly(err, false)
+		job.fault, _ = infrastructureFault(err, false)
 		job.done()
 	}
 }
@@ -155,7 +155,7 @@ func (b *batchStream) catch(f **fault) {
 func (b *batchStream) record(slot *queueSlot, w *accepted, job *verification) (receipts []*custodyv1.Receipt, f *fault) {
 	defer b.catch(&f)
 	if err := b.ctx.Err(); err != nil {
-		f, _ := worldly(err, false)
+		f, _ := infrastructureFault(err, false)
 		return nil, f
 	}
 	submission, f := b.service.submission(b.ctx, w, job)
@@ -163,7 +163,7 @@ func (b *batchStream) record(slot *queueSlot, w *accepted, job *verification) (r
 		select {
 		case <-earlier.done:
 		case <-b.ctx.Done():
-			f, _ := worldly(b.ctx.Err(), false)
+			f, _ := infrastructureFault(b.ctx.Err(), false)
 			return nil, f
 		}
 		if earlier.lost && f == nil {

@@ -243,7 +243,7 @@ func (g *guard) judgeParty(ctx context.Context, claim *login.Claim, consistency 
 		})
 	}
 	if err != nil {
-		f, _ = worldly(err, false)
+		f, _ = infrastructureFault(err, false)
 	}
 	return found, f
 }

@@ -179,7 +179,7 @@ func callChecker(f testing.TB, seed func(which uint8, request []byte)) func(*tes
 		if err == nil {
 			return
 		}
-		fault, logged := worldly(err, true)
+		fault, logged := infrastructureFault(err, true)
 		if forbidden[fault.code] || logged || fault.reason == "" || fault.GRPCStatus() == nil {
 			t.Fatalf("%v: %+v (%v)", message.ProtoReflect().Descriptor().Name(), fault, err)
 		}

@@ -190,7 +190,7 @@ func (g *guard) safely(fullMethod string, m method, handle func() error) (err er
 	if isStatus && s.Code() != codes.Internal && s.Code() != codes.Unknown {
 		return err // a fault, or what the services of grpc say by themselves
 	}
-	f, logged := worldly(err, m.write)
+	f, logged := infrastructureFault(err, m.write)
 	if logged {
 		g.config.Logger.Error("call failed with a server error", "method", fullMethod, "reason", string(f.reason), "error", err)
 	}

@@ -41,7 +41,7 @@ func (g *guard) admitAfterLeaving(ctx context.Context, m method) (caller, *fault
 		})
 	}
 	if err != nil {
-		f, _ := worldly(err, false)
+		f, _ := infrastructureFault(err, false)
 		return caller{}, f
 	}
 	if !valid || claim.Ledger != g.config.Ledger { // not LOGIN_INVALID: the login may count at today's nodes

@@ -39,10 +39,10 @@ const (
 	retryCatchUp  = 2 * time.Second
 )
 
-// worldly is the fault behind an error that is neither the request's nor the
+// infrastructureFault is the fault behind an error that is neither the request's nor the
 // rules'. write says that something may have been recorded unless the error
 // says otherwise; logged is false where nobody needs to hear of it.
-func worldly(err error, write bool) (f *fault, logged bool) {
+func infrastructureFault(err error, write bool) (f *fault, logged bool) {
 	var own *fault
 	if errors.As(err, &own) {
 		return own, false

@@ -118,7 +118,7 @@ func TestWorldly(t *testing.T) {
 	}
 	for _, test := range tests {
 		for _, write := range []bool{false, true} {
-			f, logged := worldly(fmt.Errorf("somewhere: %w", test.err), write)
+			f, logged := infrastructureFault(fmt.Errorf("somewhere: %w", test.err), write)
 			s := status.Convert(f)
 			info, _, retry := details(t, s)
 			if s.Code() != test.code || info.Reason != string(test.reason) || retry != test.retry || logged != test.logged {
@@ -133,7 +133,7 @@ func TestWorldly(t *testing.T) {
 			}
 		}
 	}
-	f, _ := worldly(&consensus.NotLeaderError{Leader: "mumbai"}, true)
+	f, _ := infrastructureFault(&consensus.NotLeaderError{Leader: "mumbai"}, true)
 	if info, _, _ := details(t, status.Convert(f)); info.Metadata[client.MetadataLeader] != "mumbai" {
 		t.Errorf("no leader hint in %v", info)
 	}

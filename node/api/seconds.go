@@ -29,7 +29,7 @@ func (s *ledgerService) refuseSeconds(ctx context.Context, events []*ledger.Even
 			})
 		}
 		if err != nil {
-			f, _ := worldly(err, false)
+			f, _ := infrastructureFault(err, false)
 			return f
 		}
 		if !isRecorded {

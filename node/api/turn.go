@@ -52,7 +52,7 @@ func (s *ledgerService) writeTurn(ctx context.Context, w *accepted, stream *shar
 		done, err = s.config.Shares.Write(ctx, c, len(w.events))
 	}
 	if err != nil {
-		f, _ = worldly(err, false)
+		f, _ = infrastructureFault(err, false)
 	}
 	return done, f
 }

@@ -85,8 +85,8 @@ func (c *heldConn) Close() error {
 	return c.Conn.Close()
 }
 
-// knowing is a node that asks its callers for a login and notes which it was shown.
-type knowing struct {
+// loginRecorder is a node that asks its callers for a login and notes which it was shown.
+type loginRecorder struct {
 	apitest.Server
 	*liar
 	refuse atomic.Pointer[refusal] // nil: no call is refused
@@ -101,7 +101,7 @@ type knowing struct {
 type refusal func(shown string) error
 
 // serveKnowing runs the node at a position of the genesis in front of an honest one.
-func serveKnowing(t *testing.T, w *apitest.World, at int, listener net.Listener) *knowing {
+func serveKnowing(t *testing.T, w *apitest.World, at int, listener net.Listener) *loginRecorder {
 	t.Helper()
 	behind := w.Serve(at, w.Backend, func(c *api.Config) {
 		c.Finality, c.Signer, c.StatementSigner = w.Backend, apitest.Signer{World: w}, apitest.StatementSigner{World: w, Nodes: []int{2, 0}}
@@ -115,7 +115,7 @@ func serveKnowing(t *testing.T, w *apitest.World, at int, listener net.Listener)
 			t.Fatal(err)
 		}
 	}
-	k := &knowing{cuts: make(chan error), shown: map[string]int{}}
+	k := &loginRecorder{cuts: make(chan error), shown: map[string]int{}}
 	k.Address, k.Node = listener.Addr().String(), w.Genesis.Nodes[at].ID
 	k.liar = &liar{ledger: custodyv1.NewLedgerServiceClient(conn), audit: custodyv1.NewAuditServiceClient(conn)}
 	k.tells(func(proto.Message) {})
@@ -171,7 +171,7 @@ func certificateOf(state tls.ConnectionState) []byte {
 	return state.PeerCertificates[0].Raw
 }
 
-func (k *knowing) admit(ctx context.Context) error {
+func (k *loginRecorder) admit(ctx context.Context) error {
 	refuse := k.refuse.Load()
 	if refuse == nil {
 		return nil
@@ -180,10 +180,10 @@ func (k *knowing) admit(ctx context.Context) error {
 	return (*refuse)(string(certificateOf(from.AuthInfo.(credentials.TLSInfo).State)))
 }
 
-func (k *knowing) refuses(refuse refusal) { k.refuse.Store(&refuse) }
+func (k *loginRecorder) refuses(refuse refusal) { k.refuse.Store(&refuse) }
 
 // saw gives how many connections showed a login, and how many did not.
-func (k *knowing) saw() (logins, none int) {
+func (k *loginRecorder) saw() (logins, none int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for shown, times := range k.shown {
@@ -374,7 +374,7 @@ func TestOnlyTheNodeThatIsAskedSeesTheLogin(t *testing.T) {
 func TestOneOfManySeesTheLogin(t *testing.T) {
 	w := apitest.New(t)
 	item := registered(w)
-	nodes := []*knowing{serveKnowing(t, w, 0, nil), serveKnowing(t, w, 1, nil), serveKnowing(t, w, 2, nil)}
+	nodes := []*loginRecorder{serveKnowing(t, w, 0, nil), serveKnowing(t, w, 1, nil), serveKnowing(t, w, 2, nil)}
 	for range 20 {
 		desk := &desk{}
 		c := w.Client(func(c *client.Config) { c.HeadStart = 1; desk.open(c) }, &nodes[0].Server, &nodes[1].Server, &nodes[2].Server)

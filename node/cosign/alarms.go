@@ -32,8 +32,8 @@ type alarms struct {
 	gauge  *prometheus.GaugeVec
 	logger *slog.Logger
 
-	mu    sync.Mutex
-	stand map[alarmKey]string // sentence
+	mu     sync.Mutex
+	raised map[alarmKey]string // sentence
 }
 
 type alarmKey struct{ kind, subject string }
@@ -42,7 +42,7 @@ func newAlarms(gauge *prometheus.GaugeVec, logger *slog.Logger) *alarms {
 	for _, kind := range []string{AlarmHeadDiffers, AlarmHeadBlocks, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence, AlarmWitness} {
 		gauge.WithLabelValues(kind).Set(0)
 	}
-	return &alarms{gauge: gauge, logger: logger, stand: map[alarmKey]string{}}
+	return &alarms{gauge: gauge, logger: logger, raised: map[alarmKey]string{}}
 }
 
 // raise sets an alarm, or its sentence anew. It is logged when it is set.
@@ -50,11 +50,11 @@ func (a *alarms) raise(kind, subject, sentence string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	key := alarmKey{kind, subject}
-	_, stands := a.stand[key]
-	if !stands && len(a.stand) >= alarmsMax {
+	_, stands := a.raised[key]
+	if !stands && len(a.raised) >= alarmsMax {
 		return
 	}
-	a.stand[key] = sentence
+	a.raised[key] = sentence
 	if !stands {
 		a.gauge.WithLabelValues(kind).Inc()
 		a.logger.Error("alarm", "kind", kind, "subject", subject, "alarm", sentence)
@@ -66,8 +66,8 @@ func (a *alarms) clear(kind, subject string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	key := alarmKey{kind, subject}
-	if _, stands := a.stand[key]; stands {
-		delete(a.stand, key)
+	if _, stands := a.raised[key]; stands {
+		delete(a.raised, key)
 		a.gauge.WithLabelValues(kind).Dec()
 		a.logger.Info("alarm cleared", "kind", kind, "subject", subject)
 	}
@@ -78,7 +78,7 @@ func (a *alarms) sentences() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var keys []alarmKey
-	for key := range a.stand {
+	for key := range a.raised {
 		keys = append(keys, key)
 	}
 	slices.SortFunc(keys, func(x, y alarmKey) int {
@@ -86,7 +86,7 @@ func (a *alarms) sentences() []string {
 	})
 	var sentences []string
 	for _, key := range keys {
-		sentences = append(sentences, key.kind+": "+a.stand[key])
+		sentences = append(sentences, key.kind+": "+a.raised[key])
 	}
 	return sentences
 }

@@ -66,12 +66,12 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 	if err := r.mayPropose(); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
 	}
-	done := make(chan fate, 1)
+	done := make(chan submitResult, 1)
 	item, rejection := newItem(submission)
 	if rejection != nil {
 		return ledger.Outcome{Rejection: rejection}, consensus.EntryID{}, nil
 	}
-	item.Deliver = func(result any, position int, err error) { done <- fateOf(result, position, err) }
+	item.Deliver = func(result any, position int, err error) { done <- submitResultOf(result, position, err) }
 	item.Deferrable = contract.WaitsForFinal(ctx)
 	r.remember(submission)
 	if err := r.batcher.Submit(item); err != nil {
@@ -198,24 +198,24 @@ func newItem(submission ledger.Submission) (item consensus.Item, _ *ledger.Rejec
 	return item, nil
 }
 
-// fate is what became of a submission in the batcher.
-type fate struct {
+// submitResult is what became of a submission in the batcher.
+type submitResult struct {
 	outcome ledger.Outcome
 	entry   consensus.EntryID
 	err     error
 }
 
-func fateOf(result any, position int, err error) fate {
+func submitResultOf(result any, position int, err error) submitResult {
 	a, ok := result.(*applied)
 	switch {
 	case err != nil:
-		return fate{err: err}
+		return submitResult{err: err}
 	case !ok:
-		return fate{err: unknown(fmt.Errorf("the machine answered with a %T", result))}
+		return submitResult{err: unknown(fmt.Errorf("the machine answered with a %T", result))}
 	case a.refused != nil:
-		return fate{outcome: ledger.Outcome{Rejection: a.refused}, entry: a.entry}
+		return submitResult{outcome: ledger.Outcome{Rejection: a.refused}, entry: a.entry}
 	default:
-		return fate{outcome: a.outcomes[position], entry: a.entry}
+		return submitResult{outcome: a.outcomes[position], entry: a.entry}
 	}
 }
 

@@ -276,36 +276,36 @@ func (w *writer) outsideIDs(c rules.Changes, registered map[ledger.ItemID]newIte
 // entries register it. What was made of other items has a key even for no claim: else the
 // event that made all parts of a parcel would be read again for each of them.
 func (w *writer) claims(item rules.Item, existed, wasLive bool, changed []rules.Claim, registered *custodyv1.ItemRegister) {
-	var stood []rules.OutsideID
+	var standingBefore []rules.OutsideID
 	if existed {
-		stood = w.view.Claims(item.ID)
+		standingBefore = w.view.Claims(item.ID)
 	}
-	stand := slices.Clone(stood)
+	standing := slices.Clone(standingBefore)
 	for _, claim := range changed {
-		at := slices.Index(stand, claim.ID)
+		at := slices.Index(standing, claim.ID)
 		switch {
 		case claim.Stands && at < 0:
-			stand = append(stand, claim.ID)
+			standing = append(standing, claim.ID)
 		case !claim.Stands && at >= 0:
-			stand = slices.Delete(stand, at, at+1)
+			standing = slices.Delete(standing, at, at+1)
 		}
 	}
-	known := stood // without a new key
+	known := standingBefore // without a new key
 	if registered != nil {
 		known = rules.Claimed(registered)
 	}
-	if !existed && registered == nil || !slices.Equal(known, stand) {
-		value, err := encodeOutsideIDs(stand)
+	if !existed && registered == nil || !slices.Equal(known, standing) {
+		value, err := encodeOutsideIDs(standing)
 		w.putItemKey(outsideIDsKey(item.ID), value, err)
 	}
 	isLive := item.Status == rules.Live
-	for _, id := range stood {
-		if wasLive && !(isLive && slices.Contains(stand, id)) {
+	for _, id := range standingBefore {
+		if wasLive && !(isLive && slices.Contains(standing, id)) {
 			w.remove(w.claimKey(id, item.ID))
 		}
 	}
-	for _, id := range stand {
-		if isLive && !(wasLive && slices.Contains(stood, id)) {
+	for _, id := range standing {
+		if isLive && !(wasLive && slices.Contains(standingBefore, id)) {
 			key := w.claimKey(id, item.ID)
 			w.store.claims.put(key)
 			w.set(key, nil)

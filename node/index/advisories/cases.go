@@ -27,7 +27,7 @@ func (v *View) Dismissed(event ledger.EventID) bool { return v.dismissed(event, 
 
 // StolenSince returns the entry of the last report that an item was stolen, or 0.
 func (v *View) StolenSince(item ledger.ItemID) (index uint64) {
-	for _, f := range all[fate](v.tables, key(keyStatus, item[:]), 0) {
+	for _, f := range all[statusChange](v.tables, key(keyStatus, item[:]), 0) {
 		if f.Kind == stolen {
 			index = f.Index
 		}

@@ -31,8 +31,8 @@ func (v *View) claimsOn(about topic) []claim {
 }
 
 // last returns the index of an item's last fate of a kind, or 0. Rulings count only if they are about the claim.
-func (v *View) last(kind fateKind, c claim) (index uint64) {
-	for _, f := range v.fatesOf(c.Goods) {
+func (v *View) last(kind statusChangeKind, c claim) (index uint64) {
+	for _, f := range v.statusChangesOf(c.Goods) {
 		if f.Kind == kind && (kind != struck && kind != cleared || store.SameNumber(f.Number, c.Number)) {
 			index = f.Index
 		}
@@ -40,8 +40,10 @@ func (v *View) last(kind fateKind, c claim) (index uint64) {
 	return index
 }
 
-func (v *View) fatesOf(item ledger.ItemID) []fate {
-	return v.statuses.get(item, func(item ledger.ItemID) []fate { return all[fate](v.tables, key(keyStatus, item[:]), 0) })
+func (v *View) statusChangesOf(item ledger.ItemID) []statusChange {
+	return v.statuses.get(item, func(item ledger.ItemID) []statusChange {
+		return all[statusChange](v.tables, key(keyStatus, item[:]), 0)
+	})
 }
 
 // stands reports whether a claim counts. Neither a correction nor voiding the item ends one, but an undo does.
@@ -54,7 +56,7 @@ func (v *View) stands(c claim) bool {
 
 // isUndone reports whether an entry is a restatement of an item that was undone.
 func (v *View) isUndone(item ledger.ItemID, index uint64) bool {
-	return slices.ContainsFunc(v.fatesOf(item), func(f fate) bool { return f.Kind == undone && f.Index == index })
+	return slices.ContainsFunc(v.statusChangesOf(item), func(f statusChange) bool { return f.Kind == undone && f.Index == index })
 }
 
 // isRevised reports whether a revision made the claim.
@@ -150,7 +152,7 @@ func (v *View) claimNews(c claim) (found []news) {
 // proof is a claim in a document that its accredited issuer filed or confirmed.
 type proof struct {
 	claim
-	issuers []fate
+	issuers []statusChange
 	kin     map[ledger.ItemID]bool
 }
 
@@ -166,7 +168,7 @@ func (v *View) proofsOn(about topic) []proof {
 }
 
 // signers returns the issuer's signatures on the document that makes a claim.
-func (v *View) signers(c claim) []fate {
+func (v *View) signers(c claim) []statusChange {
 	if !c.Filed || !v.stands(c) {
 		return nil
 	}
@@ -175,11 +177,11 @@ func (v *View) signers(c claim) []fate {
 
 // speaksFor reports whether a claim is in the name of the proof's issuer. No other party has a say in it.
 func (p proof) speaksFor(c claim) bool {
-	return repeats(p.claim, c) && slices.ContainsFunc(p.issuers, func(f fate) bool { return namesIssuer(c.Number.Issuer, f.Issuer) })
+	return repeats(p.claim, c) && slices.ContainsFunc(p.issuers, func(f statusChange) bool { return namesIssuer(c.Number.Issuer, f.Issuer) })
 }
 
 // confirmers returns the issuer's signatures on a claim's document, or on others that make it for the same goods.
-func (v *View) confirmers(c claim) []fate {
+func (v *View) confirmers(c claim) []statusChange {
 	signatures, proofs := v.signers(c), v.proofsOn(c.Topic)
 	if len(signatures) > 0 || len(proofs) == 0 {
 		return signatures
@@ -193,9 +195,9 @@ func (v *View) confirmers(c claim) []fate {
 	return signatures
 }
 
-func shareParty(a, b []fate) bool {
-	return slices.ContainsFunc(a, func(x fate) bool {
-		return slices.ContainsFunc(b, func(y fate) bool { return x.Party == y.Party })
+func shareParty(a, b []statusChange) bool {
+	return slices.ContainsFunc(a, func(x statusChange) bool {
+		return slices.ContainsFunc(b, func(y statusChange) bool { return x.Party == y.Party })
 	})
 }
 

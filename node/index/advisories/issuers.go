@@ -20,21 +20,21 @@ func namesIssuer(written, accredited string) bool {
 type reviewed struct {
 	document
 	counts     bool // it came from no stranger, or an accredited party confirmed it
-	withdrawal *fate
-	denial     *fate  // by the issuer that it names
-	strangers  []fate // denials by other accredited parties
-	signatures []fate // of its own issuer
+	withdrawal *statusChange
+	denial     *statusChange  // by the issuer that it names
+	strangers  []statusChange // denials by other accredited parties
+	signatures []statusChange // of its own issuer
 
 	// Section 19.2 does not ask whom a copy names.
-	wasConfirmed bool   // by any accredited party, at any time
-	lastWords    []fate // the signature of an own document, or each party's last review of a copy
+	wasConfirmed bool           // by any accredited party, at any time
+	lastWords    []statusChange // the signature of an own document, or each party's last review of a copy
 }
 
 func (r reviewed) void() bool { return r.withdrawal != nil || r.denial != nil }
 
 // voidSince returns the entry that withdrew or denied the document, whichever came first, or 0.
 func (r reviewed) voidSince() (index uint64) {
-	for _, f := range []*fate{r.withdrawal, r.denial} {
+	for _, f := range []*statusChange{r.withdrawal, r.denial} {
 		if f != nil && (index == 0 || f.Index < index) {
 			index = f.Index
 		}
@@ -46,15 +46,15 @@ func (v *View) reviewed(index uint64) reviewed {
 	return v.reviews.get(index, func(index uint64) reviewed {
 		r := reviewed{document: v.document(index)}
 		if r.Signed {
-			r.signatures = []fate{{cause: r.cause, Kind: confirmed, Party: r.Party, Issuer: r.Issuer}}
+			r.signatures = []statusChange{{cause: r.cause, Kind: confirmed, Party: r.Party, Issuer: r.Issuer}}
 		}
-		var latest []fate // each party's last review
-		for _, f := range all[fate](v.tables, key(keyFate, nil, index), 0) {
+		var latest []statusChange // each party's last review
+		for _, f := range all[statusChange](v.tables, key(keyFate, nil, index), 0) {
 			if f.Kind == withdrawn {
 				r.withdrawal = &f
 			} else if !r.Own {
 				r.wasConfirmed = r.wasConfirmed || f.Kind == confirmed
-				latest = append(slices.DeleteFunc(latest, func(o fate) bool { return o.Party == f.Party }), f)
+				latest = append(slices.DeleteFunc(latest, func(o statusChange) bool { return o.Party == f.Party }), f)
 			}
 		}
 		r.counts = r.Counts || r.wasConfirmed
@@ -74,16 +74,16 @@ func (v *View) reviewed(index uint64) reviewed {
 }
 
 // vouchers returns the issuer's signatures on a document that no revocation for cause has undone.
-func (v *View) vouchers(r reviewed) []fate {
+func (v *View) vouchers(r reviewed) []statusChange {
 	if r.void() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(r.signatures), func(signature fate) bool {
+	return slices.DeleteFunc(slices.Clone(r.signatures), func(signature statusChange) bool {
 		return slices.ContainsFunc(v.revoked(), func(e revocation) bool { return e.undoes(signature) })
 	})
 }
 
-func (e revocation) undoes(signature fate) bool {
+func (e revocation) undoes(signature statusChange) bool {
 	return e.Party == signature.Party && e.Index > signature.Index
 }
 

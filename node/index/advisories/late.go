@@ -169,8 +169,8 @@ func (v *View) silenced(head ledger.ItemID, party ledger.PartyID) uint64 {
 	return from
 }
 
-// Fate returns the advisories that discredit the document at an entry, whoever filed it.
-func (v *View) Fate(index uint64) (list []advisory.Advisory) {
+// Discredits returns the advisories that discredit the document at an entry, whoever filed it.
+func (v *View) Discredits(index uint64) (list []advisory.Advisory) {
 	for _, n := range v.standingOf(index).news {
 		if n.kind != advisory.Contrary && n.kind != advisory.Recalled {
 			handle := advisory.HandleOf(v.reviewed(index).Subjects[0], n.cause.Event)

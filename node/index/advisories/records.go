@@ -187,10 +187,10 @@ func (d *document) fields(c *codec) {
 	list(c, &d.Findings, func(f *finding) { f.fields(c) })
 }
 
-type fateKind uint8
+type statusChangeKind uint8
 
 const (
-	withdrawn fateKind = iota + 1 // of documents
+	withdrawn statusChangeKind = iota + 1 // of documents
 	confirmed
 	denied
 	stolen // of items
@@ -201,17 +201,17 @@ const (
 	undone  // its Index is that of the restatement
 )
 
-// fate is something that later befell a document or an item.
-type fate struct {
+// statusChange is something that later befell a document or an item.
+type statusChange struct {
 	cause
-	Kind    fateKind
+	Kind    statusChangeKind
 	Party   ledger.PartyID
 	Finding advisory.Finding // withdrawn
 	Number  rules.OutsideID  // struck and cleared
 	Issuer  string           // confirmed and denied: the party's accredited name
 }
 
-func (f *fate) fields(c *codec) {
+func (f *statusChange) fields(c *codec) {
 	f.cause.fields(c)
 	numbers(c, &f.Kind)
 	c.fixed(f.Party[:])
@@ -222,12 +222,12 @@ func (f *fate) fields(c *codec) {
 
 // discredit is an association's withdrawal of a filing as forged, or its denial by the issuer that it names.
 type discredit struct {
-	fate
+	statusChange
 	Filing uint64
 }
 
 func (e *discredit) fields(c *codec) {
-	e.fate.fields(c)
+	e.statusChange.fields(c)
 	numbers(c, &e.Filing)
 }
 

@@ -281,12 +281,12 @@ func (s *step) moved(item rules.Item) {
 	}
 	switch {
 	case item.Stolen && !before.Stolen:
-		s.status(fate{Kind: stolen}, s.withParts(item.ID)...)
+		s.status(statusChange{Kind: stolen}, s.withParts(item.ID)...)
 		s.openCase(custodyv1.CaseKind_CASE_KIND_THEFT, s.Index, item.ID[:])
 	case before.Stolen && !item.Stolen:
-		s.status(fate{Kind: recovered}, s.withParts(item.ID)...)
+		s.status(statusChange{Kind: recovered}, s.withParts(item.ID)...)
 	case item.Status == rules.Voided && before.Status != rules.Voided:
-		s.status(fate{Kind: voided}, item.ID)
+		s.status(statusChange{Kind: voided}, item.ID)
 	}
 }
 
@@ -299,7 +299,7 @@ func has(item rules.Item, party ledger.PartyID) bool {
 	return item.Custody.Is(party) || owns(item, party)
 }
 
-func (s *step) status(f fate, items ...ledger.ItemID) {
+func (s *step) status(f statusChange, items ...ledger.ItemID) {
 	f.cause, f.Party = s.cause(), s.Event.Party
 	for _, item := range items {
 		s.put(key(keyStatus, item[:], s.Index), &f)
@@ -312,7 +312,7 @@ func (s *step) ruling(body *custodyv1.Ruling) {
 	if body.OutsideId == nil || !party.Association && party.Accreditation == nil {
 		return
 	}
-	f := fate{Kind: cleared, Number: rules.OutsideID{Kind: body.OutsideId.Kind, Issuer: body.OutsideId.Issuer, Number: body.OutsideId.Number}}
+	f := statusChange{Kind: cleared, Number: rules.OutsideID{Kind: body.OutsideId.Kind, Issuer: body.OutsideId.Issuer, Number: body.OutsideId.Number}}
 	if body.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD {
 		f.Kind = struck
 	}

@@ -150,18 +150,18 @@ func (s *step) warnOwner(d document) {
 	s.flag(d.Subjects[0])
 }
 
-// befall records what became of a document, and returns both.
-func (s *step) befall(event []byte, f fate) (document, fate) {
+// changeDocumentStatus records what became of a document, and returns both.
+func (s *step) changeDocumentStatus(event []byte, f statusChange) (document, statusChange) {
 	attestation, _ := s.Before.Attestation(ledger.EventID(event))
 	d := s.document(attestation.Index)
 	f.cause, f.Party = s.cause(), s.Event.Party
 	s.put(key(keyFate, nil, d.Index, s.Index), &f)
-	s.announceFate(d)
+	s.announceStatusChange(d)
 	return d, f
 }
 
 func (s *step) withdraw(body *custodyv1.AttestWithdraw) {
-	d, f := s.befall(body.Attestation, fate{Kind: withdrawn, Finding: withdrawals[body.Reason]})
+	d, f := s.changeDocumentStatus(body.Attestation, statusChange{Kind: withdrawn, Finding: withdrawals[body.Reason]})
 	s.flag(d.Subjects...)
 	if !d.Counts {
 		s.warnOwner(d)
@@ -174,11 +174,11 @@ func (s *step) withdraw(body *custodyv1.AttestWithdraw) {
 
 func (s *step) review(body *custodyv1.AttestReview) {
 	party, _ := s.Before.Party(s.Event.Party)
-	f := fate{Kind: confirmed, Issuer: party.Accreditation.Name}
+	f := statusChange{Kind: confirmed, Issuer: party.Accreditation.Name}
 	if body.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED {
 		f.Kind = denied
 	}
-	d, f := s.befall(body.Attestation, f)
+	d, f := s.changeDocumentStatus(body.Attestation, f)
 	if d.Own {
 		return
 	}

@@ -28,7 +28,7 @@ func (s *step) watch(d document) {
 }
 
 // discredit records that a filing's fate may count against other filings. Those that follow flag themselves.
-func (s *step) discredit(d document, f fate, topics ...topic) {
+func (s *step) discredit(d document, f statusChange, topics ...topic) {
 	for _, about := range topics {
 		if len(s.discreditsOf(about, 1)) == 0 {
 			s.flagMentions(about)

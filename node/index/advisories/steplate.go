@@ -359,7 +359,7 @@ func (s *step) announceRefilings(copied document) {
 	for _, index := range slices.Compact(filings) {
 		d := s.document(index)
 		isChanged := before.Refiled(d.Subjects[0], index) != after.Refiled(d.Subjects[0], index) ||
-			!slices.Equal(before.Fate(index), after.Fate(index))
+			!slices.Equal(before.Discredits(index), after.Discredits(index))
 		if !isChanged {
 			continue
 		}
@@ -371,8 +371,8 @@ func (s *step) announceRefilings(copied document) {
 	s.fail(cmp.Or(before.err, after.err))
 }
 
-// announceFate announces that a document was withdrawn or reviewed.
-func (s *step) announceFate(d document) {
+// announceStatusChange announces that a document was withdrawn or reviewed.
+func (s *step) announceStatusChange(d document) {
 	s.announceClaimsOf(d, d.Footing != provenance.FootingFirm && s.dismissed(d.Event, 0))
 	if d.Lot != (ledger.ItemID{}) {
 		s.announce(d.Lot, 0)

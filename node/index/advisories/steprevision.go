@@ -101,7 +101,7 @@ func (s *step) undo(item ledger.ItemID) {
 		return
 	}
 	s.put(key(keyStatement, item[:]), &statement{restatement.Stated})
-	s.put(key(keyStatus, item[:], s.Index), &fate{cause: cause{Index: restatement.Index}, Kind: undone})
+	s.put(key(keyStatus, item[:], s.Index), &statusChange{cause: cause{Index: restatement.Index}, Kind: undone})
 }
 
 // renumbering has the revisions that took lines off the bill of a piece or of its lot, the latest first.

@@ -36,7 +36,7 @@ type View struct {
 	local    memo[ledger.ItemID, []news]
 	standing memo[uint64, standing]
 	claims   memo[topic, []claim]
-	statuses memo[ledger.ItemID, []fate]
+	statuses memo[ledger.ItemID, []statusChange]
 
 	reviews        memo[uint64, reviewed]
 	discredits     memo[topic, []discredit]

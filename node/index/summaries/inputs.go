@@ -83,8 +83,8 @@ func (r recorder) Silenced(item ledger.ItemID, party ledger.PartyID) uint64 {
 	return r.ask(func(v *advisories.View) any { return v.Silenced(item, party) }).(uint64)
 }
 
-func (r recorder) Fate(index uint64) []advisory.Advisory {
-	return r.ask(func(v *advisories.View) any { return v.Fate(index) }).([]advisory.Advisory)
+func (r recorder) Discredits(index uint64) []advisory.Advisory {
+	return r.ask(func(v *advisories.View) any { return v.Discredits(index) }).([]advisory.Advisory)
 }
 
 func (r recorder) Predecessors(item ledger.ItemID) []provenance.Predecessor {

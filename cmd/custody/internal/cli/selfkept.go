@@ -47,9 +47,9 @@ func (a *App) notice() string {
 	return selfkept.Notice + "\n"
 }
 
-// SelfKeptTrust returns the trust in a self-kept bundle's or summary's own genesis. ok is false for any other file, and
-// if the caller named the ledger to expect: anybody can make such a file.
-func (a *App) SelfKeptTrust(file []byte) (t anchor.Trust, ok bool) {
+// AdoptSelfKeptFile notes whether the command is about a self-kept bundle or summary, and returns the trust in that file's
+// own genesis. ok is false for any other file, and if the caller named the ledger to expect: anybody can make such a file.
+func (a *App) AdoptSelfKeptFile(file []byte) (t anchor.Trust, ok bool) {
 	t, a.selfKeptFile = proof.SelfKeptTrust(&a.Account, file)
 	return t, a.selfKeptFile && !a.running.Flag("genesis").Changed && a.Env(GenesisVariable) == ""
 }

@@ -101,7 +101,7 @@ func (s *Service) isAppeal(ctx context.Context, dispute *custodyv1.Dispute) (boo
 	if len(dispute.Event) != len(ledger.EventID{}) {
 		return false, nil
 	}
-	disputed, err := s.Dealer.RecordedEvent(ctx, ledger.EventID(dispute.Event))
+	disputed, err := s.Shop.RecordedEvent(ctx, ledger.EventID(dispute.Event))
 	if errors.Is(err, &client.Refused{Reason: ledger.NotRecorded}) {
 		return false, nil
 	}
@@ -134,7 +134,7 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 		c.What = "reported stolen"
 	case *custodyv1.Recall:
 		c.File = hex.EncodeToString(body.DocumentSha256)
-		if name := s.Dealer.Oversight.RecalledFileName(body); name != "" {
+		if name := s.Shop.Oversight.RecalledFileName(body); name != "" {
 			c.What = fmt.Sprintf("recalled the document %q (%s)", name, vocabulary.Word(body.Ground))
 		}
 	case interface{ GetDocumentSha256() []byte }:
@@ -184,7 +184,7 @@ func (s *Service) History(ctx context.Context, item ledger.ItemID) (lines []Hist
 		}
 		lines = append(lines, HistoryLine{
 			Event: entry.Event.ID, Index: entry.Index, Recorded: time.UnixMilli(int64(entry.RecordedAt)).UTC(),
-			By: named(entry.Event.Party, name), What: s.Dealer.Named(format.EventText(entry.Event.Body)),
+			By: named(entry.Event.Party, name), What: s.Shop.Named(format.EventText(entry.Event.Body)),
 		})
 	}
 	return lines, nil

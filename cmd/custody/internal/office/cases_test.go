@@ -75,8 +75,8 @@ func (d *desks) open(who *client.Author) *office.Service {
 	valueOf(0, a.CreateKeyFile(a.KeyPath, keyfile.Key{Private: d.KeyOf(who.Party()), Party: who.Party()}, 2))
 	s := valueOf(office.Open(d.t.Context(), a))
 	d.t.Cleanup(func() { s.Close() })
-	s.Dealer.Now = d.Now // logins go by the real clock, events by the ledger's
-	s.Dealer.Signer = func() (business.Signer, error) { return business.Signer{Author: who, Key: d.KeyOf(who.Party())}, nil }
+	s.Shop.Now = d.Now // logins go by the real clock, events by the ledger's
+	s.Shop.Signer = func() (business.Signer, error) { return business.Signer{Author: who, Key: d.KeyOf(who.Party())}, nil }
 	return s
 }
 
@@ -87,11 +87,11 @@ func (d *desks) post(p *planning.Plan, err error) *outbox.Posting {
 
 func (d *desks) planRecall(producer string) (*planning.Plan, error) {
 	recall := oversight.Recall{Producer: producer, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: d.second.Association()}
-	return d.first.Dealer.Oversight.PlanRecall(d.t.Context(), recall)
+	return d.first.Shop.Oversight.PlanRecall(d.t.Context(), recall)
 }
 
 func (d *desks) planAccreditation(lab *office.Service) (*planning.Plan, error) {
-	return d.first.Dealer.Oversight.PlanAccreditation(d.t.Context(), oversight.Accreditation{
+	return d.first.Shop.Oversight.PlanAccreditation(d.t.Context(), oversight.Accreditation{
 		Party: lab.Association(), Name: "Example Lab", Second: d.second.Association(),
 		Kinds: []custodyv1.DocumentKind{custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT},
 	})
@@ -99,7 +99,7 @@ func (d *desks) planAccreditation(lab *office.Service) (*planning.Plan, error) {
 
 func (d *desks) wantInbox(s *office.Service, want ...outbox.DraftState) {
 	d.t.Helper()
-	drafts, _, err := s.Dealer.Drafts.DraftInbox(d.t.Context())
+	drafts, _, err := s.Shop.Drafts.DraftInbox(d.t.Context())
 	var got []outbox.DraftState
 	for _, draft := range drafts {
 		got = append(got, draft.State)
@@ -155,18 +155,18 @@ func TestDraftReachesExactlyItsSigners(t *testing.T) {
 func TestEndedDraftsCannotBeSigned(t *testing.T) {
 	d, ctx := newDesks(t, nil), t.Context()
 	declined := d.post(d.planRecall("Declined Mining")).Draft
-	valueOf(d.second.Dealer.Drafts.CloseDraft(ctx, declined.ID))
-	valueOf(d.first.Dealer.Drafts.PostDraft(ctx, declined.Received.Draft)) // an old copy does not reopen it
+	valueOf(d.second.Shop.Drafts.CloseDraft(ctx, declined.ID))
+	valueOf(d.first.Shop.Drafts.PostDraft(ctx, declined.Received.Draft)) // an old copy does not reopen it
 	d.wantInbox(d.first, outbox.DraftDeclined)
 	d.wantInbox(d.second)
 	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, declined.ID))
 
 	withdrawn := d.post(d.planRecall("Withdrawn Mining")).Draft.ID
-	valueOf(d.first.Dealer.Drafts.CloseDraft(ctx, withdrawn))
+	valueOf(d.first.Shop.Drafts.CloseDraft(ctx, withdrawn))
 	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, withdrawn))
 
 	expired := d.post(d.planRecall("Expired Mining")).Draft.ID
-	d.second.Dealer.Now = func() time.Time { return d.Now().Add(outbox.PostedDraftLifetime + time.Hour) }
+	d.second.Shop.Now = func() time.Time { return d.Now().Add(outbox.PostedDraftLifetime + time.Hour) }
 	d.wantInbox(d.second, outbox.DraftExpired)
 	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, expired))
 	if recalls := d.cases(office.Recalls); len(recalls) > 0 {
@@ -185,7 +185,7 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 		t.Errorf("history before the dispute: %v", err)
 	}
 	valueOf(shop.Submit(ctx, outbox.AcceptAll,
-		valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
+		valueOf(shop.Shop.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
 	own, others := valueOf(d.first.Inbox(ctx)).Disputes, valueOf(d.second.Inbox(ctx)).Disputes
 	if len(own) != 1 || own[0].Item != item.Item || own[0].Owner.ID != owner.Party() || len(others) > 0 {
 		t.Fatalf("disputes in the inboxes: %+v and %+v", own, others)
@@ -199,12 +199,12 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	upheld := oversight.Ruling{
 		Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association(),
 	}
-	id := d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID
+	id := d.post(d.first.Shop.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID
 	settled := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
-	valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Dealer.Oversight.PlanRuling(ctx, item, settled))))
+	valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Shop.Oversight.PlanRuling(ctx, item, settled))))
 	d.wantInbox(d.first, outbox.DraftStale)
 	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, id))
-	d.wantCode(outbox.DraftRefused)(d.first.Submit(ctx, outbox.AcceptAll, valueOf(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld))))
+	d.wantCode(outbox.DraftRefused)(d.first.Submit(ctx, outbox.AcceptAll, valueOf(d.first.Shop.Oversight.PlanRuling(ctx, item, upheld))))
 	if open := d.cases(office.Disputes); len(open) > 0 {
 		t.Errorf("open disputes: %+v", open)
 	}
@@ -218,7 +218,7 @@ func TestAppealIsListedAsOne(t *testing.T) {
 	shop, item := d.open(owner), stock.Target{Item: client.RegisteredItem(registration)}
 	dispute := func(event ledger.EventID, wantAppeal bool) (ruling ledger.EventID) {
 		request := oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
-		valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, request))))
+		valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Shop.Oversight.PlanDispute(ctx, item, request))))
 		open := d.cases(office.Disputes)
 		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
 			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
@@ -227,7 +227,7 @@ func TestAppealIsListedAsOne(t *testing.T) {
 			Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association(),
 		}
 		return valueOf(d.second.Countersign(ctx,
-			d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
+			d.post(d.first.Shop.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
 	}
 	dispute(dispute(registration.ID(), false), true)
 }
@@ -240,15 +240,15 @@ func TestHoldsAndRecallsAreListedUntilTheyEnd(t *testing.T) {
 	decide := func(p *planning.Plan, err error) ledger.EventID {
 		return valueOf(d.second.Countersign(ctx, d.post(p, err).Draft.ID)).Recorded.Receipt.Event
 	}
-	hold := decide(d.first.Dealer.Oversight.PlanHold(ctx, item, oversight.Hold{
+	hold := decide(d.first.Shop.Oversight.PlanHold(ctx, item, oversight.Hold{
 		Authority: custodyv1.HoldAuthority_HOLD_AUTHORITY_COURT, OrderSHA256: make([]byte, 32), Second: second,
 	}))
 	lifted, kept := decide(d.planRecall("Lifted Mining")), decide(d.planRecall("Kept Mining"))
 	if holds, recalls := d.cases(office.Holds), d.cases(office.Recalls); len(holds) != 1 || holds[0].Event != hold || len(recalls) != 2 {
 		t.Fatalf("holds %+v, recalls %+v", holds, recalls)
 	}
-	decide(d.first.Dealer.Oversight.PlanHoldRelease(ctx, item, oversight.HoldRelease{Hold: hold, Second: second}))
-	decide(d.first.Dealer.Oversight.PlanDismissal(ctx, oversight.Dismissal{Event: lifted, Second: second}))
+	decide(d.first.Shop.Oversight.PlanHoldRelease(ctx, item, oversight.HoldRelease{Hold: hold, Second: second}))
+	decide(d.first.Shop.Oversight.PlanDismissal(ctx, oversight.Dismissal{Event: lifted, Second: second}))
 	if holds, recalls := d.cases(office.Holds), d.cases(office.Recalls); len(holds) > 0 || len(recalls) != 1 || recalls[0].Event != kept {
 		t.Errorf("holds %+v, recalls %+v", holds, recalls)
 	}
@@ -293,7 +293,7 @@ func TestNodeWithoutAMailboxIsNamed(t *testing.T) {
 	if said := strings.Join(valueOf(d.first.Inbox(ctx)).Incomplete, " "); !strings.Contains(said, "keeps no drafts") {
 		t.Errorf("the inbox says %q", said)
 	}
-	if _, warnings, err := d.open(d.Dealer()).Dealer.Drafts.DraftInbox(ctx); len(warnings) > 0 || err != nil {
+	if _, warnings, err := d.open(d.Dealer()).Shop.Drafts.DraftInbox(ctx); len(warnings) > 0 || err != nil {
 		t.Errorf("a dealer is told %v, %v", warnings, err)
 	}
 }

@@ -21,7 +21,7 @@ type Outcome struct {
 // posts it to their inboxes. Plans come from s.Dealer: PlanAccreditation, PlanAccreditationEnd, PlanRuling, PlanHold,
 // PlanHoldRelease, PlanRecall, PlanDismissal and PlanSuspension.
 func (s *Service) Submit(ctx context.Context, decide func(*planning.Batch) error, p *planning.Plan) (Outcome, error) {
-	done, err := s.Dealer.Execute(ctx, outbox.Operation{Plan: planning.Planned(p), Decide: decide, Cosign: &outbox.Cosigning{}})
+	done, err := s.Shop.Execute(ctx, outbox.Operation{Plan: planning.Planned(p), Decide: decide, Cosign: &outbox.Cosigning{}})
 	if len(done.Results) == 0 {
 		return Outcome{Posted: done.Posted}, err
 	}
@@ -30,7 +30,7 @@ func (s *Service) Submit(ctx context.Context, decide func(*planning.Batch) error
 
 // Draft returns a posted draft, to be shown in full before Countersign. An accredited laboratory's service has it too.
 func (s *Service) Draft(ctx context.Context, id ledger.EventID) (*outbox.PostedDraft, error) {
-	return s.Dealer.Drafts.FindDraft(ctx, 0, id.String())
+	return s.Shop.Drafts.FindDraft(ctx, 0, id.String())
 }
 
 // Countersign signs a posted draft, and records it if this was the last signature. s.Dealer.CloseDraft declines or withdraws it.
@@ -39,10 +39,10 @@ func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, 
 	if err != nil {
 		return Outcome{}, err
 	}
-	if err := s.Dealer.Oversight.CheckDraft(ctx, d.Received.Event); err != nil {
+	if err := s.Shop.Oversight.CheckDraft(ctx, d.Received.Event); err != nil {
 		return Outcome{}, err
 	}
-	plan, posting, err := s.Dealer.Drafts.SignPosted(ctx, id)
+	plan, posting, err := s.Shop.Drafts.SignPosted(ctx, id)
 	if plan == nil {
 		return Outcome{Posted: posting}, err
 	}
@@ -51,12 +51,12 @@ func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, 
 
 // CountersignFile signs a draft that came as a file. It records the event or, if others have yet to sign, posts it to them.
 func (s *Service) CountersignFile(ctx context.Context, d *planning.ReceivedDraft) (Outcome, error) {
-	plan, err := s.Dealer.Drafts.Countersign(d)
+	plan, err := s.Shop.Drafts.Countersign(d)
 	if err != nil {
 		return Outcome{}, err
 	}
 	if plan == nil {
-		posting, err := s.Dealer.Drafts.PostDraft(ctx, d.Draft)
+		posting, err := s.Shop.Drafts.PostDraft(ctx, d.Draft)
 		return Outcome{Posted: posting}, err
 	}
 	return s.Submit(ctx, outbox.AcceptAll, plan)

@@ -50,12 +50,12 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	}
 	requests, err := s.requests(ctx, false)
 	in.Requests = append(in.Requests, requests...)
-	if in.IsAuditor = !s.Dealer.MayPost() && wire.RefusedFor(err, contract.ReasonNotPermitted); !in.IsAuditor {
+	if in.IsAuditor = !s.Shop.MayPost() && wire.RefusedFor(err, contract.ReasonNotPermitted); !in.IsAuditor {
 		in.note("Requests to join", err)
 	}
 
-	if s.Dealer.MayPost() { // a reader signs no drafts
-		drafts, warnings, err := s.Dealer.Drafts.DraftInbox(ctx)
+	if s.Shop.MayPost() { // a reader signs no drafts
+		drafts, warnings, err := s.Shop.Drafts.DraftInbox(ctx)
 		in.Drafts = append(in.Drafts, drafts...)
 		in.note("Drafts", err)
 		for _, w := range warnings {

@@ -84,7 +84,7 @@ type Accreditation struct {
 }
 
 // Association returns the party that the service acts for. It is zero for a reader that names none.
-func (s *Service) Association() ledger.PartyID { return s.Dealer.Party }
+func (s *Service) Association() ledger.PartyID { return s.Shop.Party }
 
 // Members lists businesses in the order of their ids, as one node says.
 func (s *Service) Members(ctx context.Context, q MemberQuery, page Page) (List[Member], error) {
@@ -126,7 +126,7 @@ func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Me
 	if n := v.Notice; n != nil {
 		m.NewKeys = &KeyNotice{
 			Association: wire.PartyID(n.Association), From: n.DueMs, Until: n.DueMs + uint64(rules.CompletionPeriod.Milliseconds()),
-			IsDue: s.Dealer.Now().UnixMilli() >= int64(n.DueMs),
+			IsDue: s.Shop.Now().UnixMilli() >= int64(n.DueMs),
 		}
 	}
 	for _, membership := range v.Memberships {

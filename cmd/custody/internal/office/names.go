@@ -18,7 +18,7 @@ import (
 // namer returns a function that names a party, or returns "". The address book has only those who were admitted on this
 // computer, so for others it asks the association's node once.
 func (s *Service) namer(ctx context.Context) func(ledger.PartyID) string {
-	contacts := s.Dealer.Contacts()
+	contacts := s.Shop.Contacts()
 	atNode := sync.OnceValue(func() map[string]string { return s.namesAtNode(ctx) })
 	return func(party ledger.PartyID) string {
 		if contacts[party] != "" {
@@ -62,9 +62,9 @@ func (s *Service) IsClerk() bool {
 
 // ResolveMember finds the party that a clerk means, by any name that the address book or the list of members has.
 func (s *Service) ResolveMember(ctx context.Context, text string) (ledger.PartyID, error) {
-	return s.Dealer.AddressBook.ResolveAmong(text, func() map[ledger.PartyID]string {
+	return s.Shop.AddressBook.ResolveAmong(text, func() map[ledger.PartyID]string {
 		names := map[ledger.PartyID]string{}
-		maps.Copy(names, s.Dealer.Contacts())
+		maps.Copy(names, s.Shop.Contacts())
 		members, _ := All(ctx, s.Members, MemberQuery{}) // without a node, the address book still serves
 		for _, m := range members {
 			if m.Name != "" {
@@ -83,7 +83,7 @@ func (s *Service) KeepNames(ctx context.Context, members ...Member) error {
 		return nil
 	}
 	for _, m := range members {
-		if err := s.Dealer.Settings.NameMember(m.Party, m.Name); err != nil {
+		if err := s.Shop.Settings.NameMember(m.Party, m.Name); err != nil {
 			return fmt.Errorf("the names are not in your address book: %w", err)
 		}
 	}

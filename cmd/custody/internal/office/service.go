@@ -16,8 +16,8 @@ import (
 type Service struct {
 	Account *account.Account
 	Client  *client.Client
-	// Dealer plans and records the association's events, and has its address book.
-	Dealer *shop.Service
+	// Shop plans and records the association's events, and has its address book.
+	Shop *shop.Service
 }
 
 // Open returns the service of an account with a governance key or a reader's key. The caller closes it.
@@ -31,8 +31,8 @@ func Open(_ context.Context, a *account.Account) (*Service, error) {
 
 // New returns a service that shares an open dealer's service, which its owner closes.
 func New(a *account.Account, d *shop.Service) *Service {
-	return &Service{Account: a, Client: d.Client, Dealer: d}
+	return &Service{Account: a, Client: d.Client, Shop: d}
 }
 
 // Close closes the private book.
-func (s *Service) Close() error { return s.Dealer.Close() }
+func (s *Service) Close() error { return s.Shop.Close() }

@@ -50,7 +50,7 @@ func (h *host) reopen(s *site.Server) {
 	}
 	genesis, _, err := s.Account.Genesis()
 	if err == nil {
-		err = s.Account.KeepMembers(genesis, s.Dealer.Client.Members())
+		err = s.Account.KeepMembers(genesis, s.Shop.Client.Members())
 	}
 	next := s.Account.Fork(account.NoPrompt)
 	if err != nil || !association.ActsForOne(next) || h.openPage(next) != nil {

@@ -67,7 +67,7 @@ func (h *host) openPage(a *account.Account) error {
 	h.mu.Lock()
 	old := h.page
 	h.page = next
-	if old != nil && (old.Dealer.Party != next.Dealer.Party || old.Dealer.Storage.Path() != next.Dealer.Storage.Path()) {
+	if old != nil && (old.Shop.Party != next.Shop.Party || old.Shop.Storage.Path() != next.Shop.Storage.Path()) {
 		h.gate.RenewSecrets()
 		h.claim.publish(h.gate.Computer().Address())
 	}

@@ -86,10 +86,10 @@ func stopOf(a *account.Account) (problem site.Problem) {
 // goOnWithNewBook replaces the open shop's missing book, and opens its page again with the new one.
 func (v *startVisit) goOnWithNewBook() (string, error) {
 	page := v.host.currentPage()
-	if page == nil || page.Dealer.OwnBackup == nil || !page.Dealer.Storage.Absent() {
+	if page == nil || page.Shop.OwnBackup == nil || !page.Shop.Storage.Absent() {
 		return "", nil
 	}
-	if _, err := page.Dealer.OwnBackup.GoOn(v.host.ctx); err != nil {
+	if _, err := page.Shop.OwnBackup.GoOn(v.host.ctx); err != nil {
 		return "", err
 	}
 	return "", v.host.openPage(page.Account.Fork(account.NoPrompt))

@@ -25,7 +25,7 @@ func suspendCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			plan, err := s.Dealer.Oversight.PlanSuspension(a.Context(), oversight.Suspension{Party: party, Reason: reason})
+			plan, err := s.Shop.Oversight.PlanSuspension(a.Context(), oversight.Suspension{Party: party, Reason: reason})
 			if err != nil {
 				return err
 			}

@@ -83,7 +83,7 @@ the members that this computer knows.`,
 			if declared != nil {
 				file = declared.firstProof()
 			}
-			if own, ok := a.SelfKeptTrust(file); ok && policyPath+bundlePath == "" {
+			if own, ok := a.AdoptSelfKeptFile(file); ok && policyPath+bundlePath == "" {
 				trust, err = own, nil
 			}
 			if err == nil && bundlePath != "" {

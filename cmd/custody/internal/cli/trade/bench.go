@@ -126,7 +126,7 @@ func (f *transformFlags) task(name string) (request.Request, error) {
 	switch name {
 	case "replace-stone":
 		return request.Of(workshop.Replacement{
-			Stone: f.stone, Count: f.count, Mass: f.mass, Old: workshop.Fate(f.old), Supplies: with,
+			Stone: f.stone, Count: f.count, Mass: f.mass, Old: workshop.Disposal(f.old), Supplies: with,
 		}, piece), nil
 	case "size":
 		return request.Of(workshop.Sizing{Size: f.label.Size, Mass: f.mass, Less: f.less, Metal: f.metal, Supplies: with}, piece), nil

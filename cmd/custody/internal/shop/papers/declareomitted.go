@@ -15,27 +15,27 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// fate is what became of goods of a purchase that a declaration leaves out.
-type fate struct {
+// laterUse is what became of goods of a purchase that a declaration leaves out.
+type laterUse struct {
 	process   custodyv1.Process // that used up the goods, or zero
 	news      laterNews         // of the goods, and of their parts and products
 	unchecked bool              // the associations signed no summaries
 }
 
-var fateWords = map[custodyv1.Process]string{
+var laterUseWords = map[custodyv1.Process]string{
 	custodyv1.Process_PROCESS_CUT: "cut", custodyv1.Process_PROCESS_MELT: "melted",
 	custodyv1.Process_PROCESS_MERGE: "merged", custodyv1.Process_PROCESS_SPLIT: "divided",
 }
 
-const fateSubject = "these goods, or a part or product of them"
+const laterUseSubject = "these goods, or a part or product of them"
 
 // text returns what follows the label of the goods, or "".
-func (f fate) text() string {
-	news := words.After("news about "+fateSubject+": ", strings.Join(telling.Clauses(f.news.concerns), "; "))
+func (f laterUse) text() string {
+	news := words.After("news about "+laterUseSubject+": ", strings.Join(telling.Clauses(f.news.concerns), "; "))
 	if f.unchecked {
-		news = words.Join("; ", news, "news about "+fateSubject+", was not checked")
+		news = words.Join("; ", news, "news about "+laterUseSubject+", was not checked")
 	}
-	if text := words.Join("; ", fateWords[f.process], news); text != "" {
+	if text := words.Join("; ", laterUseWords[f.process], news); text != "" {
 		return " (" + text + ")"
 	}
 	return ""
@@ -46,11 +46,11 @@ func (f fate) text() string {
 func (s *Service) omit(
 	ctx context.Context, d *Declared, own *declaration.Heading, goods *selection, ids []ledger.ItemID, label func(ledger.ItemID) string,
 ) (err error) {
-	var fates map[ledger.ItemID]fate
+	var laterUses map[ledger.ItemID]laterUse
 	r := d.request
 	isPurchase := r.Invoice != "" || r.Supplier != "" || goods.invoice != nil && goods.invoice.Incoming
 	if isPurchase && len(ids) > 0 {
-		if fates, err = (shippedGoods{s}).fatesOf(ctx, goods, ids); err != nil {
+		if laterUses, err = (shippedGoods{s}).laterUsesOf(ctx, goods, ids); err != nil {
 			return err
 		}
 	}
@@ -58,7 +58,7 @@ func (s *Service) omit(
 	// Goods with bad news come first, because papers name only the first goods of a long list.
 	var plain []string
 	for _, id := range ids {
-		name, f := label(id), fates[id]
+		name, f := label(id), laterUses[id]
 		if len(f.news.concerns) == 0 {
 			plain = append(plain, name+f.text())
 			continue
@@ -67,7 +67,7 @@ func (s *Service) omit(
 		for _, c := range f.news.concerns {
 			d.Advice = append(d.Advice, Advice{
 				Code: ConcernDeclared, Rank: max(c.Rank, summary.Warning), Items: []string{name},
-				Text: "Left out, with news about " + fateSubject + ": " + telling.Clause(c) + ".",
+				Text: "Left out, with news about " + laterUseSubject + ": " + telling.Clause(c) + ".",
 			})
 		}
 	}
@@ -77,8 +77,8 @@ func (s *Service) omit(
 	return nil
 }
 
-// fatesOf follows items to the parts and products that the business has made of them.
-func (s shippedGoods) fatesOf(ctx context.Context, goods *selection, ids []ledger.ItemID) (map[ledger.ItemID]fate, error) {
+// laterUsesOf follows items to the parts and products that the business has made of them.
+func (s shippedGoods) laterUsesOf(ctx context.Context, goods *selection, ids []ledger.ItemID) (map[ledger.ItemID]laterUse, error) {
 	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, err
@@ -109,14 +109,14 @@ func (s shippedGoods) fatesOf(ctx context.Context, goods *selection, ids []ledge
 			newsOf[id], isUnchecked[id] = news, today == nil
 		}
 	}
-	fates := map[ledger.ItemID]fate{}
+	laterUses := map[ledger.ItemID]laterUse{}
 	for line, items := range goodsOfLine {
-		f := fate{process: omitted.usedUpBy[line]}
+		f := laterUse{process: omitted.usedUpBy[line]}
 		for _, id := range items {
 			f.news.concerns = f.news.concerns.With(newsOf[id].concerns...)
 			f.unchecked = f.unchecked || isUnchecked[id]
 		}
-		fates[line] = f
+		laterUses[line] = f
 	}
-	return fates, nil
+	return laterUses, nil
 }

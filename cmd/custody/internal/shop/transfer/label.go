@@ -71,7 +71,7 @@ func (r *planner) unusedLike(theirs string) (string, error) {
 		if key := strings.ToLower(number); !r.numbers[key] {
 			r.numbers[key] = true
 			rows, err := r.book.Rows(book.WithStock(number))
-			if err != nil || !slices.ContainsFunc(rows, stands) {
+			if err != nil || !slices.ContainsFunc(rows, isNotVoid) {
 				return number, err
 			}
 		}

@@ -271,7 +271,7 @@ func (n *newsPlanner) targets(u *update) ([]*book.Row, error) {
 		return []*book.Row{u.own}, nil
 	}
 	rows, err := n.book.Rows(book.WithID(others...))
-	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.ID == u.own.ID || !stands(row) })
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.ID == u.own.ID || !isNotVoid(row) })
 	return append([]*book.Row{u.own}, rows...), err
 }
 

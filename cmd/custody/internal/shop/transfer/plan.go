@@ -426,13 +426,13 @@ func (r *planner) imported(ctx context.Context, l *Line) (*book.Row, error) {
 	if err := cmp.Or(rowsErr, err); err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(rows, stands); at >= 0 {
+	if at := slices.IndexFunc(rows, isNotVoid); at >= 0 {
 		return rows[at], nil
 	}
 	if item == (ledger.ItemID{}) {
 		return nil, nil
 	}
-	if rows, err = r.book.Rows(book.WithID(item)); len(rows) > 0 && stands(rows[0]) || err != nil {
+	if rows, err = r.book.Rows(book.WithID(item)); len(rows) > 0 && isNotVoid(rows[0]) || err != nil {
 		return cmp.Or(rows...), err
 	}
 	found, err := r.core.Client.GetItem(ctx, item, client.Linearizable)
@@ -443,7 +443,9 @@ func (r *planner) imported(ctx context.Context, l *Line) (*book.Row, error) {
 	return &book.Row{Copy: book.Copy{ID: item, Place: book.Gone, View: found.GetItem(), Goods: found.GetItem().GetRegistration()}}, err
 }
 
-func stands(row *book.Row) bool { return row.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID }
+func isNotVoid(row *book.Row) bool {
+	return row.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID
+}
 
 // checkSold returns an error if the declaration itself says that an item was not the declarant's sale.
 func (d *Declaration) checkSold(item *declaration.Item) error {

@@ -26,7 +26,7 @@ func (r *planner) checkRepeat(stock string) error {
 		return err
 	}
 	rows, err := r.book.Rows(book.WithID(item))
-	if err != nil || len(rows) > 0 && !stands(rows[0]) {
+	if err != nil || len(rows) > 0 && !isNotVoid(rows[0]) {
 		return err
 	}
 	return fault.New(InStock, "", "you have imported %s on invoice %s of this supplier before; "+

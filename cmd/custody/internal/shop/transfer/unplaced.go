@@ -208,7 +208,7 @@ func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 	ours := map[string]map[string][]string{} // by invoice, and by the supplier's numbers that the goods may be
 	for _, u := range all {
 		row := rows[u.Item]
-		if row == nil || !stands(row) {
+		if row == nil || !isNotVoid(row) {
 			continue
 		}
 		left, err := s.book.OutgoingOf(row.Copy)

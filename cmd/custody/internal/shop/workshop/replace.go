@@ -18,14 +18,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Fate is what becomes of a stone that leaves its piece.
-type Fate string
+// Disposal is what becomes of a stone that leaves its piece.
+type Disposal string
 
 // The fates. A stone that has no record of its own simply leaves the piece's, unless it is kept.
 const (
-	Kept   Fate = "kept" // as loose goods of the piece's owner
-	Broken Fate = "broken"
-	Lost   Fate = "lost"
+	Kept   Disposal = "kept" // as loose goods of the piece's owner
+	Broken Disposal = "broken"
+	Lost   Disposal = "lost"
 )
 
 // AllStones is the count of a whole line or parcel.
@@ -44,13 +44,13 @@ type Replacement struct {
 	Stone string          // a Component's key or stock number; empty for the only one
 	Count uint32          // 0 for one
 	Mass  *custodyv1.Mass // of the old stones; nil if they were not weighed
-	Old   Fate
+	Old   Disposal
 	Supplies
 }
 
 // PlanReplacement plans replacing stones.
 func (s *Service) PlanReplacement(ctx context.Context, t stock.Target, r Replacement) (*planning.Plan, error) {
-	if !slices.Contains([]Fate{Kept, Broken, Lost}, r.Old) {
+	if !slices.Contains([]Disposal{Kept, Broken, Lost}, r.Old) {
 		return nil, fault.New(fault.Missing, "old", "say what became of the old stone: kept, broken or lost")
 	}
 	r.Count = max(r.Count, 1)

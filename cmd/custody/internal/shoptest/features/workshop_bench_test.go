@@ -119,7 +119,7 @@ func (b *bench) isCalculated(stock string) {
 
 func mass(text string) *custodyv1.Mass { return Must(typedgoods.Weighed(text)) }
 
-func (b *bench) replace(stock string, old workshop.Fate, picks ...string) (*planning.Plan, error) {
+func (b *bench) replace(stock string, old workshop.Disposal, picks ...string) (*planning.Plan, error) {
 	return b.Workshop.PlanReplacement(b.t.Context(), b.item(stock), workshop.Replacement{Old: old, Supplies: b.pick(picks...)})
 }
 
@@ -160,7 +160,7 @@ func TestBenchOnTheFirstRules(t *testing.T) {
 	suitetest.NeedLong(t)
 	b := newBench(t, apitest.OnVersion1)
 	b.do(b.run(3, "R", "G=3g", "MEL=21"))
-	for i, fate := range []workshop.Fate{workshop.Kept, workshop.Broken, workshop.Lost} {
+	for i, fate := range []workshop.Disposal{workshop.Kept, workshop.Broken, workshop.Lost} {
 		ring := fmt.Sprint("R-", i+1)
 		b.do(b.replace(ring, fate, "MEL=1"))
 		b.has(ring, "1 3000 recycled", "20 40 BW", "1 2 BW")

@@ -184,7 +184,7 @@ func (t *task) aboutMember(party ledger.PartyID) (r site.Review) {
 func suspendMember(t *task) error {
 	party := site.Parsed(t, "party", ledger.ParsePartyID)
 	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*planning.Plan, error) {
-		return t.Dealer.Oversight.PlanSuspension(t.Ctx,
+		return t.Shop.Oversight.PlanSuspension(t.Ctx,
 			oversight.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
 	})
 }
@@ -241,14 +241,14 @@ func accreditMember(t *task) error {
 	}
 	return t.decide(backToAccreditations, t.aboutMember(party), func(second ledger.PartyID) (*planning.Plan, error) {
 		a.Second = second
-		return t.Dealer.Oversight.PlanAccreditation(t.Ctx, a)
+		return t.Shop.Oversight.PlanAccreditation(t.Ctx, a)
 	})
 }
 
 func revokeAccreditation(t *task) error {
 	end := oversight.AccreditationEnd{Party: site.Parsed(t, "party", ledger.ParsePartyID), ForCause: t.Values["cause"] == "true"}
 	return t.decide(backToAccreditations, t.aboutMember(end.Party), func(ledger.PartyID) (*planning.Plan, error) {
-		return t.Dealer.Oversight.PlanAccreditationEnd(t.Ctx, end)
+		return t.Shop.Oversight.PlanAccreditationEnd(t.Ctx, end)
 	})
 }
 
@@ -288,7 +288,7 @@ func (t *task) describeSubject(r *site.Review, d *outbox.PostedDraft) {
 		}
 		copy(event[:], body.Dispute)
 	case *custodyv1.Dismiss:
-		if copy(event[:], body.Event); t.Dealer.Oversight.IsLateStatement(t.Ctx, event, wire.ItemID(body.Item)) {
+		if copy(event[:], body.Event); t.Shop.Oversight.IsLateStatement(t.Ctx, event, wire.ItemID(body.Item)) {
 			return
 		}
 		kinds = []office.CaseKind{office.Recalls, office.Findings}
@@ -323,7 +323,7 @@ func ruleOnDispute(t *task) error {
 	addCase(&r, c)
 	return t.decide(backToCases, r, func(second ledger.PartyID) (*planning.Plan, error) {
 		ruling.Second = second
-		return t.Dealer.Oversight.PlanRuling(t.Ctx, stock.Target{Item: c.Item}, ruling)
+		return t.Shop.Oversight.PlanRuling(t.Ctx, stock.Target{Item: c.Item}, ruling)
 	})
 }
 
@@ -337,7 +337,7 @@ func liftCase(kind office.CaseKind, back site.BackLink) func(*task) error {
 		r := site.Review{Lead: "End the warning of this " + c.Kind + "?"}
 		addCase(&r, c)
 		return t.decide(back, r, func(second ledger.PartyID) (*planning.Plan, error) {
-			return t.Dealer.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: c.Event, Second: second})
+			return t.Shop.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: c.Event, Second: second})
 		})
 	}
 }
@@ -351,7 +351,7 @@ func dismissDocument(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	event, err := t.Dealer.RecordedEvent(t.Ctx, id)
+	event, err := t.Shop.RecordedEvent(t.Ctx, id)
 	if err != nil {
 		return fault.At("event", err)
 	}
@@ -361,7 +361,7 @@ func dismissDocument(t *task) error {
 		}
 	}
 	return t.decide(backToCases, site.Review{Lead: "Dismiss this document?"}, func(second ledger.PartyID) (*planning.Plan, error) {
-		return t.Dealer.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: id, Item: item, Second: second})
+		return t.Shop.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: id, Item: item, Second: second})
 	})
 }
 
@@ -382,6 +382,6 @@ func recallGoods(t *task) (err error) {
 	}
 	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*planning.Plan, error) {
 		recall.Second = second
-		return t.Dealer.Oversight.PlanRecall(t.Ctx, recall)
+		return t.Shop.Oversight.PlanRecall(t.Ctx, recall)
 	})
 }

@@ -22,10 +22,10 @@ var draftForms = []*form{
 }
 
 func (v *visit) showDrafts() error {
-	if !v.Dealer.MayPost() {
+	if !v.Shop.MayPost() {
 		return v.Render("office-drafts", "To sign", map[string]any{})
 	}
-	drafts, warnings, err := v.Dealer.Drafts.PostedDrafts(v.R.Context())
+	drafts, warnings, err := v.Shop.Drafts.PostedDrafts(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func (t *task) describeDraft(r *site.Review, d *outbox.PostedDraft) {
 // replaceKeys countersigns one of the two files of a member that has lost its keys, or of its successor.
 func replaceKeys(t *task) error {
 	t.Back = backToMembers
-	d, err := t.Dealer.Drafts.ReadDraft(keyfile.DecodeText(t.Upload))
+	d, err := t.Shop.Drafts.ReadDraft(keyfile.DecodeText(t.Upload))
 	if err != nil {
 		return fault.At("file", err)
 	}
@@ -54,7 +54,7 @@ func replaceKeys(t *task) error {
 	}
 	r := site.Review{
 		Lead:     "Sign this request for new keys?",
-		Lines:    []string{"The ledger then says for good: " + site.Sentence("your association "+t.Dealer.Named(format.EventText(d.Event.Body)))},
+		Lines:    []string{"The ledger then says for good: " + site.Sentence("your association "+t.Shop.Named(format.EventText(d.Event.Body)))},
 		Warnings: []string{format.LinksEnded(d.Event.Body)},
 		Ticks:    []string{"I have checked who sent this file"},
 		Folded:   true,

@@ -60,7 +60,7 @@ func logInOffice(t *task) error {
 	_, err := t.RetryPassphrase(func() (business.Signer, error) {
 		key, err := t.Account.OpenKey()
 		if err == nil {
-			_, _, err = t.Account.Login(t.Dealer.Client.LedgerID(), key)
+			_, _, err = t.Account.Login(t.Shop.Client.LedgerID(), key)
 		}
 		return business.Signer{}, err
 	})()
@@ -72,7 +72,7 @@ func logInOffice(t *task) error {
 
 // offerAssociations gives the fields that name another association their choices, and drops them if there is none.
 func offerAssociations(v *visit, f *site.Filled) error {
-	members, err := v.Dealer.Client.AskMembers(v.R.Context())
+	members, err := v.Shop.Client.AskMembers(v.R.Context())
 	if err != nil {
 		return err
 	}

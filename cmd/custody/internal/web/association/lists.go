@@ -181,7 +181,7 @@ func (v *visit) showTrace() error {
 		var found []oversight.Traced
 		from, err := v.traceStart(p.Kind, p.From)
 		if err == nil {
-			found, err = v.Dealer.Oversight.Trace(v.R.Context(), from)
+			found, err = v.Shop.Oversight.Trace(v.R.Context(), from)
 		}
 		if p.Producer = from.Producer; from.Item != (ledger.ItemID{}) {
 			p.Item = from.Item.String()

@@ -24,9 +24,9 @@ var lossForms = []*form{
 // recoverySections returns the recent recoveries of the ledger, and the association's entries that they lost.
 // If the ledger cannot be compared with the book, it returns the losses that were found before, and the error.
 func (d *desk) recoverySections(ctx context.Context) ([]*inboxSection, error) {
-	checkErr := d.service.Dealer.LossCheck.CheckLedger(ctx)
+	checkErr := d.service.Shop.LossCheck.CheckLedger(ctx)
 	recovered := &inboxSection{Title: "The ledger was recovered", Alarm: true}
-	for _, at := range d.service.Dealer.RecentRecoveries() {
+	for _, at := range d.service.Shop.RecentRecoveries() {
 		recovered.add(at, "The ledger began anew by a recovery prepared at "+telling.Moment(at)+", and may have lost its last entries. "+
 			"Open proposals have ended. This inbox lists the lost decisions, admissions and votes that this computer recorded. "+
 			"Check those of other computers yourself, and tell your members to open their inboxes: a removed computer may work again.")
@@ -35,7 +35,7 @@ func (d *desk) recoverySections(ctx context.Context) ([]*inboxSection, error) {
 		recovered.add("", "The list of lost entries could not be brought up to date just now.")
 	}
 	lost := &inboxSection{Title: "Lost entries", Waits: true, Alarm: true}
-	losses, err := d.service.Dealer.Recovery.Losses()
+	losses, err := d.service.Shop.Recovery.Losses()
 	for _, l := range losses {
 		if l.Joint {
 			l.Needs = ""
@@ -47,13 +47,13 @@ func (d *desk) recoverySections(ctx context.Context) ([]*inboxSection, error) {
 }
 
 func (d *desk) lossText(l lostentries.Loss) string {
-	return telling.Capital(d.service.Dealer.Named(strings.TrimPrefix(l.Text, "Countersign: ")))
+	return telling.Capital(d.service.Shop.Named(strings.TrimPrefix(l.Text, "Countersign: ")))
 }
 
 // loss returns the form's lost entry, and a review that names it.
 func (t *task) loss() (l lostentries.Loss, r site.Review, err error) {
 	event := site.Parsed(t, "event", ledger.ParseEventID)
-	losses, err := t.Dealer.Recovery.Losses()
+	losses, err := t.Shop.Recovery.Losses()
 	if err != nil {
 		return l, r, err
 	}
@@ -75,12 +75,12 @@ func decideAgain(t *task) error {
 		r.Lines = []string{"The other association must sign it again. You can follow that under To sign."}
 	}
 	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*planning.Plan, error) {
-		return t.Dealer.Recovery.PlanJointAgain(t.Ctx, l.Event)
+		return t.Shop.Recovery.PlanJointAgain(t.Ctx, l.Event)
 	})
 	if err != nil || !l.Joint {
 		return err
 	}
-	return t.Dealer.Recovery.DismissLoss(l.Event) // the inbox has its draft from now on
+	return t.Shop.Recovery.DismissLoss(l.Event) // the inbox has its draft from now on
 }
 
 func dropLoss(t *task) error {
@@ -93,5 +93,5 @@ func dropLoss(t *task) error {
 		return err
 	}
 	t.Text = "It is off the list."
-	return t.Dealer.Recovery.DismissLoss(l.Event)
+	return t.Shop.Recovery.DismissLoss(l.Event)
 }

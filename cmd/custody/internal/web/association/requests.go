@@ -40,7 +40,7 @@ var requestForms = []*form{
 type requestsPage struct{ Waiting, Unused []enroll.RequestSummary }
 
 func (v *visit) showRequests() error {
-	o, err := enroll.OpenOfficeByLogin(v.R.Context(), v.Account, v.Dealer.Client)
+	o, err := enroll.OpenOfficeByLogin(v.R.Context(), v.Account, v.Shop.Client)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (v *visit) showRequests() error {
 // atOffice runs work with a connection to the association's own node.
 func (t *task) atOffice(work func(*enroll.Office) error) error {
 	t.Back = backToRequests
-	o, err := enroll.OpenOfficeByLogin(t.Ctx, t.Account, t.Dealer.Client)
+	o, err := enroll.OpenOfficeByLogin(t.Ctx, t.Account, t.Shop.Client)
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ var aloneNotes = map[string]string{
 }
 
 func setBackupFolder(t *task) error {
-	keeper := t.Dealer.OwnBackup
+	keeper := t.Shop.OwnBackup
 	if keeper == nil {
 		return fault.New(fault.Invalid, "", "only a shop that keeps its records alone has a backup folder")
 	}
@@ -57,7 +57,7 @@ func setBackupFolder(t *task) error {
 }
 
 func goOn(t *task) error {
-	keeper := t.Dealer.OwnBackup
+	keeper := t.Shop.OwnBackup
 	if keeper == nil {
 		return fault.New(fault.Invalid, "", "only a shop that keeps its records alone has a backup folder")
 	}
@@ -65,10 +65,10 @@ func goOn(t *task) error {
 		return err
 	}
 	t.Text = "You go on with the records as they are."
-	if t.Dealer.Storage.Absent() {
+	if t.Shop.Storage.Absent() {
 		t.Text = "You have a new, empty private book. Quit and open the program again. Then fill in Letterhead, and import your stock list."
 	}
-	t.Dealer.BackUp(t.Ctx)
+	t.Shop.BackUp(t.Ctx)
 	t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
 	return nil
 }
@@ -98,7 +98,7 @@ func confirmToday(t *task) error {
 
 // backUpLast saves what the closing page has not backed up yet.
 func (s *server) backUpLast() {
-	if keeper := s.Dealer.OwnBackup; keeper != nil {
+	if keeper := s.Shop.OwnBackup; keeper != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), lastBackupTimeout)
 		defer cancel()
 		_ = keeper.Update(ctx) // the next start shows a failure
@@ -113,7 +113,7 @@ func (v *visit) ownBackupText(status backup.Status) string {
 	case status.BackedUp.IsZero():
 		return "These records have no backup yet. Backups go to " + status.Folder + "."
 	}
-	text := "Your records were backed up on " + v.Dealer.Locale().Moment(status.BackedUp.In(v.Dealer.Now().Location())) + "."
+	text := "Your records were backed up on " + v.Shop.Locale().Moment(status.BackedUp.In(v.Shop.Now().Location())) + "."
 	if status.Unsent {
 		text += " Later changes have no backup yet."
 	}

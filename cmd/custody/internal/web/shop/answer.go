@@ -67,13 +67,13 @@ func (t *task) takeEnclosure(e transfer.Enclosure, field string) error {
 	if e.Declaration != nil {
 		return t.takeDeclaration(e.Declaration, field)
 	}
-	if isCustomers, err := t.Dealer.Supplier.IsCustomers(e.Returned); err != nil {
+	if isCustomers, err := t.Shop.Supplier.IsCustomers(e.Returned); err != nil {
 		return err
 	} else if isCustomers {
 		return t.openRequest(e.Returned, field)
 	}
 	return t.takeAnswer(func() (*origin.Answer, error) {
-		answer, err := t.Dealer.Supplier.PlanReturned(t.Ctx, e.Returned)
+		answer, err := t.Shop.Supplier.PlanReturned(t.Ctx, e.Returned)
 		return answer, fault.At(field, err)
 	})
 }
@@ -102,20 +102,20 @@ func typeAnswer(t *task) error {
 			}
 			typed.Items = append(typed.Items, item)
 		}
-		return t.Dealer.Supplier.PlanTypedAnswer(t.Ctx, typed)
+		return t.Shop.Supplier.PlanTypedAnswer(t.Ctx, typed)
 	})
 }
 
 func useStanding(t *task) error {
-	return t.takeAnswer(func() (*origin.Answer, error) { return t.Dealer.Supplier.PlanStanding(t.Ctx, t.Values["supplier"]) })
+	return t.takeAnswer(func() (*origin.Answer, error) { return t.Shop.Supplier.PlanStanding(t.Ctx, t.Values["supplier"]) })
 }
 
 func fileFindings(t *task) error {
-	return t.takeAnswer(func() (*origin.Answer, error) { return t.Dealer.Supplier.PlanFindings(t.Ctx, t.Values["supplier"]) })
+	return t.takeAnswer(func() (*origin.Answer, error) { return t.Shop.Supplier.PlanFindings(t.Ctx, t.Values["supplier"]) })
 }
 
 func endStanding(t *task) error {
-	ended, err := t.Dealer.Supplier.EndStanding(t.Values["supplier"], t.Values["material"])
+	ended, err := t.Shop.Supplier.EndStanding(t.Values["supplier"], t.Values["material"])
 	if err == nil {
 		t.Text = "Ended: " + ended[0].String() + "."
 		t.ToSuppliers = true
@@ -125,7 +125,7 @@ func endStanding(t *task) error {
 
 // takeAnswer shows what an answer changes, and records it once that is confirmed.
 func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
-	if err := t.Dealer.Sync(t.Ctx); err != nil {
+	if err := t.Shop.Sync(t.Ctx); err != nil {
 		return err
 	}
 	answer, err := plan()
@@ -135,7 +135,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	if doubt := answer.CuttingDoubt(); doubt != "" {
 		decision, err := t.ask(t.Ctx, prompt{Cutting: doubt})
 		if err == nil && decision.Get("choice") == "cut" {
-			err = t.Dealer.Supplier.TakeAsCut(t.Ctx, answer)
+			err = t.Shop.Supplier.TakeAsCut(t.Ctx, answer)
 		} else if decision.Get("choice") != "yes" {
 			err = cmp.Or(err, site.ErrDeclined)
 		}
@@ -159,7 +159,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	if decision.Get("choice") != "yes" {
 		return site.ErrDeclined
 	}
-	if err := t.Dealer.Supplier.CommitAnswer(t.Ctx, answer, true); err != nil {
+	if err := t.Shop.Supplier.CommitAnswer(t.Ctx, answer, true); err != nil {
 		if answer.Recorded > 0 {
 			t.Notices = append(t.Notices, fmt.Sprintf("%d of %d are recorded. The same answer goes on with the rest.", answer.Recorded, len(answer.Changes)))
 		}
@@ -169,7 +169,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	t.ToSuppliers = true
 	if answer.Contrary > 0 {
 		t.Contradictor = answer.Supplier
-		t.MayAmend = t.Dealer.Proposals.CanAdoptAnswers(t.Ctx, answer.Supplier)
+		t.MayAmend = t.Shop.Proposals.CanAdoptAnswers(t.Ctx, answer.Supplier)
 	}
 	for _, w := range review.Warnings {
 		t.Notices = append(t.Notices, site.Advised(w))
@@ -185,10 +185,10 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 
 // proposeStanding mentions the standing answers that cover new purchases.
 func (t *task) proposeStanding() {
-	if standing, _ := t.Dealer.Supplier.StandingAnswers(); len(standing) == 0 || t.Dealer.Sync(t.Ctx) != nil {
+	if standing, _ := t.Shop.Supplier.StandingAnswers(); len(standing) == 0 || t.Shop.Sync(t.Ctx) != nil {
 		return
 	}
-	proposals, _ := t.Dealer.Supplier.Proposals() // the work is done, and Suppliers shows them too
+	proposals, _ := t.Shop.Supplier.Proposals() // the work is done, and Suppliers shows them too
 	for _, g := range proposals {
 		t.Notices = append(t.Notices, words.Join(" ", "A standing answer of", g.Supplier, "covers",
 			telling.Count(g.Proposed(), "unknown origin")+". You can record it under Suppliers."))

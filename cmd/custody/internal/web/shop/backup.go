@@ -30,7 +30,7 @@ func (s *server) keepBackedUp() {
 	defer tick.Stop()
 	defer s.backUpLast()
 	for {
-		_ = s.Dealer.SyncBook(s.backup.Attach(s.Ctx)) // each page shows the book's status
+		_ = s.Shop.SyncBook(s.backup.Attach(s.Ctx)) // each page shows the book's status
 		select {
 		case <-tick.C:
 		case <-s.bookChanged:
@@ -49,10 +49,10 @@ func (s *server) backUpSoon() {
 
 // Backup says when the private book was last backed up.
 func (v *visit) Backup() string {
-	if keeper := v.Dealer.OwnBackup; keeper != nil {
+	if keeper := v.Shop.OwnBackup; keeper != nil {
 		return v.ownBackupText(keeper.Status())
 	}
-	status, err := v.Dealer.BookStatus()
+	status, err := v.Shop.BookStatus()
 	switch {
 	case err != nil || status.Off:
 		return "Your book is not backed up by itself."
@@ -61,7 +61,7 @@ func (v *visit) Backup() string {
 	case status.BackedUp.IsZero():
 		return "Your book has no backup yet."
 	}
-	text := "Your book was backed up on " + v.Dealer.Locale().Moment(status.BackedUp.In(v.Dealer.Now().Location())) + "."
+	text := "Your book was backed up on " + v.Shop.Locale().Moment(status.BackedUp.In(v.Shop.Now().Location())) + "."
 	if status.Unsent {
 		text += " Later changes follow."
 	}
@@ -77,14 +77,14 @@ type backupPage struct {
 
 func (v *visit) showBackup() (err error) {
 	v.Sync(site.PagePatience)
-	if keeper := v.Dealer.OwnBackup; keeper != nil {
-		return v.Render("own-backup", "Backup", ownBackupPage{keeper.Inspect(), v.Dealer.OwnBackupWarnings()})
+	if keeper := v.Shop.OwnBackup; keeper != nil {
+		return v.Render("own-backup", "Backup", ownBackupPage{keeper.Inspect(), v.Shop.OwnBackupWarnings()})
 	}
-	p := backupPage{Reading: v.backup.Read(), Nodes: business.NodeAddresses(v.Dealer.Client.Members())}
-	if p.SyncStatus, err = v.Dealer.BookStatus(); err != nil {
+	p := backupPage{Reading: v.backup.Read(), Nodes: business.NodeAddresses(v.Shop.Client.Members())}
+	if p.SyncStatus, err = v.Shop.BookStatus(); err != nil {
 		return err
 	}
-	if p.Losses, err = v.Dealer.Recovery.Losses(); err != nil {
+	if p.Losses, err = v.Shop.Recovery.Losses(); err != nil {
 		return err
 	}
 	return v.Render("backup", "Backup", p)
@@ -101,10 +101,10 @@ func dismissLoss(t *task) error {
 		return t.Invalid
 	}
 	t.Text, t.ToBackup = "It is off the list.", true
-	return t.Dealer.Recovery.DismissLoss(event)
+	return t.Shop.Recovery.DismissLoss(event)
 }
 
 func dismissMissing(t *task) error {
 	t.Text = "The notice has ended."
-	return t.Dealer.Storage.DismissMissing()
+	return t.Shop.Storage.DismissMissing()
 }

@@ -100,7 +100,7 @@ func fitToGoods(v *visit, f *filled) error {
 }
 
 func (v *visit) offerComponents(field *site.Field, piece *stock.Item, fits func(custodyv1.Material) bool) {
-	all := v.Dealer.Workshop.ComponentsOf(piece, fits)
+	all := v.Shop.Workshop.ComponentsOf(piece, fits)
 	if len(all) != 1 {
 		field.Choices = []string{""}
 	}
@@ -185,7 +185,7 @@ func readAssembly(t *task, item stock.Target, with workshop.Supplies) (request.R
 func readReplacement(t *task, item stock.Target, with workshop.Supplies) (request.Request, error) {
 	return request.Of(workshop.Replacement{
 		Stone: t.Values["stone"], Count: site.Parsed(t, "count", workshop.ParseStones), Mass: t.weighed("mass"),
-		Old: workshop.Fate(t.Values["old"]), Supplies: with,
+		Old: workshop.Disposal(t.Values["old"]), Supplies: with,
 	}, item), nil
 }
 

@@ -27,7 +27,7 @@ func saveLabel(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	return t.Dealer.SetLabel(t.Line.ID, label)
+	return t.Shop.SetLabel(t.Line.ID, label)
 }
 
 func savePayment(t *task) error {
@@ -43,25 +43,25 @@ func savePayment(t *task) error {
 		return err
 	}
 	r := retail.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
-	result, err := t.Dealer.Payments.Pay(t.Ctx, r)
+	result, err := t.Shop.Payments.Pay(t.Ctx, r)
 	if code := fault.CodeOf(err); code == planning.PaymentMismatch {
 		if err := t.confirm(question, business.Warning{Code: code, Message: err.Error()}); err != nil {
 			return err
 		}
 		r.Accepted = []fault.Code{code}
-		result, err = t.Dealer.Payments.Pay(t.Ctx, r)
+		result, err = t.Shop.Payments.Pay(t.Ctx, r)
 	}
 	if err == nil {
-		t.Text = t.Dealer.Named(result.Text)
+		t.Text = t.Shop.Named(result.Text)
 	}
 	return err
 }
 
 func removePayment(t *task) error {
 	payment := book.Payment{ID: t.Values["payment"]}
-	result, err := t.Dealer.Payments.RemovePayment(t.Ctx, retail.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
+	result, err := t.Shop.Payments.RemovePayment(t.Ctx, retail.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
 	if err == nil {
-		t.Text = t.Dealer.Named(result.Text)
+		t.Text = t.Shop.Named(result.Text)
 	}
 	return err
 }
@@ -74,7 +74,7 @@ func saveCost(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	return t.Dealer.Trades.SetCost(r)
+	return t.Shop.Trades.SetCost(r)
 }
 
 func saveContacts(t *task) error {
@@ -83,21 +83,21 @@ func saveContacts(t *task) error {
 		return fault.New(fault.Invalid, "card", "this is not a card; paste the dealer's whole line")
 	}
 	for _, card := range cards {
-		if err := t.Dealer.AddressBook.AddCard(card); err != nil {
+		if err := t.Shop.AddressBook.AddCard(card); err != nil {
 			return fault.At("card", err)
 		}
 		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n",
-			t.Dealer.PartyName(card.Party), enroll.PartyWords(card.Party))
+			t.Shop.PartyName(card.Party), enroll.PartyWords(card.Party))
 	}
 	return nil
 }
 
 func markHandled(t *task) error {
 	t.Text = "The warning about " + t.Line.Title() + " has left your first page."
-	return t.Dealer.MarkHandled(t.Line.ID)
+	return t.Shop.MarkHandled(t.Line.ID)
 }
 
 func keepWords(t *task) error {
 	t.Text = "Your names and notes stay as they are."
-	return t.Dealer.DismissReworded()
+	return t.Shop.DismissReworded()
 }

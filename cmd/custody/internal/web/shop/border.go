@@ -26,7 +26,7 @@ var borderForms = []*form{
 }
 
 func readBorder(t *task, item stock.Target) (request.Request, error) {
-	if err := t.Dealer.SyncCopy(t.Ctx); err != nil {
+	if err := t.Shop.SyncCopy(t.Ctx); err != nil {
 		return request.Request{}, err
 	}
 	goods, err := t.consignment(item)
@@ -43,11 +43,11 @@ func (t *task) consignment(item stock.Target) (goods registry.Consignment, err e
 		with, err := t.itemsOf("with", stock.InStock)
 		return registry.Consignment{Items: slices.Insert(with, 0, item.Item)}, err
 	}
-	sh, err := t.Dealer.Shipments.Shipment(t.Values[shipmentID.Name])
+	sh, err := t.Shop.Shipments.Shipment(t.Values[shipmentID.Name])
 	if err != nil {
 		return goods, err
 	}
 	goods.Title = "shipment " + sh.Handle()
-	goods.Items, goods.LeftOut, err = t.Dealer.Shipments.HeldGoods(sh)
+	goods.Items, goods.LeftOut, err = t.Shop.Shipments.HeldGoods(sh)
 	return goods, err
 }

@@ -23,7 +23,7 @@ func carryStock(t *task) error {
 		return err
 	}
 	defer from.Close()
-	report, err := t.Dealer.CarryFrom(t.Ctx, t.Account, from, func(r transfer.Report) error {
+	report, err := t.Shop.CarryFrom(t.Ctx, t.Account, from, func(r transfer.Report) error {
 		return t.Agree(site.Review{Lead: r.Summary(), Lines: r.Lines(), Button: "Carry it over"})
 	})
 	if report.Done {
@@ -34,13 +34,13 @@ func carryStock(t *task) error {
 }
 
 // StockToCarry returns the self-kept profiles whose stock waits to be carried over.
-func (v *visit) StockToCarry() []string { return v.Dealer.WaitingProfiles(v.Account) }
+func (v *visit) StockToCarry() []string { return v.Shop.WaitingProfiles(v.Account) }
 
 // MayJoin reports whether the shop keeps real records alone, and still works in them.
 func (v *visit) MayJoin() bool {
 	isRealShop := v.Account.Profile != nil && !v.Account.Profile.Sample
-	return v.Dealer.IsSelfKept() && isRealShop && !v.IsArchive()
+	return v.Shop.IsSelfKept() && isRealShop && !v.IsArchive()
 }
 
 // IsArchive reports whether the stock of these records has moved to an association's ledger.
-func (v *visit) IsArchive() bool { return v.Dealer.CheckNotCarried(ledger.ItemID{}) != nil }
+func (v *visit) IsArchive() bool { return v.Shop.CheckNotCarried(ledger.ItemID{}) != nil }

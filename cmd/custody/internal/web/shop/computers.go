@@ -74,7 +74,7 @@ func (v *visit) showComputers() error {
 }
 
 func inviteComputer(t *task) (err error) {
-	if _, err := t.Dealer.Signer(); err != nil { // it asks again after a mistyped passphrase
+	if _, err := t.Shop.Signer(); err != nil { // it asks again after a mistyped passphrase
 		return err
 	}
 	code, file, err := enroll.NewComputerInvitation(t.Account, t.Values["name"], t.Values["may"])
@@ -104,7 +104,7 @@ func (v *visit) sendComputerInvitation() error {
 }
 
 func admitComputer(t *task) error {
-	if _, err := t.Dealer.Signer(); err != nil {
+	if _, err := t.Shop.Signer(); err != nil {
 		return err
 	}
 	c, err := enroll.AdmitComputerFrom(t.Ctx, t.Account, enroll.SealedFile{Name: "this file", Content: t.Upload})
@@ -132,7 +132,7 @@ func removeComputer(t *task) error {
 	if err := t.confirm("Remove "+name+"? This cannot be changed later.", append(plan.Warnings, links)...); err != nil {
 		return err
 	}
-	if _, err := t.Dealer.Signer(); err != nil {
+	if _, err := t.Shop.Signer(); err != nil {
 		return err
 	}
 	if err := plan.Commit(t.Ctx, approval); err != nil {
@@ -145,7 +145,7 @@ func removeComputer(t *task) error {
 
 // resealBook encrypts the backup for the computers that the business has now.
 func (t *task) resealBook() {
-	if err := t.Dealer.SyncBook(t.Ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
+	if err := t.Shop.SyncBook(t.Ctx); err != nil && fault.CodeOf(err) != mail.NoMailbox {
 		t.Notices = append(t.Notices, "The backup of your book is not up to date yet. It is tried again by itself.")
 	}
 }

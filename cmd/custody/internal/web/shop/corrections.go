@@ -73,11 +73,11 @@ const addedPartsMax = 2
 // fitFix gives the form a field for each value of its item. The form carries the values that it showed, so that
 // only what the person changed is fixed.
 func fitFix(v *visit, f *filled) error {
-	lot, err := v.Dealer.Registry.LotOf(f.Line.ID)
+	lot, err := v.Shop.Registry.LotOf(f.Line.ID)
 	if err != nil {
 		return err
 	}
-	fixable, buyers, err := v.Dealer.Proposals.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
+	fixable, buyers, err := v.Shop.Proposals.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
 	if err != nil {
 		return err
 	}
@@ -98,11 +98,11 @@ func fitFix(v *visit, f *filled) error {
 		}
 		f.Fields = append(moveUp, f.Fields...)
 	}
-	work, err := v.Dealer.Undo.LastWork(f.Line.ID)
+	work, err := v.Shop.Undo.LastWork(f.Line.ID)
 	switch {
 	case err != nil:
 		return err
-	case work != nil && v.Dealer.Undo.Has(work.ID):
+	case work != nil && v.Shop.Undo.Has(work.ID):
 		f.Fields = slices.Insert(f.Fields, 0, site.Field{Name: "undo-work", Label: "Undo: " + work.Text, Type: "button"})
 	case len(offered) == 0 && moveUp == nil && f.Parts == nil && v.R.Method == http.MethodGet:
 		return fault.New(registry.NotFixable, "", "%s", fixable.Limit)
@@ -144,13 +144,13 @@ func (v *visit) setItemsOf(piece *stock.Item) (parts []*namedItem, err error) {
 	if !piece.HasSetItems() {
 		return nil, nil
 	}
-	if piece.State == stock.Gone && v.Dealer.KnownOnVersion5() {
-		if isSold, err := v.Dealer.Proposals.IsSold(v.R.Context(), piece.ID); isSold || err != nil {
+	if piece.State == stock.Gone && v.Shop.KnownOnVersion5() {
+		if isSold, err := v.Shop.Proposals.IsSold(v.R.Context(), piece.ID); isSold || err != nil {
 			return nil, err
 		}
 	}
 	for _, id := range piece.SetItems() {
-		part, err := v.Dealer.Item(id)
+		part, err := v.Shop.Item(id)
 		if err != nil {
 			return nil, err
 		}
@@ -241,7 +241,7 @@ func undoLastWork(t *task, changed typedgoods.Values) error {
 	if len(changed) > 0 {
 		return fault.New(fault.Invalid, "undo-work", "undo the bench task first, and then change the values")
 	}
-	work, err := t.Dealer.Undo.LastWork(t.Line.ID)
+	work, err := t.Shop.Undo.LastWork(t.Line.ID)
 	if err != nil {
 		return err
 	}

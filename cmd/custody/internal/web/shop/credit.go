@@ -24,7 +24,7 @@ func returnForCredit(t *task) error {
 	return t.commitShipment(read, func(plan *shipping.ShipmentPlan) error {
 		question := plan.Question
 		for _, l := range plan.Lines {
-			question += "\n" + words.Join(", ", l.Label, l.Goods, t.Dealer.Locale().Price(l.Price))
+			question += "\n" + words.Join(", ", l.Label, l.Goods, t.Shop.Locale().Price(l.Price))
 		}
 		return t.confirm(question, append(plan.Warnings, business.Warning{Routine: true, Message: "Until they accept it, you can undo this."})...)
 	})
@@ -57,7 +57,7 @@ func (v *visit) showPurchaseInvoice() error {
 	if err != nil {
 		return site.ErrNoPage
 	}
-	id, err := v.Dealer.Shipments.ShipmentOfOffer(offer)
+	id, err := v.Shop.Shipments.ShipmentOfOffer(offer)
 	if id == "" {
 		return cmp.Or(err, site.ErrNoPage)
 	}
@@ -75,7 +75,7 @@ func payInvoice(t *task) error {
 	if err := t.confirm("Note this payment?", t.resubmission()...); err != nil {
 		return err
 	}
-	result, err := t.Dealer.Payments.PayInvoice(t.Ctx, retail.PaymentRequest{Sale: t.Values["invoice"], Payment: payment, Key: t.requestKey()})
+	result, err := t.Shop.Payments.PayInvoice(t.Ctx, retail.PaymentRequest{Sale: t.Values["invoice"], Payment: payment, Key: t.requestKey()})
 	if err == nil {
 		t.Text = result.Text
 	}

@@ -50,7 +50,7 @@ func signDeclaration(t *task) error {
 	if page == nil {
 		return fault.New(papers.DeclarationOutdated, "", "this declaration is no longer open; declare the goods again")
 	}
-	d, err := t.Dealer.Papers.SignDeclared(t.Ctx, page.Declared)
+	d, err := t.Shop.Papers.SignDeclared(t.Ctx, page.Declared)
 	if d != nil {
 		kept.add(&declarationPage{Declared: d, declarationChoice: page.declarationChoice})
 		t.Declaration = d.Fingerprint
@@ -110,10 +110,10 @@ func (v *visit) showDeclaration() error {
 	}
 	v.Sync(site.PagePatience) // for the frame; it gives up waiting, which a declaration must not
 	return v.renderSlowly("declare", declarationTitle, func(ctx context.Context) (any, error) {
-		if err := v.Dealer.Sync(ctx); err != nil {
+		if err := v.Shop.Sync(ctx); err != nil {
 			return nil, err
 		}
-		d, err := v.Dealer.Papers.Declare(ctx, choice.Request)
+		d, err := v.Shop.Papers.Declare(ctx, choice.Request)
 		if fault.CodeOf(err) == papers.NotAsShipped {
 			address, addressErr := v.goodsAddress(choice.Request)
 			return &declarationPage{declarationChoice: choice, Refusal: v.Explain(err), GoodsAddress: address}, addressErr
@@ -135,7 +135,7 @@ func (v *visit) showDeclaration() error {
 func (v *visit) goodsAddress(r papers.DeclareRequest) (string, error) {
 	number := cmp.Or(r.Invoice, r.Sale)
 	if r.Shipment != "" {
-		sh, err := v.Dealer.Shipments.FindShipment(r.Shipment, (*shipping.Shipment).Stands)
+		sh, err := v.Shop.Shipments.FindShipment(r.Shipment, (*shipping.Shipment).Stands)
 		if err != nil {
 			return "", err
 		}

@@ -37,7 +37,7 @@ func (s *server) refreshDrafts() {
 	}
 	d.reading = true
 	s.Running.Go(func() {
-		drafts, _, err := s.Dealer.Drafts.DraftInbox(s.Ctx)
+		drafts, _, err := s.Shop.Drafts.DraftInbox(s.Ctx)
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		d.reading = false

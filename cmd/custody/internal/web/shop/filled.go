@@ -48,13 +48,13 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		f.Values = map[string]string{"price": f.Line.Price.String(), "stock": f.Line.Stock, "name": f.Line.Name}
 	}
 	if f.Name == "share" {
-		f.Values["until"] = v.Dealer.Now().AddDate(0, 0, papers.ShareLinkDays).Format(time.DateOnly)
+		f.Values["until"] = v.Shop.Now().AddDate(0, 0, papers.ShareLinkDays).Format(time.DateOnly)
 	}
 	if f.form.fit != nil {
 		err = f.form.fit(v, &f)
 		return f, err
 	}
-	return f, f.suggest(v.Dealer.Data)
+	return f, f.suggest(v.Shop.Data)
 }
 
 func (f *filled) suggest(d business.Data) error {

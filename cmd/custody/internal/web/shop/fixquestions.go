@@ -25,7 +25,7 @@ type fixQuestion struct {
 func (t *task) completeFix(fix *registry.Fix) (request.Request, error) {
 	var surplus *registry.SurplusQuestion // the last one asked
 	for {
-		r, err := request.Of(*fix, t.target()).Preview(t.Ctx, t.Dealer)
+		r, err := request.Of(*fix, t.target()).Preview(t.Ctx, t.Shop)
 		switch open := registry.QuestionsOf(r.Batch); {
 		case err != nil:
 			problem := t.server.Explain(err)

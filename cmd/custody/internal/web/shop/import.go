@@ -40,7 +40,7 @@ func importList(t *task) error {
 		return err
 	}
 	review := &listReview{t: t, list: i, locks: t.server.Locks.Load()}
-	result, err := request.ImportList(t.Ctx, t.Dealer, request.List{Import: i, AsksForThefts: true}, review)
+	result, err := request.ImportList(t.Ctx, t.Shop, request.List{Import: i, AsksForThefts: true}, review)
 	if result == nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (t *task) readList() (*stockimport.Import, error) {
 	stockimport.UseAccount(t.Ctx, file, t.Account)
 	return stockimport.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
-	}.Read(t.Dealer.Intake)
+	}.Read(t.Shop.Intake)
 }
 
 // confirmReading shows the first two screens, as far as the list needs them. A list with remembered headers and no new

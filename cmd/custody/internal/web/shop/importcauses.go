@@ -108,7 +108,7 @@ const wordField = "word-"
 const wordFieldsMax = 500
 
 func fitWords(v *visit, f *filled) error {
-	all, err := v.Dealer.Intake.Glossary().Words()
+	all, err := v.Shop.Intake.Glossary().Words()
 	f.Fields = []site.Field{{Name: "word", Label: "New word", Example: "SS"}, {Name: "meaning", Label: "It stands for", Example: "amethyst"}}
 	f.Values = map[string]string{}
 	var names []string
@@ -127,7 +127,7 @@ func fitWords(v *visit, f *filled) error {
 
 func saveWords(t *task) error {
 	var changes []stockimport.Word
-	before, err := t.Dealer.Intake.Glossary().Words()
+	before, err := t.Shop.Intake.Glossary().Words()
 	for _, w := range before {
 		if w.Meaning == parse.NoMaterial {
 			changes = append(changes, stockimport.Word{Word: w.Word})
@@ -147,5 +147,5 @@ func saveWords(t *task) error {
 		return err
 	}
 	t.Text = "Your words are saved."
-	return t.Dealer.Intake.Glossary().Set(changes...)
+	return t.Shop.Intake.Glossary().Set(changes...)
 }

@@ -20,7 +20,7 @@ func (t *task) takeDeclaration(d *transfer.Declaration, field string) error {
 		bought.Supplier = "Unnamed supplier"
 	}
 	review := &declarationReview{t: t}
-	p, err := request.ImportDeclaration(t.Ctx, t.Dealer, request.Declaration{File: d, Bought: bought}, review.ask)
+	p, err := request.ImportDeclaration(t.Ctx, t.Shop, request.Declaration{File: d, Bought: bought}, review.ask)
 	if p == nil {
 		return fault.At(field, err)
 	}
@@ -55,7 +55,7 @@ func (r *declarationReview) ask(p *transfer.Purchase) (request.Verdict, error) {
 	before, edited := p.Summary(), false
 	if supplier := words.OneLine(answer.Get("supplier")); supplier != "" {
 		bought := origin.Bought{Supplier: supplier, Invoice: words.OneLine(answer.Get("invoice"))}
-		if err := t.Dealer.Purchases.CheckBought(bought); err != nil {
+		if err := t.Shop.Purchases.CheckBought(bought); err != nil {
 			return 0, err
 		}
 		edited = bought.Supplier != p.Supplier || bought.Invoice != p.Invoice
@@ -69,7 +69,7 @@ func (r *declarationReview) ask(p *transfer.Purchase) (request.Verdict, error) {
 	if isAsShown := !edited && decision.KeepLabels == nil && r.Mistake == ""; confirmed && isAsShown {
 		return request.SignTheRest, nil
 	}
-	err = t.Dealer.Received.Decide(t.Ctx, p, decision)
+	err = t.Shop.Received.Decide(t.Ctx, p, decision)
 	if fault.CodeOf(err) == fault.Invalid {
 		r.Mistake = site.Sentence(err.Error())
 		return request.ShowAgain, nil

@@ -84,11 +84,11 @@ func (v *visit) line(text string) (*stock.Item, error) {
 	if err != nil {
 		return nil, site.ErrNoPage
 	}
-	l, err := v.Dealer.Item(id)
+	l, err := v.Shop.Item(id)
 	if err != nil {
 		return nil, err
 	}
-	return l, v.Dealer.MarkWaitingSales(l)
+	return l, v.Shop.MarkWaitingSales(l)
 }
 
 func (v *visit) showItem() error {
@@ -101,11 +101,11 @@ func (v *visit) showItem() error {
 	if err != nil {
 		return err
 	}
-	if p.Proposals, err = v.Dealer.Proposals.About(l.ID); err != nil {
+	if p.Proposals, err = v.Shop.Proposals.About(l.ID); err != nil {
 		return err
 	}
-	if l.State == stock.Gone && v.Dealer.KnownOnVersion5() {
-		if p.MayPropose, err = v.Dealer.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
+	if l.State == stock.Gone && v.Shop.KnownOnVersion5() {
+		if p.MayPropose, err = v.Shop.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
 			return err
 		}
 	}
@@ -117,43 +117,43 @@ func (v *visit) showItem() error {
 }
 
 func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
-	if err := v.Dealer.Describe(l); err != nil {
+	if err := v.Shop.Describe(l); err != nil {
 		return nil, err
 	}
 	p := &itemPage{Item: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
-	deliveries, err := v.Dealer.Holdings.Deliveries()
+	deliveries, err := v.Shop.Holdings.Deliveries()
 	if err != nil {
 		return nil, err
 	}
 	p.Deliveries = len(deliveries.OfPiece(l.ID))
-	left, err := v.Dealer.Holdings.One(l.Stock, l.ID)
+	left, err := v.Shop.Holdings.One(l.Stock, l.ID)
 	if err != nil {
 		return nil, err
 	}
 	if left != nil {
 		p.OtherPieces = left.Sentence()
 	}
-	said, err := v.Dealer.SupplierWords(l)
+	said, err := v.Shop.SupplierWords(l)
 	if err != nil {
 		return nil, err
 	}
 	p.SupplierWord = said[l.ID]
-	wasKept, err := v.Dealer.WasKeptInReturn(l.ID)
+	wasKept, err := v.Shop.WasKeptInReturn(l.ID)
 	if err != nil {
 		return nil, err
 	}
 	if wasKept {
 		p.Kept = retail.KeptInReturn
 	}
-	if p.NotWitnessed, err = v.Dealer.WitnessWarning(l.ID); err != nil {
+	if p.NotWitnessed, err = v.Shop.WitnessWarning(l.ID); err != nil {
 		return nil, err
 	}
-	if p.Unmatched, err = v.Dealer.UnmatchedWarning(l.ID); err != nil {
+	if p.Unmatched, err = v.Shop.UnmatchedWarning(l.ID); err != nil {
 		return nil, err
 	}
 	switch r, err := v.record(v.R.Context(), l.ID); {
 	case err == nil:
-		if err := v.Dealer.AddRecord(l, r); err != nil {
+		if err := v.Shop.AddRecord(l, r); err != nil {
 			return nil, err
 		}
 		if err := p.addSummary(v, r); err != nil {
@@ -163,9 +163,9 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 		if item == nil {
 			break
 		}
-		p.addEntries(item, telling.Names{Parties: v.Dealer.Contacts(), Graph: item.Graph(), InWords: true}, v.Dealer.Locale())
+		p.addEntries(item, telling.Names{Parties: v.Shop.Contacts(), Graph: item.Graph(), InWords: true}, v.Shop.Locale())
 		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
-		p.MayVoid = registered && !item.Offered && item.Registrant == v.Dealer.Party && len(item.Title) == 1
+		p.MayVoid = registered && !item.Offered && item.Registrant == v.Shop.Party && len(item.Title) == 1
 	case v.CopyState().LoggedOut:
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
@@ -173,7 +173,7 @@ func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 	case records.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
 		p.Missing = "Its history and any ruling against it cannot be shown, because the records cannot be read just now."
 	default:
-		err = v.Dealer.ExplainLoss(l.ID, err)
+		err = v.Shop.ExplainLoss(l.ID, err)
 		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != business.LostInRecovery {
 			p.Missing = "Its history could not be verified. " + p.Missing
 		}
@@ -219,7 +219,7 @@ var checkedTexts = map[proof.Basis]string{
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	known := p.VerifiedSummary(r)
 	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
-		watch, err := v.Dealer.Watch()
+		watch, err := v.Shop.Watch()
 		if err != nil {
 			return err
 		}
@@ -227,10 +227,10 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		var err error
-		if p.Contradictor, err = v.Dealer.Supplier.WhoContradicts(p.ID); err != nil {
+		if p.Contradictor, err = v.Shop.Supplier.WhoContradicts(p.ID); err != nil {
 			return err
 		}
-		p.MayAmend = v.Dealer.Proposals.CanAdoptAnswers(v.R.Context(), p.Contradictor, p.ID)
+		p.MayAmend = v.Shop.Proposals.CanAdoptAnswers(v.R.Context(), p.Contradictor, p.ID)
 	}
 	s := p.NamedSummary(known)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
@@ -341,11 +341,11 @@ func (v *visit) sendSummary() error {
 	if err != nil {
 		return err
 	}
-	ctx, issuance, err := v.Dealer.Client.BeginIssuance(v.R.Context())
+	ctx, issuance, err := v.Shop.Client.BeginIssuance(v.R.Context())
 	if err != nil {
 		return err
 	}
-	file, _, err := v.Dealer.Client.SummaryFile(ctx, l.ID)
+	file, _, err := v.Shop.Client.SummaryFile(ctx, l.ID)
 	if err != nil {
 		return err
 	}
@@ -361,7 +361,7 @@ func (v *visit) sendPhoto() error {
 	if err != nil || !l.HasPicture {
 		return cmp.Or(err, site.ErrNoPage)
 	}
-	image, mediaType, err := v.Dealer.Files.Picture(l.ID)
+	image, mediaType, err := v.Shop.Files.Picture(l.ID)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ func (v *visit) readItemBook(l *stock.Item, papers []*provenance.Attestation) (b
 			b.SupplierFiles = append(b.SupplierFiles, f)
 		}
 	}
-	from, into, err := v.Dealer.Holdings.MadeLinks(l.ID)
+	from, into, err := v.Shop.Holdings.MadeLinks(l.ID)
 	if err != nil {
 		return b, err
 	}
@@ -50,14 +50,14 @@ func (v *visit) readItemBook(l *stock.Item, papers []*provenance.Attestation) (b
 
 // purchaseOf returns the supplier, invoice and cost of an item, or else of the goods that it came out of.
 func (v *visit) purchaseOf(l *stock.Item) (facts look.Facts, _ error) {
-	cost, err := v.Dealer.Workshop.CostOf(l.ID)
+	cost, err := v.Shop.Workshop.CostOf(l.ID)
 	if cost.Purchase == nil || err != nil {
 		return nil, err
 	}
 	paid := cost.Purchase.Price
 	amount := cmp.Or(cost.Share, paid).String()
 	if cost.Of != l.ID && paid.Is(money.Total) {
-		amount += " for all of " + v.Dealer.ItemName(cost.Of)
+		amount += " for all of " + v.Shop.ItemName(cost.Of)
 	}
 	if !cost.Share.IsZero() {
 		amount += ", its share of " + paid.String() + " by weight"
@@ -71,7 +71,7 @@ func (v *visit) purchaseOf(l *stock.Item) (facts look.Facts, _ error) {
 // filesOf returns the item's own files, and those of its papers. A paper may have been filed on a stone before the stone
 // was cut or set.
 func (v *visit) filesOf(item ledger.ItemID, papers []*provenance.Attestation) ([]book.KeptFile, error) {
-	own, err := v.Dealer.Files.List(item)
+	own, err := v.Shop.Files.List(item)
 	if err != nil || len(papers) == 0 {
 		return own, err
 	}
@@ -82,13 +82,13 @@ func (v *visit) filesOf(item ledger.ItemID, papers []*provenance.Attestation) ([
 	for _, a := range papers {
 		belongs[hex.EncodeToString(a.Attest.DocumentSha256)] = true
 	}
-	all, err := v.Dealer.Files.List(ledger.ItemID{})
+	all, err := v.Shop.Files.List(ledger.ItemID{})
 	return slices.DeleteFunc(all, func(f book.KeptFile) bool { return !belongs[f.SHA256] }), err
 }
 
 func (v *visit) itemsByNumber(ids []ledger.ItemID) (items []*stock.Item, _ error) {
 	for _, id := range ids {
-		item, err := v.Dealer.Item(id)
+		item, err := v.Shop.Item(id)
 		if err != nil {
 			return nil, err
 		}

@@ -155,16 +155,16 @@ func (v *visit) showJob() error {
 		p.outcome = w.outcome
 	}
 	if p.Ended && w.Line != nil {
-		now, _ := v.Dealer.Item(w.Line.ID) // one that was declined has left the book
+		now, _ := v.Shop.Item(w.Line.ID) // one that was declined has left the book
 		p.Form.Line = cmp.Or(now, w.Line)
 	}
 	if p.item != (ledger.ItemID{}) {
-		p.Form.Line, _ = v.Dealer.Item(p.item) // nil until a sync has found it
+		p.Form.Line, _ = v.Shop.Item(p.item) // nil until a sync has found it
 	}
 	if len(p.sold) > 1 {
 		p.Form.Line = nil
 		for _, item := range p.sold {
-			if part, _ := v.Dealer.Item(item); part != nil { // nil until a sync has found it
+			if part, _ := v.Shop.Item(item); part != nil { // nil until a sync has found it
 				p.SoldParts = append(p.SoldParts, part)
 			}
 		}

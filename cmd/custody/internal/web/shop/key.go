@@ -3,7 +3,7 @@ package shop
 import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 
 func unlockKey(t *task) error {
-	if _, err := t.Dealer.Signer(); err != nil { // it renews the login too
+	if _, err := t.Shop.Signer(); err != nil { // it renews the login too
 		return err
 	}
 	t.Account.CloseKey()

@@ -25,11 +25,11 @@ var letterheadForms = []*form{
 }
 
 func fitLetterhead(v *visit, f *filled) error {
-	own, err := v.Dealer.Settings.Letterhead()
+	own, err := v.Shop.Settings.Letterhead()
 	if err != nil {
 		return err
 	}
-	settings, err := v.Dealer.Papers.Settings()
+	settings, err := v.Shop.Papers.Settings()
 	if err != nil {
 		return err
 	}
@@ -37,17 +37,17 @@ func fitLetterhead(v *visit, f *filled) error {
 		"name": own.Name, "address": own.Address, "telephone": own.Telephone,
 		"invoice-text": settings.InvoiceText, "role": settings.Role,
 	}
-	if v.Dealer.IsSelfKept() {
+	if v.Shop.IsSelfKept() {
 		f.Fields = append(slices.Clip(f.Fields), site.Field{
 			Name: "role", Label: "Your role on declarations", Wide: true, Choices: append([]string{""}, declaration.Roles...),
-			Names: map[string]string{"": words.Join(": ", "as you started", words.Of(v.Dealer.OwnRole()))},
+			Names: map[string]string{"": words.Join(": ", "as you started", words.Of(v.Shop.OwnRole()))},
 		})
 	}
 	return nil
 }
 
 func saveLetterhead(t *task) error {
-	settings, err := t.Dealer.Papers.Settings()
+	settings, err := t.Shop.Papers.Settings()
 	if err != nil {
 		return err
 	}
@@ -56,13 +56,13 @@ func saveLetterhead(t *task) error {
 	if invoiceText != settings.InvoiceText {
 		change.InvoiceText = &invoiceText
 	}
-	if t.Dealer.IsSelfKept() {
+	if t.Shop.IsSelfKept() {
 		change.Role = new(t.Values["role"])
 	}
-	if err := t.Dealer.Papers.ChangeSettings(change); err != nil {
+	if err := t.Shop.Papers.ChangeSettings(change); err != nil {
 		return err
 	}
-	own, err := t.Dealer.Settings.SetLetterhead(book.Business{
+	own, err := t.Shop.Settings.SetLetterhead(book.Business{
 		Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"],
 	})
 	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone, invoiceText)
@@ -77,7 +77,7 @@ func wordingFields() (fields []site.Field) {
 }
 
 func fitWordings(v *visit, f *filled) error {
-	settings, err := v.Dealer.Papers.Settings()
+	settings, err := v.Shop.Papers.Settings()
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func saveWordings(t *task) error {
 	for _, kind := range tradeform.Kinds {
 		wordings[kind] = t.Values[string(kind)]
 	}
-	if err := t.Dealer.Papers.ChangeSettings(papers.SettingsChange{Wordings: wordings}); err != nil {
+	if err := t.Shop.Papers.ChangeSettings(papers.SettingsChange{Wordings: wordings}); err != nil {
 		return err
 	}
 	t.Text = "Your wording is saved. Declare the goods again to get a document with it."

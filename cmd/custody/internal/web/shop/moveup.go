@@ -11,7 +11,7 @@ import (
 
 // moveUpFields returns the choice that Fix a mistake gives a shop on its own under rules version 4, or else nil.
 func (v *visit) moveUpFields() ([]site.Field, error) {
-	canMoveUp, err := office.CanMoveUp(v.R.Context(), v.Account, v.Dealer.Client)
+	canMoveUp, err := office.CanMoveUp(v.R.Context(), v.Account, v.Shop.Client)
 	if err != nil || !canMoveUp {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func moveUp(t *task, changed typedgoods.Values) error {
 	if err := t.confirm("Move up now?", business.Warning{Code: planning.Irreversible, Message: office.MoveUpNotice}); err != nil {
 		return err
 	}
-	if err := office.MoveUp(t.Ctx, t.Dealer.Client); err != nil {
+	if err := office.MoveUp(t.Ctx, t.Shop.Client); err != nil {
 		return err
 	}
 	t.Text = "You can now fix every value. Choose Fix a mistake again."

@@ -16,13 +16,13 @@ import (
 
 // Versions has the topics change with the book, and with the minute because goods become late.
 func (s *server) Versions() (topics, rest string, err error) {
-	version, err := s.Dealer.Storage.Version()
+	version, err := s.Shop.Storage.Version()
 	rest = fmt.Sprint(s.backup.Read())
-	return fmt.Sprint(version, s.drafts.topics(), s.Dealer.Now().Truncate(time.Minute).Unix()), rest, err
+	return fmt.Sprint(version, s.drafts.topics(), s.Shop.Now().Truncate(time.Minute).Unix()), rest, err
 }
 
 func (s *server) Topics() (map[string]site.Topic, error) {
-	topics, err := readTopics(s.Dealer)
+	topics, err := readTopics(s.Shop)
 	if err == nil {
 		maps.Copy(topics, s.drafts.topics())
 	}

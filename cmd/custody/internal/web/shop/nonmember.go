@@ -63,7 +63,7 @@ func fitScrap(_ *visit, f *filled) error {
 
 func fitVendor(v *visit, f *filled) error {
 	fitPart(f)
-	bought, err := v.Dealer.Retail.PurchaseOf(f.Line)
+	bought, err := v.Shop.Retail.PurchaseOf(f.Line)
 	f.Values = map[string]string{"to": bought.Name}
 	if bought.WithMember() {
 		f.Note = bought.Name + " is a member, and gets goods back by Return for credit under Purchases. " + titleLeaves
@@ -78,7 +78,7 @@ func fitReceiver(v *visit, f *filled) error {
 	}
 	f.Fields = slices.Clone(f.Fields)
 	at := slices.IndexFunc(f.Fields, func(field site.Field) bool { return field.Name == receiver.Name })
-	if v.Dealer.Retail.NoMembers() {
+	if v.Shop.Retail.NoMembers() {
 		f.Fields[at] = site.Field{Name: receiver.Name, Label: receiver.Label, Required: true, Wide: true}
 		f.Fields = append(f.Fields, whereTo...)
 		if f.Name == "send" {
@@ -106,12 +106,12 @@ func (t *task) receiver() (member ledger.PartyID, _ *shipping.NonMember, err err
 	name := t.Values["to"]
 	other := &shipping.NonMember{Name: name, Address: t.Values["address"], Country: site.Parsed(t, "country", typedgoods.CountryCode)}
 	switch {
-	case t.Values[membership.Name] == notAMember || t.Dealer.Retail.NoMembers():
+	case t.Values[membership.Name] == notAMember || t.Shop.Retail.NoMembers():
 		return member, other, nil
 	case name == "":
 		return member, nil, nil
 	}
-	member, err = t.Dealer.AddressBook.ResolveParty(name)
+	member, err = t.Shop.AddressBook.ResolveParty(name)
 	if errors.Is(err, business.ErrUnknown) {
 		answer, askErr := t.ask(t.Ctx, prompt{Choice: &choice{
 			Question: "Is " + words.OneLine(name) + " a member of this ledger?", Membership: true,

@@ -18,7 +18,7 @@ func fillNotices(v *visit, f *filled) error {
 	if v.R.Method == http.MethodPost { // the form has the typed address
 		return nil
 	}
-	state, err := v.Dealer.Mail.Notices(v.R.Context())
+	state, err := v.Shop.Mail.Notices(v.R.Context())
 	f.Values["address"] = state.Address
 	if err == nil && !state.Offered {
 		f.Problem.Text = "Your association sends no e-mail notices. Ask it if you want them."
@@ -37,5 +37,5 @@ func saveNotices(t *task) error {
 	if t.Text = "You get no e-mail notices."; address != "" {
 		t.Text = "When something waits for you, an e-mail goes to " + address + ". If no first message arrives there, check the address."
 	}
-	return t.Dealer.Mail.SetNoticeAddress(t.Ctx, address)
+	return t.Shop.Mail.SetNoticeAddress(t.Ctx, address)
 }

@@ -73,7 +73,7 @@ func importOrders(t *task) error {
 	if err != nil {
 		return err
 	}
-	err = t.Dealer.Till.CommitOrders(t.Ctx, o)
+	err = t.Shop.Till.CommitOrders(t.Ctx, o)
 	begun := o.Count(till.OrderSold, till.OrderTakenBack, till.OrderPaid) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
 	if err != nil && !begun {
 		return err
@@ -89,7 +89,7 @@ func importOrders(t *task) error {
 func (t *task) reviewOrders(options orderfile.Options) (*till.Orders, error) {
 	var answers []till.Answer
 	for {
-		o, err := t.Dealer.Till.PlanOrders(t.Ctx, t.Upload, options, answers...)
+		o, err := t.Shop.Till.PlanOrders(t.Ctx, t.Upload, options, answers...)
 		if err != nil || o.ToSign() == 0 && o.Questions == nil {
 			return o, err
 		}
@@ -124,11 +124,11 @@ func exportOrigins(t *task) (err error) {
 		}
 		as = "csv"
 	}
-	list, err := t.Dealer.Papers.OriginList(t.Ctx, r)
+	list, err := t.Shop.Papers.OriginList(t.Ctx, r)
 	if err != nil {
 		return err
 	}
-	file, err := t.Dealer.Papers.OriginFile(list, r, as, products)
+	file, err := t.Shop.Papers.OriginFile(list, r, as, products)
 	if err != nil {
 		return err
 	}

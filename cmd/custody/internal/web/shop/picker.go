@@ -40,13 +40,13 @@ func (v *visit) sendParts() error {
 	if err != nil {
 		return err
 	}
-	if err := v.Dealer.Describe(lines...); err != nil {
+	if err := v.Shop.Describe(lines...); err != nil {
 		return err
 	}
 	rows := []pickerRow{}
 	for _, l := range lines {
 		row := pickerRow{Key: l.Label, Title: l.Title(), Concern: format.Concerns(format.Problems(l.Concerns))}
-		if id, _ := v.Dealer.Holdings.ResolveItem(v.R.Context(), l.Label, l.State); id != l.ID || strings.ContainsAny(l.Label, ",;=") {
+		if id, _ := v.Shop.Holdings.ResolveItem(v.R.Context(), l.Label, l.State); id != l.ID || strings.ContainsAny(l.Label, ",;=") {
 			row.Key = l.ID.String()
 		}
 		if kind != pickWhole && kind != pickOut {
@@ -76,13 +76,13 @@ func (v *visit) pickable(kind string) (lines []*stock.Item, more int, err error)
 		q.Kind = stock.Metal
 	}
 	if key := v.R.FormValue("key"); key != "" {
-		id, _ := v.Dealer.Holdings.ResolveItem(v.R.Context(), key, state)
-		if l, err := v.Dealer.Item(id); err == nil {
+		id, _ := v.Shop.Holdings.ResolveItem(v.R.Context(), key, state)
+		if l, err := v.Shop.Item(id); err == nil {
 			return []*stock.Item{l}, 0, nil
 		}
 		return nil, 0, nil // the form says what is wrong with it
 	}
-	table, err := v.Dealer.Table(q)
+	table, err := v.Shop.Table(q)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -113,7 +113,7 @@ func amountExample(m stock.Goods) string {
 
 // supplies reads the picker "parts", whose value is like "D-1; MEL=12", and the typed material.
 func (t *task) supplies() (with workshop.Supplies, err error) {
-	if err := t.Dealer.Sync(t.Ctx); err != nil { // parts are looked up in the book
+	if err := t.Shop.Sync(t.Ctx); err != nil { // parts are looked up in the book
 		return with, err
 	}
 	with.Add = site.SplitList(t.Values["add"], ";")

@@ -26,14 +26,14 @@ func (t *task) print(write func(io.Writer) error) error {
 
 // printItem prints a paper of the task's item, and shows its private concerns beside that.
 func (t *task) printItem(write func(io.Writer) error) (err error) {
-	if t.Unprinted, err = t.Dealer.Papers.PrivateConcerns(t.Ctx, papers.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
+	if t.Unprinted, err = t.Shop.Papers.PrivateConcerns(t.Ctx, papers.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
 		return err
 	}
 	return t.print(write)
 }
 
 func (t *task) linkFor(days int) papers.LinkTerms {
-	return papers.LinkTerms{Until: t.Dealer.Now().AddDate(0, 0, days)}
+	return papers.LinkTerms{Until: t.Shop.Now().AddDate(0, 0, days)}
 }
 
 func (t *task) notify(warnings []business.Warning) {
@@ -48,11 +48,11 @@ const fromSale = "from-sale"
 func printCertificate(t *task) (err error) {
 	buyer, atOnce := t.Values["to"], t.Values[fromSale] != ""
 	if atOnce && buyer == "" {
-		if buyer, err = t.Dealer.Lookups.Buyer(t.Line.ID); err != nil {
+		if buyer, err = t.Shop.Lookups.Buyer(t.Line.ID); err != nil {
 			return err
 		}
 	}
-	c, warnings, err := t.Dealer.Papers.Certificate(t.Ctx, papers.CertificateRequest{
+	c, warnings, err := t.Shop.Papers.Certificate(t.Ctx, papers.CertificateRequest{
 		Item: t.Line.ID, Buyer: buyer, LinkTerms: t.linkFor(papers.CertificateDays),
 	})
 	if err != nil {
@@ -72,15 +72,15 @@ func printLabels(t *task) error {
 	if t.Line != nil {
 		r.Items = []ledger.ItemID{t.Line.ID}
 	}
-	if err := t.Dealer.Sync(t.Ctx); err != nil {
+	if err := t.Shop.Sync(t.Ctx); err != nil {
 		return err
 	}
-	labels, concerns, err := t.Dealer.Papers.Labels(t.Ctx, r)
+	labels, concerns, err := t.Shop.Papers.Labels(t.Ctx, r)
 	if err != nil {
 		return err
 	}
 	t.Unprinted = concerns
-	on, err := t.Dealer.Papers.Stationery("")
+	on, err := t.Shop.Papers.Stationery("")
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func shareLink(t *task) error {
 	if err != nil {
 		return fault.At("until", err)
 	}
-	link, err := t.Dealer.Papers.ShareLink(t.Ctx, t.Line.ID, papers.LinkTerms{Until: until})
+	link, err := t.Shop.Papers.ShareLink(t.Ctx, t.Line.ID, papers.LinkTerms{Until: until})
 	if err == nil {
 		t.Link = link.URL
 		t.Unprinted = link.Concerns
@@ -102,19 +102,19 @@ func shareLink(t *task) error {
 }
 
 func printReport(t *task) error {
-	p, err := t.Dealer.Papers.ReportPrintout(t.Ctx, t.Line.ID)
+	p, err := t.Shop.Papers.ReportPrintout(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}
 	if record := p.Record(); record.File != nil {
 		t.Bundle = record.File
-		t.notify(papers.HistoryWarnings(t.Ctx, t.Dealer.Client))
+		t.notify(papers.HistoryWarnings(t.Ctx, t.Shop.Client))
 		if len(record.Lists) > 0 {
 			if t.Advisories, err = record.Lists.Encode(); err != nil {
 				return err
 			}
 		}
-		if t.Summaries, _, err = proof.FetchSummaries(t.Ctx, t.Dealer.Client, record.Report); err != nil {
+		if t.Summaries, _, err = proof.FetchSummaries(t.Ctx, t.Shop.Client, record.Report); err != nil {
 			return err
 		}
 	}
@@ -122,11 +122,11 @@ func printReport(t *task) error {
 }
 
 func printTradeForm(t *task) error {
-	p, err := t.Dealer.Papers.FormFiller(t.Ctx, t.Line.ID)
+	p, err := t.Shop.Papers.FormFiller(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}
-	document, err := p.Form(papers.FormRequest{Kind: tradeform.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
+	document, err := p.Form(papers.FormRequest{Kind: tradeform.Kind(t.Name), Date: t.Shop.Now(), InWords: true})
 	if err != nil {
 		return err
 	}

@@ -76,12 +76,12 @@ func (t *task) offerReply(r *relay.Reply, to string) {
 
 // offerReplies writes to the first customers that have yet to hear some news. Today lists the others, and any that fail.
 func (t *task) offerReplies() {
-	waiting, _ := t.Dealer.Relay.Waiting(t.Ctx)
+	waiting, _ := t.Shop.Relay.Waiting(t.Ctx)
 	for _, c := range waiting {
 		if c.News == 0 || len(t.Mails) == offeredMax {
 			continue
 		}
-		if r, err := t.Dealer.Relay.PlanReply(t.Ctx, c.Name, ""); err == nil {
+		if r, err := t.Shop.Relay.PlanReply(t.Ctx, c.Name, ""); err == nil {
 			t.offerReply(r, c.Name)
 		}
 	}
@@ -98,7 +98,7 @@ func (v *visit) sendMail() error {
 		return site.ErrNoPage
 	}
 	m := mails[n]
-	if err := m.sent(v.Dealer); err != nil {
+	if err := m.sent(v.Shop); err != nil {
 		return err
 	}
 	if kind == "eml" {
@@ -115,10 +115,10 @@ type askerChoice struct {
 
 // openRequest keeps a customer's request, and writes the e-mails that come next.
 func (t *task) openRequest(r *origin.Returned, field string) error {
-	if err := t.Dealer.Sync(t.Ctx); err != nil {
+	if err := t.Shop.Sync(t.Ctx); err != nil {
 		return err
 	}
-	name, choices, err := t.Dealer.Relay.Asker(r.Table)
+	name, choices, err := t.Shop.Relay.Asker(r.Table)
 	switch {
 	case err != nil:
 		return err
@@ -130,7 +130,7 @@ func (t *task) openRequest(r *origin.Returned, field string) error {
 			return cmp.Or(err, site.ErrDeclined)
 		}
 	}
-	c, err := t.Dealer.Relay.Open(t.Ctx, r.Table, name)
+	c, err := t.Shop.Relay.Open(t.Ctx, r.Table, name)
 	if err != nil {
 		return fault.At(field, err)
 	}
@@ -142,28 +142,28 @@ func (t *task) openRequest(r *origin.Returned, field string) error {
 
 // showCustomer offers the requests that a customer waits for, or else its reply.
 func (t *task) showCustomer(c *relay.Customer) error {
-	t.Dealer.Relay.Exchange(t.Ctx)
-	t.Text, t.ToSuppliers = c.Name+": "+c.StatusIn(t.Dealer.Locale())+".", true
+	t.Shop.Relay.Exchange(t.Ctx)
+	t.Text, t.ToSuppliers = c.Name+": "+c.StatusIn(t.Shop.Locale())+".", true
 	if c.Unmatched != nil {
 		t.Notices = append(t.Notices, "Some goods in the request fit no sale to this customer. Under Suppliers, you can say which sales are meant.")
 	}
-	unasked, err := t.Dealer.Supplier.Unasked()
+	unasked, err := t.Shop.Supplier.Unasked()
 	for _, supplier := range slices.Sorted(maps.Keys(unasked)) {
-		if len(t.Mails) == offeredMax || t.Dealer.Relay.TakesMail(unasked[supplier]) {
+		if len(t.Mails) == offeredMax || t.Shop.Relay.TakesMail(unasked[supplier]) {
 			continue
 		}
-		gaps, err := t.Dealer.Supplier.GapsOf(supplier)
+		gaps, err := t.Shop.Supplier.GapsOf(supplier)
 		if err != nil {
 			return err
 		}
-		q, err := t.Dealer.Supplier.PlanInquiry(gaps, "")
+		q, err := t.Shop.Supplier.PlanInquiry(gaps, "")
 		if err != nil {
 			return err
 		}
 		t.offerRequest(q, supplier)
 	}
 	if t.Mails == nil && c.IsDue() && c.Lines[inquiry.StateAnswered]+c.Lines[inquiry.StateUnknown] > 0 {
-		if r, err := t.Dealer.Relay.PlanReply(t.Ctx, c.Name, ""); err == nil { // Suppliers offers it too
+		if r, err := t.Shop.Relay.PlanReply(t.Ctx, c.Name, ""); err == nil { // Suppliers offers it too
 			t.offerReply(r, c.Name)
 		}
 	}
@@ -171,10 +171,10 @@ func (t *task) showCustomer(c *relay.Customer) error {
 }
 
 func writeReply(t *task) error {
-	if err := t.Dealer.Sync(t.Ctx); err != nil {
+	if err := t.Shop.Sync(t.Ctx); err != nil {
 		return err
 	}
-	r, err := t.Dealer.Relay.PlanReply(t.Ctx, t.Values["customer"], t.Values["to"])
+	r, err := t.Shop.Relay.PlanReply(t.Ctx, t.Values["customer"], t.Values["to"])
 	if err == nil {
 		t.Text, t.ToSuppliers = "The reply to "+r.Customer+" declares "+telling.Count(r.Items, "item")+". It is not sent yet.", true
 		t.offerReply(r, "")
@@ -183,10 +183,10 @@ func writeReply(t *task) error {
 }
 
 func matchSale(t *task) error {
-	if err := t.Dealer.Relay.Match(t.Values["customer"], map[string]string{t.Values["theirs"]: t.Values["ours"]}); err != nil {
+	if err := t.Shop.Relay.Match(t.Values["customer"], map[string]string{t.Values["theirs"]: t.Values["ours"]}); err != nil {
 		return fault.At("ours", err)
 	}
-	c, err := t.Dealer.Relay.Customer(t.Ctx, t.Values["customer"])
+	c, err := t.Shop.Relay.Customer(t.Ctx, t.Values["customer"])
 	if err != nil {
 		return err
 	}
@@ -196,7 +196,7 @@ func matchSale(t *task) error {
 func giveOrigin(t *task) error {
 	_, err := t.fix(ready(request.OwnAnswer{Question: t.Values["question"], Origin: t.Values["origin"]}))
 	if err == nil {
-		t.Dealer.Relay.Exchange(t.Ctx)
+		t.Shop.Relay.Exchange(t.Ctx)
 		t.ToSuppliers = true
 	}
 	return err
@@ -204,10 +204,10 @@ func giveOrigin(t *task) error {
 
 func dismissRequest(t *task) error {
 	t.Text, t.ToSuppliers = "Dismissed.", true
-	return t.Dealer.Relay.Dismiss(t.Values["customer"])
+	return t.Shop.Relay.Dismiss(t.Values["customer"])
 }
 
 func setPassingOn(t *task) error {
 	t.Text, t.ToSuppliers = "Saved.", true
-	return t.Dealer.Relay.SetPassingOn(t.Values["on"] == "true")
+	return t.Shop.Relay.SetPassingOn(t.Values["on"] == "true")
 }

@@ -113,11 +113,11 @@ func (v *visit) Tabs() site.Navigation {
 func (v *visit) Lacks(address string) bool {
 	switch address {
 	case "shipments":
-		has, err := v.Dealer.Storage.HasShipments()
+		has, err := v.Shop.Storage.HasShipments()
 		return !has && err == nil
 	case "screening":
-		has, listsErr := v.Dealer.Storage.HasSanctionsLists()
-		rules, err := v.Dealer.Watchlists.Rules()
+		has, listsErr := v.Shop.Storage.HasSanctionsLists()
+		rules, err := v.Shop.Watchlists.Rules()
 		return !has && rules.Name == watchlist.NoRules && cmp.Or(listsErr, err) == nil
 	}
 	return false

@@ -65,7 +65,7 @@ type tradedGoods struct {
 func (v *visit) GoodsOf(row, item, title string) tradedGoods {
 	g := tradedGoods{Item: item, Row: row, Name: title}
 	id, _ := ledger.ParseItemID(item) // the book wrote it
-	g.Line, _ = v.Dealer.Item(id)
+	g.Line, _ = v.Shop.Item(id)
 	if l := g.Line; l != nil && l.Title() == title {
 		g.Name, g.Specs = l.Name, v.SpecsOf(l)
 		if g.Name == "" {
@@ -77,12 +77,12 @@ func (v *visit) GoodsOf(row, item, title string) tradedGoods {
 
 func (v *visit) showSales() error {
 	p := v.tradesPage("sales", "customer")
-	records, err := v.Dealer.Trades.Sales(p.Query)
+	records, err := v.Shop.Trades.Sales(p.Query)
 	if err != nil {
 		return err
 	}
 	if as := v.R.FormValue("as"); tableTypes[as] != "" {
-		table, err := records.Table(v.Dealer.Settings, as == "xlsx")
+		table, err := records.Table(v.Shop.Settings, as == "xlsx")
 		if err != nil {
 			return err
 		}
@@ -108,11 +108,11 @@ func (v *visit) showSales() error {
 
 func (v *visit) showPurchases() (err error) {
 	p := v.tradesPage("purchases", "supplier")
-	if p.Totals, err = v.Dealer.Trades.PurchaseTotals(p.Query); err != nil {
+	if p.Totals, err = v.Shop.Trades.PurchaseTotals(p.Query); err != nil {
 		return err
 	}
 	p.turnTo(v, p.Totals.Count+p.Totals.Returned)
-	records, _, err := v.Dealer.Trades.LatestPurchases(p.Query, p.Pages.Last)
+	records, _, err := v.Shop.Trades.LatestPurchases(p.Query, p.Pages.Last)
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ const formsWithOthers = "share contact notices witness countersign close-draft o
 	"invite-computer admit-computer remove-computer"
 
 func (s *server) offer() offer {
-	return offer{scopes: s.scopes(), selfKept: s.Dealer.IsSelfKept(), replaced: s.Account.CheckInUse() != nil}
+	return offer{scopes: s.scopes(), selfKept: s.Shop.IsSelfKept(), replaced: s.Account.CheckInUse() != nil}
 }
 
 func (o offer) check(form string) error {
@@ -99,13 +99,13 @@ func (s *server) learnScopes(ctx context.Context) {
 	if err != nil || s.scopes() != 0 {
 		return
 	}
-	if s.Dealer.Mail != nil && s.Dealer.Mail.SavedScopes() == ledger.ScopeRead {
+	if s.Shop.Mail != nil && s.Shop.Mail.SavedScopes() == ledger.ScopeRead {
 		s.keyScopes.Store(uint32(ledger.ScopeRead))
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, site.NodePatience)
 	defer cancel()
-	own, _ := s.Dealer.Client.GetParty(ctx, s.Dealer.Party, client.Stale)
+	own, _ := s.Shop.Client.GetParty(ctx, s.Shop.Party, client.Stale)
 	id := key.Public.ID()
 	for _, k := range own.GetParty().GetKeys() {
 		if bytes.Equal(k.KeyId, id[:]) {

@@ -59,19 +59,19 @@ type screeningPage struct {
 
 func (v *visit) showScreening() error {
 	v.Sync(site.PagePatience)
-	with, err := v.Dealer.Screening.Screener(screening.ScreenOptions{})
+	with, err := v.Shop.Screening.Screener(screening.ScreenOptions{})
 	if err != nil {
 		return err
 	}
 	p := screeningPage{Rules: screen.Title(with.Policy.Name, with.Policy.Reviewed), IsSetUp: with.IsSetUp(), Note: with.Note()}
-	if p.Home, err = v.Dealer.Screening.HomeRules(); err != nil {
+	if p.Home, err = v.Shop.Screening.HomeRules(); err != nil {
 		return err
 	}
-	if p.Lists, err = v.Dealer.Watchlists.Lists(); err != nil {
+	if p.Lists, err = v.Shop.Watchlists.Lists(); err != nil {
 		return err
 	}
 	if v.R.FormValue("stock") == "" {
-		names, err := v.Dealer.Screening.PartnerNames()
+		names, err := v.Shop.Screening.PartnerNames()
 		if err != nil {
 			return err
 		}
@@ -79,11 +79,11 @@ func (v *visit) showScreening() error {
 		return v.Render("screening", "Screening", p)
 	}
 	return v.renderSlowly("screening", "Screening", func(ctx context.Context) (_ any, err error) {
-		if err := v.Dealer.Sync(ctx); err != nil {
+		if err := v.Shop.Sync(ctx); err != nil {
 			return nil, err
 		}
 		with.TallyOnly = true
-		if p.Result, err = v.Dealer.Screening.ScreenStock(ctx, with); err != nil {
+		if p.Result, err = v.Shop.Screening.ScreenStock(ctx, with); err != nil {
 			return nil, err
 		}
 		p.Matches = p.Result.Matches
@@ -109,10 +109,10 @@ func (v *visit) ScreenOffer(f filled) *offerScreening {
 	ctx, cancel := context.WithTimeout(v.R.Context(), offerTimeout)
 	defer cancel()
 	o := &offerScreening{}
-	with, err := v.Dealer.Screening.Screener(screening.ScreenOptions{})
+	with, err := v.Shop.Screening.Screener(screening.ScreenOptions{})
 	if err == nil {
 		o.IsSetUp = with.IsSetUp()
-		o.Screening, err = v.Dealer.Screening.ScreenIncoming(ctx, with, f.Line.ID)
+		o.Screening, err = v.Shop.Screening.ScreenIncoming(ctx, with, f.Line.ID)
 	}
 	if err != nil {
 		o.Problem = v.Explain(err).String()
@@ -123,11 +123,11 @@ func (v *visit) ScreenOffer(f filled) *offerScreening {
 func addList(t *task) error {
 	lists, _, err := sanctions.Read(sanctions.Source{
 		Files: []sanctions.File{{Name: t.Values["file"], Data: t.Upload}}, Name: t.Values["name"], Day: t.Values["date"],
-	}, t.Dealer.Now())
+	}, t.Shop.Now())
 	if err != nil {
 		return err
 	}
-	added, err := t.Dealer.Watchlists.AddLists(lists, func(d sanctions.Drop) error {
+	added, err := t.Shop.Watchlists.AddLists(lists, func(d sanctions.Drop) error {
 		return t.confirm("Load it anyway?", business.Warning{Code: watchlist.ListDropsNames, Message: telling.Capital(d.String()) +
 			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
 	})
@@ -139,7 +139,7 @@ func addList(t *task) error {
 }
 
 func removeList(t *task) error {
-	return t.backToScreening("The list is no longer used.", t.Dealer.Watchlists.RemoveList(t.Values["name"]))
+	return t.backToScreening("The list is no longer used.", t.Shop.Watchlists.RemoveList(t.Values["name"]))
 }
 
 func chooseRules(t *task) error {
@@ -150,11 +150,11 @@ func chooseRules(t *task) error {
 	if rules.Name == "" {
 		rules = watchlist.Rules{Name: t.Values["file"], Text: strings.TrimPrefix(string(t.Upload), "\ufeff")}
 	}
-	return t.backToScreening("Your screening rules: "+rules.Name+".", t.Dealer.Watchlists.SetRules(rules))
+	return t.backToScreening("Your screening rules: "+rules.Name+".", t.Shop.Watchlists.SetRules(rules))
 }
 
 func decideMatch(t *task) error {
-	matches, err := t.Dealer.Screening.Decide(screening.MatchDecision{
+	matches, err := t.Shop.Screening.Decide(screening.MatchDecision{
 		Name: t.Values["name"], Entry: t.Values["entry"], Finding: screening.Finding(t.Values["finding"]), Reason: t.Values["reason"],
 	})
 	if err != nil {

@@ -30,7 +30,7 @@ var tagField = site.Field{
 
 // fitSale asks for the tag of a restocked product, and proposes one piece of several.
 func fitSale(v *visit, f *filled) error {
-	h, err := v.Dealer.Holdings.Of(f.Line.Stock)
+	h, err := v.Shop.Holdings.Of(f.Line.Stock)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func sell(t *task) error {
 		}
 		return t.confirmForm(b)
 	}}
-	sold, err := request.Sell(t.Ctx, t.Dealer, terms, typed, chosen(item))
+	sold, err := request.Sell(t.Ctx, t.Shop, terms, typed, chosen(item))
 	if sold.Outage != nil {
 		t.server.SetProblem(t.server.Explain(sold.Outage).String()) // or the result would wait for a sync
 	}
@@ -102,7 +102,7 @@ func sellMemoGoods(t *task) error {
 	}
 	typed := request.Sale{Sale: sale, Names: []string{t.Line.ID.String()}, DefaultCount: request.WholeLot, Memo: request.MemoGoods}
 	terms := outbox.Terms{Attended: true, Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) }}
-	sold, err := request.Sell(t.Ctx, t.Dealer, terms, typed, chosen(t.target()))
+	sold, err := request.Sell(t.Ctx, t.Shop, terms, typed, chosen(t.target()))
 	t.Text = sold.Text
 	return err
 }
@@ -127,7 +127,7 @@ func (t *task) soldGoods() (item stock.Target, sale retail.Sale, err error) {
 	item = t.target()
 	restocked := slices.ContainsFunc(t.Fields, func(f site.Field) bool { return f.Name == tagField.Name })
 	if code := t.Values[tagField.Name]; code != "" && !strings.EqualFold(code, t.Line.Stock) {
-		l, err := t.Dealer.Holdings.Scanned(code)
+		l, err := t.Shop.Holdings.Scanned(code)
 		if err != nil {
 			return item, sale, fault.New(fault.Invalid, tagField.Name, "%v", err)
 		}

@@ -80,22 +80,22 @@ func (s *server) Start(shared *site.Server) {
 	site.Handle(shared, routes(), func(v *site.Visit) *visit { return &visit{v, s, ""} })
 	s.Running.Go(func() { s.learnScopes(s.Ctx) })
 	s.Running.Go(s.keepBackedUp)
-	if s.Dealer.OwnBackup != nil {
+	if s.Shop.OwnBackup != nil {
 		s.Running.Go(func() { ownnode.TrimMemory(s.Ctx) })
 	}
 }
 
 func (*server) Names() (business, home string) { return "My shop", "my shop" }
 
-func (s *server) Reader() words.Reader { return s.Dealer.Reader() }
+func (s *server) Reader() words.Reader { return s.Shop.Reader() }
 
 func (s *server) ReadLedger(state *site.CopyState) error {
 	s.refreshDrafts()
-	if err := s.Dealer.Sync(s.Ctx); err != nil {
+	if err := s.Shop.Sync(s.Ctx); err != nil {
 		return err
 	}
 	s.learnScopes(s.Ctx)
-	warnings, err := s.Dealer.Warnings(s.Ctx)
+	warnings, err := s.Shop.Warnings(s.Ctx)
 	if book.IsFailedRead(err) {
 		return err
 	}
@@ -112,9 +112,9 @@ func (s *server) Synced(syncErr error) {
 	}
 	// A node takes the key a moment before it can prove the new member, and a sync asks only once a minute.
 	if time.Since(s.refusedAt) < time.Minute && !errors.Is(syncErr, client.ErrUnreachable) {
-		_, _ = s.Dealer.Client.AskMembers(s.Ctx) // the next sync asks again
+		_, _ = s.Shop.Client.AskMembers(s.Ctx) // the next sync asks again
 	}
-	if s.Dealer.MayPost() {
+	if s.Shop.MayPost() {
 		s.reopen(s.Server)
 	}
 }
@@ -126,5 +126,5 @@ func (s *server) record(ctx context.Context, id ledger.ItemID) (*proof.Summarize
 	if s.CopyState().Problem != "" {
 		return nil, client.ErrUnreachable
 	}
-	return s.Dealer.FreshSummary(ctx, records.WithEntries, id)
+	return s.Shop.FreshSummary(ctx, records.WithEntries, id)
 }

@@ -25,7 +25,7 @@ func (v *visit) showShipments() error {
 	v.Sync(site.PagePatience)
 	limit, _ := strconv.Atoi(v.R.FormValue("latest"))
 	limit = max(limit, shipmentsMax)
-	all, err := v.Dealer.Shipments.Shipments(limit + 1)
+	all, err := v.Shop.Shipments.Shipments(limit + 1)
 	if err != nil {
 		return err
 	}
@@ -33,10 +33,10 @@ func (v *visit) showShipments() error {
 	if len(all) > limit {
 		all, more = all[:limit], 4*limit
 	}
-	if err := v.Dealer.Receiving.MarkListed(all...); err != nil {
+	if err := v.Shop.Receiving.MarkListed(all...); err != nil {
 		return err
 	}
-	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Dealer.Retail.NoMembers()})
+	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more, "Members": !v.Shop.Retail.NoMembers()})
 }
 
 // shipmentPage is one shipment, with what the business can do about it.
@@ -49,7 +49,7 @@ type shipmentPage struct {
 
 func (v *visit) showShipment() error {
 	v.Sync(site.PagePatience)
-	sh, err := v.Dealer.Shipments.Shipment(v.R.PathValue("id"))
+	sh, err := v.Shop.Shipments.Shipment(v.R.PathValue("id"))
 	if err != nil {
 		return err
 	}
@@ -57,13 +57,13 @@ func (v *visit) showShipment() error {
 	if p.IsToAnswer() {
 		ctx, cancel := context.WithTimeout(v.R.Context(), 3*site.NodePatience)
 		defer cancel()
-		if incoming, err := v.Dealer.Receiving.Incoming(ctx, sh.ID); err != nil {
+		if incoming, err := v.Shop.Receiving.Incoming(ctx, sh.ID); err != nil {
 			p.Problem = v.Explain(err).String()
 		} else {
 			p.Shipment, p.Warnings = incoming.Shipment, incoming.Warnings
 		}
 	}
-	if err := v.Dealer.Receiving.MarkListed(p.Shipment); err != nil {
+	if err := v.Shop.Receiving.MarkListed(p.Shipment); err != nil {
 		return err
 	}
 	return v.Render("shipment", telling.Capital(sh.Title()), p)
@@ -161,7 +161,7 @@ func (r shipmentRow) Standing() string {
 func (v *visit) sendShipmentPaper() error {
 	var page bytes.Buffer
 	// The answer is the paper alone, which itself says what the record lacks of a metal.
-	if _, err := v.Dealer.Papers.PrintShipment(v.R.Context(), &page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
+	if _, err := v.Shop.Papers.PrintShipment(v.R.Context(), &page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
 		return err
 	}
 	return v.Send("text/html; charset=utf-8", page.Bytes())
@@ -169,7 +169,7 @@ func (v *visit) sendShipmentPaper() error {
 
 func (v *visit) sendShipmentFile() error {
 	var file bytes.Buffer
-	if err := v.Dealer.ShipmentMail.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
+	if err := v.Shop.ShipmentMail.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
 		return err
 	}
 	return v.Download(fmt.Sprintf("%.8s.custodymail", v.R.PathValue("id")), "application/octet-stream", file.Bytes())
@@ -177,7 +177,7 @@ func (v *visit) sendShipmentFile() error {
 
 func (v *visit) declareShipment() error {
 	address := "declare?shipment=" + url.QueryEscape(v.R.PathValue("id"))
-	if sh, err := v.Dealer.Shipments.Shipment(v.R.PathValue("id")); err == nil && sh.NonMember != nil {
+	if sh, err := v.Shop.Shipments.Shipment(v.R.PathValue("id")); err == nil && sh.NonMember != nil {
 		address += "&for=" + string(declaration.Customer)
 	}
 	return v.Redirect(address)

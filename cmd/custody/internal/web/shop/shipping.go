@@ -106,7 +106,7 @@ func newShippingRow(l *stock.Item) shippingRow {
 // sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
 func (v *visit) sendShippingLine() error {
 	v.Sync(site.PagePatience)
-	l, err := v.Dealer.Holdings.Scanned(v.R.FormValue("code"))
+	l, err := v.Shop.Holdings.Scanned(v.R.FormValue("code"))
 	if err == nil && (l.State == stock.Gone || l.State == stock.Sent || l.State == stock.Waiting) {
 		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status())
 	}
@@ -114,7 +114,7 @@ func (v *visit) sendShippingLine() error {
 		http.Error(v.W, look.Plain(site.Sentence(err.Error())), http.StatusUnprocessableEntity)
 		return nil
 	}
-	return look.Render(v.W, templates(v.Dealer.Locale()), "shipping-row", newShippingRow(l))
+	return look.Render(v.W, templates(v.Shop.Locale()), "shipping-row", newShippingRow(l))
 }
 
 // read parses what was typed. An amount per carat without a currency takes the given one.
@@ -183,7 +183,7 @@ func completeShipping(v *visit, f *filled) error {
 		f.Values["kind"] = string(shipping.ReturnShipment)
 	}
 	kind, currency := shipping.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
-	locale := v.Dealer.Locale()
+	locale := v.Shop.Locale()
 	for i := range f.Shipping {
 		if err := f.Shipping[i].read(kind, currency, locale); err != nil {
 			f.Shipping[i].Problem = site.Sentence(err.Error())
@@ -207,10 +207,10 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 		if err != nil {
 			return r, fault.At("list", err)
 		}
-		if err := t.Dealer.Sync(t.Ctx); err != nil {
+		if err := t.Shop.Sync(t.Ctx); err != nil {
 			return r, err
 		}
-		r.Lines, err = t.Dealer.Shipping.ResolveLines(t.Ctx, typed)
+		r.Lines, err = t.Shop.Shipping.ResolveLines(t.Ctx, typed)
 		return r, cmp.Or(t.Invalid, fault.At("list", err))
 	}
 	if len(t.Shipping) == 0 {
@@ -237,7 +237,7 @@ func sendShipment(t *task) error {
 		if err != nil {
 			return request.Request{}, err
 		}
-		preview, err := request.Of(r).Preview(t.Ctx, t.Dealer)
+		preview, err := request.Of(r).Preview(t.Ctx, t.Shop)
 		if err != nil {
 			return preview, err
 		}
@@ -338,7 +338,7 @@ func settleShipment(t *task) error {
 }
 
 func (t *task) readSettlement() (request.Request, error) {
-	sh, err := t.Dealer.Shipments.Shipment(t.Values["shipment"])
+	sh, err := t.Shop.Shipments.Shipment(t.Values["shipment"])
 	ticked, tickedErr := t.ticked()
 	if err := cmp.Or(err, tickedErr); err != nil {
 		return request.Request{}, err
@@ -367,7 +367,7 @@ func withdrawShipment(t *task) error {
 }
 
 func importShipment(t *task) error {
-	sh, err := t.Dealer.ShipmentSync.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
+	sh, err := t.Shop.ShipmentSync.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
 	if err == nil {
 		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
 	}
@@ -375,6 +375,6 @@ func importShipment(t *task) error {
 }
 
 func cancelMemoSale(t *task) (err error) {
-	t.Text, err = t.Dealer.Memos.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+	t.Text, err = t.Shop.Memos.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
 	return err
 }

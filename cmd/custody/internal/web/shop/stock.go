@@ -93,7 +93,7 @@ func (v *visit) addSummaries(p *stockPage) error {
 			items = append(items, row.Item)
 		}
 	}
-	summaries, err := v.Dealer.LastSummaries(items)
+	summaries, err := v.Shop.LastSummaries(items)
 	p.Treatments = map[ledger.ItemID]string{}
 	p.origins = map[ledger.ItemID][]telling.OriginRow{}
 	for _, row := range p.Rows {
@@ -151,7 +151,7 @@ func (v *visit) showStock() error {
 		return fault.New(fault.Missing, "", "no goods are selected; go back and select some")
 	}
 	if parameters.Has("origin") && q.Items == nil {
-		shares, err := v.Dealer.Supplier.OriginShares()
+		shares, err := v.Shop.Supplier.OriginShares()
 		if err != nil {
 			return err
 		}
@@ -161,7 +161,7 @@ func (v *visit) showStock() error {
 		return v.useSelection(action, q, parameters)
 	}
 	q.Limit = tableRowsMax
-	table, err := v.Dealer.Table(q)
+	table, err := v.Shop.Table(q)
 	if err != nil {
 		return err
 	}
@@ -220,7 +220,7 @@ func (v *visit) useSelection(action string, q stock.TableQuery, parameters url.V
 		return site.ErrNoPage
 	}
 	q.Offset, q.Brief = 0, !isFile
-	table, err := v.Dealer.Table(q)
+	table, err := v.Shop.Table(q)
 	switch {
 	case err != nil:
 		return err
@@ -243,7 +243,7 @@ func (v *visit) sendStock(table *stock.Table, as string) error {
 	for i, row := range table.Rows {
 		lines[i] = row.Item
 	}
-	export, err := v.Dealer.Papers.Export(v.Dealer.Party, v.Dealer.Contacts(), lines, as == "xlsx")
+	export, err := v.Shop.Papers.Export(v.Shop.Party, v.Shop.Contacts(), lines, as == "xlsx")
 	var file bytes.Buffer
 	if err == nil {
 		err = export.Write(&file)
@@ -263,7 +263,7 @@ func (v *visit) claims(stolenOnly bool) (texts []string) {
 	if v.CopyState().Problem != "" {
 		return unchecked
 	}
-	claims, err := v.Dealer.Claims(ctx, v.Search)
+	claims, err := v.Shop.Claims(ctx, v.Search)
 	if err != nil {
 		return unchecked
 	}

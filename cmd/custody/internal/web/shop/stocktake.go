@@ -28,9 +28,9 @@ type scanPage struct {
 
 func (v *visit) readScans() (p scanPage, err error) {
 	var beganErr, countErr error
-	p.Began, beganErr = v.Dealer.Lookups.StockTakeBegan()
-	p.Count, countErr = v.Dealer.Lookups.ScansCount()
-	p.Latest, err = v.Dealer.Stocktake.Sightings(latestScansMax)
+	p.Began, beganErr = v.Shop.Lookups.StockTakeBegan()
+	p.Count, countErr = v.Shop.Lookups.ScansCount()
+	p.Latest, err = v.Shop.Stocktake.Sightings(latestScansMax)
 	return p, cmp.Or(beganErr, countErr, err)
 }
 
@@ -58,17 +58,17 @@ func (v *visit) changeStockTake() error {
 	var err error
 	switch action := form.Get("do"); {
 	case action == "undo":
-		err = v.Dealer.Stocktake.UndoScan(form.Get("code"))
+		err = v.Shop.Stocktake.UndoScan(form.Get("code"))
 	case action == "count":
-		err = v.Dealer.Stocktake.CountLot(form.Get("code"), form.Get("count"))
+		err = v.Shop.Stocktake.CountLot(form.Get("code"), form.Get("count"))
 	case action == "clear" && v.Phone:
 		err = fault.New(fault.Invalid, "", "a phone cannot delete the count; do it on the computer")
 	case action == "clear":
-		err = v.Dealer.Stocktake.ClearStockTake()
+		err = v.Shop.Stocktake.ClearStockTake()
 	case len(form["code"]) > scansPerRequestMax:
 		return fault.New(fault.Invalid, "", "expected at most %d codes at once", scansPerRequestMax)
 	default:
-		_, err = v.Dealer.Stocktake.AddScans(form["code"]...)
+		_, err = v.Shop.Stocktake.AddScans(form["code"]...)
 	}
 	switch {
 	case form.Has("fragment"):
@@ -76,7 +76,7 @@ func (v *visit) changeStockTake() error {
 		if err := cmp.Or(err, readErr); err != nil {
 			return err
 		}
-		return look.Render(v.W, templates(v.Dealer.Locale()), "latest-scans", p)
+		return look.Render(v.W, templates(v.Shop.Locale()), "latest-scans", p)
 	case err != nil:
 		return v.renderScans(v.Explain(err).String())
 	}
@@ -91,12 +91,12 @@ type countedList struct {
 
 func (v *visit) showStockTakeResult() error {
 	v.Sync(site.PagePatience)
-	result, err := v.Dealer.Stocktake.Result()
+	result, err := v.Shop.Stocktake.Result()
 	if err != nil {
 		return err
 	}
 	if as := v.R.FormValue("as"); tableTypes[as] != "" {
-		table, err := result.Table(v.Dealer.Settings, as == "xlsx")
+		table, err := result.Table(v.Shop.Settings, as == "xlsx")
 		if err != nil {
 			return err
 		}

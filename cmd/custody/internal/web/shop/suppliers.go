@@ -98,15 +98,15 @@ type unsuppliedItem struct {
 func (v *visit) showSuppliers() (err error) {
 	v.Sync(site.PagePatience)
 	p := suppliersPage{Material: v.R.FormValue("material"), Open: v.R.FormValue("open")}
-	if p.Customers, err = v.customers(v.Dealer.Relay.Customers); err != nil { // first, since their questions add gaps
+	if p.Customers, err = v.customers(v.Shop.Relay.Customers); err != nil { // first, since their questions add gaps
 		return err
 	}
-	p.IsMember, p.PassesOn = !v.Dealer.IsSelfKept(), v.Dealer.Relay.PassesOn()
-	if p.Suppliers, err = v.Dealer.Supplier.CountGaps("", p.Material); err != nil {
+	p.IsMember, p.PassesOn = !v.Shop.IsSelfKept(), v.Shop.Relay.PassesOn()
+	if p.Suppliers, err = v.Shop.Supplier.CountGaps("", p.Material); err != nil {
 		return err
 	}
 	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
-		first, err := v.Dealer.Supplier.Unsupplied(p.Material, unsuppliedMax)
+		first, err := v.Shop.Supplier.Unsupplied(p.Material, unsuppliedMax)
 		if err != nil {
 			return err
 		}
@@ -114,21 +114,21 @@ func (v *visit) showSuppliers() (err error) {
 		p.Unsupplied.More = p.Suppliers[last].Items - len(p.Unsupplied.Shown)
 		p.Suppliers = p.Suppliers[:last]
 	}
-	if p.Standing, err = v.Dealer.Supplier.StandingAnswers(); err != nil {
+	if p.Standing, err = v.Shop.Supplier.StandingAnswers(); err != nil {
 		return err
 	}
-	if p.Namesakes, err = v.Dealer.Purchases.Namesakes(); err != nil {
+	if p.Namesakes, err = v.Shop.Purchases.Namesakes(); err != nil {
 		return err
 	}
-	if p.Answers, err = v.Dealer.Undo.Answers(); err != nil {
+	if p.Answers, err = v.Shop.Undo.Answers(); err != nil {
 		return err
 	}
-	concerns, err := v.Dealer.Supplier.Questioned("")
+	concerns, err := v.Shop.Supplier.Questioned("")
 	if err != nil {
 		return err
 	}
 	p.Concerns = site.FirstOf(concerns, listedMax)
-	files, err := v.Dealer.Files.List(ledger.ItemID{})
+	files, err := v.Shop.Files.List(ledger.ItemID{})
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (v *visit) showBought() error {
 		if err != nil {
 			return site.ErrNoPage
 		}
-		line, err := v.Dealer.Item(item)
+		line, err := v.Shop.Item(item)
 		if err != nil {
 			return err
 		}
@@ -196,20 +196,20 @@ func saveBought(t *task) error {
 	if f := t.file("file"); f.Name != "" {
 		b.Files = append(b.Files, f)
 	}
-	affected, affectedErr := t.Dealer.Purchases.Affected(items, b)
-	warnings, err := t.Dealer.Purchases.Overwritten(affected, b)
-	if err := cmp.Or(affectedErr, err, t.Dealer.Purchases.CheckBought(b)); err != nil {
+	affected, affectedErr := t.Shop.Purchases.Affected(items, b)
+	warnings, err := t.Shop.Purchases.Overwritten(affected, b)
+	if err := cmp.Or(affectedErr, err, t.Shop.Purchases.CheckBought(b)); err != nil {
 		return err
 	}
-	lookalikes, err := t.Dealer.Received.LookalikeWarnings(b.Supplier, items)
+	lookalikes, err := t.Shop.Received.LookalikeWarnings(b.Supplier, items)
 	if err != nil {
 		return err
 	}
 	if err := t.confirm("Change "+telling.Count(len(affected), "item")+"?", append(lookalikes, warnings...)...); err != nil {
 		return err
 	}
-	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
-	if err := t.Dealer.Purchases.SetBought(items, b); err != nil {
+	_, b.Action = t.Shop.BeginAction(t.Ctx, book.EditAction, "")
+	if err := t.Shop.Purchases.SetBought(items, b); err != nil {
 		return err
 	}
 	t.Text = "Noted for " + telling.Count(len(affected), "item") + "."
@@ -223,25 +223,25 @@ func (t *task) file(field string) book.File {
 }
 
 func writeRequest(t *task) error {
-	if err := t.Dealer.Sync(t.Ctx); err != nil {
+	if err := t.Shop.Sync(t.Ctx); err != nil {
 		return err
 	}
-	gaps, err := t.Dealer.Supplier.GapsOf(t.Values["supplier"])
+	gaps, err := t.Shop.Supplier.GapsOf(t.Values["supplier"])
 	if t.Values["sold"] == "true" {
-		gaps, err = t.Dealer.Supplier.GapsWithSold(t.Ctx, t.Values["supplier"])
+		gaps, err = t.Shop.Supplier.GapsWithSold(t.Ctx, t.Values["supplier"])
 	}
 	if err != nil {
 		return err
 	}
 	if only := t.Values["only"]; only != "" {
-		some, err := t.Dealer.Supplier.GapsIn(gaps.Supplier, only)
+		some, err := t.Shop.Supplier.GapsIn(gaps.Supplier, only)
 		if len(some) == 0 {
 			return cmp.Or[error](err, fault.New(origin.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
 		}
 		gaps = some[0]
 	}
 	t.ToSuppliers = true
-	asked, err := request.AskSupplier(t.Ctx, t.Dealer, gaps, t.Values["to"])
+	asked, err := request.AskSupplier(t.Ctx, t.Shop, gaps, t.Values["to"])
 	if err != nil {
 		return err
 	}
@@ -258,19 +258,19 @@ func writeRequest(t *task) error {
 }
 
 func mergeSuppliers(t *task) error {
-	items, err := t.Dealer.Purchases.BoughtFrom(t.Values["supplier"], "")
+	items, err := t.Shop.Purchases.BoughtFrom(t.Values["supplier"], "")
 	if err != nil {
 		return err
 	}
 	b := origin.Bought{Supplier: t.Values["into"]}
-	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
+	_, b.Action = t.Shop.BeginAction(t.Ctx, book.EditAction, "")
 	t.Text, t.ToSuppliers = "The purchases from "+t.Values["supplier"]+" are now those of "+b.Supplier+".", true
-	return t.Dealer.Purchases.SetBought(items, b)
+	return t.Shop.Purchases.SetBought(items, b)
 }
 
 // sendKeptFile never lets the browser show the file: it came from outside.
 func (v *visit) sendKeptFile() error {
-	f, err := v.Dealer.Files.Get(v.R.PathValue("sum"))
+	f, err := v.Shop.Files.Get(v.R.PathValue("sum"))
 	switch {
 	case err != nil:
 		return err

@@ -33,8 +33,8 @@ func (v *visit) readTags() (p tagsPage, err error) {
 	if paper == certificate.Roll.Name() {
 		paper = cmp.Or(p.Size, paper)
 	}
-	if p.On, err = v.Dealer.Papers.Stationery(paper); err == nil {
-		p.Tags, err = v.Dealer.Papers.Tags(p.TagsRequest)
+	if p.On, err = v.Shop.Papers.Stationery(paper); err == nil {
+		p.Tags, err = v.Shop.Papers.Tags(p.TagsRequest)
 	}
 	return p, err
 }

@@ -48,15 +48,15 @@ func (w *work) Do(shared *site.Task) {
 	}
 	s.backUpSoon()
 	t.End()
-	_, _ = s.Dealer.Matching(stock.Query{Limit: 1}) // builds the listings of an import while the person reads the result
+	_, _ = s.Shop.Matching(stock.Query{Limit: 1}) // builds the listings of an import while the person reads the result
 }
 
 func (t *task) perform() error {
-	t.Dealer.Scopes = t.server.scopes()
+	t.Shop.Scopes = t.server.scopes()
 	var action *book.Action
 	t.Ctx, action = planning.NewAction(t.Ctx)
 	defer func() {
-		if t.Dealer.Undo.Reverses(action) {
+		if t.Shop.Undo.Reverses(action) {
 			t.Undoable = action.ID
 		}
 	}()
@@ -87,7 +87,7 @@ func (t *task) requestKey() planning.RequestKey { return planning.RequestKey{ID:
 
 // submit performs a request. Decide asks the person about its plans.
 func (t *task) submit(read func() (request.Request, error), decide func(*planning.Batch) error) (outbox.Outcome, error) {
-	return request.Perform(t.Ctx, t.Dealer, outbox.Terms{Key: t.requestKey(), Attended: true, Decide: decide}, read)
+	return request.Perform(t.Ctx, t.Shop, outbox.Terms{Key: t.requestKey(), Attended: true, Decide: decide}, read)
 }
 
 // commit reads the form's request, has its warnings accepted, and signs it once.
@@ -116,7 +116,7 @@ func (t *task) commit() error {
 		t.item = result.Item
 	}
 	if t.Line == nil || t.Name == "document" { // the item may have a new number
-		if warning := t.Dealer.Documents.TheftWarning(t.Ctx, result.Item); warning != "" {
+		if warning := t.Shop.Documents.TheftWarning(t.Ctx, result.Item); warning != "" {
 			t.Notices = append(t.Notices, site.Sentence(warning))
 		}
 	}
@@ -142,7 +142,7 @@ func (t *task) warnOfOtherPieces(b *planning.Batch) error {
 	if t.Line == nil {
 		return nil
 	}
-	left, err := t.Dealer.Holdings.One(t.Line.Stock, t.Line.ID)
+	left, err := t.Shop.Holdings.One(t.Line.Stock, t.Line.ID)
 	if left != nil {
 		b.Warn(left.Warning())
 	}
@@ -152,11 +152,11 @@ func (t *task) warnOfOtherPieces(b *planning.Batch) error {
 // itemNamed returns the one item that a person has typed into a field. If its stock number has other pieces too, the
 // result names them.
 func (t *task) itemNamed(name string, prefer ...stock.State) (ledger.ItemID, error) {
-	item, err := t.Dealer.Holdings.ResolveItem(t.Ctx, name, prefer...)
+	item, err := t.Shop.Holdings.ResolveItem(t.Ctx, name, prefer...)
 	if err != nil {
 		return item, err
 	}
-	left, err := t.Dealer.Holdings.One(name, item)
+	left, err := t.Shop.Holdings.One(name, item)
 	if left == nil {
 		return item, err
 	}

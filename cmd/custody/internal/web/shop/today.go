@@ -77,11 +77,11 @@ func (v *visit) showDay() error {
 
 func (v *visit) readDay() (d day, err error) {
 	v.Sync(site.PagePatience)
-	notices, err := v.Dealer.Inbox()
+	notices, err := v.Shop.Inbox()
 	if err != nil {
 		return d, err
 	}
-	loose, err := d.groupShipments(v.Dealer, notices)
+	loose, err := d.groupShipments(v.Shop, notices)
 	if err != nil {
 		return d, err
 	}
@@ -90,30 +90,30 @@ func (v *visit) readDay() (d day, err error) {
 	d.Jobs = v.Jobs.Asking()
 	d.Working = v.Jobs.Working()
 	d.Drafts = v.drafts.waiting()
-	if err := d.countStock(v.Dealer); err != nil {
+	if err := d.countStock(v.Shop); err != nil {
 		return d, err
 	}
-	if d.Unsettled, err = v.Dealer.Unsettled(); err != nil {
+	if d.Unsettled, err = v.Shop.Unsettled(); err != nil {
 		return d, err
 	}
-	if d.Proposals, err = v.Dealer.Proposals.Waiting(); err != nil {
+	if d.Proposals, err = v.Shop.Proposals.Waiting(); err != nil {
 		return d, err
 	}
-	if d.Arrivals, err = v.Dealer.Arrivals(); err != nil {
+	if d.Arrivals, err = v.Shop.Arrivals(); err != nil {
 		return d, err
 	}
-	if d.Customers, err = v.customers(v.Dealer.Relay.Waiting); err != nil {
+	if d.Customers, err = v.customers(v.Shop.Relay.Waiting); err != nil {
 		return d, err
 	}
-	if d.Unanswered, err = v.Dealer.Supplier.Unanswered(); err != nil {
+	if d.Unanswered, err = v.Shop.Supplier.Unanswered(); err != nil {
 		return d, err
 	}
-	gaps, err := v.Dealer.Supplier.CountGaps("", "")
+	gaps, err := v.Shop.Supplier.CountGaps("", "")
 	if err != nil {
 		return d, err
 	}
 	d.Step = bestStep(gaps)
-	d.Chart.OriginShares, err = v.Dealer.Supplier.OriginShares()
+	d.Chart.OriginShares, err = v.Shop.Supplier.OriginShares()
 	d.Chart.tag = v.InUnit()
 	return d, err
 }
@@ -204,7 +204,7 @@ func sections(notices []stock.Notice, urgency stock.Urgency) []*section {
 }
 
 func (v *visit) showCard() error {
-	card, err := v.Dealer.AddressBook.Card()
+	card, err := v.Shop.AddressBook.Card()
 	if err != nil {
 		return err
 	}

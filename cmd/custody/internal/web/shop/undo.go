@@ -39,7 +39,7 @@ func (v *visit) showActions() error {
 	v.Sync(site.PagePatience)
 	limit, _ := strconv.ParseUint(v.R.FormValue("limit"), 10, 16)
 	limit = max(limit, undo.RecentMax)
-	actions, err := v.Dealer.Undo.Recent(2 * int(limit))
+	actions, err := v.Shop.Undo.Recent(2 * int(limit))
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (v *visit) showActions() error {
 }
 
 func voidSale(t *task) error {
-	id, err := t.Dealer.Undo.LastSale(t.Line.ID)
+	id, err := t.Shop.Undo.LastSale(t.Line.ID)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func voidSale(t *task) error {
 
 // reverse shows what undoing an action does, and does it once that is confirmed.
 func (t *task) reverse(id string) error {
-	r, err := t.Dealer.Undo.Plan(t.Ctx, id)
+	r, err := t.Shop.Undo.Plan(t.Ctx, id)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (t *task) reverse(id string) error {
 			return err
 		}
 	}
-	err = t.Dealer.Undo.Commit(t.Ctx, r, true)
+	err = t.Shop.Undo.Commit(t.Ctx, r, true)
 	for _, l := range r.Lines {
 		if l.Was == book.Sold && l.Outcome == undo.Undone {
 			t.server.Jobs.CancelAsking("edit-sale", l.Item.String())
@@ -101,7 +101,7 @@ func suggestSale(v *visit, f *filled) error {
 	if v.R.Method != http.MethodGet {
 		return nil
 	}
-	sale, err := v.Dealer.Payments.FindSale(f.Line.ID, f.Values["sale"])
+	sale, err := v.Shop.Payments.FindSale(f.Line.ID, f.Values["sale"])
 	if err != nil {
 		f.Note = site.Sentence(err.Error())
 		return nil
@@ -131,11 +131,11 @@ func withoutFields(fields []site.Field, names ...string) []site.Field {
 func editSale(t *task) error {
 	v := t.Values
 	if v["sale"] == "" {
-		if err := t.Dealer.Payments.AdoptSale(t.Ctx, t.Line.ID); err != nil {
+		if err := t.Shop.Payments.AdoptSale(t.Ctx, t.Line.ID); err != nil {
 			return err
 		}
 	}
-	sale, err := t.Dealer.Payments.FindSale(t.Line.ID, v["sale"])
+	sale, err := t.Shop.Payments.FindSale(t.Line.ID, v["sale"])
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func editSale(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	t.Text, err = t.Dealer.Payments.EditSale(t.Ctx, e, func(w business.Warning) error { return t.confirm("Save it all the same?", w) })
+	t.Text, err = t.Shop.Payments.EditSale(t.Ctx, e, func(w business.Warning) error { return t.confirm("Save it all the same?", w) })
 	return err
 }
 

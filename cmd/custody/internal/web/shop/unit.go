@@ -9,7 +9,7 @@ import (
 // InUnit returns the wording that has weights in the shop's unit.
 func (v *visit) InUnit() telling.Tag {
 	if v.unit == "" {
-		v.unit = v.Dealer.MetalUnit()
+		v.unit = v.Shop.MetalUnit()
 	}
 	return v.unit.Tag()
 }

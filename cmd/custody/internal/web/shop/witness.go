@@ -54,7 +54,7 @@ func saveWitnesses(t *task) error {
 	}
 	ctx, cancel := context.WithTimeout(t.Ctx, site.NodePatience)
 	defer cancel()
-	switch missing, isMet, err := demand.Check(ctx, t.Dealer.Client); {
+	switch missing, isMet, err := demand.Check(ctx, t.Shop.Client); {
 	case err != nil:
 		t.Text += " The ledger could not be asked whether it has that signature."
 	case !isMet:
@@ -62,7 +62,7 @@ func saveWitnesses(t *task) error {
 	default:
 		t.Text += " The ledger's newest checkpoint meets your demand."
 		// A sync stores that the receipts so far are witnessed. That cannot be proved while a witness is down.
-		if err := t.Dealer.SyncCopy(t.Ctx); err != nil {
+		if err := t.Shop.SyncCopy(t.Ctx); err != nil {
 			t.Notices = append(t.Notices, site.Sentence("This computer has not stored which of your receipts are witnessed: "+err.Error()))
 		}
 	}

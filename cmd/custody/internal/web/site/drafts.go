@@ -59,8 +59,8 @@ func (t *Task) reviewDraft(describe Describer) (*outbox.PostedDraft, Review, err
 	}
 	var r Review
 	format.EventFacts(d.Received.Message, func(label, value string) {
-		if party, err := ledger.ParsePartyID(value); err == nil && t.Dealer.Named(party.String()) != value {
-			value = t.Dealer.Named(value) + " (" + value + ")"
+		if party, err := ledger.ParsePartyID(value); err == nil && t.Shop.Named(party.String()) != value {
+			value = t.Shop.Named(value) + " (" + value + ")"
 		}
 		r.Fields.Add(label, value)
 	})
@@ -71,7 +71,7 @@ func (t *Task) reviewDraft(describe Describer) (*outbox.PostedDraft, Review, err
 			r.Facts.Add("Not yet by", signer.Name)
 		}
 	}
-	r.Facts.Add("Open until", t.Dealer.Locale().Moment(d.Expires))
+	r.Facts.Add("Open until", t.Shop.Locale().Moment(d.Expires))
 	if describe != nil {
 		describe(&r, d)
 	}
@@ -126,7 +126,7 @@ func (t *Task) CloseDraft(describe Describer) error {
 	if err := t.AgreeToSign(r); err != nil {
 		return err
 	}
-	posting, err := t.Dealer.Drafts.CloseDraft(t.Ctx, d.ID)
+	posting, err := t.Shop.Drafts.CloseDraft(t.Ctx, d.ID)
 	if err != nil {
 		return err
 	}

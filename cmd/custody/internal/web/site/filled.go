@@ -23,8 +23,8 @@ type Filled struct {
 // Blank returns a form without values.
 func (v *Visit) Blank(form Form) Filled {
 	f := Filled{Form: form, Values: map[string]string{}}
-	for id, dealer := range v.server.Dealer.Contacts() {
-		if id != v.server.Dealer.Party {
+	for id, dealer := range v.server.Shop.Contacts() {
+		if id != v.server.Shop.Party {
 			f.Dealers = append(f.Dealers, cmp.Or(dealer, id.String()))
 		}
 	}

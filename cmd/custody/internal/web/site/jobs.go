@@ -148,7 +148,7 @@ func (v *Visit) awaitAgain(j *Job) {
 	ctx, cancel := context.WithTimeout(v.R.Context(), finality.Wait)
 	defer cancel()
 	// The job's own client was closed when the job ended.
-	if v.server.Dealer.Awaited(p.Unfinal.Receipt, p.Unfinal.Signed).Await(ctx).Degree == finality.Final {
+	if v.server.Shop.Awaited(p.Unfinal.Receipt, p.Unfinal.Signed).Await(ctx).Degree == finality.Final {
 		j.update(func(p *Progress) { p.IsFinal, p.Unfinal, p.Problem = true, nil, Problem{} })
 	}
 }

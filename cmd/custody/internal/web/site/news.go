@@ -97,5 +97,5 @@ func (v *Visit) SendNews() error {
 	r.Unnamed = fresh - len(r.Latest)
 	r.Version = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, version, len(v.server.Jobs.Asking()), len(v.server.Jobs.Working()),
 		r.Copy.Problem == "", rest, r.Copy.Warnings)))
-	return v.write(v.server.Dealer.Locale(), "news", r)
+	return v.write(v.server.Shop.Locale(), "news", r)
 }

@@ -36,8 +36,8 @@ func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
 func (s *Server) Explain(err error) Problem {
 	p := ProblemOf(s.Page.Reader(), err)
 	p.Code = cmp.Or(fault.CodeOf(err), fault.Failed)
-	p.Text = s.Dealer.Named(p.Text)
-	p.Detail = s.Dealer.Named(p.Detail)
+	p.Text = s.Shop.Named(p.Text)
+	p.Detail = s.Shop.Named(p.Detail)
 	return p
 }
 

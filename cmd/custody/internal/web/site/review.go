@@ -28,7 +28,7 @@ type Review struct {
 type BackLink struct{ Address, Text string }
 
 // Office returns the service for drafts and decisions, with the task's key.
-func (t *Task) Office() *office.Service { return office.New(t.Account, t.Dealer) }
+func (t *Task) Office() *office.Service { return office.New(t.Account, t.Shop) }
 
 // Agree shows a review until it is confirmed with all its ticks, or cancelled.
 func (t *Task) Agree(r Review) error {
@@ -56,7 +56,7 @@ func (t *Task) AgreeToSign(r Review) error {
 	if err := t.Agree(r); err != nil {
 		return err
 	}
-	_, err := t.Dealer.Signer()
+	_, err := t.Shop.Signer()
 	return err
 }
 

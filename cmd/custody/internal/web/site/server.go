@@ -45,7 +45,7 @@ type Server struct {
 	Ctx        context.Context
 	Running    sync.WaitGroup
 	Account    *account.Account
-	Dealer     *shop.Service
+	Shop       *shop.Service
 	Jobs       Jobs
 	Locks      atomic.Uint64 // counts how often the key was locked here
 	CannotSign error         // if Start sets it, AgreeToSign returns it
@@ -59,7 +59,7 @@ type Server struct {
 
 // NewServer starts a page, and takes over the account and the service.
 func NewServer(ctx context.Context, g *Gate, a *account.Account, service *shop.Service, p Page) *Server {
-	s := &Server{Page: p, Account: a, Dealer: service, gate: g, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
+	s := &Server{Page: p, Account: a, Shop: service, gate: g, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
 	service.WithSigns = true
 	s.Ctx, s.stop = context.WithCancel(ctx)
 	p.Start(s)
@@ -70,7 +70,7 @@ func NewServer(ctx context.Context, g *Gate, a *account.Account, service *shop.S
 func (s *Server) Close() {
 	s.stop()
 	s.Running.Wait()
-	_ = s.Dealer.Close() // every change is on disk already
+	_ = s.Shop.Close() // every change is on disk already
 	s.Account.Close()
 }
 

@@ -92,7 +92,7 @@ func (s *Server) Sync(patience time.Duration) {
 		if err != nil {
 			state.Problem = s.Explain(err).String()
 		} else {
-			state.At, state.Problem = s.Dealer.Now(), ""
+			state.At, state.Problem = s.Shop.Now(), ""
 		}
 		s.copy.mu.Lock()
 		s.copy.known, s.copy.began = state, time.Time{}

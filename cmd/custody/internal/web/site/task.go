@@ -26,7 +26,7 @@ type Task struct {
 
 	// Each task opens the key for itself, so that without an agent it is locked again afterwards.
 	Account *account.Account
-	Dealer  *shop.Service
+	Shop    *shop.Service
 
 	server          *Server
 	fromPhone       bool
@@ -50,12 +50,12 @@ func (t *Task) Execute(run func() error) (err error) {
 	t.Account = t.server.Account.Fork(t.askPassphrase)
 	t.Account.Lifetime = t.Ctx
 	defer t.Account.Close()
-	if t.Dealer, err = shop.Open(t.Account); err != nil {
+	if t.Shop, err = shop.Open(t.Account); err != nil {
 		return err
 	}
-	defer t.Dealer.Close()
-	t.Dealer.WithSigns = true
-	t.Dealer.Signer = t.RetryPassphrase(t.Dealer.Signer)
+	defer t.Shop.Close()
+	t.Shop.WithSigns = true
+	t.Shop.Signer = t.RetryPassphrase(t.Shop.Signer)
 	request := new(finality.Request)
 	t.Ctx = request.Attach(t.Ctx)
 	if err = t.Account.WithAgentError(run()); err == nil {
@@ -80,7 +80,7 @@ func (t *Task) noteFinality(v *finality.Verdict) error {
 	if warning := business.NotFinalWarning(v); warning != nil {
 		t.Notices = append(t.Notices, warning.Message)
 	}
-	t.IsFinal = v != nil && v.Degree == finality.Final && !t.Dealer.IsSelfKept() // a shop's own signature is no news
+	t.IsFinal = v != nil && v.Degree == finality.Final && !t.Shop.IsSelfKept() // a shop's own signature is no news
 	return nil
 }
 
@@ -122,7 +122,7 @@ func Parsed[T any](of anyTask, field string, parse func(string) (T, error)) (val
 	}
 	value, err := parse(t.Values[field])
 	if err != nil && t.isMoney(field) {
-		if local, err := parse(WithOwnCurrency(t.Dealer.Locale(), t.Values[field])); err == nil {
+		if local, err := parse(WithOwnCurrency(t.Shop.Locale(), t.Values[field])); err == nil {
 			return local
 		}
 	}

@@ -36,7 +36,7 @@ type Visit struct {
 
 // Render executes a template with the page's visit, whose Content is content.
 func (v *Visit) Render(name, title string, content any) error {
-	own, _ := v.server.Dealer.Settings.Letterhead() // an error of the book must be shown too
+	own, _ := v.server.Shop.Settings.Letterhead() // an error of the book must be shown too
 	v.Title, v.Content = title, content
 	unnamed, _ := v.server.Page.Names()
 	v.Business = cmp.Or(own.Name, unnamed)
