@@ -238,7 +238,7 @@ func FuzzParseConfig(f *testing.F) {
 // TestExamplesOfDeploy: the configurations in deploy/ are accepted as they are, and
 // tuned.yaml has every key.
 func TestExamplesOfDeploy(t *testing.T) {
-	examples, err := filepath.Glob(filepath.Join("..", "..", "deploy", "*.yaml"))
+	examples, err := filepath.Glob(filepath.Join("..", "..", "..", "deploy", "*.yaml"))
 	if err != nil || len(examples) == 0 {
 		t.Fatal(examples, err)
 	}
@@ -247,7 +247,7 @@ func TestExamplesOfDeploy(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	b, err := os.ReadFile(filepath.Join("..", "..", "deploy", "tuned.yaml"))
+	b, err := os.ReadFile(filepath.Join("..", "..", "..", "deploy", "tuned.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

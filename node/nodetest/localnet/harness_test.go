@@ -32,7 +32,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var repository = filepath.Join("..", "..")
+var repository = filepath.Join("..", "..", "..")
 
 // runIn runs a command to its end.
 func runIn(dir string, line ...string) error {

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	repository = "../../.."
+	repository = "../../../.."
 	// makeBlock is the README's only block that is not pasted, because this test is a part of both commands.
 	makeBlock = "make demo\nmake test\n"
 	goExample = "scripts/first/go/main.go"
