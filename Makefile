@@ -14,7 +14,8 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node/nodetest/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
-RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./node/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... ./cmd/internal/auditor/... \
+RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./consensus/... $(shell $(GO) list ./node/... | grep -v /web/check) \
+	./cmd/custodyd/internal/alone ./cmd/custodyd/internal/pilot ./cmd/internal/auditor/... \
 	$(addprefix ./cmd/custody/internal/,cli/trade core/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s

@@ -7,4 +7,6 @@
 // [Machine] that the node gives it. DESIGN.md says why it is built this way.
 //
 // It is the only package that imports hashicorp/raft.
+//
+// The group may import proto and ledger.
 package consensus

@@ -84,7 +84,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("GOGC", "400")                              // most commands end before they would need a collection
 			env.Setenv("PROGRAMS", programs)
 			env.Setenv("STOCK", dir)
-			env.Setenv("POLICIES", filepath.Join(dir, "..", "..", "..", "deploy", "policies"))
+			env.Setenv("POLICIES", filepath.Join(dir, "..", "..", "..", "ledger", "screen", "builtin"))
 			env.Values[networkKey{}] = new(running)
 			return os.WriteFile(filepath.Join(env.WorkDir, "passphrase"), []byte("four stones in a row\n"), 0o600)
 		},

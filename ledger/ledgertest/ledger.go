@@ -1,5 +1,7 @@
 // Package ledgertest is a made-up ledger without a node, for tests: one genesis, one set of
 // parties with all their private keys, and the entries that the rules make of what they sign.
+//
+// The other helpers of tests are below it. Package play generates trade, for the benchmark too.
 package ledgertest
 
 import (

@@ -37,4 +37,7 @@
 //	AppendStream     one that reads, one a write in its window
 //	promise          one a promised event, until it is recorded or refused; at
 //	                 most a minute, and BackgroundWritesMax of them
+//
+// Below it is what decides on a call: who may read what (access), and the share of each client. Traces and notices of
+// bad news are there too. Of the other folders of node, the group may import contract, store, office and index.
 package api

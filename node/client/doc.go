@@ -135,4 +135,6 @@
 //   - Admit and look after businesses: [JoinNode], [NewAdmission], [Author.PartyAdmit], [Author.PartySponsor],
 //     [Author.PartySuspend], [Client.ListParties], [Client.ListCases].
 //   - Govern the ledger: [Client.GetPolicy], [Client.Progress], [Client.SubmitResolution].
+//
+// Of the other folders of node, it may import contract and keyfile.
 package client

@@ -1,6 +1,9 @@
 // Package contract is what nodes and their clients agree on beyond the protos: reason
 // codes, size limits, the hashes of joining, and how an item's state becomes its view.
 // Other programs reach these names through node/client.
+//
+// Below it are the certificates of logins and followers, and the queue that verifies signatures on both sides. Of the
+// other folders of node, the group may import none.
 package contract
 
 // Sizes of messages.

@@ -15,6 +15,8 @@
 //	watch        asks the others for clock and heads; judges how late final is
 //	investigate  one investigation at a time
 //	measure      how long heads take from commit to final
+//
+// Of the other folders of node, it may import contract and store.
 package cosign
 
 import (

@@ -16,6 +16,8 @@
 // The encrypted part is age with a scrypt passphrase around the JSON object
 // {"kind", "seed", "party", "reference_secret"}, seed and secret hexadecimal.
 // `age -d` opens it, should this program be gone.
+//
+// Of the other folders of node, it may import none.
 package keyfile
 
 import (

@@ -10,6 +10,9 @@
 //	consensus.Batcher  one that proposes, one for each command on its way
 //	ReadRounds         one that asks the leader from where on a read is fresh
 //	followMembers      one that greets the other nodes, one that changes raft's servers
+//
+// Below it is the rest of replication: the calls between nodes (peer), the members of today (roster), and the read-only
+// follower. Of the other folders of node, the group may import contract, store and office.
 package replica
 
 import (

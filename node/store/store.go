@@ -6,6 +6,8 @@
 // batch. Batches are not synced one by one: what survives a crash is a prefix
 // of them, and Raft gives the rest again. DESIGN.md beside this file has the
 // layout of keys and the reasons.
+//
+// Of the other folders of node, the group may import none.
 package store
 
 import (

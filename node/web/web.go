@@ -15,6 +15,9 @@
 // with Config.LocalReads, and else to nobody; readers with a login ask over gRPC. Paths have one form; there is no redirect. Every partial tile
 // up to the last final size is there, so every one that a final checkpoint ever
 // had; beyond it nothing is, also where the node has more.
+//
+// Below it are the public port, and the check page with its JavaScript verifier. Of the other folders of node, the
+// group may import store, office and api.
 package web
 
 import (

@@ -14,7 +14,6 @@ type file struct {
 	name      string
 	imports   []string
 	timeNames []string // taken from package time, "*" if all by a dot import
-
 }
 
 func (f file) String() string { return f.dir + "/" + f.name }
@@ -42,12 +41,13 @@ func check(files []file) []string {
 		bad = append(bad, checkClient(f)...)
 		for _, imported := range f.imports {
 			if dir, ours := cutModule(imported); ours {
-				bad = append(bad, checkOrder(f, dir)...)
+				bad = append(bad, checkImport(f, dir)...)
 			} else {
 				bad = append(bad, checkLibrary(f, imported)...)
 			}
 		}
 	}
+	bad = append(bad, checkCircles(files)...)
 	bad = append(bad, checkOneFile(files)...)
 	bad = append(bad, checkNodeSize(files)...)
 	slices.Sort(bad)
@@ -61,38 +61,13 @@ func cutModule(imported string) (dir string, ours bool) {
 	return strings.CutPrefix(imported, module+"/")
 }
 
-// place finds the row of a package and the package of the table that it is
-// part of; ok is false if it has no place.
-func place(dir string) (row int, part string, ok bool) {
-	if helpsTests(dir) {
-		if parent := path.Dir(dir); parent != "." {
-			return place(parent)
+func checkPlace(dir string) (bad []string) {
+	for _, parent := range []string{"", "node/", clientRoot} {
+		rest, isBelow := strings.CutPrefix(dir, parent)
+		name, _, _ := strings.Cut(rest, "/")
+		if _, isGroup := groups[parent+name]; isBelow && !isGroup {
+			bad = append(bad, fmt.Sprintf("%s: is in no group of scripts/layout", dir))
 		}
-	}
-	for i, pattern := range rows {
-		matched, fits := matchRow(pattern, dir)
-		if fits && (len(matched) > len(part) || matched == part && pattern == part) {
-			row, part, ok = i, matched, true
-		}
-	}
-	return row, part, ok
-}
-
-// matchRow returns the leading part of dir that fits the pattern.
-func matchRow(pattern, dir string) (part string, ok bool) {
-	want, have := strings.Split(pattern, "/"), strings.Split(dir, "/")
-	if len(have) < len(want) || (pattern == "ledger" && len(have) > 1) {
-		return "", false
-	}
-	part = strings.Join(have[:len(want)], "/")
-	ok, err := path.Match(pattern, part)
-	return part, ok && err == nil
-}
-
-func checkPlace(dir string) []string {
-	var bad []string
-	if _, _, ok := place(dir); !ok {
-		bad = append(bad, fmt.Sprintf("%s: has no row in the table of scripts/layout", dir))
 	}
 	if slices.Contains(namesRefused, path.Base(dir)) {
 		bad = append(bad, fmt.Sprintf("%s: a package is named after what it is for", dir))
@@ -100,32 +75,86 @@ func checkPlace(dir string) []string {
 	return bad
 }
 
-func checkOrder(f file, imported string) []string {
-	if helpsTests(imported) && !f.isTest() {
-		return []string{fmt.Sprintf("%s: imports %s, which is for tests", f, imported)}
-	}
-	fromRow, fromPart, fromOK := place(f.dir)
-	toRow, toPart, toOK := place(imported)
-	if !fromOK || !toOK {
-		return nil // checkPlace reports it
-	}
-	if fromPart == toPart || (f.isTest() && top(f.dir) == top(imported)) {
-		return nil
-	}
-	for _, pair := range apart {
-		if fromPart == pair.importer && toPart == pair.imported {
-			return []string{fmt.Sprintf("%s: imports %s: %s", f, imported, pair.why)}
+// siblings returns the two folders at which the paths of two packages part. They are empty if one package is below
+// the other.
+func siblings(a, b string) (aboveA, aboveB string) {
+	as, bs := strings.Split(a, "/"), strings.Split(b, "/")
+	for n := range min(len(as), len(bs)) {
+		if as[n] != bs[n] {
+			return path.Join(as[:n+1]...), path.Join(bs[:n+1]...)
 		}
 	}
-	if toRow >= fromRow {
-		return []string{fmt.Sprintf("%s: imports %s, which is not in a row above %s", f, imported, fromPart)}
+	return "", ""
+}
+
+// checkImport judges an import from this module. A test may import any package, since it may run a whole ledger.
+func checkImport(f file, imported string) []string {
+	complain := func(why string) []string { return []string{fmt.Sprintf("%s: imports %s%s", f, imported, why)} }
+	switch {
+	case f.isTest():
+		return nil
+	case helpsTests(imported):
+		return complain(", which is for tests")
+	case imported == "node" && below(f.dir, "node"):
+		return complain(", which starts its parts")
+	}
+	group, other := siblings(f.dir, imported)
+	if allowed, isGroup := groups[group]; isGroup && !slices.Contains(strings.Fields(allowed), path.Base(other)) {
+		return complain(fmt.Sprintf(", which %s may not", group))
+	}
+	for _, pair := range apart {
+		if within(f.dir, strings.Fields(pair.importers)) != "" && within(imported, strings.Fields(pair.imported)) != "" {
+			return complain(": " + pair.why)
+		}
 	}
 	return nil
 }
 
-func top(dir string) string {
-	first, _, _ := strings.Cut(dir, "/")
-	return first
+// within returns the first of some packages that a package is, or is below. It returns "" if there is none.
+func within(dir string, packages []string) string {
+	if at := slices.IndexFunc(packages, func(p string) bool { return below(dir, p) }); at >= 0 {
+		return packages[at]
+	}
+	return ""
+}
+
+// checkCircles finds the sibling folders that import each other, directly or through other siblings. The compiler
+// refuses only a circle of packages.
+func checkCircles(files []file) (bad []string) {
+	imports := map[string][]string{}
+	for _, f := range files {
+		for _, imported := range f.imports {
+			dir, ours := cutModule(imported)
+			if from, to := siblings(f.dir, dir); ours && from != "" && !f.isTest() && !slices.Contains(imports[from], to) {
+				imports[from] = append(imports[from], to)
+			}
+		}
+	}
+	for folder, direct := range imports {
+		reached := slices.Clone(direct)
+		for i := 0; i < len(reached); i++ {
+			for _, next := range imports[reached[i]] {
+				if !slices.Contains(reached, next) {
+					reached = append(reached, next)
+				}
+			}
+		}
+		if slices.Contains(reached, folder) {
+			bad = append(bad, fmt.Sprintf("%s: is imported by a sibling folder that it imports", folder))
+		}
+	}
+	return bad
+}
+
+// purePart returns the pure package that a file belongs to, or "".
+func purePart(f file) string {
+	switch {
+	case f.isTest():
+		return ""
+	case f.dir == "ledger":
+		return f.dir
+	}
+	return within(f.dir, pure)
 }
 
 func checkLibrary(f file, imported string) []string {
@@ -133,19 +162,18 @@ func checkLibrary(f file, imported string) []string {
 		return []string{fmt.Sprintf("%s: uses cgo", f)}
 	}
 	var bad []string
-	_, part, _ := place(f.dir)
 	for _, fence := range fences {
 		if !below(imported, fence.library) {
 			continue
 		}
-		if fence.within != "" && part != fence.within {
+		if fence.within != "" && !below(f.dir, fence.within) {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which only %s may", f, imported, fence.within))
 		}
 		if fence.testsOnly && !f.isTest() {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which only tests may", f, imported))
 		}
 	}
-	if slices.Contains(pure, part) && !f.isTest() {
+	if part := purePart(f); part != "" {
 		for _, library := range impure {
 			if below(imported, library) && !slices.Contains(harmless, imported) {
 				bad = append(bad, fmt.Sprintf("%s: imports %s, but %s is pure", f, imported, part))
@@ -156,8 +184,8 @@ func checkLibrary(f file, imported string) []string {
 }
 
 func checkClock(f file) []string {
-	_, part, _ := place(f.dir)
-	if f.isTest() || !slices.Contains(pure, part) {
+	part := purePart(f)
+	if part == "" {
 		return nil
 	}
 	var bad []string

@@ -27,51 +27,33 @@ func TestChecker(t *testing.T) {
 		{"ledger/entry.go", "./proto/custody/v1 ./ledger/sign ./ledger/merkle ./ledger/checkpoint", ""},
 		{"ledger/rules/rules.go", "./ledger ./proto/custody/v1", ""},
 		{"ledger/audit/audit.go", "./ledger/rules ./ledger", ""},
-		{"consensus/apply.go", "./node/store ./ledger/audit", ""},
-		{"node/client/dial.go", "./consensus", ""},
-		{"node/api/api.go", "./node/client ./consensus ./node/store", ""},
-		{"node/node.go", "./node/api ./node/web", ""},
-		{"cmd/custodyd/main.go", "./node ./node/api ./ledger", ""},
-		{"cmd/custodyd/demo.go", "./cmd/custodyd/narrate", ""},
-		{"scripts/layout/doc.go", "", ""},
-		{"consensus/stream/layer.go", "./ledger/sign crypto/tls", ""},
-		{"consensus/raft.go", "./consensus/stream", ""},
+		{"consensus/raft.go", "./consensus/raftlog ./ledger/sign crypto/tls", ""},
+		{"node/api/access/table.go", "./node/contract/login ./node/store ./consensus", ""},
+		{"node/node.go", "./node/api ./node/host/config", ""},
+		{"cmd/custodyd/main.go", "./node ./node/api ./ledger ./cmd/internal/usage", ""},
 
-		{"ledger/sign/key.go", "./ledger/merkle", "not in a row above ledger/sign"},
-		{"ledger/entry.go", "./ledger/rules", "not in a row above ledger"},
-		{"ledger/rules/rules.go", "./node/store", "not in a row above ledger/rules"},
-		{"node/store/store.go", "./ledger/audit", "not in a row above node/store"},
-		{"ledger/audit/audit.go", "./node/store", "must not lean on the store"},
-		{"consensus/apply.go", "./node/client", "not in a row above consensus"},
-		{"consensus/stream/layer.go", "./node", "not in a row above consensus"},
-		{"node/client/dial.go", "./node/api", "not in a row above node/client"},
-		{"node/api/api.go", "./node/web", "not in a row above node/api"},
-		{"node/api/api.go", "./node", "not in a row above node/api"},
-		{"node/host/config/a.go", "./node", "not in a row above node/host/config"},
-		{"node/host/identity/a.go", "./node", "not in a row above node/host/identity"},
-		{"node/host/datadir/a.go", "./node", "not in a row above node/host/datadir"},
-		{"node/host/offline/a.go", "./node", "not in a row above node/host/offline"},
-		{"node/host/config/a.go", "./node/host/identity", "not in a row above node/host/config"},
-		{"node/host/config/a.go", "./node/host/datadir", "not in a row above node/host/config"},
-		{"node/host/config/a.go", "./node/host/offline", "not in a row above node/host/config"},
-		{"node/node.go", "./cmd/custody", "not in a row above node"},
-		{"cmd/custody/main.go", "./cmd/custodyd", "not in a row above cmd/custody"},
-		{"node/node.go", "./scripts/layout", "not in a row above node"},
+		{"ledger/audit/audit.go", "./node/store", "which ledger may not"},
+		{"consensus/raftlog/disk.go", "./node/client", "which consensus may not"},
+		{"node/node.go", "./cmd/custody", "which node may not"},
+		{"cmd/custody/main.go", "./deploy/policies", "which cmd may not"},
+		{"node/client/dial.go", "./node/api", "which node/client may not"},
+		{"node/api/api.go", "./node/client", "which node/api may not"},
+		{"node/index/summaries/a.go", "./node/host/config", "which node/index may not"},
+		{"node/host/config/a.go", "./node", "which starts its parts"},
+		{"node/client/dial.go", "./consensus", "knows Raft"},
+		{"ledger/rules/rules.go", "./ledger/summary/signed", "what is concluded from it"},
+		{clientRoot + "core/stock/a.go", "./" + clientRoot + "paper/certificate", "core may not"},
+		{clientRoot + "value/parse/a.go", "./" + clientRoot + "files/sheet", "value may not"},
+		{clientRoot + "shop/retail/a.go", "./" + clientRoot + "shop/workshop ./" + clientRoot + "core", ""},
 
-		{"ledger/money/money.go", "", "ledger/money: has no row"},
-		{"api/api.go", "", "api: has no row"},
-		{"./main.go", "", ".: has no row"},
-		{"proto/other/v1/x.go", "", "proto/other/v1: has no row"},
-		{"node/util/x.go", "", "named after what it is for"},
+		{"api/api.go", "", "api: is in no group"},
+		{"deploy/policies/a.go", "", "deploy/policies: is in no group"},
+		{"node/money/money.go", "", "node/money: is in no group"},
+		{"node/api/util/x.go", "", "named after what it is for"},
 
-		{"node/store/store_test.go", "./ledger/audit", ""},
 		{"node/client/client_test.go", "./node", ""},
 		{"ledger/rules/rules_test.go", "./node/store/storetest", ""},
-		{"node/store/storetest/fs.go", "./node/store ./ledger/audit testing", ""},
 		{"consensus/consensustest/cluster.go", "./consensus github.com/anishathalye/porcupine", ""},
-		{"node/store/store_test.go", "./consensus", "not in a row above node/store"},
-		{"consensus/apply_test.go", "./node/nodetest", "not in a row above consensus"},
-		{"node/store/storetest/fs.go", "./consensus", "not in a row above node/store"},
 		{"node/node.go", "./node/store/storetest", "is for tests"},
 
 		{"node/store/store.go", "github.com/cockroachdb/pebble/v2 github.com/cockroachdb/pebble/v2/vfs", ""},
@@ -162,18 +144,18 @@ func TestCheckerOfFolders(t *testing.T) {
 	}
 }
 
-// Every row can be reached: none stands behind an earlier one that fits it.
-func TestEveryRowIsAPlace(t *testing.T) {
-	for want, pattern := range rows {
-		dir := strings.ReplaceAll(pattern, "*", "x")
-		if row, part, ok := place(dir); !ok || row != want || part != dir {
-			t.Errorf("%s is found in row %d as %q, want row %d", dir, row, part, want)
-		}
+func TestCheckerFindsCirclesOfFolders(t *testing.T) {
+	files := []file{
+		{dir: "ledger/a/x", name: "a.go", imports: ours([]string{"./ledger/b", "./ledger/a"})},
+		{dir: "ledger/b", name: "b.go", imports: ours([]string{"./ledger/c"})},
+		{dir: "ledger/c", name: "c_test.go", imports: ours([]string{"./ledger/a"})},
 	}
-	for _, fence := range fences {
-		if fence.within != "" && !slices.Contains(rows, fence.within) {
-			t.Errorf("the fence of %s names %s, which has no row", fence.library, fence.within)
-		}
+	if bad := check(files); len(bad) != 0 {
+		t.Errorf("a circle through a test: %q", bad)
+	}
+	files[2].name = "c.go"
+	if bad := check(files); len(bad) != 3 {
+		t.Errorf("a circle of three folders: %q", bad)
 	}
 }
 

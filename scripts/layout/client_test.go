@@ -11,20 +11,15 @@ import (
 	"testing"
 )
 
-const clientRoot = "cmd/custody/internal/"
-
-// clientGroups are the folders below clientRoot. A package imports only its own group and later ones.
-var clientGroups = []string{"shoptest", "cli", "web", "office", "enroll", "shop", "dealer", "verify", "local", "files", "value"}
-
-// coreParts are the packages of the group dealer. A part imports only earlier ones.
+// coreParts are the packages of the group core. A part imports only earlier ones.
 var coreParts = []string{
 	"core/business", "core/records", "core/lineage", "core/unrecorded", "core/syncing", "core/stock",
-	"core/holding", "core/planning", "core/outbox", "dealer",
+	"core/holding", "core/planning", "core/outbox", "core",
 }
 
 // flowsBackward reports whether an import inside the core goes against the direction of its data.
 func flowsBackward(importer, imported string) bool {
-	if groupOf(importer) != "dealer" || groupOf(imported) != "dealer" {
+	if groupOf(importer) != "core" || groupOf(imported) != "core" {
 		return false
 	}
 	listSyncs := importer == "core/stock" && imported == "core/syncing" // only the book is between them
@@ -44,19 +39,8 @@ func checkClient(f file) (bad []string) {
 	if !ok {
 		return nil
 	}
-	position := slices.Index(clientGroups, groupOf(name))
-	if position < 0 {
-		return []string{fmt.Sprintf("%s: is in no group of scripts/layout", f.dir)}
-	}
-	if f.isTest() && position <= slices.Index(clientGroups, "dealer") { // it may run a whole business
-		position = min(position, slices.Index(clientGroups, "shop"))
-	}
 	for _, imported := range f.imports {
 		other, ours := strings.CutPrefix(imported, module+"/"+clientRoot)
-		isHarness := f.isTest() && other == "shoptest" && position <= slices.Index(clientGroups, "shop")
-		if ours && !isHarness && slices.Index(clientGroups, groupOf(other)) < position {
-			bad = append(bad, fmt.Sprintf("%s: imports %s, which is in an earlier group", f, other))
-		}
 		if ours && flowsBackward(name, other) {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, against the order of the core's parts", f, other))
 		}
@@ -67,20 +51,11 @@ func checkClient(f file) (bad []string) {
 	return bad
 }
 
-func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
+func TestCheckerKeepsTheOrderOfTheCore(t *testing.T) {
 	for _, c := range []struct {
 		dir, name, imported string
 		want                int
 	}{
-		{"dealer", "a.go", "shop/retail", 1},
-		{"dealer", "a.go", "shoptest", 2},
-		{"dealer", "a_test.go", "shop/retail", 0},
-		{"dealer", "a_test.go", "shoptest", 0},
-		{"dealer", "a_test.go", "enroll", 1},
-		{"local/book", "a_test.go", "shoptest", 1},
-		{"value/parse", "a.go", "files/sheet", 1},
-		{"shop/retail", "a.go", "shop/workshop", 0},
-		{"shop/retail", "a.go", "dealer", 0},
 		{"core/syncing", "a.go", "core/outbox", 1},
 		{"core/stock", "a.go", "core/syncing", 1},
 		{"core/outbox", "a.go", "core/planning", 0},
@@ -93,7 +68,7 @@ func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
 }
 
 func TestOnlyShopOpensTheCore(t *testing.T) {
-	opens := regexp.MustCompile(`\bdealer\.(Open\(|Hooks\{)`)
+	opens := regexp.MustCompile(`\bcore\.(Open\(|Hooks\{)`)
 	for path, source := range texts(t) {
 		if strings.HasSuffix(path, ".go") && filepath.ToSlash(filepath.Dir(path)) != clientRoot+"shop" && opens.MatchString(source) {
 			t.Errorf("%s opens or connects the core; use package shop", path)
@@ -102,7 +77,7 @@ func TestOnlyShopOpensTheCore(t *testing.T) {
 }
 
 func TestCheckerKeepsTheCommandLineOut(t *testing.T) {
-	for name, want := range map[string]int{"dealer": 1, "enroll": 1, "web": 1, "unlisted": 1, "cli/trade": 0} {
+	for name, want := range map[string]int{"core": 1, "enroll": 1, "web": 1, "cli/trade": 0} {
 		for _, imported := range []string{module + "/" + clientRoot + "cli", "github.com/spf13/cobra"} {
 			if bad := check([]file{{dir: clientRoot + name, name: "a.go", imports: []string{imported}}}); len(bad) != want {
 				t.Errorf("%s imports %s: complaints %q, want %d", name, imported, bad, want)

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"unicode"
 )
 
 func TestRepository(t *testing.T) {
@@ -38,6 +39,36 @@ func TestRepository(t *testing.T) {
 	}
 	for _, sentence := range checkFolders(names, string(gitignore)) {
 		t.Error(sentence)
+	}
+}
+
+func TestListingsAreShort(t *testing.T) {
+	for folder, limit := range foldersMax {
+		entries, err := os.ReadDir(filepath.Join(moduleRoot(t), folder))
+		entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return !e.IsDir() || e.Name() == "spec" || e.Name() == "testdata" })
+		if err != nil || len(entries) > limit {
+			t.Errorf("%s has %d folders, and may have %d; put the new package below a group (%v)", folder, len(entries), limit, err)
+		}
+	}
+}
+
+// A group's package comment ends with a sentence that says what the group may import.
+func TestGroupsSayWhatTheyMayImport(t *testing.T) {
+	comments := map[string]string{}
+	for name, text := range texts(t) {
+		if comment, _, _ := strings.Cut(text, "\npackage "); strings.HasPrefix(comment, "// Package ") {
+			comments[filepath.ToSlash(filepath.Dir(name))] = strings.ReplaceAll(comment, "\n//", "")
+		}
+	}
+	for group, allowed := range groups {
+		if slices.Contains([]string{"proto", "cmd", "scripts"}, group) { // they are no packages
+			continue
+		}
+		_, sentence, isSaid := strings.Cut(comments[group], " may import ")
+		words := strings.FieldsFunc(sentence, func(r rune) bool { return !unicode.IsLetter(r) })
+		if !isSaid || slices.ContainsFunc(strings.Fields(allowed), func(name string) bool { return !slices.Contains(words, name) }) {
+			t.Errorf("the package comment of %s must say that it may import %q", group, allowed)
+		}
 	}
 }
 

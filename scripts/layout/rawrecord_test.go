@@ -143,8 +143,8 @@ func TestOutputsCannotReachTheRawRecord(t *testing.T) {
 
 	// The check itself must find each way to a raw record.
 	const sample = `package sample
-		import ("%[1]sdealer"; "%[1]sdealer/stock"; "%[1]sverify/proof")
-		var (core *dealer.Core; item *stock.Item; verified *proof.Summarized)
+		import ("%[1]score"; "%[1]score/stock"; "%[1]slocal/proof")
+		var (joined *core.Core; item *stock.Item; verified *proof.Summarized)
 		var _ = %[2]s`
 	for expression, want := range map[string]int{
 		"item.Goods.Mass":               0,
@@ -152,9 +152,9 @@ func TestOutputsCannotReachTheRawRecord(t *testing.T) {
 		"item.Raw().Goods":              1,
 		"item.RawSummary":               1,
 		"item.Summary.WithAnswers(nil)": 1,
-		"core.Book.Rows":                1,
-		"core.Records.Fetch":            1,
-		"core.Unrecorded.Figures":       1,
+		"joined.Book.Rows":              1,
+		"joined.Records.Fetch":          1,
+		"joined.Unrecorded.Figures":     1,
 		"verified.Summary":              1,
 		"verified.Signed.Body":          1,
 	} {

@@ -64,7 +64,7 @@ func isStep(object types.Object) bool {
 		return false
 	}
 	folder := strings.TrimPrefix(function.Pkg().Path(), module+"/"+clientRoot)
-	if isService := below(folder, "shop") || below(folder, "dealer"); !isService || folder == "shop/request" {
+	if isService := below(folder, "shop") || below(folder, "core"); !isService || folder == "shop/request" {
 		return false
 	}
 	signature := function.Signature()

@@ -5,80 +5,65 @@ const module = "github.com/custodyledger/custodyledger"
 // folders are the only ones at the top, beside those that .gitignore names.
 var folders = []string{".ci", ".git", ".github", "cmd", "consensus", "deploy", "docs", "ledger", "node", "proto", "scripts"}
 
-// rows is the import order. A star stands for one path element; a package
-// has the row that fits the most of its path, and a row that names it beats one with a star.
-var rows = []string{
-	"proto/custody/v1",
-	"proto/custody/summary/v1",
-	"ledger/strict",
-	"ledger/durable",
-	"ledger/sign",
-	"ledger/merkle",
-	"ledger/checkpoint",
-	"ledger",
-	"ledger/selfkept",
-	"ledger/vocabulary",
-	"ledger/rules",
-	"ledger/ledgertest/play",
-	"ledger/bundle",
-	"ledger/advisory",
-	"ledger/provenance",
-	"ledger/summary",
-	"ledger/telling",
-	"cmd/custody/internal/paper/report",
-	"ledger/screen",
-	"ledger/screen/builtin",
-	"node/web/check",
-	"cmd/custody/internal/paper/epcis",
-	"ledger/evidence",
-	"node/store",
-	"ledger/audit",
-	"consensus",
-	"node/contract/sigqueue",
-	"node/contract",
-	"node/contract/login",
-	"node/contract/delegation",
-	"node/keyfile",
-	"node/internal",
-	"node/office/joining",
-	"node/office/mailbox",
-	"node/client",
-	"node/host/nodekey",
-	"node/host/version",
-	"node/api/tracing",
-	"node/index/advisories",
-	"node/index/summaries",
-	"node/api/access",
-	"node/replica/roster",
-	"node/api/share",
-	"node/*",
-	"node/host/config",
-	"node/host/identity",
-	"node/host/datadir",
-	"node/host/backup",
-	"node/host/offline",
-	"node/nodetest/localnet",
-	"node",
-	"cmd/internal",
-	"cmd/*",
-	"scripts/*",
+const clientRoot = "cmd/custody/internal/"
+
+// groups says, for each group of packages, which of its sibling folders it may import. The folders within a group may
+// import each other in any way that makes no circle.
+var groups = map[string]string{
+	"proto":     "",
+	"ledger":    "proto",
+	"consensus": "proto ledger",
+	"node":      "proto ledger consensus",
+	"cmd":       "proto ledger consensus node",
+	"scripts":   "proto ledger consensus node cmd",
+
+	"node/contract": "",
+	"node/keyfile":  "",
+	"node/client":   "contract keyfile",
+	"node/store":    "",
+	"node/office":   "contract keyfile",
+	"node/index":    "contract store",
+	"node/cosign":   "contract store",
+	"node/replica":  "contract store office",
+	"node/api":      "contract store office index",
+	"node/web":      "store office api",
+	"node/host":     "contract keyfile store office cosign replica api web",
+	"node/nodetest": "contract client host",
+
+	clientRoot + "value":    "",
+	clientRoot + "files":    "value",
+	clientRoot + "local":    "value files",
+	clientRoot + "paper":    "value files local",
+	clientRoot + "core":     "value files local",
+	clientRoot + "shop":     "value files local paper core",
+	clientRoot + "enroll":   "value files local paper core shop",
+	clientRoot + "office":   "value files local paper core shop enroll",
+	clientRoot + "web":      "value files local paper core shop enroll office",
+	clientRoot + "cli":      "value files local paper core shop enroll office web",
+	clientRoot + "shoptest": "value files local paper core shop",
 }
+
+// foldersMax bounds the folders that a newcomer sees in a listing, apart from spec and testdata.
+var foldersMax = map[string]int{"ledger": 17, "node": 13}
 
 // nodeFilesMax is the most files, without tests, that package node may have.
 const nodeFilesMax = 30
 
-// apart lists pairs that rows would allow but that are forbidden.
-var apart = []struct{ importer, imported, why string }{
-	{"ledger/audit", "node/store", "an audit must not lean on the store it judges"},
-	{"ledger/vocabulary", "ledger/sign", "the words of the trade know no keys"},
-	{"ledger/vocabulary", "ledger/merkle", "the words of the trade know no trees"},
-	{"ledger/vocabulary", "ledger/checkpoint", "the words of the trade know no trees"},
+// apart lists further imports that are forbidden. Each name stands for a package and all that is below it.
+var apart = []struct{ importers, imported, why string }{
+	{
+		"ledger/audit ledger/bundle ledger/evidence ledger/rules ledger/vocabulary",
+		"ledger/advisory ledger/provenance ledger/summary ledger/telling ledger/screen",
+		"what checks the log does not depend on what is concluded from it",
+	},
+	{"ledger/vocabulary", "ledger/sign ledger/merkle ledger/checkpoint", "the words of the trade know no keys or trees"},
+	{"node/client node/contract node/keyfile node/store", "consensus", "neither a dealer's program nor the store knows Raft"},
 }
 
 // fence keeps a library, and every package below it, inside one package.
 type fence struct {
 	library   string
-	within    string // a row, or "" for anywhere
+	within    string // a package, or "" for anywhere
 	testsOnly bool
 	oneFile   bool // at most one file outside tests
 }
@@ -111,11 +96,13 @@ var fences = []fence{
 	{library: "testing", testsOnly: true},
 }
 
-// pure packages run alike on every node and with everybody who reads a bundle, so
+// pure packages, those below them and package ledger run alike on every node and with everybody who reads a bundle, so
 // outside their tests they import none of impure, nor anything below it except harmless.
 var pure = []string{
-	"ledger", "ledger/vocabulary", "ledger/rules", "ledger/sign", "ledger/merkle", "ledger/checkpoint", "ledger/bundle",
-	"ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/telling", "cmd/custody/internal/paper/report", "ledger/screen", "cmd/custody/internal/paper/epcis", "ledger/evidence",
+	"ledger/vocabulary", "ledger/rules", "ledger/sign", "ledger/merkle", "ledger/checkpoint", "ledger/bundle", "ledger/advisory",
+	"ledger/provenance", "ledger/summary", "ledger/telling", "ledger/screen", "ledger/evidence",
+	clientRoot + "paper/report", clientRoot + "paper/certificate", clientRoot + "paper/tradeform", clientRoot + "paper/epcis",
+	"cmd/internal/auditor/reconcile", "cmd/internal/auditor/volume",
 }
 
 var impure = []string{"os", "net", "math/rand", "crypto/rand", "syscall", "log", "io/ioutil", "golang.org/x/sys"}

@@ -34,7 +34,7 @@ func loadClient(t *testing.T) *typedClient {
 		return checkedClient
 	}
 	client := &typedClient{fileSet: token.NewFileSet()}
-	groups := []string{"cli", "web", "office", "enroll", "shop", "dealer", "verify", "local"}
+	groups := []string{"cli", "web", "office", "enroll", "shop", "core", "paper/declaration", "local"}
 	var packages [][]*ast.File
 	packages, client.imports = loadGroups(t, client.fileSet, groups)
 	for _, files := range packages {

@@ -78,10 +78,10 @@ func (b *build) listLibraries() error {
 // manualFiles matches the manual and everything that it links to.
 var manualFiles = []string{
 	"LICENSE", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/*.md", "docs/*/*",
-	"deploy/*.*", "ledger/screen/builtin/*.yaml", "ledger/screen/builtin/*.csv",
+	"deploy/*.*", "ledger/screen/builtin/*.yaml",
 	"deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml",
-	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
-	"cmd/custody/internal/*/*.md", "cmd/custody/internal/*/*/*.md", "cmd/internal/*/*.md",
+	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "ledger/ledgertest/play/*.md",
+	"node/*.md", "node/*/*.md", "node/*/*/DESIGN.md", "cmd/custody/internal/*/*.md", "cmd/custody/internal/*/*/*.md", "cmd/internal/*/*.md",
 	"ledger/testdata/vectors/rules.jsonl", "ledger/ledgertest/testdata/rules.txt",
 	"ledger/testdata/vectors/summaryexamples.jsonl", "ledger/testdata/vectors/export/genesis.json",
 	"ledger/testdata/vectors/export/checkpoint", "ledger/testdata/vectors/export/tile/*/*/*",

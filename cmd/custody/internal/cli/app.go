@@ -4,6 +4,8 @@
 //
 // Each command is a function that takes an App and returns a *cobra.Command; main lists
 // them. Only this package and those below it know flags and terminals.
+//
+// Of the client's other folders, the group may import value, files, local, paper, core, shop, enroll, office and web.
 package cli
 
 import (

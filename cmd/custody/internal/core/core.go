@@ -5,6 +5,8 @@
 //	feature → planning.Plan → outbox → ledger
 //
 // Errors that a user can act on wrap a *fault.Error.
+//
+// Of the client's other folders, the group may import value, files and local.
 package core
 
 import (

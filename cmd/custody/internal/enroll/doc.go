@@ -5,4 +5,6 @@
 //
 // Join.Send, JoinComputer, JoinComputerFrom and RecoveryPlan.Commit switch the account to another profile, so nothing
 // else may use the account while they run.
+//
+// Of the client's other folders, it may import value, files, local, paper, core and shop.
 package enroll

@@ -1,7 +1,9 @@
 // Package office has the operations of an association's desk. It knows no terminal, flag or HTTP.
 //
-// Lists come from a node. A decision is planned by the dealer's service and shown to a person. It is then recorded, or
+// Lists come from a node. A decision is planned by the shop's service and shown to a person. It is then recorded, or
 // posted to the nodes if others must sign it too.
+//
+// Of the client's other folders, it may import value, files, local, paper, core, shop and enroll.
 package office
 
 import (

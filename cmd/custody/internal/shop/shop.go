@@ -1,5 +1,8 @@
-// Package shop joins the core, package dealer, with all features. It is the only place that does, so front ends
+// Package shop joins the core with all features. It is the only place that does, so front ends
 // and tests get the same hooks.
+//
+// Each folder below it is one kind of work, such as retail or shipping, and package request has the one way from a
+// front end to that work. Of the client's other folders, the group may import value, files, local, paper and core.
 package shop
 
 import (

@@ -1,5 +1,7 @@
 // Package shoptest runs businesses on an in-process ledger, for the tests of the core and of every feature.
 // All its data is made up.
+//
+// Of the client's other folders, the group may import value, files, local, paper, core and shop.
 package shoptest
 
 import (

@@ -1,5 +1,8 @@
 // Package web runs the page: it serves the start pages, and chooses between packages shop and association.
 // See docs/dealer/start.md.
+//
+// The web API is below it too. Of the client's other folders, the group may import value, files, local, paper, core,
+// shop, enroll and office.
 package web
 
 import (

@@ -106,7 +106,7 @@ func TestParseReferenceRefuses(t *testing.T) {
 }
 
 func TestShippedReference(t *testing.T) {
-	b, err := os.ReadFile("../../../../deploy/policies/mined-example.csv")
+	b, err := os.ReadFile("../../../../docs/examples/mined-example.csv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ it with a table of what was mined. More than that is a finding.
 
 A cell of fewer than five parties is left out, and there are no totals, so that none
 can be worked out from the others. --reference is a file of comma-separated values:
-country, material, year, mined, unit; deploy/policies/mined-example.csv is made up.
+country, material, year, mined, unit; docs/examples/mined-example.csv is made up.
 
 The whole log is read and audited first: from all nodes, or from --dir, --data or
 --tiles as 'custody audit' does.`,

@@ -46,7 +46,7 @@ func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
 	return nil
 }
 
-// WriteLabel checks and stores a label. It does not exclude other programs that give stock numbers; dealer.Core.SetLabel does.
+// WriteLabel checks and stores a label. It does not exclude other programs that give stock numbers; core.Core.SetLabel does.
 func (s *Business) WriteLabel(item ledger.ItemID, l Label) error {
 	if err := s.CheckLabel(item, l); err != nil || l.Empty() {
 		return err
